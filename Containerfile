@@ -20,7 +20,7 @@ RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-ins
         ccache cmake gcc libc6-dev make ninja-build pkgconf \
         libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
         libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libsodium-dev libssl-dev \
-        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev
+        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libmariadb-dev libpq-dev
 WORKDIR /src
 COPY CMakeLists.txt ./
 COPY cmake cmake

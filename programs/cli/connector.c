@@ -20,6 +20,11 @@ enum exit_code connector_become(const struct arguments *arguments)
     return become(arguments, (char[]){"pawl-connect"});
 }
 
+enum exit_code sql_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-sql"});
+}
+
 enum exit_code gateway_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-gateway"});

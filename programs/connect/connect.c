@@ -9,6 +9,7 @@
 #include "programs/connect/mail/mail.h"
 #include "programs/connect/openapi/openapi.h"
 #include "programs/connect/process.h"
+#include "programs/connect/sql.h"
 #include "proto/messages/remote_messages.h"
 
 struct connection {
@@ -126,12 +127,15 @@ static enum exit_code types_check(const struct service *service, const struct ar
     for (size_t i = 0; i < arguments->word_count; i++) {
         char text[sizeof known + 200];
         if (connection_find(arguments->words[i]) != NULL ||
-            account_find(service, arguments->words[i]) != NULL)
+            account_find(service, arguments->words[i]) != NULL ||
+            sql_has_type(&service->resources, arguments->words[i]))
             continue;
         snprintf(text, sizeof text, "there is no connector for '%.100s'; there are %s%s",
                  arguments->words[i], known,
                  strncmp(arguments->words[i], "mail", 4) == 0
                      ? ", and each mail.NAME in the file of --resources"
+                 : strncmp(arguments->words[i], "sql", 3) == 0
+                     ? ", and each sql.NAME in the file of --resources"
                      : "");
         (void)error_print(arguments, PAWL_E_INVALID, text, NULL);
         return EXIT_USAGE;
@@ -165,7 +169,7 @@ static enum pawl_error types_select(struct service *service, const struct argume
         TRY(mail_account_read(&resources->document, &resources->at[i], &service->accounts[i]));
         *next++ = resources->at[i].type;
     }
-    if (next > service->types)
+    if (next > service->types || sql_is_selected(arguments, resources))
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID, "nothing to serve: %s has no resource",
                      arguments->values[OPTION_RESOURCES]);
@@ -193,6 +197,10 @@ static enum exit_code service_run(struct service *service, const struct argument
         (void)error_print(arguments, error, diag.text, NULL);
         return EXIT_USAGE;
     }
+    const enum exit_code delegated =
+        sql_start(arguments, &service->resources, service->types[0] != NULL);
+    if (delegated != EXIT_OK)
+        return delegated;
     error = reach_read(arguments->values[OPTION_ALLOW], &connector->reach, &diag);
     if (error == PAWL_OK && !exchange_begin())
         error = PAWL_E_NO_MEMORY;

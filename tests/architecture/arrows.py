@@ -86,6 +86,8 @@ ARROWS = {
                           ADMIN, AUTHORING, "workflow/time", "workflow/tasks",
                           "workflow/expression", "workflow/trial"],
                          ["microhttpd", "gnutls", "sodium"]),
+    "programs/sql": (["proto", "runtime", "client", SHELL, EXEC, MONITOR, RESOURCES,
+                      "workflow/definition", "workflow/time"], ["libpq", "mariadb", "sodium"]),
     "programs/traces": (["proto", "runtime", "client", SHELL, EXEC, "workflow/time", EXPORT,
                          MONITOR],
                         ["curl", "zlib"]),
@@ -126,6 +128,8 @@ LIBRARIES = {
     "oniguruma": (r"/onig\w*\.h$", ["-lonig"]),
     "openssl": (r"/openssl/", ["-lcrypto"]),
     "zlib": (r"/z(lib|conf)\.h$", ["-lz"]),
+    "libpq": (r"/postgresql/", ["-lpq"]),
+    "mariadb": (r"/mariadb/", ["-lmariadb"]),
     "curl": (r"/curl/", ["-lcurl"]),
     "rdkafka": (r"/librdkafka/", ["-lrdkafka"]),
 }

@@ -24,6 +24,7 @@ ORDER = {
     "programs/cli": "workflow definition admin .",
     "programs/connect": "call http openapi mail .",
     "programs/kafka": "config records .",
+    "programs/sql": "database steps .",
     "programs/gateway": "base openapi http routes workers authoring service .",
 }
 

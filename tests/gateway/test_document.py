@@ -60,6 +60,7 @@ COMMANDS = {
     'cluster init': "needs the node's local socket, before any credential exists",
     'cluster join': "needs the new node's local socket",
     'stats': ['getNamespaceStatistics', 'getDefinitionStatistics'],
+    'sql serve': 'is a worker program', 'sql schema': LOCAL,
     'traces': 'is a reader of the event feed',
     'health': 'is a client of /readyz and /livez',
     'kafka': 'is a client program',

@@ -24,6 +24,7 @@ static const struct program {
     {"gateway", "PAWL_GATEWAY", "listen", "127.0.0.1:4780", "/readyz"},
     {"stats", "PAWL_STATS", "listen", "127.0.0.1:4781", "/readyz"},
     {"traces", "PAWL_TRACES", "listen", "127.0.0.1:4782", "/readyz"},
+    {"sql", "PAWL_SQL", "listen", "127.0.0.1:4788", "/readyz"},
     {"kafka", "PAWL_KAFKA", "listen", "127.0.0.1:4783", "/readyz"},
 };
 

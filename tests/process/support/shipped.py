@@ -6,6 +6,7 @@ CASES = {
     'pawl-connect': 'tests/process/engine/test_connect',
     'pawl-gateway': 'tests/gateway/',
     'pawl-kafka': 'tests/process/kafka/',
+    'pawl-sql': 'tests/process/sql/',
     'pawl-stats': 'tests/gateway/test_statistics',
     'pawl-traces': 'tests/process/observability/test_traces',
 }

@@ -217,6 +217,8 @@ do: [ { write: { set: '${ "written" }' } } ]
 
 
 def _gateway(story, test, token):
+    story.tell(['sql', 'serve'])  # tests/process/sql runs it
+    story('sql schema mariadb', '^create table')
     story.tell(['gateway'])
     story.tell(['stats'])
     story.tell(['traces'])  # tests/process/observability runs it

@@ -1,0 +1,26 @@
+/* What the two drivers share. */
+#ifndef PAWL_SQL_DRIVER_H
+#define PAWL_SQL_DRIVER_H
+
+#include <stdatomic.h>
+#include <sys/socket.h>
+
+#include "programs/sql/database/database.h"
+
+extern const struct driver postgresql_driver, mariadb_driver;
+
+/* Ends the current call, and makes the connection unusable. Any thread may call this. */
+static inline void connection_interrupt(struct connection *connection, enum failure_kind reason)
+{
+    int none = 0;
+    if (atomic_compare_exchange_strong(&connection->interruption, &none, (int)reason))
+        shutdown(connection->fd, SHUT_RDWR);
+}
+
+static inline uint32_t connection_idle_ms(const struct connection *connection)
+{
+    return connection->timeout_ms < IDLE_TRANSACTION_MS ? connection->timeout_ms
+                                                        : IDLE_TRANSACTION_MS;
+}
+
+#endif

@@ -1,0 +1,422 @@
+/* The port on libpq, in pipeline mode. A batch takes one round trip, and one more for each
+ * statement that has a parameter whose encoding depends on its type. No statement has a name, and
+ * every setting is local to its transaction, so a pooler may change the server between them. */
+#include <libpq-fe.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "programs/sql/database/driver.h"
+#include "programs/sql/database/parameters.h"
+#include "programs/sql/database/rows.h"
+#include "proto/value/value.h"
+
+enum {
+    OID_BOOL = 16,
+    OID_BYTEA = 17,
+    OID_INT8 = 20,
+    OID_INT2 = 21,
+    OID_INT4 = 23,
+    OID_TEXT = 25,
+    OID_JSON = 114,
+    OID_FLOAT4 = 700,
+    OID_FLOAT8 = 701,
+    OID_VARCHAR = 1043,
+    OID_TIMESTAMP = 1114,
+    OID_TIMESTAMPTZ = 1184,
+    OID_JSONB = 3802,
+};
+
+struct postgresql {
+    struct connection connection;
+    PGconn *handle;
+    PGcancel *cancel; /* libpq forgets the key when the connection is lost */
+};
+
+/* One batch on its way. */
+struct pipeline {
+    struct connection *connection;
+    PGconn *handle;
+    struct batch *batch;
+    struct failure *failure;
+    bool has_failed;
+    size_t preamble; /* commands before the statements whose results are still to be read */
+    size_t sent;     /* statements */
+    struct cell *cells;
+};
+
+/* ---- connecting ---- */
+
+static void notice_ignore(void *user, const char *message)
+{
+    (void)user, (void)message;
+}
+
+/* libpq reports the SQLSTATE of a failed login only in a verbose message: "FATAL:  28P01: ...". */
+static void login_fail(const PGconn *handle, struct failure *failure)
+{
+    const char *message = PQerrorMessage(handle), *location = strstr(message, "\nLOCATION:");
+    const int size = (int)(location != NULL ? (size_t)(location - message) : strlen(message));
+    const char *sqlstate = PQconnectionNeedsPassword(handle) ? "28P01" : "08001";
+    const char *code = strstr(message, ":  ");
+    if (code != NULL && strspn(code + 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 5)
+        sqlstate = code + 3;
+    (void)failure_set_state(failure, sqlstate, "%.*s", size, message);
+    if (failure_is_transient(failure) || strncmp(sqlstate, "08", 2) == 0)
+        failure->kind = FAILURE_CONNECTION;
+}
+
+static struct connection *postgresql_open(const struct database_url *address,
+                                          struct failure *failure)
+{
+    char timeout[16];
+    snprintf(timeout, sizeof timeout, "%d", CONNECT_TIMEOUT_S);
+    /* The URL overrides what precedes it. */
+    const char *const keys[] = {"connect_timeout", "fallback_application_name", "dbname",
+                                "client_encoding", NULL};
+    const char *const values[] = {timeout, "pawl", address->url, "UTF8", NULL};
+    /* Only a handle can be made verbose, and only a blocking call applies connect_timeout. */
+    PGconn *handle = PQconnectStartParams(keys, values, 1);
+    if (PQstatus(handle) != CONNECTION_BAD) {
+        PQsetErrorVerbosity(handle, PQERRORS_VERBOSE);
+        PQsetNoticeProcessor(handle, notice_ignore, NULL);
+        PQreset(handle);
+    }
+    struct postgresql *self = NULL;
+    if (PQstatus(handle) != CONNECTION_OK || !PQenterPipelineMode(handle))
+        login_fail(handle, failure);
+    else if ((self = calloc(1, sizeof *self)) == NULL)
+        (void)failure_no_memory(failure);
+    if (self == NULL) {
+        PQfinish(handle);
+        return NULL;
+    }
+    self->handle = handle;
+    self->cancel = PQgetCancel(handle);
+    self->connection.fd = PQsocket(handle);
+    return &self->connection;
+}
+
+static void *cancel_send(void *cancel)
+{
+    char ignored[256];
+    (void)PQcancel(cancel, ignored, sizeof ignored);
+    PQfreeCancel(cancel);
+    return NULL;
+}
+
+static void postgresql_close(struct connection *connection)
+{
+    struct postgresql *self = (struct postgresql *)connection;
+    pthread_t thread; /* PQcancel has no timeout */
+    if (connection->interruption != 0 && self->cancel != NULL &&
+        pthread_create(&thread, NULL, cancel_send, self->cancel) == 0)
+        pthread_detach(thread);
+    else
+        PQfreeCancel(self->cancel);
+    PQfinish(self->handle);
+    free(self);
+}
+
+/* ---- results ---- */
+
+/* Keeps the first failure. `result` may be NULL. */
+static void pipeline_fail(struct pipeline *pipeline, const PGresult *result)
+{
+    const char *sqlstate = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    const char *detail = PQresultErrorField(result, PG_DIAG_MESSAGE_DETAIL);
+    if (pipeline->has_failed)
+        return;
+    pipeline->has_failed = true;
+    if (sqlstate != NULL) {
+        (void)failure_set_state(pipeline->failure, sqlstate, "%s%s%s",
+                                PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY),
+                                detail != NULL ? ": " : "", detail != NULL ? detail : "");
+        return;
+    }
+    const char *message = PQerrorMessage(pipeline->handle);
+    pipeline->connection->is_broken = true;
+    (void)failure_set_state(pipeline->failure, "08006", "lost the connection: %.*s",
+                            (int)strcspn(message, "\n"), message);
+}
+
+static enum cell_kind kind_of(Oid type)
+{
+    switch (type) {
+    case OID_BOOL:
+        return CELL_BOOL;
+    case OID_BYTEA:
+        return CELL_BYTES;
+    case OID_INT2:
+    case OID_INT4:
+    case OID_INT8:
+        return CELL_INTEGER;
+    case OID_FLOAT4:
+    case OID_FLOAT8:
+        return CELL_FLOAT;
+    case OID_JSON:
+    case OID_JSONB:
+        return CELL_JSON;
+    case OID_TIMESTAMP:
+        return CELL_TIMESTAMP;
+    case OID_TIMESTAMPTZ:
+        return CELL_TIMESTAMP_UTC;
+    default:
+        return CELL_TEXT;
+    }
+}
+
+static bool cell_read(const PGresult *result, int row, int column, struct cell *cell)
+{
+    char *text = PQgetvalue(result, row, column);
+    *cell = (struct cell){PQfname(result, column), kind_of(PQftype(result, column)), {0}};
+    if (PQgetisnull(result, row, column))
+        return true;
+    cell->text = bytes_of(text, (size_t)PQgetlength(result, row, column));
+    if (cell->kind != CELL_BYTES)
+        return true;
+    uint8_t *bytes = PQunescapeBytea(cell->text.data, &cell->text.size);
+    if (bytes == NULL)
+        return false;
+    memcpy(text, bytes, cell->text.size); /* shorter than the text */
+    PQfreemem(bytes);
+    return true;
+}
+
+static bool rows_take(struct pipeline *pipeline, const PGresult *result,
+                      struct statement *statement)
+{
+    const int columns = PQnfields(result);
+    for (int row = 0; row < PQntuples(result); row++) {
+        if (statement->returned == 0)
+            pipeline->cells =
+                arena_array(&pipeline->connection->arena, columns + 1, sizeof(struct cell));
+        for (int i = 0; i < columns; i++)
+            if (pipeline->cells == NULL || !cell_read(result, row, i, &pipeline->cells[i]))
+                return failure_no_memory(pipeline->failure);
+        if (!row_append(pipeline->batch, statement, pipeline->cells, columns, pipeline->failure))
+            return false;
+    }
+    return true;
+}
+
+/* Reads the results of one command, and returns the last one, or NULL after any failure. The rows
+ * go to `statement`, which may be NULL. */
+static PGresult *command_read(struct pipeline *pipeline, struct statement *statement)
+{
+    PGresult *last = NULL, *result;
+    if (statement != NULL)
+        (void)PQsetSingleRowMode(pipeline->handle);
+    while (!pipeline->connection->is_broken && (result = PQgetResult(pipeline->handle)) != NULL) {
+        const ExecStatusType status = PQresultStatus(result);
+        PQclear(last);
+        last = result;
+        if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK &&
+            status != PGRES_SINGLE_TUPLE) {
+            pipeline_fail(pipeline, result);
+        } else if (statement != NULL && !rows_take(pipeline, result, statement)) {
+            pipeline->has_failed = pipeline->connection->is_broken = true;
+            connection_interrupt(pipeline->connection, FAILURE_TOO_LARGE); /* drops further rows */
+        }
+        pipeline->connection->is_broken |= PQstatus(pipeline->handle) != CONNECTION_OK;
+    }
+    if (last == NULL)
+        pipeline_fail(pipeline, NULL);
+    if (!pipeline->has_failed)
+        return last;
+    PQclear(last);
+    return NULL;
+}
+
+/* Sends what is queued, and reads the results. `trailer` commands follow the statements, and
+ * *last_out gets the result of the last of them. */
+static bool pipeline_flush(struct pipeline *pipeline, size_t trailer, PGresult **last_out)
+{
+    struct batch *batch = pipeline->batch;
+    *last_out = NULL;
+    if (!pipeline->connection->is_broken && !PQpipelineSync(pipeline->handle))
+        pipeline_fail(pipeline, NULL);
+    for (; pipeline->preamble > 0; pipeline->preamble--)
+        PQclear(command_read(pipeline, NULL));
+    for (size_t i = batch->completed; i < pipeline->sent; i++) {
+        struct statement *statement = batch->statements[i];
+        PGresult *result = command_read(pipeline, statement);
+        if (result == NULL)
+            continue;
+        statement->row_count =
+            statement->returned > 0 ? statement->returned : strtoull(PQcmdTuples(result), NULL, 10);
+        batch->completed++;
+        PQclear(result);
+    }
+    for (; trailer > 0; trailer--) {
+        PQclear(*last_out);
+        *last_out = command_read(pipeline, NULL);
+    }
+    PGresult *sync = pipeline->connection->is_broken ? NULL : PQgetResult(pipeline->handle);
+    if (PQresultStatus(sync) != PGRES_PIPELINE_SYNC) {
+        pipeline_fail(pipeline, sync);
+        pipeline->connection->is_broken = true;
+    }
+    PQclear(sync);
+    return !pipeline->has_failed;
+}
+
+/* ---- statements ---- */
+
+/* Takes the result of one of libpq's functions that queue a command. */
+static bool is_queued(struct pipeline *pipeline, int result)
+{
+    if (result != 1)
+        pipeline_fail(pipeline, NULL);
+    return result == 1;
+}
+
+static bool command_send(struct pipeline *pipeline, const char *sql)
+{
+    return is_queued(pipeline,
+                     PQsendQueryParams(pipeline->handle, sql, 0, NULL, NULL, NULL, NULL, 0));
+}
+
+static bool begin_send(struct pipeline *pipeline)
+{
+    char settings[400];
+    snprintf(settings, sizeof settings,
+             "select set_config('statement_timeout','%u',true),"
+             "set_config('idle_in_transaction_session_timeout','%u',true),"
+             "set_config('timezone','UTC',true),set_config('datestyle','ISO',true),"
+             "set_config('extra_float_digits','3',true)",
+             pipeline->connection->timeout_ms, connection_idle_ms(pipeline->connection));
+    pipeline->preamble = 2;
+    return command_send(pipeline, pipeline->batch->is_read_only ? "begin read only" : "begin") &&
+           command_send(pipeline, settings);
+}
+
+/* A string can stand for text, bytes, JSON or a time, and a list for JSON or an array. */
+static bool is_ambiguous(const struct parameter *parameter)
+{
+    const enum value_kind kind = value_kind_of(parameter->value);
+    return parameter->type == PARAMETER_AUTO && (kind == VALUE_STRING || kind == VALUE_ARRAY);
+}
+
+static enum parameter_type type_of(const struct parameter *parameter, Oid described)
+{
+    if (parameter->type == PARAMETER_AUTO && value_kind_of(parameter->value) == VALUE_BINARY)
+        return PARAMETER_BYTES;
+    if (!is_ambiguous(parameter))
+        return parameter->type;
+    if (described == OID_JSON || described == OID_JSONB)
+        return PARAMETER_JSON;
+    if (described == OID_BYTEA)
+        return PARAMETER_BYTES;
+    if (described == OID_TIMESTAMP) /* PostgreSQL would ignore the offset */
+        return PARAMETER_TIMESTAMP;
+    return value_kind_of(parameter->value) == VALUE_ARRAY && described != OID_TEXT &&
+                   described != OID_VARCHAR
+               ? PARAMETER_ARRAY
+               : PARAMETER_TEXT;
+}
+
+/* The arrays that libpq takes. */
+struct bindings {
+    Oid *types;
+    const char **values;
+    int *sizes, *formats;
+};
+
+static bool bindings_fill(struct pipeline *pipeline, const struct statement *statement,
+                          const PGresult *description, const struct bindings *bindings,
+                          struct failure *failure)
+{
+    if (description != NULL && (size_t)PQnparams(description) != statement->parameter_count)
+        return failure_set(failure, FAILURE_INVALID, "it takes %d parameters, but has %zu",
+                           PQnparams(description), statement->parameter_count);
+    for (size_t i = 0; i < statement->parameter_count; i++) {
+        const enum parameter_type type = type_of(
+            &statement->parameters[i], description != NULL ? PQparamtype(description, (int)i) : 0);
+        struct bytes encoded;
+        if (!parameter_encode(statement, i, type, &pipeline->connection->arena, &encoded, failure))
+            return false;
+        bindings->values[i] = (const char *)encoded.data;
+        bindings->sizes[i] = (int)encoded.size;
+        bindings->formats[i] = type == PARAMETER_BYTES;
+        if (type != PARAMETER_BYTES && encoded.size > 0 && memchr(encoded.data, 0, encoded.size))
+            return failure_set_state(failure, "22021",
+                                     "parameter %zu has a NUL character, which PostgreSQL cannot "
+                                     "store in text",
+                                     i + 1);
+    }
+    return true;
+}
+
+/* Fails the next statement, unless an earlier one fails first. */
+static bool statement_reject(struct pipeline *pipeline, const struct failure *failure)
+{
+    PGresult *none;
+    if (pipeline_flush(pipeline, 0, &none))
+        *pipeline->failure = *failure;
+    return false;
+}
+
+static bool statement_send(struct pipeline *pipeline, const struct statement *statement)
+{
+    struct arena *arena = &pipeline->connection->arena;
+    PGconn *handle = pipeline->handle;
+    const int count = (int)statement->parameter_count;
+    const struct bindings bindings = {arena_array(arena, count + 1, sizeof(Oid)),
+                                      (const char **)arena_array(arena, count + 1, sizeof(char *)),
+                                      arena_array(arena, count + 1, sizeof(int)),
+                                      arena_array(arena, count + 1, sizeof(int))};
+    struct failure failure;
+    PGresult *description = NULL;
+    bool is_described = false;
+    if (!bindings.types || !bindings.values || !bindings.sizes || !bindings.formats)
+        return failure_no_memory(&failure) || statement_reject(pipeline, &failure);
+    for (int i = 0; i < count; i++) {
+        is_described |= is_ambiguous(&statement->parameters[i]);
+        bindings.types[i] =
+            type_of(&statement->parameters[i], 0) == PARAMETER_BYTES ? OID_BYTEA : 0;
+    }
+    const bool is_ready =
+        !is_described ||
+        (is_queued(pipeline, PQsendPrepare(handle, "", statement->sql, count, bindings.types)) &&
+         is_queued(pipeline, PQsendDescribePrepared(handle, "")) &&
+         pipeline_flush(pipeline, 2, &description));
+    const bool is_bound =
+        is_ready && bindings_fill(pipeline, statement, description, &bindings, &failure);
+    PQclear(description);
+    if (!is_bound)
+        return is_ready && statement_reject(pipeline, &failure);
+    pipeline->sent++;
+    return is_queued(pipeline,
+                     is_described
+                         ? PQsendQueryPrepared(handle, "", count, bindings.values, bindings.sizes,
+                                               bindings.formats, 0)
+                         : PQsendQueryParams(handle, statement->sql, count, bindings.types,
+                                             bindings.values, bindings.sizes, bindings.formats, 0));
+}
+
+static bool postgresql_run(struct connection *connection, struct batch *batch,
+                           struct failure *failure)
+{
+    struct pipeline pipeline = {.connection = connection,
+                                .handle = ((struct postgresql *)connection)->handle,
+                                .batch = batch,
+                                .failure = failure};
+    PGresult *commit;
+    if (batch->begins && !begin_send(&pipeline))
+        return false;
+    for (size_t i = 0; i < batch->count; i++)
+        if (!statement_send(&pipeline, batch->statements[i]))
+            return false;
+    if (batch->commits && !command_send(&pipeline, "commit"))
+        return false;
+    bool has_succeeded = pipeline_flush(&pipeline, batch->commits, &commit);
+    /* COMMIT succeeds in a failed transaction, with another tag. */
+    if (has_succeeded && batch->commits && strcmp(PQcmdStatus(commit), "COMMIT") != 0)
+        has_succeeded = failure_set_state(failure, "25P02", "the transaction was rolled back");
+    PQclear(commit);
+    return has_succeeded;
+}
+
+const struct driver postgresql_driver = {DIALECT_POSTGRESQL, postgresql_open, postgresql_run,
+                                         postgresql_close};

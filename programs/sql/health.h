@@ -1,0 +1,24 @@
+/* Checks the databases and the cluster on a thread, and serves /metrics, /livez and /readyz. */
+#ifndef PAWL_SQL_HEALTH_H
+#define PAWL_SQL_HEALTH_H
+
+#include "programs/common/monitor/monitor.h"
+#include "programs/sql/service.h"
+
+struct health {
+    struct service *service;
+    struct pawl *pawl;
+    struct monitor monitor;
+    pthread_t thread;
+    _Atomic bool is_running;
+    pthread_mutex_t mutex;
+    struct pawl_diag problem; /* empty if the last round of checks succeeded */
+};
+
+/* `address` may be NULL, for the log alone. Call health_close also after a failure. */
+MUST_USE enum pawl_error health_open(struct health *health, struct service *service,
+                                     struct pawl *pawl, const char *address,
+                                     struct pawl_diag *diag);
+void health_close(struct health *health);
+
+#endif

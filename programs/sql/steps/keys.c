@@ -1,0 +1,31 @@
+#include "programs/sql/steps/keys.h"
+
+const struct key_statements key_statements[DIALECT_COUNT] = {
+    [DIALECT_POSTGRESQL] =
+        {
+            .schema =
+                "create table if not exists pawl_steps (\n"
+                "    step_key bytea primary key, -- SHA-256 of the idempotency key\n"
+                "    result text, -- JSON; null: a compensation has barred the step\n"
+                "    created_at timestamptz not null default now()\n"
+                ");\n"
+                "create index if not exists pawl_steps_created_at on pawl_steps (created_at);\n",
+            .claim = "insert into pawl_steps (step_key) values ($1)",
+            .bar = "insert into pawl_steps (step_key) values ($1) on conflict do nothing",
+            .store = "update pawl_steps set result = $1 where step_key = $2",
+            .find = "select result from pawl_steps where step_key = $1",
+        },
+    [DIALECT_MARIADB] =
+        {
+            .schema = "create table if not exists pawl_steps (\n"
+                      "    step_key binary(32) primary key, -- SHA-256 of the idempotency key\n"
+                      "    result longtext, -- JSON; null: a compensation has barred the step\n"
+                      "    created_at datetime not null default current_timestamp, -- UTC\n"
+                      "    index pawl_steps_created_at (created_at)\n"
+                      ") engine = InnoDB, character set = utf8mb4;\n",
+            .claim = "insert into pawl_steps (step_key) values (?)",
+            .bar = "insert ignore into pawl_steps (step_key) values (?)",
+            .store = "update pawl_steps set result = ? where step_key = ?",
+            .find = "select result from pawl_steps where step_key = ?",
+        },
+};

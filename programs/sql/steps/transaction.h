@@ -1,0 +1,56 @@
+/* The transaction of a step, which commits at most once for each idempotency key.
+ *
+ * 1. It first inserts the key. A concurrent attempt waits for that row, and a later one finds it
+ *    and returns the stored result.
+ * 2. The result is checked against pawl's limits and stored before the commit.
+ * 3. A conflict or a lost connection restarts the transaction. If the reply to a commit is lost, it
+ *    restarts until the database has told the outcome, or the step is cancelled.
+ * 4. With a barrier, a compensation also inserts the key of its step. If that key was absent, the
+ *    step has not committed and now never can, so the compensation has nothing to do.
+ */
+#ifndef PAWL_SQL_TRANSACTION_H
+#define PAWL_SQL_TRANSACTION_H
+
+#include "programs/sql/database/pool.h"
+
+enum { STATEMENTS_MAX = 100 };
+
+enum step_outcome {
+    OUTCOME_COMMITTED,
+    OUTCOME_REPLAYED,
+    OUTCOME_SKIPPED, /* by the barrier */
+    OUTCOME_READ,
+    OUTCOME_FAILED,
+    OUTCOME_CANCELLED,
+    OUTCOME_COUNT,
+};
+
+struct transaction {
+    struct pool *pool;
+    const char *key;
+    bool is_read_only, has_barrier;
+    struct watch watch; /* transaction_run sets the deadline */
+    /* Does the work with transaction_execute, and appends one value to `result`. It runs again
+     * after each restart. On a failure, it fills in `failure` and returns false. */
+    bool (*body)(struct transaction *transaction, struct buffer *result);
+    void *user;
+
+    struct failure failure;
+    uint32_t restarts;
+
+    /* Of the current attempt. */
+    struct connection *connection;
+    bool has_begun, is_duplicate;
+    bool is_in_doubt; /* an earlier attempt may have committed */
+};
+
+/* Appends the step's result to `result`, unless the outcome is a failure or a cancellation. */
+enum step_outcome transaction_run(struct transaction *transaction, struct buffer *result);
+
+/* For the body: runs up to STATEMENTS_MAX statements, or none. The first call also begins the
+ * transaction and inserts the key. *completed_out is the index of the statement that failed,
+ * `count` on success, and SIZE_MAX if the failure came before the statements. */
+bool transaction_execute(struct transaction *transaction, struct statement *statements,
+                         size_t count, size_t *completed_out);
+
+#endif

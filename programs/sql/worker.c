@@ -1,0 +1,77 @@
+#include "programs/sql/worker.h"
+
+#include <stdio.h>
+
+#include "programs/sql/service.h"
+#include "programs/sql/steps/statements.h"
+
+static const struct {
+    const char *type, *title; /* the title is for failures without a SQLSTATE */
+} problems[] = {
+    [FAILURE_CONNECTION] = {"communication", NULL},
+    [FAILURE_CONFLICT] = {"communication", NULL},
+    [FAILURE_BUSY] = {"communication", NULL},
+    [FAILURE_TIMEOUT] = {"timeout", NULL},
+    [FAILURE_DUPLICATE] = {"validation", NULL},
+    [FAILURE_DATA] = {"validation", NULL},
+    [FAILURE_AUTHENTICATION] = {"authentication", NULL},
+    [FAILURE_AUTHORIZATION] = {"authorization", NULL},
+    [FAILURE_MISSING_TABLE] = {"configuration", NULL},
+    [FAILURE_INVALID] = {"configuration", NULL},
+    [FAILURE_ROW_COUNT] = {"validation", "Unexpected row count"},
+    [FAILURE_TOO_LARGE] = {"runtime", "Result too large"},
+    [FAILURE_OTHER] = {"runtime", NULL},
+};
+
+static bool is_cancelled(void *user)
+{
+    const struct running *running = user;
+    return pawl_task_is_withdrawn(running->task) || ending_now_ms() >= running->ending.at_ms;
+}
+
+static void failure_report(struct pawl_task *task, const struct failure *failure)
+{
+    char title[16], detail[sizeof failure->text + 200];
+    snprintf(title, sizeof title, "SQLSTATE %s", failure->sqlstate);
+    snprintf(detail, sizeof detail, "%s: %s; this attempt committed nothing", pawl_task_type(task),
+             failure->text);
+    const struct pawl_problem problem = {
+        .size = sizeof problem,
+        .type = problems[failure->kind].type,
+        .title = failure->sqlstate[0] != '\0' ? title : problems[failure->kind].title,
+        .detail = detail,
+        .is_final = !failure_is_transient(failure)};
+    (void)pawl_task_fail_as(task, &problem, NULL);
+}
+
+enum pawl_task_state step_handle(struct pawl_task *task, void *user)
+{
+    struct service *service = user;
+    struct database *database = service_find(service, pawl_task_type(task));
+    struct running running;
+    struct transaction transaction = {.pool = &database->pool,
+                                      .key = pawl_task_idempotency_key(task),
+                                      .watch = {.is_cancelled = is_cancelled, .user = &running}};
+    struct arena arena = {0};
+    struct buffer result = {0};
+    size_t size;
+    const void *input = pawl_task_input_msgpack(task, &size);
+    if (!running_begin(&service->running, &running, task)) {
+        (void)pawl_task_fail(task, "communication", 0, "no file descriptor is left", false);
+        return PAWL_TASK_DONE;
+    }
+    const enum step_outcome outcome = statements_read(bytes_of(input, size), &arena, &transaction)
+                                          ? transaction_run(&transaction, &result)
+                                          : OUTCOME_FAILED;
+    running_end(&service->running, &running);
+    database->steps[outcome]++;
+    database->restarts += transaction.restarts;
+    if (outcome == OUTCOME_FAILED)
+        failure_report(task, &transaction.failure);
+    else if (outcome == OUTCOME_CANCELLED ||
+             pawl_task_complete_msgpack(task, result.data, result.size, NULL) != PAWL_OK)
+        (void)pawl_task_hand_over(task); /* the next worker finds the key if it has committed */
+    buffer_done(&result);
+    arena_done(&arena);
+    return PAWL_TASK_DONE;
+}

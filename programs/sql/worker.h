@@ -1,0 +1,10 @@
+/* Runs the steps of the type sql.NAME, and reports their outcomes. */
+#ifndef PAWL_SQL_WORKER_H
+#define PAWL_SQL_WORKER_H
+
+#include "client/pawl.h"
+
+/* A pawl_handler. `service` is a struct service. */
+enum pawl_task_state step_handle(struct pawl_task *task, void *service);
+
+#endif

@@ -1,0 +1,253 @@
+"""`call: sql.NAME` on real servers: results, values, errors, limits and the barrier."""
+import base64
+import contextlib
+import json
+import re
+
+import pytest
+
+from cluster import wait_until
+from databases import PASSWORD, SERVERS, SqlService, sql_task
+
+RETRY = {'retry': {'limit': {'attempt': {'count': 1}}}}
+BLOB = base64.b64encode(bytes(range(256))).decode()
+DOCUMENT = {'a': [1, None, 'é"', 2 ** 63 + 1, 0.1], 'b': {'c': True}}
+
+
+class Shop(SqlService):
+    def __init__(self, test, dialect):
+        self.server = server = SERVERS[dialect](test)
+        self.is_postgresql = dialect == 'postgresql'
+        test.cluster(1).form()
+        super().__init__(test, {
+            'shop': {'url': server.url()}, 'hasty': {'url': server.url(), 'timeout': '1s'},
+            'single': {'url': server.url(), 'connections': 1},
+            'rotated': {'url': server.url('wrong-hunter2')}})
+        server.script('create table stock (sku varchar(40) primary key, n int check (n >= 0));\n'
+                      "insert into stock values ('a', 10), ('b', 10);\n")
+        self.start()
+
+    def pick(self, postgresql, mariadb):
+        return postgresql if self.is_postgresql else mariadb
+
+    def sql(self, text):
+        return self.pick(text, re.sub(r'\$\d+', '?', text))
+
+    def take(self, count, sku='a', **more):
+        return {'sql': self.sql('update stock set n = n - $1 where sku = $2'),
+                'parameters': [count, sku], **more}
+
+    def stock(self):
+        return dict(self.server.query('select sku, n from stock'))
+
+    def rows(self, *statements, **options):
+        return self.result(sql_task(*statements, **options))['results'][-1]['rows']
+
+    def fails(self, task, kind, text, attempts=1):
+        """Under a retry policy, and without an effect."""
+        before = self.stock(), self.metric('pawl_sql_steps_total', outcome='failed')
+        error = self.error({'try': [{'step': {'call': task['call']}}], 'catch': RETRY},
+                           task['with'])
+        assert error['type'] == kind and text in error['detail'], error
+        assert (self.stock(), self.metric('pawl_sql_steps_total', outcome='failed') - attempts) == (
+            before), error
+        assert 'hunter2' not in json.dumps(error)
+        return error
+
+
+def check_results(shop):
+    shop.fails(sql_task(shop.take(1)), 'configuration', 'pawl_steps is missing; create it with')
+    assert shop.rows('select count(*) as n from stock', readOnly=True) == [{'n': 2}]
+    shop.server.create_schema()
+    shop.server.create_schema()
+    hostile = "a'; drop table stock; -- \\ 🎉"
+    assert shop.result(sql_task(
+        shop.take(3, expect={'rows': 1}), shop.take(0, 'b'), shop.take(1, hostile),
+        (shop.sql('/* note */ (select sku, n, $1 as t from stock order by sku)'), hostile),
+        'select n from stock where n < 0;')) == {'results': [
+            {'rowCount': 1, 'rows': []}, {'rowCount': 1, 'rows': []}, {'rowCount': 0, 'rows': []},
+            {'rowCount': 2, 'rows': [{'sku': 'a', 'n': 7, 't': hostile},
+                                     {'sku': 'b', 'n': 10, 't': hostile}]},
+            {'rowCount': 0, 'rows': []}]}
+    assert shop.server.query('select count(*) from pawl_steps') == [(1,)]
+    assert shop.rows((shop.sql('insert into stock values ($1, $2) returning n'), 'c', 4)) == [
+        {'n': 4}]
+
+
+def check_values(shop):
+    shop.server.script(shop.pick(
+        'create table v (d numeric(30, 2), i bigint, t timestamptz, l timestamp, y date, j jsonb, '
+        "b bytea, f float8, r real, s text, o boolean);\n"
+        "alter user shop set timezone = 'EST5EDT';\n"
+        "alter user shop set datestyle = 'German';\nalter user shop set extra_float_digits = 0;\n",
+        'create table v (d decimal(30, 2), i bigint, t timestamp(6) null, l datetime(6), y date, '
+        'j json, b blob, f double, r float, s text, o boolean);\n'))
+    insert = {'sql': shop.sql(
+        'insert into v values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)')}
+    if not shop.is_postgresql:
+        insert['types'] = ['decimal', 'auto', 'timestamp', 'timestamp', 'auto', 'json', 'bytes',
+                           *4 * ['auto']]
+    first = {'d': '12345678901234567890.12', 'i': -2 ** 63, 't': '2026-03-01T10:00:00.123456Z',
+             'l': '1969-12-31T23:59:59.5', 'y': '2026-02-28', 'j': DOCUMENT, 'b': BLOB,
+             'f': 0.1 + 0.2, 'r': 0.1, 's': '🎉' * 100, 'o': shop.pick(True, 1)}
+    second = {**first, 'd': '-0.10', 'i': 2 ** 53 + 1, 't': '2026-03-01T00:00:00Z', 'j': '123',
+              'l': '2026-03-01T00:00:00', 'b': '', 'f': 1e-300, 's': '', 'o': shop.pick(False, 0)}
+    zoned = {**second, 't': '2026-03-01T02:00:00+02:00', 'l': '2026-02-28T19:00:00-05:00'}
+    for given, expected in ((first, first), (zoned, second), 2 * [dict.fromkeys(first)]):
+        # A new connection has the user's unusual defaults.
+        assert shop.rows('delete from v', {**insert, 'parameters': list(given.values())},
+                         'select * from v', resource='single') == [expected]
+        if given is first:
+            (blob, document), = shop.server.query('select b, j from v')
+            assert bytes(blob) == bytes(range(256))
+            assert (document if shop.is_postgresql else json.loads(document)) == DOCUMENT
+    long = '{"n": [12345678901234567890.12, 1.50, 123456789012345678901, "1e999"]}'
+    assert shop.rows(f"update v set j = '{long}'", 'select j from v') == [
+        {'j': {'n': ['12345678901234567890.12', 1.5, '123456789012345678901', '1e999']}}]
+    assert shop.rows("update v set d = '12345678901234567890.12'", {
+        'sql': shop.sql('select d + $1 + $2 as d from v'), 'types': ['decimal', 'auto'],
+        'parameters': ['1000000000000000.01', 0.1]}) == [{'d': '12346678901234567890.23'}]
+    if shop.is_postgresql:
+        assert shop.rows(('select to_jsonb($1::text[]) as a, $2::float8 as f, $3::timestamptz as t',
+                          ['a"\\,', None, 'NULL'], 'NaN', 'infinity')) == [
+            {'a': ['a"\\,', None, 'NULL'], 'f': 'NaN', 't': 'infinity'}]
+        shop.fails(sql_task(shop.take(1), shop.take(1, 'a\0b')), 'validation', 'statement 2: param')
+    else:
+        assert shop.rows(("select cast(? as unsigned) as u, x'00ff' as b", 2 ** 64 - 1)) == [
+            {'u': 2 ** 64 - 1, 'b': 'AP8='}]
+    for name, why in (('bytes', 'base64'), ('decimal', 'decimal number')):
+        invalid = {'sql': shop.sql('select $1'), 'parameters': ['1 or 2'], 'types': [name]}
+        shop.fails(sql_task(shop.take(1), invalid), 'validation', why)
+
+
+def check_errors(shop):
+    def raised(state):
+        return shop.pick(f"do $$ begin raise using errcode = '{state}'; end $$",
+                         f'select raise_{state}()')
+    for state in () if shop.is_postgresql else ('53200', '45000'):
+        shop.server.query(f'create function raise_{state}() returns int begin '
+                          f"signal sqlstate '{state}'; return 0; end")
+    for statement, kind, state, attempts in (
+            ("insert into stock values ('b', 1)", 'validation', shop.pick('23505', '23000'), 1),
+            (shop.take(99), 'validation', shop.pick('23514', '23000'), 1),
+            ('select from from', 'configuration', shop.pick('42601', '42000'), 1),
+            ('select * from absent', 'configuration', shop.pick('42P01', '42S02'), 1),
+            (shop.pick('select * from pg_authid', 'select * from mysql.user'), 'authorization',
+             shop.pick('42501', '42000'), 1),
+            (raised('45000'), 'runtime', '45000', 1),
+            (raised('53200'), 'communication', '53200', 2)):
+        error = shop.fails(sql_task(shop.take(1), statement), kind, 'statement 2: ', attempts)
+        assert error['title'] == f'SQLSTATE {state}' and state in error['detail'], error
+    shop.fails(sql_task(shop.take(1), shop.take(1, 'z', expect={'rows': 1}), shop.take(99)),
+               'validation', 'statement 2: expected 1 row, but found 0')
+    shop.fails(sql_task(shop.take(1), readOnly=True), 'configuration', '25006')
+    for ending in ('commit', ' /* /* */ select */ END', '-- select\nRollback', ';commit',
+                   'set autocommit = 1', 'select 1; commit', '/*!commit*/ select 1; select 1',
+                   shop.pick('do $$ begin commit; end $$', 'create table t (n int)'),
+                   shop.pick("prepare transaction 'x'", 'call p()')):
+        shop.fails(sql_task(shop.take(1), ending, shop.take(99)), 'configuration', 'statement 2')
+    for task, why in ((sql_task(), 'at least one'),
+                      (sql_task('select 1', readonly=1), "'readonly'"),
+                      (sql_task(*101 * ['select 1']), 'at most 100'),
+                      (sql_task('select 1 as a, 2 as a'), "named 'a'"),
+                      (sql_task('select 1', barrier=True), 'of a compensation'),
+                      (sql_task(shop.take(1, expect=1)), "'expect' must"),
+                      (sql_task(shop.take(1, parameters=[1])), 'parameters'),
+                      (sql_task((shop.pick('select ?', 'select $1'), 1)), 'this database uses')):
+        shop.fails(task, 'configuration', why)
+    numbers = shop.pick('generate_series(1, {}) as s (seq)', 'seq_1_to_{}')
+    for large in (f"select repeat('x', 1000) as x from {numbers.format(1000000)}",
+                  f'select seq from {numbers.format(50000)}'):  # too many values, in few bytes
+        error = shop.fails(sql_task(shop.take(1), large), 'runtime', 'return fewer rows')
+        assert error['title'] == 'Result too large'
+
+
+def check_password(shop):
+    error = shop.fails(sql_task('select 1', resource='rotated'), 'authentication', 'cannot connect')
+    assert error['title'] == shop.pick('SQLSTATE 28P01', 'SQLSTATE 28000')
+    unready = shop.test.pawl('health', f'http://{shop.address}')
+    assert unready.code == 1 and 'sql.rotated' in unready.err and 'hunter2' not in unready.err
+    assert shop.metric('pawl_sql_database_up', resource='sql.rotated') == 0
+    shop.test.write('rotated.url', shop.server.url())
+    shop.rows('select 1', resource='rotated')
+    wait_until('readiness', lambda: shop.test.pawl('health', f'http://{shop.address}').code == 0)
+    assert shop.metric('pawl_sql_database_up') == 4 and shop.metric('pawl_sql_ready') == 1
+
+
+def check_waiting(shop):
+    with contextlib.closing(shop.server.connect()) as other, other.cursor() as cursor:
+        cursor.execute('begin')
+        cursor.execute("update stock set n = n where sku = 'b'")
+        shop.fails(sql_task(shop.take(1), shop.take(1, 'b'), resource='hasty'), 'timeout', '', 2)
+
+        before, blocked = shop.stock(), "update stock set n = n - 1 where sku = 'b'"
+        workflow = shop.begin(sql_task(shop.take(1), blocked, resource='single'))
+        wait_until('the statement to wait', lambda: shop.server.active(blocked))
+        queued = shop.begin(sql_task('select 1', resource='single'))
+        assert shop.metric('pawl_sql_connections', resource='sql.single') <= 2
+        shop.test.pawl_ok('wf', 'terminate', workflow)
+        wait_until('the statement to be cancelled', lambda: not shop.server.active(blocked), 30)
+        assert shop.outcome(queued).code == 0 and shop.stock() == before
+        assert shop.metric('pawl_sql_steps_total', outcome='cancelled') == 1
+
+        # A deadlock. PostgreSQL ends the transaction that notices it, MariaDB the smaller one.
+        cursor.execute('insert into stock values ' + ','.join(f"('x{i}', 1)" for i in range(50)))
+        waits = "update stock set n = n - 1 where sku in ('b')"
+        while shop.metric('pawl_sql_transaction_retries_total', resource='sql.shop') == 0:
+            before = shop.stock()
+            workflow = shop.begin(sql_task(shop.take(1), waits))
+            wait_until('the statement to wait', lambda: shop.server.active(waits))
+            with contextlib.suppress(*shop.server.errors):
+                cursor.execute("update stock set n = n where sku = 'a'")
+            cursor.execute('rollback')
+            assert shop.outcome(workflow).code == 0
+            assert shop.stock() == {**before, 'a': before['a'] - 1, 'b': before['b'] - 1}
+            cursor.execute("update stock set n = 10 where sku in ('a', 'b')")
+            cursor.execute('begin')
+            cursor.execute("update stock set n = n where sku = 'b'")
+
+
+def check_barrier(shop):
+    failpoints, before = shop.test.failpoints, shop.stock()
+    task = {**sql_task(shop.take(2)), 'metadata': {'pawl': {
+        'compensate': sql_task(shop.take(-2), barrier=True),
+        'compensateOn': ['completed', 'unknown']}}}
+
+    def count(outcome):
+        return shop.metric('pawl_sql_steps_total', outcome=outcome)
+
+    for failpoint, skipped in (('sql.after_commit', 0), ('sql.before_begin', 1)):
+        failpoints.pause_at(failpoint)
+        workflow = shop.begin(task)
+        wait_until(failpoint, lambda: failpoints.is_reached(failpoint))  # noqa: B023
+        shop.test.pawl_ok('wf', 'cancel', workflow)
+        assert shop.outcome(workflow).code == 7
+        assert shop.stock() == before and count('skipped') == skipped
+        finished = shop.metric('pawl_sql_steps_total')
+        failpoints.resume(failpoint)
+        wait_until('the step to finish',
+                   lambda: shop.metric('pawl_sql_steps_total') > finished)  # noqa: B023
+        assert shop.stock() == before
+    assert shop.server.query('select count(*) from pawl_steps where result is null') == [(1,)]
+
+    # The engine abbreviates keys of more than 256 bytes, so that of a compensation first.
+    for size in (251, 252, 257):
+        name = 'n' * ((size - 50) // 2)
+        nested = {name + 'n' * (size % 2): {'do': [{name: task}]}}
+        failing = {'stop': {'raise': {'error': {'type': 'runtime', 'status': 500}}}}
+        definition = shop.deploy([nested, failing], {'metadata': {'pawl': {
+            'onFault': 'compensate'}}})
+        outcome = shop.test.pawl('wf', 'start', definition, '--wait')
+        assert outcome.code == 7 and ('of 252 bytes' in str(outcome)) == (size == 252), outcome
+        assert shop.stock() == before and count('skipped') == 1
+
+
+@pytest.mark.parametrize('dialect', SERVERS)
+def case_steps_on_a_server(test, dialect):
+    shop = Shop(test, dialect)
+    for check in (check_results, check_values, check_errors, check_password, check_waiting,
+                  check_barrier):
+        check(shop)
+    shop.program.terminate()
+    assert shop.program.wait() == 0
+    assert PASSWORD[:7] not in shop.program.log()

@@ -1,0 +1,333 @@
+"""PostgreSQL and MariaDB servers on loopback, and a cluster with `pawl sql serve` for them."""
+import contextlib
+import glob
+import json
+import os
+import pwd
+import re
+import select
+import shutil
+import signal
+import socket
+import stat
+import subprocess
+import tempfile
+import threading
+import urllib.request
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import psycopg2
+import pymysql
+
+from cluster import ROOT, Failed, Outcome, Program, Test, free_ports, wait_until
+
+PASSWORD = 'hunter2@/?x'
+ENCODED_PASSWORD = 'hunter2%40%2F%3Fx'
+Json = Any
+
+
+class Server:
+    """A server with the empty database `shop`, which the user `shop` owns. It never calls fsync,
+    so it survives `kill -9` but no power cut."""
+
+    dialect: str
+    errors: tuple[type[Exception], ...]
+
+    def __init__(self, test: Test, *options: str) -> None:
+        self.test, self.options, self.port = test, options, free_ports(1)[0]
+        self.directory = Path(tempfile.mkdtemp(prefix=f'pawl-{self.dialect}.'))
+        test.defer(shutil.rmtree, self.directory, True)
+        self.data = self.directory / 'data'
+        self.prefix: list[str] = []
+        if os.geteuid() == 0:  # PostgreSQL does not run as root
+            user = pwd.getpwnam('nobody')
+            os.chown(self.directory, user.pw_uid, user.pw_gid)
+            self.prefix = ['setpriv', f'--reuid={user.pw_uid}', f'--regid={user.pw_gid}',
+                           '--clear-groups', '--pdeathsig=KILL']
+        self.initialize()
+        self.start()
+        test.defer(self.stop)
+
+    def initialize(self) -> None:
+        raise NotImplementedError
+
+    def words(self) -> list[str]:
+        raise NotImplementedError
+
+    def connect(self) -> Any:
+        """Returns a DB-API connection with autocommit, and with the placeholder %s."""
+        raise NotImplementedError
+
+    def url(self, password: str = ENCODED_PASSWORD, port: int = 0, database: str = 'shop') -> str:
+        return f'{self.dialect}://shop:{password}@127.0.0.1:{port or self.port}/{database}'
+
+    def _run(self, *words: str, stdin: str = '') -> None:
+        ended = subprocess.run([*self.prefix, *words], input=stdin, capture_output=True, text=True,
+                               cwd=self.directory, check=False)
+        assert ended.returncode == 0, ended
+
+    def start(self) -> None:
+        self.program = Program(self.dialect, [*self.prefix, *self.words(), *self.options],
+                               self.test.path(f'{self.dialect}-{self.port}.log'))
+        wait_until(f'{self.dialect} to accept connections', self._answers)
+
+    def _answers(self) -> bool:
+        assert self.program.is_running(), self.program.log()
+        try:
+            return self.query('select 1') == [(1,)]
+        except self.errors as error:
+            raise Failed(str(error)) from None
+
+    def _signal(self, number: int) -> list[str]:
+        """Signals the server and its child processes, and returns the IDs of those."""
+        self.program.pause()  # so that it starts no further child
+        children = subprocess.run(['pgrep', '-P', str(self.program.pid)], capture_output=True,
+                                  text=True, check=False).stdout.split()
+        for pid in (*children, self.program.pid):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(int(pid), number)
+        return children
+
+    def freeze(self) -> None:
+        self._signal(signal.SIGSTOP)
+
+    def thaw(self) -> None:
+        self._signal(signal.SIGCONT)
+
+    def kill(self) -> None:
+        children = self._signal(signal.SIGKILL)
+        self.program.wait()
+        wait_until('the backends to exit', lambda: not any(map(_has_memory, children)))
+
+    def stop(self) -> None:
+        if self.program.is_running():
+            self.kill()
+
+    def query(self, sql: str, *parameters: object) -> list[tuple[Any, ...]]:
+        with contextlib.closing(self.connect()) as connection, connection.cursor() as cursor:
+            cursor.execute(sql, parameters or None)
+            return list(cursor.fetchall()) if cursor.description else []
+
+    def script(self, text: str) -> None:
+        """Runs statements that each end with a semicolon at the end of a line."""
+        for statement in filter(str.strip, f'{text}\n'.split(';\n')):
+            self.query(statement)
+
+    def create_schema(self) -> None:
+        self.script(self.test.pawl_ok('sql', 'schema', self.dialect).out)
+
+    def active(self, text: str) -> int:
+        """Returns the number of other sessions that are running a statement with this text."""
+        raise NotImplementedError
+
+
+def _has_memory(pid: str) -> bool:
+    try:
+        return bool(Path(f'/proc/{pid}/maps').read_bytes())
+    except PermissionError:  # without CAP_SYS_PTRACE; a process that has exited has no command line
+        with contextlib.suppress(OSError):
+            return bool(Path(f'/proc/{pid}/cmdline').read_bytes())
+    except OSError:
+        pass
+    return False
+
+
+class PostgreSQL(Server):
+    dialect, errors = 'postgresql', (psycopg2.OperationalError,)
+
+    def initialize(self) -> None:
+        tree = Path(ROOT, 'build', 'tools', 'postgresql').resolve()
+        assert tree.exists(), f'{tree} is missing; run scripts/install --tests'
+        if self.prefix and not all(path.stat().st_mode & stat.S_IXOTH
+                                   for path in (tree, *tree.parents)):
+            tree = Path(shutil.copytree(tree, self.directory / 'programs', symlinks=True))
+        self.bin, = glob.glob(f'{tree}/usr/lib/postgresql/*/bin')
+        self._run(f'{self.bin}/initdb', '--no-sync', '--no-locale', '--encoding=UTF8',
+                  '--username=postgres', '--auth=scram-sha-256', f'--pwfile={self._password()}',
+                  str(self.data))
+        self._run(f'{self.bin}/postgres', '--single', '-F', '-D', str(self.data), 'postgres',
+                  stdin=f"create user shop password '{PASSWORD}'\n"
+                        'create database shop owner shop\n')
+
+    def _password(self) -> Path:
+        path = self.directory / 'password'
+        path.write_text(PASSWORD)
+        path.chmod(0o644)
+        return path
+
+    def words(self) -> list[str]:
+        return [f'{self.bin}/postgres', '-D', str(self.data), '-p', str(self.port), '-F',
+                '--listen_addresses=127.0.0.1', '--unix_socket_directories=', '--jit=off',
+                '--dynamic_shared_memory_type=mmap', '--shared_buffers=32MB']
+
+    def connect(self) -> Any:
+        connection = psycopg2.connect(self.url())
+        connection.autocommit = True
+        return connection
+
+    def stop(self) -> None:
+        if self.program.is_running():  # SIGKILL would leave a segment of shared memory
+            self.thaw()
+            self.program.process.send_signal(signal.SIGQUIT)
+            self.program.wait()
+
+    def active(self, text: str) -> int:
+        return len(self.query("select 1 from pg_stat_activity where state = 'active' and "
+                              'pid <> pg_backend_pid() and position(%s in query) > 0', text))
+
+
+class MariaDB(Server):
+    dialect, errors = 'mariadb', (pymysql.err.OperationalError,)
+
+    def __init__(self, test: Test, *options: str, certificate: Path | None = None) -> None:
+        self.certificate = certificate  # its key has the suffix .key
+        super().__init__(test, *options)
+
+    def initialize(self) -> None:
+        for option, suffix in (('cert', '.pem'), ('key', '.key')) if self.certificate else ():
+            assert self.certificate is not None
+            copy = Path(shutil.copy(self.certificate.with_suffix(suffix), self.directory))
+            copy.chmod(0o644)
+            self.options += (f'--ssl-{option}={copy}',)
+        setup = self.directory / 'setup.sql'
+        setup.write_text('create database if not exists shop character set utf8mb4;\n'
+                         f"create user if not exists shop@'%' identified by '{PASSWORD}';\n"
+                         "grant all on shop.* to shop@'%';\n")
+        setup.chmod(0o644)
+        self._run('mariadb-install-db', *self._storage(), '--skip-test-db', '--skip-name-resolve')
+
+    def _storage(self) -> list[str]:
+        return ['--no-defaults', f'--datadir={self.data}', f'--tmpdir={self.directory}',
+                '--innodb-log-file-size=8M', '--innodb-buffer-pool-size=32M', '--debug-no-sync',
+                '--innodb-flush-log-at-trx-commit=2', '--loose-innodb-flush-method=nosync',
+                '--innodb-use-native-aio=0']
+
+    def words(self) -> list[str]:
+        return ['/usr/sbin/mariadbd', *self._storage(), f'--port={self.port}',
+                '--bind-address=127.0.0.1', f'--socket={self.directory}/socket',
+                '--skip-name-resolve', f'--init-file={self.directory}/setup.sql']
+
+    def connect(self) -> Any:
+        return pymysql.connect(host='127.0.0.1', port=self.port, user='shop', password=PASSWORD,
+                               database='shop', autocommit=True)
+
+    def active(self, text: str) -> int:
+        return len(self.query('select 1 from information_schema.processlist where '
+                              'id <> connection_id() and locate(%s, info) > 0', text))
+
+
+class CommitCutter:
+    """A TCP relay to a server without TLS. It can cut the connection at the next commit."""
+
+    def __init__(self, server: Server) -> None:
+        self.target, self.port = server.port, free_ports(1)[0]
+        self.cut: str | None = None  # 'request' or 'reply': what is lost
+        self.is_closed_by_cut = self.is_closed = False  # closed: accepts no new connection
+        self.rejected = 0
+        self.listener = socket.create_server(('127.0.0.1', self.port))
+        server.test.defer(self.listener.close)
+        server.test.defer(self.listener.shutdown, socket.SHUT_RDWR)
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def _accept(self) -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                client = self.listener.accept()[0]
+                threading.Thread(target=self._relay, args=(client,), daemon=True).start()
+
+    def _relay(self, client: socket.socket) -> None:
+        with contextlib.suppress(OSError), client, socket.socket() as server:
+            server.connect(('127.0.0.1', self.target))
+            cut = None
+            while True:
+                source = select.select([client, server], [], [])[0][0]
+                data = source.recv(65536)
+                self.rejected += self.is_closed
+                if source is client and self.cut and re.search(b'(?<!auto)commit', data):
+                    cut, self.cut = self.cut, None
+                if cut == 'reply':
+                    server.sendall(data)
+                    server.recv(65536)
+                self.is_closed |= cut is not None and self.is_closed_by_cut
+                if not data or cut or self.is_closed:
+                    return
+                (server if source is client else client).sendall(data)
+
+
+SERVERS = {'postgresql': PostgreSQL, 'mariadb': MariaDB}
+
+
+def sql_task(*statements: Json, resource: str = 'shop', **options: Json) -> dict[str, Json]:
+    """Returns a call. A statement is a map, a string, or a tuple of SQL and its parameters."""
+    def as_map(statement: Json) -> Json:
+        if isinstance(statement, tuple):
+            return {'sql': statement[0], 'parameters': list(statement[1:])}
+        return {'sql': statement} if isinstance(statement, str) else statement
+    return {'call': f'sql.{resource}',
+            'with': {'statements': [*map(as_map, statements)], **options}}
+
+
+class SqlService:
+    """`pawl sql serve` on the cluster of the case. Each URL is in the file NAME.url."""
+
+    def __init__(self, test: Test, resources: dict[str, dict[str, Json]]) -> None:
+        self.test, self.count = test, 0
+        self.definitions: dict[str, str] = {}
+        settings = {name: {**resource, 'url': {'file': test.write(f'{name}.url', resource['url'])}}
+                    for name, resource in resources.items()}
+        self.resources = test.write('resources.yaml', json.dumps({'sql': settings}))
+
+    def start(self, *words: str) -> Program:
+        """Starts one more process, which becomes `program` and has the `metrics`."""
+        self.count += 1
+        self.address = self.test.unused_address()
+        self.program: Program = self.test.spawn(f'sql-{self.count}', self.test.words(
+            'sql', 'serve', '--resources', self.resources, '--listen', self.address, *words))
+        wait_until('pawl-sql to serve', lambda: 'serving sql.' in self.program.log())
+        return self.program
+
+    def metric(self, name: str, **labels: str) -> float:
+        """Returns the sum of the samples that have the labels. At least one must exist."""
+        with urllib.request.urlopen(f'http://{self.address}/metrics') as response:
+            lines = response.read().decode().splitlines()
+        values = [float(line.split()[-1]) for line in lines
+                  if line.replace('{', ' ').split()[0] == name
+                  and all(f'{key}="{value}"' in line for key, value in labels.items())]
+        assert values, f'there is no sample of {name} with {labels}'
+        return sum(values)
+
+    def deploy(self, tasks: Sequence[Json], document: Json = None) -> str:
+        self.count += 1
+        name = f'd{self.count}'
+        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+        self.test.pawl_ok('def', 'deploy', self.test.write(
+            f'{name}.json', json.dumps({'document': {**head, **(document or {})}, 'do': tasks})))
+        return name
+
+    def begin(self, task: Json, given: Json = None) -> str:
+        """Starts a workflow of one task, and returns its ID."""
+        if given is None and set(task) == {'call', 'with'}:  # these can share a definition
+            task, given = {'call': task['call']}, task['with']
+        text = json.dumps(task)
+        if text not in self.definitions:
+            self.definitions[text] = self.deploy([{'only': task}])
+        self.count += 1
+        self.test.pawl_ok('wf', 'start', self.definitions[text], '--id', f'w{self.count}', '-i',
+                          json.dumps(given or {}))
+        return f'w{self.count}'
+
+    def outcome(self, workflow_id: str) -> Outcome:
+        return self.test.pawl('-o', 'json', 'wf', 'result', workflow_id)
+
+    def result(self, task: Json, given: Json = None) -> Json:
+        outcome = self.outcome(self.begin(task, given))
+        assert outcome.code == 0, str(outcome)
+        return outcome.json
+
+    def error(self, task: Json, given: Json = None) -> Json:
+        """Returns the problem of a task that fails, with the last segment of its type."""
+        outcome = self.outcome(self.begin(task, given))
+        assert outcome.code == 7, str(outcome)
+        return {**outcome.json, 'type': outcome.json['type'].rpartition('/')[2]}
