@@ -17,11 +17,11 @@
 #define BY_OUTPUT        PAWL(", with: { id: '${ $output.id }' }", "")
 #define ALSO_UNKNOWN                                                                               \
     PAWL(", with: { id: '${ $output.id }' }", ", compensateOn: [completed, unknown]")
-#define CHARGE         "{ a: { call: charge } }"
-#define SECOND_FAILS   "{ a: { call: charge, output: { as: 'if $index == 1 then error end' } } }"
-#define FIRST_FAILS    "{ a: { call: charge, output: { as: 'if $index == 0 then error end' } } }"
-#define SPOILT         "{ b: { call: charge, output: { as: error } } }"
-#define ITEMS(options) "for: { in: [1, 2] }, metadata: { pawl: { " options " } }"
+#define CHARGE       "{ a: { call: charge } }"
+#define SECOND_FAILS "{ a: { call: charge, output: { as: 'if $index == 1 then error end' } } }"
+#define FIRST_FAILS  "{ a: { call: charge, output: { as: 'if $index == 0 then error end' } } }"
+#define SPOILT       "{ b: { call: charge, output: { as: error } } }"
+#define ITEMS        "for: { in: [1, 2] }, metadata: { pawl: { "
 #define FUNCTIONS                                                                                  \
     "use: { functions: {\n%s"                                                                      \
     "  shaped: { call: charge, output: { as: error } },\n"                                         \
@@ -36,50 +36,19 @@
     "  partial: { do: [ { a: { call: charge, output: { as: error } } }, { b: { call: ship } } ] "  \
     "} } }\n"
 /* Some of these need the newest cluster version. */
-#define LOOPS_AND_FORKS                                                                            \
-    "  twice: { for: { in: [1, 2] }, do: [ " SECOND_FAILS " ] },\n"                                \
-    "  thrice: { for: { in: [1, 2, 3] }, do: [ " SECOND_FAILS " ] },\n"                            \
-    "  deep: { for: { in: [1] }, do: [ { i: { call: twice } } ] },\n"                              \
-    "  again: { for: { in: [1, 2] }, do: [ { i: { call: twice } } ] },\n"                          \
-    "  each: { for: { in: [1, 2] }, do: [ " CHARGE " ] },\n"                                       \
-    "  lanes: { " ITEMS(                                                                           \
-        "concurrency: 2") ", do: [ " SECOND_FAILS " ] },\n"                                        \
-                          "  lane: { " ITEMS(                                                      \
-                              "concurrency: 1") ", do: [ " FIRST_FAILS " ] },\n"                   \
-                                                "  summed: { " ITEMS(                              \
-                                                    "collect: 'if $index == 1 "                    \
-                                                    "then error end'") ", do: "                    \
-                                                                       "[ " CHARGE " ] },\n"       \
-                                                                       "  "                        \
-                                                                       "unsummed:"                 \
-                                                                       " {"                        \
-                                                                       " " ITEMS(                  \
-                                                                           "colle"                 \
-                                                                           "ct: "                  \
-                                                                           "erro"                  \
-                                                                           "r") ", do: [ " CHARGE  \
-                                                                                " ] },\n"          \
-                                                                                "  joined: { "     \
-                                                                                "fork: { "         \
-                                                                                "branches: "       \
-                                                                                "[ " CHARGE        \
-                                                                                ", " SPOILT        \
-                                                                                " ] } },\n"        \
-                                                                                "  ahead: { "      \
-                                                                                "fork: { "         \
-                                                                                "branches: "       \
-                                                                                "[ " SPOILT        \
-                                                                                ", { c: { wait: "  \
-                                                                                "PT1H } } ] } "    \
-                                                                                "},\n"             \
-                                                                                "  raced: { "      \
-                                                                                "fork: { "         \
-                                                                                "compete: true, "  \
-                                                                                "branches: "       \
-                                                                                "[ " SPOILT        \
-                                                                                ", { c: { wait: "  \
-                                                                                "PT1H } } ] } "    \
-                                                                                "},\n"
+static const char loops_and_forks[] =
+    "  twice: { for: { in: [1, 2] }, do: [ " SECOND_FAILS " ] },\n"
+    "  thrice: { for: { in: [1, 2, 3] }, do: [ " SECOND_FAILS " ] },\n"
+    "  deep: { for: { in: [1] }, do: [ { i: { call: twice } } ] },\n"
+    "  again: { for: { in: [1, 2] }, do: [ { i: { call: twice } } ] },\n"
+    "  each: { for: { in: [1, 2] }, do: [ " CHARGE " ] },\n"
+    "  lanes: { " ITEMS "concurrency: 2 } }, do: [ " SECOND_FAILS " ] },\n"
+    "  lane: { " ITEMS "concurrency: 1 } }, do: [ " FIRST_FAILS " ] },\n"
+    "  summed: { " ITEMS "collect: 'if $index == 1 then error end' } }, do: [ " CHARGE " ] },\n"
+    "  unsummed: { " ITEMS "collect: error } }, do: [ " CHARGE " ] },\n"
+    "  joined: { fork: { branches: [ " CHARGE ", " SPOILT " ] } },\n"
+    "  ahead: { fork: { branches: [ " SPOILT ", { c: { wait: PT1H } } ] } },\n"
+    "  raced: { fork: { compete: true, branches: [ " SPOILT ", { c: { wait: PT1H } } ] } },\n";
 
 enum attempt { COMPLETES, IS_UNDELIVERABLE, FAILS, IS_LOST, IS_HANDED_OVER, IS_RETURNED };
 enum fate { KEPT, REFUNDED, INCIDENT };
@@ -170,7 +139,7 @@ static void check(const struct example *example, uint32_t level)
              "- order: { try: [ { pay: { %s } } ], catch: { as: error } }\n"
              "- undo: { call: pawl.compensate }\n"
              "- last: { call: ship }\n",
-             level == RELEASE_LEVEL ? LOOPS_AND_FORKS : "", example->task);
+             level == RELEASE_LEVEL ? loops_and_forks : "", example->task);
     decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
     const struct msg_start start = {
         .namespace_name = test, .definition = BYTES_LITERAL("d"), .workflow_id = workflow_id};
