@@ -39,7 +39,7 @@ if(BUILD_TESTING)
   add_subdirectory(tests)
 endif()
 if(PAWL_FAILPOINTS AND BUILD_TESTING)
-  add_dependencies(programs client_live_cases) # a process test runs it
+  add_dependencies(programs client_live_cases pawl_shared) # process tests use them
 endif()
 
 include(cmake/package.cmake)

@@ -756,11 +756,38 @@ struct pawl_credential {
  * PAWL_E_EXISTS: the name or the key is taken. */
 enum pawl_error pawl_credential_create(struct pawl *pawl, const struct pawl_credential *credential,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+enum { PAWL_SUBJECT_BYTES = 32 };
+
+struct pawl_issued_credential {
+    size_t size;
+    const char *name;               /* matches the caller's permission `issue` */
+    enum pawl_credential_kind kind; /* 0: service */
+    const unsigned char *subject;   /* PAWL_SUBJECT_BYTES: a digest of the identity */
+    const unsigned char *key;       /* 32 bytes: a public X25519 key */
+    const char *can;                /* "shop/work,shop/start"; the caller has all of them */
+    const char *const *groups;      /* each matches one of the caller's groups */
+    size_t group_count;
+    uint64_t life_ms; /* at most 30 days; an earlier call's expiry is never shortened */
+};
+
+/* Creates an expiring credential, or extends the subject's credential and replaces its permissions
+ * and groups (docs/operating/access.md). Repeating the call is harmless. Answer: expiresAt, and
+ * name, which remains the first one until the credential expires.
+ * PAWL_E_FORBIDDEN: the caller cannot grant the name, a permission or a group. PAWL_E_CONFLICT: the
+ * name or the subject is blocked. PAWL_E_EXISTS: another subject or issuer has the name or key. */
+enum pawl_error pawl_credential_issue(struct pawl *pawl,
+                                      const struct pawl_issued_credential *credential,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Allows a name to be issued again after pawl_credential_delete blocked it. PAWL_E_NOT_FOUND. */
+enum pawl_error pawl_credential_unblock(struct pawl *pawl, const char *name, const char *request_id,
+                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* It opens nothing any more once this is answered, on no node. PAWL_E_NOT_FOUND. */
 enum pawl_error pawl_credential_delete(struct pawl *pawl, const char *name, const char *request_id,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Answer: credentials, each with name, kind, key (as much as tells it from others), can (its
- * rights), createdBy, createdAt, expiresAt, nodes and used; and next. */
+ * rights), createdBy, createdAt, expiresAt, nodes and used; and next. With the status "issued",
+ * lists issued credentials and blocked names instead, by name; `query` is then their prefix. */
 enum pawl_error pawl_credential_list(struct pawl *pawl, const struct pawl_list *list,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* What this handle's own is, in the same way. */

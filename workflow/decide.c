@@ -96,7 +96,7 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_CONTROL:
         return decide->command->control.act == CONTROL_FORK ? wf_fork(decide) : wf_control(decide);
     case CMD_CREDENTIAL:
-        return wf_credential(decide);
+        return decide->command->verb == VERB_ISSUE ? wf_issue(decide) : wf_credential(decide);
     case CMD_REVOKE:
         return wf_revoke(decide);
     case CMD_ACT:

@@ -423,6 +423,60 @@ enum pawl_error pawl_credential_create(struct pawl *pawl, const struct pawl_cred
     return error;
 }
 
+static enum pawl_error issued_message(const struct pawl_issued_credential *given,
+                                      struct bytes groups[GROUPS_MAX],
+                                      struct msg_credential *message_out, struct pawl_diag *diag)
+{
+    if (given->name == NULL || given->subject == NULL || given->key == NULL || given->can == NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "an issued credential needs a name, a subject, a key and permissions");
+    if (given->group_count > GROUPS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d groups", GROUPS_MAX);
+    for (size_t i = 0; i < given->group_count; i++)
+        groups[i] = bytes_string(given->groups[i]);
+    *message_out = (struct msg_credential){
+        .name = bytes_string(given->name),
+        .key = bytes_of(given->key, KEY_BYTES),
+        .kind = given->kind != 0 ? (uint8_t)given->kind : CREDENTIAL_SERVICE,
+        .life_ms = given->life_ms,
+        .groups = {.elements = groups, .count = given->group_count},
+        .subject = bytes_of(given->subject, SUBJECT_BYTES)};
+    return PAWL_OK;
+}
+
+enum pawl_error pawl_credential_issue(struct pawl *pawl,
+                                      const struct pawl_issued_credential *credential,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_issued_credential given = {.size = sizeof given};
+    struct bytes groups[GROUPS_MAX];
+    struct msg_credential message;
+    struct arena arena = {0};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&given, sizeof given, credential, diag));
+    TRY(issued_message(&given, groups, &message, diag));
+    const struct question question = {
+        .kind = REQUEST_ISSUE, .message = &message, .timeout_ms = pawl->timeout_ms};
+    enum pawl_error error =
+        rights_parse(given.can, question_namespace(pawl), &arena, &message.rights, diag);
+    if (error == PAWL_OK)
+        error = question_wait(pawl, &question, answer_out, diag);
+    arena_done(&arena);
+    return error;
+}
+
+enum pawl_error pawl_credential_unblock(struct pawl *pawl, const char *name, const char *request_id,
+                                        struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    const struct msg_revoke message = {.name = bytes_string(name)};
+    const struct question question = {.kind = REQUEST_NAME_UNBLOCK,
+                                      .message = &message,
+                                      .request_id = request_id,
+                                      .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error pawl_credential_delete(struct pawl *pawl, const char *name, const char *request_id,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag)
 {

@@ -49,3 +49,19 @@ test('a reader sees actions disabled with the reason, until it is revoked', asyn
   await cluster.api('DELETE', '/v1/credentials/reader');
   await expect(page.getByLabel('Token')).toBeVisible();
 });
+
+test('a blocked name is found among the issued credentials, and unblocked', async ({
+  page,
+  cluster,
+}) => {
+  await cluster.api('POST', '/v1/credentials', { permissions: ['issue:sso:*'] });
+  for (const name of ['ada', 'bob']) await cluster.api('DELETE', `/v1/credentials/sso:${name}`);
+  await page.goto('/n/shop/credentials');
+  await page.getByRole('tab', { name: 'Issued at sign-in' }).click();
+  await expect(button(page, 'Unblock sso:bob')).toBeVisible();
+  await page.getByLabel('Name starts with').fill('sso:a');
+  await expect(button(page, 'Unblock sso:bob')).toBeHidden();
+  await button(page, 'Unblock sso:ada').click();
+  await submit(page, 'Unblock');
+  await expect(page.getByRole('main')).toContainText('No issued credentials');
+});

@@ -87,8 +87,12 @@ void clients_expel(struct replica *replica)
     struct connections *connections = &replica->connections;
     const struct partition *partition = &replica->partition;
     struct client_connection *next;
-    if (connections->expelled_of == partition->credentials.change_count)
+    /* A new issued credential matters only to a connection whose key was unknown. */
+    if (connections->expelled_of == partition->credentials.change_count &&
+        (connections->identified_of == partition->credentials.issue_count ||
+         replica->shares.anonymous.held[POOL_CONNECTIONS] == 0))
         return;
+    connections->identified_of = partition->credentials.issue_count;
     connections->expelled_of = partition->credentials.change_count;
     for (struct client_connection *c = connections->all.first; c != NULL; c = next) {
         const bool is_known = caller_committed(partition, c)->name.size > 0;

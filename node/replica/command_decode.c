@@ -25,6 +25,19 @@ static enum pawl_error save_decode(struct replica *replica, struct bytes body,
     return PAWL_OK;
 }
 
+static enum pawl_error credential_decode(const struct msg_request *request, struct arena *arena,
+                                         struct command *out)
+{
+    if (request->kind == REQUEST_CREDENTIAL || request->kind == REQUEST_ISSUE) {
+        out->kind = CMD_CREDENTIAL;
+        return codec_decode(&schema_credential, request->body, arena, &out->credential, NULL);
+    }
+    out->kind = CMD_REVOKE;
+    TRY(codec_decode(&schema_revoke, request->body, arena, &out->revoke, NULL));
+    out->revoke.is_unblock = request->kind == REQUEST_NAME_UNBLOCK;
+    return PAWL_OK;
+}
+
 enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
                                const struct client_connection *connection, struct command *out)
 {
@@ -59,11 +72,10 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_CONTROL;
         return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
     case REQUEST_CREDENTIAL:
-        out->kind = CMD_CREDENTIAL;
-        return codec_decode(&schema_credential, request->body, arena, &out->credential, NULL);
+    case REQUEST_ISSUE:
     case REQUEST_REVOKE:
-        out->kind = CMD_REVOKE;
-        return codec_decode(&schema_revoke, request->body, arena, &out->revoke, NULL);
+    case REQUEST_NAME_UNBLOCK:
+        return credential_decode(request, arena, out);
     case REQUEST_SCHEDULE:
         out->kind = CMD_SCHEDULE;
         return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
@@ -128,6 +140,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_DETACHED_STEPS;
     if (command->kind == CMD_STEP_SAVE)
         return LEVEL_CHECKPOINTS;
+    if (command->verb == VERB_ISSUE)
+        return LEVEL_ISSUED_CREDENTIALS;
     if (command->kind == CMD_RECEIPT)
         return LEVEL_RECEIPTS;
     if (command->kind == CMD_QUOTA)

@@ -119,8 +119,10 @@
 #define SOCKET_PATH_BYTES_MAX    107 /* the system's own: sun_path, with its end */
 
 /* Credentials */
-#define CREDENTIALS_MAX 1024  /* every node keeps them in memory */
-#define AUDIT_ROWS_MAX  10000 /* administrative acts on record, the newest */
+#define CREDENTIALS_MAX    1024   /* every node keeps them in memory */
+#define ISSUED_MAX         100000 /* issued credentials, in addition */
+#define ISSUED_LIFE_MS_MAX (30ull * 24 * 3600 * 1000)
+#define AUDIT_ROWS_MAX     10000 /* administrative acts on record, the newest */
 
 /* Rows in memory */
 #define MEMORY_RANGES_MAX                                                                          \

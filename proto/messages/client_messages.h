@@ -457,17 +457,19 @@ struct msg_drain {
 /* Who holds the secret half of `key` may do this from now on. */
 struct msg_credential {
     struct bytes name;
-    struct bytes key;   /* KEY_BYTES: the open half */
-    uint8_t kind;       /* enum credential_kind */
-    struct list rights; /* struct right */
-    uint64_t life_ms;   /* by the cluster's clock; 0: until it is deleted */
-    struct list nodes;  /* struct bytes: of a token, the names of the nodes that it lets in; none:
+    struct bytes key;     /* KEY_BYTES: the open half */
+    uint8_t kind;         /* enum credential_kind */
+    struct list rights;   /* struct right */
+    uint64_t life_ms;     /* by the cluster's clock; 0: until it is deleted */
+    struct list nodes;    /* struct bytes: of a token, the names of the nodes that it lets in; none:
                            whichever comes first, and then no other */
-    struct list groups; /* struct bytes */
+    struct list groups;   /* struct bytes */
+    struct bytes subject; /* of REQUEST_ISSUE: a digest of the identity */
 };
 /* It opens nothing any more. */
 struct msg_revoke {
     struct bytes name;
+    bool is_unblock; /* not on the wire: it came as REQUEST_NAME_UNBLOCK */
 };
 /* The store's file is to get shorter. */
 struct msg_compact {

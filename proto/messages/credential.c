@@ -15,6 +15,11 @@ static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, nodes, 7, FIELD_STRING, .is_list = true),
     FIELD(struct credential_row, joined, 8, FIELD_ID),
     FIELD(struct credential_row, groups, 9, FIELD_STRING, .is_list = true),
+    FIELD(struct credential_row, key, 10, FIELD_BINARY),
+    FIELD(struct credential_row, subject, 11, FIELD_BINARY),
+    FIELD(struct credential_row, issuer, 12, FIELD_BINARY),
+    FIELD(struct credential_row, issuer_created_us, 13, FIELD_U64),
+    FIELD(struct credential_row, is_blocked, 14, FIELD_BOOL),
 };
 const struct schema schema_credential_row =
     SCHEMA("credential-row", struct credential_row, credential_row_fields);
@@ -33,6 +38,8 @@ static const struct field credential_fields[] = {
           .meaning = "join token: names of the nodes that it lets in, again and again"),
     FIELD(struct msg_credential, groups, 7, FIELD_STRING, .is_list = true, .max = GROUPS_MAX,
           .meaning = "for human tasks"),
+    FIELD(struct msg_credential, subject, 8, FIELD_BINARY, .max = SUBJECT_BYTES,
+          .meaning = "of an issued credential: a digest of the identity"),
 };
 const struct schema schema_credential =
     SCHEMA("credential", struct msg_credential, credential_fields);

@@ -18,7 +18,7 @@ enum credential_kind {
     CREDENTIAL_TOKEN, /* lets nodes join */
 };
 
-enum { GROUPS_MAX = 32 };
+enum { GROUPS_MAX = 32, SUBJECT_BYTES = 32 };
 
 struct credential_row {
     struct bytes name;
@@ -30,6 +30,12 @@ struct credential_row {
     struct list nodes; /* struct bytes: of a token, the names of nodes that it lets in; none: one */
     struct id128 joined; /* ... of whatever name: this was its data. None: nobody has come yet */
     struct list groups;  /* struct bytes: for human tasks */
+    /* Only in the rows of issued.h: */
+    struct bytes key;           /* the whole public key */
+    struct bytes subject;       /* a digest of the identity */
+    struct bytes issuer;        /* the public key of the credential that issued this one */
+    uint64_t issuer_created_us; /* tells that credential from a later one with the same key */
+    bool is_blocked;
 };
 
 extern const struct schema schema_credential_row;

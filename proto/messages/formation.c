@@ -88,6 +88,16 @@ static enum pawl_error check_unused(const struct formation *formation, struct by
                      is_name_used ? "name" : "key", SHOWN(name));
 }
 
+/* Returns whether the name of one credential is reserved for what another may issue. */
+static bool is_reserved(const struct formation *formation, const struct formation_credential *added)
+{
+    bool is_so = rights_issue(&added->rights, added->name);
+    for (size_t i = 0; i < formation->credential_count; i++)
+        is_so |= rights_issue(&added->rights, formation->credentials[i].name) ||
+                 rights_issue(&formation->credentials[i].rights, added->name);
+    return is_so;
+}
+
 enum pawl_error formation_add_credential(struct formation *formation, struct bytes name,
                                          struct bytes can, const uint8_t public_key[KEY_BYTES],
                                          struct arena *arena, struct pawl_diag *diag)
@@ -109,6 +119,8 @@ enum pawl_error formation_add_credential(struct formation *formation, struct byt
         error = diag_fail(&why, PAWL_E_INVALID, "the permissions are not valid text");
     if (error == PAWL_OK && has_verb(&credential.rights, VERB_JOIN))
         error = diag_fail(&why, PAWL_E_INVALID, "the join permission belongs only to join tokens");
+    if (error == PAWL_OK && is_reserved(formation, &credential))
+        error = diag_fail(&why, PAWL_E_INVALID, "a name has the prefix of an issue permission");
     if (error != PAWL_OK)
         return diag_fail(diag, error, "credential \"%.*s\": %s", SHOWN(name), why.text);
     memcpy(credential.public_key, public_key, KEY_BYTES);

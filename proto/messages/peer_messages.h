@@ -69,6 +69,7 @@ enum {
     LEVEL_UNREAD_ITEMS = 10,
     LEVEL_DELETIONS = 10, /* of definition versions, and of a run with its children */
     LEVEL_RECEIPTS = 10,
+    LEVEL_ISSUED_CREDENTIALS = 10,
     LEVEL_TIME_ZONES = 10, /* in expressions; and timestamps in `wait` */
     LEVEL_RECORDED_ARGUMENTS = 10,
     LEVEL_GATHER = 10,

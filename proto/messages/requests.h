@@ -24,6 +24,8 @@
     X(DECIDED, RECEIPT, 35, &schema_receipt, TIMED, CONTROL)     /* the stored answer, or null */  \
     X(DECIDED, CREDENTIAL, 21, &schema_credential, TIMED, ADMIN) /* {name, expiresAt} */           \
     X(DECIDED, REVOKE, 22, &schema_revoke, TIMED, ADMIN)         /* {name} */                      \
+    X(DECIDED, ISSUE, 180, &schema_credential, RANDOM, ISSUE)    /* {name, expiresAt} */           \
+    X(DECIDED, NAME_UNBLOCK, 181, &schema_revoke, TIMED, ADMIN)  /* {name} */                      \
     X(DECIDED, RETENTION_SET, 30, &schema_retention, TIMED,                                        \
       CONTROL)                                                 /* {namespace, rules[], ..} */      \
     X(DECIDED, PUBLISH, 52, &schema_publish, TIMED, SIGNAL)    /* {id, source, known, ..} */       \

@@ -24,7 +24,7 @@ const struct verb_rule *verb_rule(uint8_t verb)
 
 /* ---- what is allowed ---- */
 
-static bool is_matched(struct bytes pattern, struct bytes name)
+bool pattern_matches(struct bytes pattern, struct bytes name)
 {
     if (pattern.size > 0 && pattern.data[pattern.size - 1] == '*')
         return bytes_have_prefix(name, bytes_of(pattern.data, pattern.size - 1));
@@ -35,12 +35,14 @@ static bool right_allows(const struct right *right, enum verb verb, struct bytes
                          struct bytes type)
 {
     if (right->verb == VERB_ADMIN)
-        return true;
+        return verb != VERB_ISSUE;
     if (right->verb != verb)
         return false;
+    if (verb == VERB_ISSUE)
+        return pattern_matches(right->type, type);
     const enum verb_scope scope = verb_rule(right->verb)->scope;
-    return (scope == IN_CLUSTER || is_matched(right->namespace_name, namespace_name)) &&
-           (scope != IN_TYPE || type.size == 0 || is_matched(right->type, type));
+    return (scope == IN_CLUSTER || pattern_matches(right->namespace_name, namespace_name)) &&
+           (scope != IN_TYPE || type.size == 0 || pattern_matches(right->type, type));
 }
 
 bool rights_allow(const struct list *rights, enum verb verb, struct bytes namespace_name,
@@ -53,6 +55,17 @@ bool rights_allow(const struct list *rights, enum verb verb, struct bytes namesp
         if (right_allows(&right[i], verb, namespace_name, type))
             return true;
     return false;
+}
+
+/* A pattern that matches the text of another pattern matches all of its names. */
+bool rights_cover(const struct list *rights, const struct right *wanted)
+{
+    return rights_allow(rights, (enum verb)wanted->verb, wanted->namespace_name, wanted->type);
+}
+
+bool rights_issue(const struct list *rights, struct bytes name)
+{
+    return rights_allow(rights, VERB_ISSUE, bytes_of(NULL, 0), name);
 }
 
 bool rights_have(const struct list *rights, enum verb verb)
@@ -100,11 +113,24 @@ static enum pawl_error refuse_pattern(struct bytes text, struct pawl_diag *diag)
                      NAME_BYTES_MAX);
 }
 
+static enum pawl_error issue_check(const struct right *right, struct pawl_diag *diag)
+{
+    const struct bytes names = right->type;
+    if (right->namespace_name.size == 0 && names.size > 2 && is_pattern(names) &&
+        memcmp(names.data + names.size - 2, ":*", 2) == 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "issue takes no namespace, and a prefix of names that ends in a colon, such "
+                     "as issue:sso:*");
+}
+
 static enum pawl_error right_check(const struct right *right, struct pawl_diag *diag)
 {
     const struct verb_rule *rule = verb_rule(right->verb);
     if (rule->text == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "a permission has an unknown verb");
+    if (rule->scope == IN_NAMES)
+        return issue_check(right, diag);
     if ((rule->scope == IN_CLUSTER) != (right->namespace_name.size == 0))
         return diag_fail(diag, PAWL_E_INVALID, "%s applies to %s", rule->text,
                          rule->scope == IN_CLUSTER ? "the whole cluster, not to a namespace"
@@ -147,7 +173,9 @@ static enum pawl_error refuse_verb(struct bytes text, struct pawl_diag *diag)
     for (uint8_t verb = 1; verb < VERB_COUNT; verb++)
         snprintf(known + strlen(known), sizeof known - strlen(known), "%s%s%s",
                  verb > 1 ? ", " : "", verb_rule(verb)->text,
-                 verb_rule(verb)->scope == IN_TYPE ? ":TYPE" : "");
+                 verb_rule(verb)->scope == IN_TYPE    ? ":TYPE"
+                 : verb_rule(verb)->scope == IN_NAMES ? ":PREFIX:*"
+                                                      : "");
     return diag_fail(diag, PAWL_E_INVALID, "\"%.*s\" is not a permission; the permissions are: %s",
                      (int)(text.size < 64 ? text.size : 64), (const char *)text.data, known);
 }
@@ -172,7 +200,7 @@ static enum pawl_error right_parse(struct bytes text, struct bytes namespace_nam
         return refuse_verb(text, diag);
     if (verb > 0)
         right.namespace_name = bytes_of(text.data, verb - 1);
-    else if (verb_rule(right.verb)->scope != IN_CLUSTER)
+    else if (verb_rule(right.verb)->scope != IN_CLUSTER && right.verb != VERB_ISSUE)
         right.namespace_name = namespace_name.size > 0 ? namespace_name : BYTES_LITERAL("default");
     if (colon < text.size)
         right.type = bytes_of(text.data + colon + 1, text.size - colon - 1);

@@ -22,7 +22,8 @@
     X(SERVE, 6, "serve", TYPE, "receive steps of a type and report their results")                 \
     X(JOIN, 7, "join", CLUSTER, "add a node to the cluster")                                       \
     X(ADMIN, 8, "admin", CLUSTER, "everything, in every namespace")                                \
-    X(WORK, 9, "work", NAMESPACE, "see and complete the human tasks for which it is a candidate")
+    X(WORK, 9, "work", NAMESPACE, "see and complete the human tasks for which it is a candidate")  \
+    X(ISSUE, 10, "issue", NAMES, "issue expiring credentials whose names have a prefix")
 
 #define VERB_NUMBER(name, number, text, where, meaning) VERB_##name = (number),
 enum verb {
@@ -33,7 +34,7 @@ enum verb {
 
 struct verb_rule {
     const char *text; /* NULL: there is no such verb */
-    enum verb_scope { IN_CLUSTER, IN_NAMESPACE, IN_TYPE } scope;
+    enum verb_scope { IN_CLUSTER, IN_NAMESPACE, IN_TYPE, IN_NAMES } scope;
     const char *meaning;
 };
 const struct verb_rule *verb_rule(uint8_t verb);
@@ -43,7 +44,7 @@ enum { RIGHTS_MAX = 32 };
 struct right {
     uint8_t verb;                /* enum verb */
     struct bytes namespace_name; /* pattern; empty: it holds in the cluster */
-    struct bytes type;           /* pattern, of SERVE */
+    struct bytes type;           /* pattern, of SERVE; for ISSUE, of credential names */
 };
 extern const struct schema schema_right;
 
@@ -51,6 +52,12 @@ extern const struct schema schema_right;
  * allows; an empty type for some type. */
 bool rights_allow(const struct list *rights, enum verb verb, struct bytes namespace_name,
                   struct bytes type);
+/* Returns whether the name equals the pattern, or starts with what precedes its final '*'. */
+bool pattern_matches(struct bytes pattern, struct bytes name);
+/* Returns whether one of the rights allows everything that `wanted` does. */
+bool rights_cover(const struct list *rights, const struct right *wanted);
+/* Returns whether one of the rights is `issue` for this name. `admin` does not count. */
+bool rights_issue(const struct list *rights, struct bytes name);
 /* Somewhere, at least. */
 bool rights_have(const struct list *rights, enum verb verb);
 /* What is missing, in a sentence for the one whose credential has this name: PAWL_E_FORBIDDEN. */

@@ -67,6 +67,8 @@ static const struct limit {
     {COUNT, CONNECTION_WAITS_MAX, "In addition, requests that wait for a result or for events"},
     {COUNT, MEMBERS_MAX, "Nodes in a cluster"},
     {COUNT, CREDENTIALS_MAX, "Credentials"},
+    {COUNT, ISSUED_MAX,
+     "[Issued credentials](../operating/access.md#issued-credentials), in addition"},
     {COUNT, AUDIT_ROWS_MAX, "Audit records that are kept"},
 };
 

@@ -12,7 +12,7 @@
 #include "programs/gateway/http/callers.h"
 #include "proto/value/value.h"
 
-enum { USES_MAX = 512, UNDECIDED = -1 };
+enum { USES_MAX = 1024, UNDECIDED = -1 };
 
 static struct {
     struct config config;
@@ -138,6 +138,22 @@ static void test_connections_close_after_a_minute_without_requests(void **state)
     assert_int_equal(world.asked_count, 1);
 }
 
+static void test_only_the_newest_idle_connections_stay_open(void **state)
+{
+    const size_t busy = present(0);
+    (void)state;
+    answer(PAWL_OK);
+    for (uint32_t token = 1; token <= 600; token++) {
+        const size_t use = present(token);
+        answer(PAWL_OK);
+        caller_release(&world.uses[use]);
+    }
+    pass(0);
+    assert_int_equal(world.callers.open_count, 1 + 512);
+    assert_non_null(caller_handle(&world.uses[busy]));
+    assert_int_equal(decision_of(1), PAWL_OK);
+}
+
 static void test_a_rejection_is_remembered_briefly(void **state)
 {
     const size_t use = present(1);
@@ -196,6 +212,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_connections_close_after_a_minute_without_requests),
+        TEST(test_only_the_newest_idle_connections_stay_open),
         TEST(test_a_rejection_is_remembered_briefly),
         TEST(test_a_token_is_not_accepted_without_an_answer),
         TEST(test_an_address_with_failures_gets_50_verifications_a_second),

@@ -56,6 +56,7 @@ COMMANDS = {
     'node status': ['getNode'], 'top': ['getCluster', 'listWorkers', 'listQueues', 'listLimits'],
     'backup create': ['getBackup'], 'auth create': ['createCredential'],
     'auth ls': ['listCredentials'], 'auth delete': ['revokeCredential'], 'auth whoami': ['whoami'],
+    'auth issued': ['listIssuedCredentials'], 'auth unblock': ['unblockCredential'],
     'auth can-i': ['checkPermission'], 'audit': ['listAuditRecords'],
     'cluster init': "needs the node's local socket, before any credential exists",
     'cluster join': "needs the new node's local socket",

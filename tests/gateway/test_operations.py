@@ -386,6 +386,11 @@ def manage_access(test, api):
     assert 'till' in [each['name'] for each in api.listCredentials()['credentials']]
     api.revokeCredential(name='till', status=204)
     api.whoami(token=token, status=401)
+    api.createCredential({'name': 'sso', 'permissions': ['issue:sso:*', 'read']})
+    api.revokeCredential(name='sso:ada', status=204)
+    assert api.listIssuedCredentials(prefix='sso:')['credentials'][0]['blocked']
+    api.unblockCredential(name='sso:ada', status=204)
+    api.unblockCredential(name='sso:ada', status=404)
     assert api.createJoinToken({'name': 'spare', 'nodes': ['n9']})['expiresAt'] is None
     assert {each['kind'] for each in api.listJoinTokens()['credentials']} == {'join-token'}
     api.revokeJoinToken(name='spare', status=204)

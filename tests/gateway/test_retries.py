@@ -181,6 +181,9 @@ def test_every_change_is_applied_once(test):
         created = repeat('createCredential', body)
         assert api.whoami(token=created['token'])['name'] == created['name']
     repeat('revokeCredential', name=created['name'])
+    api.createCredential({'permissions': ['issue:sso:*']})
+    api.revokeCredential(name='sso:ada')
+    repeat('unblockCredential', name='sso:ada')
     created = repeat('createJoinToken', {'nodes': ['n9'], 'ttlMs': 3600000})
     repeat('revokeJoinToken', name=created['name'])
 

@@ -2,6 +2,7 @@
 #include "workflow/query/query.h"
 #include "workflow/query/scan/answer.h"
 
+#include "proto/messages/issued.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/time/time.h"
 
@@ -67,7 +68,11 @@ static const char *kind_text(uint8_t kind)
 static void credential_pack(struct buffer *out, struct bytes key, const struct credential_row *row)
 {
     const struct bytes *nodes = row->nodes.elements;
-    pack_map(out, 9u + (row->groups.count > 0));
+    pack_map(out, 9u + (row->groups.count > 0) + row->is_blocked);
+    if (row->is_blocked) {
+        pack_text(out, "blocked");
+        pack_bool(out, true);
+    }
     pack_pair_string(out, "name", row->name);
     if (row->groups.count > 0) {
         pack_text(out, "groups");
@@ -106,7 +111,8 @@ struct page {
     const struct row *rows;
     size_t count, limit;
     uint32_t packed_count;
-    size_t begin; /* of its packed elements in the scratch buffer */
+    bool is_by_name; /* of issued credentials: `next` is the last name */
+    size_t begin;    /* of its packed elements in the scratch buffer */
 };
 
 /* The elements are packed first. `next` is the last key, in hexadecimal digits. */
@@ -121,7 +127,9 @@ static enum pawl_error page_answer(struct query *query, const char *name, const 
     pack_array(query->scratch, page->packed_count);
     buffer_append(query->scratch, elements.data, elements.size);
     pack_text(query->scratch, "next");
-    if (page->count == page->limit)
+    if (page->count == page->limit && page->is_by_name)
+        pack_string(query->scratch, issued_suffix(page->rows[page->count - 1].key));
+    else if (page->count == page->limit)
         digits_pack(query->scratch, page->rows[page->count - 1].key);
     else
         pack_null(query->scratch);
@@ -158,9 +166,55 @@ static enum pawl_error after_read(struct query *query, struct bytes after, size_
     return PAWL_OK;
 }
 
+/* Packs a row of ISSUED_BY_NAME, unless the credential has lost its issuer. */
+static enum pawl_error issued_pack(struct query *query, struct bytes value, struct page *page)
+{
+    struct credential_row row, issuer;
+    TRY(codec_decode(&schema_credential_row, value, query->arena, &row, query->diag));
+    if (!row.is_blocked) {
+        TRY(changes_get_row(&query->rows, TABLE_CREDENTIAL, issued_key_of(query->arena, row.key),
+                            &schema_credential_row, &row));
+        const enum pawl_error error = changes_get_row(&query->rows, TABLE_CREDENTIAL, row.issuer,
+                                                      &schema_credential_row, &issuer);
+        if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !issued_is_backed(&row, &issuer, 0)))
+            return PAWL_OK;
+        TRY(error);
+    }
+    credential_pack(query->scratch, row.key, &row);
+    page->packed_count++;
+    return PAWL_OK;
+}
+
+static enum pawl_error query_issued(struct query *query, const struct msg_list *list,
+                                    struct bytes *answer_out)
+{
+    const struct view *view = query->rows.view;
+    struct page page = {
+        .limit = page_size(list), .begin = query->scratch->size, .is_by_name = true};
+    struct row *rows = arena_array(query->arena, page.limit, sizeof *rows);
+    if (list->query.size > NAME_BYTES_MAX || list->after.size > NAME_BYTES_MAX)
+        return diag_fail(query->diag, PAWL_E_INVALID, "a credential name has at most %d bytes",
+                         NAME_BYTES_MAX);
+    const struct bytes prefix = issued_key(query->arena, ISSUED_BY_NAME, list->query);
+    const struct bytes after =
+        arena_next(query->arena, issued_key(query->arena, ISSUED_BY_NAME, list->after));
+    const struct bytes end = key_end(query->arena, prefix);
+    if (rows == NULL || after.size <= KEY_BYTES || end.size == 0)
+        return PAWL_E_NO_MEMORY;
+    const struct bytes begin = bytes_compare(after, prefix) > 0 ? after : prefix;
+    if (bytes_compare(begin, end) < 0)
+        TRY(view->scan(view->self, TABLE_CREDENTIAL, begin, end, page.limit, rows, &page.count));
+    page.rows = rows;
+    for (size_t i = 0; i < page.count; i++)
+        TRY(issued_pack(query, rows[i].value, &page));
+    return page_answer(query, "credentials", &page, answer_out);
+}
+
 enum pawl_error query_credentials(struct query *query, const struct msg_list *list,
                                   struct bytes *answer_out)
 {
+    if (bytes_equal(list->status, BYTES_LITERAL("issued")))
+        return query_issued(query, list, answer_out);
     const struct view *view = query->rows.view;
     struct page page = {.limit = page_size(list), .begin = query->scratch->size};
     struct row *rows = arena_array(query->arena, page.limit, sizeof *rows);
@@ -172,6 +226,8 @@ enum pawl_error query_credentials(struct query *query, const struct msg_list *li
         begin = key_end(query->arena, begin);
     TRY(view->scan(view->self, TABLE_CREDENTIAL, begin, bytes_of(NULL, 0), page.limit, rows,
                    &page.count));
+    while (page.count > 0 && issued_kind_of(rows[page.count - 1].key) != ISSUED_NONE)
+        page.count--;
     page.rows = rows;
     for (size_t i = 0; i < page.count; i++) {
         struct credential_row row;

@@ -328,6 +328,7 @@ enum timer_kind {
     TIMER_HEARD = 13,       /* of an event again: that schedule is told of it */
     TIMER_SHED = 14,        /* a breaker is open for the steps whose keys begin with `row` */
     TIMER_PARKED = 15,      /* of a quarantined run: holds the timer with key `row`, row `after` */
+    TIMER_CREDENTIAL = 20,  /* the issued credential with the public key `row` expires */
 };
 
 enum errand_kind {

@@ -3,7 +3,7 @@
 #include "node/replica/membership/configuration.h"
 #include "node/replica/replica.h"
 #include "proto/base/limits.h"
-#include "proto/messages/credential.h"
+#include "proto/messages/issued.h"
 
 /* Without the row that says who belongs, a node believes in those who did at first, and would lead
  * with a quorum that is none. So the rows of this small table are counted. */
@@ -33,18 +33,31 @@ static enum pawl_error read_credentials(const struct rows_port *rows,
     TRY(rows->scan(rows->self, snapshot, TABLE_CREDENTIAL, all, all, false, CREDENTIALS_MAX,
                    restored->credentials, &restored->credential_count));
     TRY(rows->sums(rows->self, snapshot, kept));
-    if (restored->credential_count != kept[TABLE_CREDENTIAL].count)
-        return PAWL_E_CORRUPT;
-    for (size_t i = 0; i < restored->credential_count; i++) {
-        struct row *row = &restored->credentials[i];
-        struct credential_row known;
-        row->key = arena_copy(arena, row->key);
-        row->value = arena_copy(arena, row->value);
-        if (row->key.data == NULL || row->value.data == NULL)
+    const size_t count = kept[TABLE_CREDENTIAL].count;
+    if (restored->credential_count == CREDENTIALS_MAX && count > CREDENTIALS_MAX) {
+        arena->limit = SIZE_MAX / 2; /* issued credentials have their own limit */
+        restored->credentials = arena_array(arena, count, sizeof *restored->credentials);
+        if (restored->credentials == NULL)
             return PAWL_E_NO_MEMORY;
-        if (row->key.size != KEY_BYTES)
+        TRY(rows->scan(rows->self, snapshot, TABLE_CREDENTIAL, all, all, false, count,
+                       restored->credentials, &restored->credential_count));
+    }
+    if (restored->credential_count != count)
+        return PAWL_E_CORRUPT;
+    restored->credential_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        struct row row = restored->credentials[i];
+        const enum issued_kind kind = issued_kind_of(row.key);
+        struct credential_row known;
+        if (kind != ISSUED_NONE && kind != ISSUED_BY_KEY)
+            continue;
+        row = (struct row){arena_copy(arena, row.key), arena_copy(arena, row.value)};
+        if (row.key.data == NULL || row.value.data == NULL)
+            return PAWL_E_NO_MEMORY;
+        TRY(codec_decode(&schema_credential_row, row.value, arena, &known, NULL));
+        if ((kind == ISSUED_NONE ? row.key : known.key).size != KEY_BYTES)
             return PAWL_E_CORRUPT;
-        TRY(codec_decode(&schema_credential_row, row->value, arena, &known, NULL));
+        restored->credentials[restored->credential_count++] = row;
     }
     return PAWL_OK;
 }

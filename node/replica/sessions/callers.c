@@ -3,6 +3,7 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/credentials.h"
+#include "node/replica/sessions/registry.h"
 #include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
 
@@ -20,8 +21,10 @@ const struct credential_row *caller_credential(const struct partition *partition
     if (connection->credential == NULL || connection->credential_of != change_count) {
         const struct credential_row *found =
             credentials_find(partition, connection->caller.key, false);
-        connection->credential = found != NULL ? found : &nobody;
+        const bool is_cached = found != NULL && found->issuer.size == 0;
+        connection->credential = is_cached ? found : NULL;
         connection->credential_of = change_count;
+        return found != NULL ? found : &nobody;
     }
     return connection->credential;
 }
@@ -115,17 +118,26 @@ enum pawl_error caller_query_body(struct partition *partition, uint64_t connecti
     return body_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+/* `by` is NULL if the key is not known. An issued credential can also lose permissions. */
+static bool may_continue(const struct credential_row *by, const struct client_session *session)
+{
+    return by != NULL && by->name.size > 0 &&
+           (by->issuer.size == 0 || registry_is_permitted(session, &by->rights));
+}
+
 void callers_suspend(struct partition *partition)
 {
     for (struct client_connection *c = partition->replica->connections.all.first; c != NULL;
          c = c->link.next) {
         struct client_session *session = session_find(partition, c->session);
         if (session != NULL && session->connection == c->number &&
-            caller_credential(partition, c)->name.size == 0 && !NODE_MUTANT(REVOKED_WORKS_ON))
+            !may_continue(caller_credential(partition, c), session) &&
+            !NODE_MUTANT(REVOKED_WORKS_ON))
             session_suspend(partition, session);
     }
     for (struct remote_worker *w = partition->remote.all.first; w != NULL; w = w->link.next)
-        if (w->session->is_attached && !caller_is_known(partition, &w->caller) &&
+        if (w->session->is_attached && !w->caller.is_local &&
+            !may_continue(credentials_find(partition, w->caller.key, false), w->session) &&
             !NODE_MUTANT(REVOKED_WORKS_ON))
             session_suspend(partition, w->session);
 }

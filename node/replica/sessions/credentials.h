@@ -5,6 +5,8 @@
  * 2. An entry that changes a credential begins with that row (proto/messages/credential.h), so that
  *    no other one needs a look.
  * 3. One that has expired by the cluster's clock is not known any more.
+ * 4. There can be many issued ones, which change often. Connections do not cache them, and a change
+ *    of one counts in `change_count` only if its holder loses something.
  */
 #ifndef PAWL_NODE_REPLICA_CREDENTIALS_H
 #define PAWL_NODE_REPLICA_CREDENTIALS_H
@@ -21,11 +23,12 @@ struct replica_restored;
 
 struct credential {
     LIST_LINK(struct credential) link;
-    struct arena arena; /* of what the row points to */
-    uint8_t key[KEY_BYTES];
-    uint64_t index; /* of the entry that wrote it */
-    bool is_deleted;
+    void *lists;            /* the elements of the row's lists */
+    uint8_t key[KEY_BYTES]; /* only half of it, if an issued credential is deleted */
+    uint64_t index;         /* of the entry that wrote it */
+    bool is_deleted, is_issued;
     struct credential_row row;
+    uint8_t value[]; /* the encoded row, to which its strings point */
 };
 
 MUST_USE enum pawl_error credentials_init(struct partition *partition, uint64_t map_seed,

@@ -167,6 +167,20 @@ enum pawl_error registry_serve(struct partition *partition, struct client_sessio
     return card_write(partition, session, attach);
 }
 
+bool registry_is_permitted(const struct client_session *session, const struct list *rights)
+{
+    struct arena arena = {0};
+    struct msg_attach card;
+    if (session->worker.card.size == 0)
+        return true;
+    bool is_permitted = card_read(session, &arena, &card) == PAWL_OK;
+    for (size_t i = 0; is_permitted && i < card.types.count; i++)
+        is_permitted = rights_allow(rights, VERB_SERVE, namespace_of(&card),
+                                    ((const struct bytes *)card.types.elements)[i]);
+    arena_done(&arena);
+    return is_permitted;
+}
+
 void registry_forget(struct partition *partition, struct client_session *session)
 {
     if (!session->worker.is_leaving)

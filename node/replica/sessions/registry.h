@@ -43,5 +43,7 @@ MUST_USE enum pawl_error registry_answer(const struct partition *partition, stru
 MUST_USE enum pawl_error registry_drain(struct partition *partition, struct bytes body,
                                         struct arena *arena, struct bytes *answer_out,
                                         struct pawl_diag *diag);
+/* Returns whether the rights allow every step type that the session serves. */
+bool registry_is_permitted(const struct client_session *session, const struct list *rights);
 
 #endif

@@ -58,7 +58,9 @@ struct origin {
 
 struct credentials {
     struct id_map map;                  /* of the committed ones, by half of their keys */
-    LIST_OF(struct credential) all;     /* the committed ones */
+    LIST_OF(struct credential) all;     /* the committed ones that are not issued */
+    LIST_OF(struct credential) issued;  /* the others */
+    uint64_t issue_count;               /* changes of issued ones that are not counted below */
     LIST_OF(struct credential) decided; /* by this leader, the newest first */
     uint64_t change_count;              /* what was found before the last change may be void */
     uint64_t expires_us;                /* the first does then, by the cluster's clock */
@@ -109,9 +111,10 @@ struct connections {
     struct id_map map; /* by number */
     LIST_OF(struct client_connection) all;
     uint64_t
-        expelled_of;     /* clients.c: all of them are known after so many changes of credentials */
-    uint64_t measure_us; /* when their buffers are measured next */
-    uint64_t members_told; /* see replica_member_changes */
+        expelled_of; /* clients.c: all of them are known after so many changes of credentials */
+    uint64_t identified_of; /* the same, by the count of issued ones */
+    uint64_t measure_us;    /* when their buffers are measured next */
+    uint64_t members_told;  /* see replica_member_changes */
 };
 
 #endif

@@ -130,9 +130,63 @@ enum exit_code auth_create(const struct arguments *arguments)
 
 /* ---- ls, delete ---- */
 
+static void issued_print(struct bytes answer)
+{
+    static const struct column columns[] = {
+        {"NAME", "name"},
+        {"PERMISSIONS", "can"},
+        {"GROUPS", "groups"},
+        {"EXPIRES", "expiresAt"},
+        {"CREATED BY", "createdBy"},
+        {"BLOCKED", "blocked"},
+        {0},
+    };
+    table_print(value_map_part(answer, BYTES_LITERAL("credentials")), columns);
+}
+
+static enum exit_code issued_list(struct session *session)
+{
+    const struct arguments *arguments = session->arguments;
+    const char *after = arguments->values[OPTION_AFTER];
+    const struct pawl_list list = {.size = sizeof list,
+                                   .status = "issued",
+                                   .query = arguments->word_count > 0 ? arguments->words[0] : NULL,
+                                   .limit = option_number(arguments, OPTION_LIMIT),
+                                   .after = after,
+                                   .after_bytes = after != NULL ? strlen(after) : 0};
+    return session_page(
+        session, pawl_credential_list(session->pawl, &list, &session->answer, &session->diag),
+        issued_print);
+}
+
 enum exit_code auth_ls(const struct arguments *arguments)
 {
     return session_list(arguments, pawl_credential_list, credentials_print);
+}
+
+enum exit_code auth_issued(const struct arguments *arguments)
+{
+    return with_session(arguments, issued_list);
+}
+
+static void unblocked_print(struct bytes answer)
+{
+    text_print(stdout, value_map_string(answer, BYTES_LITERAL("name")));
+    puts(" is unblocked");
+}
+
+static enum exit_code unblock(struct session *session)
+{
+    const struct arguments *arguments = session->arguments;
+    const enum pawl_error error = pawl_credential_unblock(session->pawl, arguments->words[0],
+                                                          arguments->values[OPTION_REQUEST],
+                                                          &session->answer, &session->diag);
+    return session_answered(session, error, unblocked_print);
+}
+
+enum exit_code auth_unblock(const struct arguments *arguments)
+{
+    return with_session(arguments, unblock);
 }
 
 enum exit_code auth_delete(const struct arguments *arguments)

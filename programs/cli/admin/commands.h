@@ -11,6 +11,8 @@ enum exit_code cluster_remove(const struct arguments *arguments);
 enum exit_code cluster_status(const struct arguments *arguments);
 enum exit_code auth_create(const struct arguments *arguments);
 enum exit_code auth_ls(const struct arguments *arguments);
+enum exit_code auth_issued(const struct arguments *arguments);
+enum exit_code auth_unblock(const struct arguments *arguments);
 enum exit_code auth_delete(const struct arguments *arguments);
 enum exit_code auth_token(const struct arguments *arguments);
 enum exit_code auth_whoami(const struct arguments *arguments);

@@ -80,7 +80,8 @@ void credentials_print(struct bytes answer)
 static void deleted_print(struct bytes answer)
 {
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("name")));
-    puts(" is revoked");
+    const bool is_blocked = value_map_get(answer, BYTES_LITERAL("blocked"), &(struct bytes){0});
+    puts(is_blocked ? " is revoked, and blocked until pawl auth unblock" : " is revoked");
 }
 
 /* The last word is its name. */

@@ -68,7 +68,7 @@ paths:
       tags: [access]
       summary: Revoke a credential immediately
       x-permission: admin
-      parameters:
+      parameters: &named
         - name: name
           in: path
           required: true
@@ -78,6 +78,30 @@ paths:
       responses:
         '204': {description: It is revoked on all nodes.}
         default: *problem
+  /v1/credentials/{name}/unblock:
+    post:
+      operationId: unblockCredential
+      tags: [access]
+      summary: Allow a revoked name to be issued again
+      description: Revoking an issued credential blocks its name and its holder until this call.
+      x-permission: admin
+      parameters: *named
+      responses:
+        '204': {description: The holder can sign in again.}
+        default: *problem
+  /v1/issued-credentials:
+    get:
+      <<: *list
+      operationId: listIssuedCredentials
+      summary: List issued credentials and blocked names, by name
+      parameters:
+        - name: prefix
+          in: query
+          description: Only names that start with this string.
+          schema: {type: string, minLength: 1, maxLength: 128}
+          example: 'sso:'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
   /v1/join-tokens:
     post:
       operationId: createJoinToken
@@ -141,10 +165,12 @@ components:
           x-from: key
         permissions:
           type: array
-          description: Each is `NAMESPACE/VERB`, `NAMESPACE/serve:TYPE`, `join` or `admin`.
+          description: >-
+            Each is `NAMESPACE/VERB`, `NAMESPACE/serve:TYPE`, `issue:PREFIX:*`, `join` or `admin`.
           items: {type: string}
           x-from: can
         groups: {type: array, items: {type: string}, description: The groups for human tasks.}
+        blocked: {type: boolean, description: The name cannot be issued until it is unblocked.}
         createdBy: {type: string}
         createdAt: {type: string, format: date-time, nullable: true}
         expiresAt: &expiresAt {type: string, format: date-time, nullable: true}
@@ -179,7 +205,8 @@ components:
           maxItems: 32
           description: >-
             `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `work` or `admin`,
-            optionally after `<namespace>/`. Namespaces and step types can end in `*`.
+            optionally after `<namespace>/`. Namespaces and step types can end in `*`. Also
+            `issue:PREFIX:*`.
           items: {type: string, minLength: 1}
         groups:
           type: array

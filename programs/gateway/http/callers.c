@@ -15,6 +15,7 @@ enum {
     VERIFY_MS = 2000,
     REJECTED_MS = 5000,
     IDLE_MS = 60 * 1000,
+    IDLE_MAX = 512, /* open handles without a request; each is one of a node's connections */
     REMEMBERED_MS = 7 * 24 * 3600 * 1000,
     DIGEST_BYTES = crypto_shorthash_siphashx24_BYTES,
 };
@@ -40,6 +41,7 @@ struct caller {
     LIST_OF(struct caller_use) waiting;
     struct caller_queue *queue;
     LIST_LINK(struct caller) link;
+    bool is_idle; /* `link` is in the list of idle handles */
     struct timer idle;
     struct bucket requests;
 };
@@ -96,8 +98,32 @@ static enum pawl_error handle_open(struct caller *caller, struct pawl_diag *diag
     return PAWL_OK;
 }
 
+static void idle_end(struct caller *caller)
+{
+    if (!caller->is_idle)
+        return;
+    LIST_REMOVE(&caller->callers->idle.list, caller, link);
+    caller->callers->idle.count--;
+    caller->is_idle = false;
+}
+
+/* Starts the idle time. Beyond IDLE_MAX, the handle that has been idle longest is closed. */
+static void idle_begin(struct caller *caller)
+{
+    struct callers *callers = caller->callers;
+    loop_timer_start(callers->loop, &caller->idle, IDLE_MS);
+    LIST_APPEND(&callers->idle.list, caller, link);
+    caller->is_idle = true;
+    if (++callers->idle.count <= IDLE_MAX)
+        return;
+    struct caller *oldest = callers->idle.list.first;
+    idle_end(oldest);
+    loop_timer_start(callers->loop, &oldest->idle, 0);
+}
+
 static void handle_close(struct caller *caller)
 {
+    idle_end(caller);
     caller->callers->open_count -= caller->handle != NULL;
     pawl_close(caller->handle);
     caller->handle = NULL;
@@ -149,7 +175,7 @@ static void caller_rest(struct caller *caller)
     case CALLER_VERIFYING:
         break;
     case CALLER_ACCEPTED:
-        loop_timer_start(loop, &caller->idle, IDLE_MS);
+        idle_begin(caller);
         break;
     case CALLER_REJECTED:
         handle_close(caller);
@@ -292,6 +318,7 @@ void callers_acquire(struct callers *callers, const uint8_t secret[KEY_BYTES], c
     caller->use_count++;
     memcpy(caller->secret, secret, KEY_BYTES);
     loop_timer_stop(callers->loop, &caller->idle);
+    idle_end(caller);
     if (caller->state == CALLER_ACCEPTED) {
         use->decided(use, handle_open(caller, NULL) == PAWL_OK ? PAWL_OK : PAWL_E_NO_MEMORY, NULL);
     } else if (caller->state == CALLER_NEW && !enqueue(caller, address)) {

@@ -33,7 +33,8 @@ struct callers {
     uint8_t hash_key[16];
     struct caller *slots[CALLER_SLOTS];
     struct caller_queue queue, slow_queue;
-    struct timer slow_timer; /* active while the slow queue must wait */
+    struct caller_queue idle; /* open handles without a use, the longest idle first */
+    struct timer slow_timer;  /* active while the slow queue must wait */
     uint32_t verifying_count;
     uint32_t unverified_count; /* open handles whose token the cluster has not accepted */
     uint32_t open_count;

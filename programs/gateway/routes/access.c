@@ -218,6 +218,20 @@ void route_list_credentials(struct request *request)
     REQUEST_CALL(request, request_relay, pawl_credential_list, &list);
 }
 
+void route_list_issued_credentials(struct request *request)
+{
+    struct pawl_list list = route_page(request);
+    list.status = "issued";
+    list.query = request_text(request, "prefix");
+    REQUEST_CALL(request, request_relay, pawl_credential_list, &list);
+}
+
+void route_unblock_credential(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_credential_unblock, request_text(request, "name"),
+                 NULL);
+}
+
 void route_list_join_tokens(struct request *request)
 {
     struct pawl_list list = route_page(request);

@@ -2,6 +2,7 @@ pawl_support(replica SOURCES single.c ROOMS replica)
 
 pawl_test(node_admission_test SOURCES admission_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_callers_test SOURCES callers_test.c ROOMS replica LIBRARIES support_replica)
+pawl_test(node_issued_test SOURCES issued_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_passing_test SOURCES passing_test.c ROOMS replica LIBRARIES support_replica)
 pawl_test(node_cluster_clock_test SOURCES cluster_clock_test.c ROOMS replica)
 pawl_test(node_compacting_test SOURCES compacting_test.c ROOMS replica LIBRARIES support_replica)

@@ -172,9 +172,9 @@ static union body cluster_body_of(enum request_kind kind, struct id128 run)
 {
     if (kind == REQUEST_REPLY)
         return (union body){.target = {.namespace_name = BYTES_INITIAL("default"), .run = {{1}}}};
-    if (kind == REQUEST_CREDENTIAL)
+    if (kind == REQUEST_CREDENTIAL || kind == REQUEST_ISSUE)
         return (union body){.credential = newcomer};
-    if (kind == REQUEST_REVOKE)
+    if (kind == REQUEST_REVOKE || kind == REQUEST_NAME_UNBLOCK)
         return (union body){.revoke = {.name = BYTES_LITERAL("new")}};
     if (kind == REQUEST_JOIN)
         return (union body){.join_at = {.token = BYTES_LITERAL("pawl1")}};
@@ -217,6 +217,10 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.tasks = {.namespace_name = space}};
     if (kind == REQUEST_FINISH)
         return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
+    if (kind == REQUEST_INCIDENTS)
+        return (union body){.incidents = {.namespace_name = space}};
+    if (kind == REQUEST_DEFINITION_SHOW)
+        return (union body){.definition = {.namespace_name = space, .name = one}};
     if (kind == REQUEST_UNDEPLOY)
         return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
     if (kind == REQUEST_RECEIPT)
@@ -270,13 +274,13 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_WORKER_DRAIN:
         return (union body){.workers = {.namespace_name = space, .worker = one}};
     case REQUEST_INCIDENTS:
-        return (union body){.incidents = {.namespace_name = space}};
     case REQUEST_DEFINITION_SHOW:
-        return (union body){.definition = {.namespace_name = space, .name = one}};
     case REQUEST_UNDEPLOY:
     case REQUEST_REPLY:
     case REQUEST_CREDENTIAL:
     case REQUEST_REVOKE:
+    case REQUEST_ISSUE:
+    case REQUEST_NAME_UNBLOCK:
     case REQUEST_CREDENTIAL_LIST:
     case REQUEST_AUDIT:
     case REQUEST_BACKUP:
@@ -356,7 +360,8 @@ static void rights_without(uint8_t missing, bool is_elsewhere, char *text_out)
     text_out[0] = '\0';
     for (uint8_t verb = 1; verb < VERB_COUNT; verb++) {
         const bool is_missing = verb == missing;
-        if (verb == VERB_ADMIN || verb == VERB_JOIN || (is_missing && !is_elsewhere))
+        if (verb == VERB_ADMIN || verb == VERB_JOIN || verb == VERB_ISSUE ||
+            (is_missing && !is_elsewhere))
             continue;
         if (text_out[0] != '\0')
             strcat(text_out, ",");
@@ -408,7 +413,7 @@ static void test_with_its_right_a_request_is_not_refused(void **state)
         const struct request_rule *rule = request_rule((uint8_t)all_requests[i]);
         const uint8_t caller = (uint8_t)(1 + i);
         char rights[32] = "*/read";
-        if (rule->verb == VERB_LOCAL)
+        if (rule->verb == VERB_LOCAL || rule->verb == VERB_ISSUE) /* see issued_test.c */
             continue;
         if (rule->verb == VERB_SERVE)
             strcpy(rights, "serve:*");

@@ -19,6 +19,7 @@ ASKING = {
     'cluster unblock': ('', 'admin'),
     'auth create': ('thief --can admin --out {directory}/thief', 'admin'),
     'auth ls': ('', 'admin'), 'auth delete': ('guest', 'admin'), 'auth whoami': ('', 'known'),
+    'auth issued': ('', 'admin'), 'auth unblock': ('sso:ada', 'admin'),
     'auth can-i': ('start', 'known'), 'audit': ('', 'admin'), 'node drain': ('n1', 'admin'),
     'node resume': ('n1', 'admin'), 'node compact': ('n1', 'admin'), 'node status': ('', 'known'),
     'backup create': ('{directory}/stolen', 'admin'), 'def deploy': (HOLD, 'deploy'),

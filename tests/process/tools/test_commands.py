@@ -248,6 +248,10 @@ def _rules_and_rights(story, test):
     _gateway(story, test, story('auth token -c visit', r'^\S{43}$').out.strip())
     story('context rm visit')
     story('auth delete guest')
+    story(f'auth create sso --can issue:sso:* --out {test.path("sso.pawl")}')
+    story('auth delete sso:ada', 'blocked')
+    story('auth issued sso:', 'sso:ada')
+    story('auth unblock sso:ada', 'is unblocked')
     story('audit', 'credential-deleted')
 
 

@@ -3,7 +3,10 @@
 #include "workflow/run/commands/credential.h"
 
 #include "proto/base/utf8.h"
+#include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
+#include "workflow/run/commands/issued.h"
+#include "workflow/run/commands/receipt.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -16,8 +19,16 @@ enum { ROWS_PER_SCAN = 64 };
 
 struct found {
     size_t count;
-    struct bytes key; /* of the one with the wanted name; empty: there is none */
+    struct bytes key;     /* of the one with the wanted name; empty: there is none */
+    struct bytes issuer;  /* the name of one that may issue the wanted name */
+    struct bytes covered; /* a name that the credential to be created could issue */
 };
+
+static enum pawl_error credential_delete(struct decide *decide, struct bytes key)
+{
+    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, key));
+    return wf_receipt_counter_delete(decide, key);
+}
 
 static enum pawl_error look_at(struct decide *decide, const struct row *row, struct bytes name,
                                bool deletes_expired, struct found *found)
@@ -29,9 +40,13 @@ static enum pawl_error look_at(struct decide *decide, const struct row *row, str
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
     if (deletes_expired && credential.expires_us != 0 &&
         credential.expires_us <= decide->context->now_us)
-        return changes_delete(&decide->changes, TABLE_CREDENTIAL,
-                              arena_copy(decide->arena, row->key));
+        return credential_delete(decide, arena_copy(decide->arena, row->key));
     found->count++;
+    if (rights_issue(&credential.rights, name))
+        found->issuer = credential.name;
+    if (decide->command->kind == CMD_CREDENTIAL &&
+        rights_issue(&decide->command->credential.rights, credential.name))
+        found->covered = credential.name;
     if (bytes_equal(credential.name, name))
         found->key = arena_copy(decide->arena, row->key);
     return PAWL_OK;
@@ -48,6 +63,8 @@ static enum pawl_error look_through(struct decide *decide, struct bytes name, bo
     while (count == ROWS_PER_SCAN) {
         TRY(view->scan(view->self, TABLE_CREDENTIAL, begin, bytes_of(NULL, 0), ROWS_PER_SCAN, rows,
                        &count));
+        while (count > 0 && issued_kind_of(rows[count - 1].key) != ISSUED_NONE)
+            count--;
         for (size_t i = 0; i < count; i++)
             TRY(look_at(decide, &rows[i], name, deletes_expired, found));
         if (count > 0)
@@ -74,14 +91,21 @@ static enum pawl_error work_check(struct decide *decide)
     const struct right *rights = credential->rights.elements;
     const struct bytes *groups = credential->groups.elements;
     struct pawl_diag *diag = &decide->decision->diag;
-    bool has_work = false;
-    for (size_t i = 0; i < credential->rights.count; i++)
+    bool has_work = false, has_issue = false;
+    for (size_t i = 0; i < credential->rights.count; i++) {
         has_work |= rights[i].verb == VERB_WORK;
+        has_issue |= rights[i].verb == VERB_ISSUE;
+    }
+    if (has_issue && decide->context->level < LEVEL_ISSUED_CREDENTIALS)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "the permission issue needs cluster version %d; upgrade all nodes first",
+                         LEVEL_ISSUED_CREDENTIALS);
     if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the permission work needs cluster version %d; upgrade all nodes first",
                          LEVEL_HUMAN_TASKS);
-    if (credential->groups.count > 0 && !has_work)
+    if (credential->groups.count > 0 && !has_work && !has_issue &&
+        decide->command->verb != VERB_ISSUE)
         return diag_fail(diag, PAWL_E_INVALID, "groups need the permission work");
     if (credential->groups.count > GROUPS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d groups", GROUPS_MAX);
@@ -121,7 +145,11 @@ static enum pawl_error answer_make(struct decide *decide, const struct credentia
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    pack_map(out, 2);
+    pack_map(out, 2u + row->is_blocked);
+    if (row->is_blocked) {
+        pack_text(out, "blocked");
+        pack_bool(out, true);
+    }
     pack_pair_string(out, "name", row->name);
     pack_text(out, "expiresAt");
     if (row->expires_us != 0)
@@ -129,6 +157,27 @@ static enum pawl_error answer_make(struct decide *decide, const struct credentia
     else
         pack_null(out);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+/* No ordinary credential has a name that can be issued, so issuing needs no scan of them. */
+static enum pawl_error prefixes_check(struct decide *decide, const struct found *found)
+{
+    const struct msg_credential *credential = &decide->command->credential;
+    const struct bytes covered =
+        rights_issue(&credential->rights, credential->name) ? credential->name : found->covered;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (found->issuer.size > 0)
+        return diag_fail(diag, PAWL_E_EXISTS,
+                         "the name \"%.*s\" is reserved for credentials that \"%.*s\" issues; "
+                         "choose another name",
+                         (int)credential->name.size, (const char *)credential->name.data,
+                         (int)found->issuer.size, (const char *)found->issuer.data);
+    if (covered.size > 0)
+        return diag_fail(diag, PAWL_E_EXISTS,
+                         "the permission issue covers the name of the credential \"%.*s\"; choose "
+                         "another prefix",
+                         (int)covered.size, (const char *)covered.data);
+    return wf_issued_check_unused(decide);
 }
 
 static enum pawl_error room_find(struct decide *decide)
@@ -141,6 +190,7 @@ static enum pawl_error room_find(struct decide *decide)
     if (found.key.size > 0)
         return diag_fail(diag, PAWL_E_EXISTS, "the credential \"%.*s\" already exists",
                          (int)credential->name.size, (const char *)credential->name.data);
+    TRY(prefixes_check(decide, &found));
     if (found.count >= CREDENTIALS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT,
                          "the cluster already has %d credentials; delete some first",
@@ -167,6 +217,12 @@ static struct bytes told(struct decide *decide, const struct msg_credential *cre
         const struct bytes group = ((const struct bytes *)credential->groups.elements)[i];
         const char *before = i == 0 ? "; groups: " : ",";
         buffer_append(decide->scratch, before, strlen(before));
+        buffer_append(decide->scratch, group.data, group.size);
+    }
+    for (size_t i = 0; i < credential->groups.count; i++) {
+        const struct bytes group = ((const struct bytes *)credential->groups.elements)[i];
+        const struct bytes before = bytes_string(i == 0 ? "; groups: " : ",");
+        buffer_append(decide->scratch, before.data, before.size);
         buffer_append(decide->scratch, group.data, group.size);
     }
     return wf_scratch_take(decide, begin, &text) == PAWL_OK ? text : credential->name;
@@ -200,24 +256,40 @@ enum pawl_error wf_credential(struct decide *decide)
     return wf_request_answer_keep(decide);
 }
 
+/* Repeating it is harmless, so no request row is stored. */
+enum pawl_error wf_issue(struct decide *decide)
+{
+    struct credential_row row;
+    bool is_changed;
+    TRY(credential_check(decide));
+    TRY(wf_issued_put(decide, &row, &is_changed));
+    const struct msg_credential now = {
+        .name = row.name, .rights = row.rights, .groups = row.groups};
+    if (is_changed)
+        TRY(wf_audit(decide, "credential-changed", told(decide, &now)));
+    return answer_make(decide, &row);
+}
+
 /* ---- deleting one ---- */
 
 enum pawl_error wf_revoke(struct decide *decide)
 {
     const struct bytes name = decide->command->revoke.name;
     struct found found;
-    bool is_done;
+    bool is_done, is_blocked = false;
     TRY(wf_request_answered(decide, &is_done));
     if (is_done)
         return PAWL_OK;
-    TRY(look_through(decide, name, false, &found));
-    if (found.key.size == 0)
-        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
-                         "there is no credential \"%.*s\"", (int)name.size,
-                         (const char *)name.data);
-    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, found.key));
-    TRY(wf_audit(decide, "credential-deleted", name));
-    TRY(answer_make(decide, &(struct credential_row){.name = name}));
+    if (decide->command->revoke.is_unblock) {
+        TRY(wf_issued_unblock(decide, name));
+    } else {
+        TRY(look_through(decide, name, false, &found));
+        is_blocked = found.key.size == 0;
+        TRY(is_blocked ? wf_issued_block(decide, name, found.issuer.size > 0)
+                       : credential_delete(decide, found.key));
+        TRY(wf_audit(decide, is_blocked ? "credential-blocked" : "credential-deleted", name));
+    }
+    TRY(answer_make(decide, &(struct credential_row){.name = name, .is_blocked = is_blocked}));
     return wf_request_answer_keep(decide);
 }
 

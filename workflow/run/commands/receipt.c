@@ -3,6 +3,8 @@
  *
  * The receipts of one day of the cluster clock have a budget, which credentials share by the rule
  * of shares.h. TABLE_META has one counter for all credentials, and one for each. */
+#include "workflow/run/commands/receipt.h"
+
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -13,6 +15,7 @@ enum { BUDGET_BYTES = 18 << 20, RESERVE_BYTES = BUDGET_BYTES / 9, OVERHEAD_BYTES
 struct counter {
     struct bytes key;
     uint64_t bytes; /* of today */
+    bool is_stored;
 };
 
 static uint64_t today(const struct decide *decide)
@@ -31,6 +34,7 @@ static enum pawl_error counter_get(struct decide *decide, const char *name, stru
     const enum pawl_error error = changes_get(&decide->changes, TABLE_META, counter_out->key, &row);
     const bool is_current =
         error == PAWL_OK && row.size == 16 && be64_get(row.data) == today(decide);
+    counter_out->is_stored = error == PAWL_OK;
     counter_out->bytes = is_current ? be64_get(row.data + 8) : 0;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
@@ -44,6 +48,13 @@ static enum pawl_error counter_add(struct decide *decide, const struct counter *
     be64_put(row, today(decide));
     be64_put(row + 8, counter->bytes + bytes);
     return changes_put(&decide->changes, TABLE_META, counter->key, bytes_of(row, 16));
+}
+
+enum pawl_error wf_receipt_counter_delete(struct decide *decide, struct bytes key)
+{
+    struct counter own;
+    TRY(counter_get(decide, "receipts/", key, &own));
+    return own.is_stored ? changes_delete(&decide->changes, TABLE_META, own.key) : PAWL_OK;
 }
 
 /* Charges copies of the decision's answer to the caller. */

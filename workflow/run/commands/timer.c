@@ -1,6 +1,7 @@
 /* Timers: rows in the order in which they are due. Whoever sets one keeps its due time and number,
  * and a row that nobody keeps any more means nothing. */
 #include "workflow/run/commands/errand.h"
+#include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/schedule.h"
 #include "workflow/run/commands/shed.h"
 #include "workflow/run/control/parked.h"
@@ -103,6 +104,7 @@ static enum pawl_error runless_fire(struct decide *decide, const struct timer_ro
     case TIMER_LISTEN:
     case TIMER_HEARD:
     case TIMER_PARKED:
+    case TIMER_CREDENTIAL:
         break;
     }
     return PAWL_E_CORRUPT;
@@ -126,6 +128,8 @@ enum pawl_error wf_timer(struct decide *decide)
         return diag_fail(&decide->decision->diag, PAWL_E_NOT_READY, "the timer is not due yet");
     if (row.kind == TIMER_REQUEST_EXPIRY)
         return wf_requests_forget(decide, key, due_us);
+    if (row.kind == TIMER_CREDENTIAL)
+        return wf_issued_expire(decide, row.row);
     if (row.kind == TIMER_ERRAND) {
         wf_blame(decide, row.errand.parent.run); /* until an open child is loaded */
         TRY(wf_errand(decide, &row.errand));

@@ -4,6 +4,7 @@ import { usePages } from '../../api/pages';
 import { ActionDialog } from '../../forms/ActionDialog';
 import { download } from '../../lib/files';
 import { sentence } from '../../lib/format';
+import { useDebounced } from '../../lib/hooks';
 import { useDenial, useNamespace, useSession } from '../../shell/session';
 import {
   Badge,
@@ -17,6 +18,7 @@ import {
   Notice,
   Page,
   Select,
+  Tabs,
   Time,
   type Column,
 } from '../../ui';
@@ -162,7 +164,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
   );
 }
 
-function RevokeButton({ name }: { name: string }) {
+function RevokeButton({ name, isIssued = false }: { name: string; isIssued?: boolean }) {
   const isOwn = useSession().name === name;
   return (
     <ConfirmButton
@@ -174,8 +176,8 @@ function RevokeButton({ name }: { name: string }) {
       done="The credential was revoked."
       send={(requestId) => api.delete('/v1/credentials/{name}', { path: { name }, requestId })}
     >
-      Its connections are closed immediately, and its steps go to other workers. This cannot be
-      undone.
+      Its connections are closed immediately, and its steps go to other workers.{' '}
+      {isIssued ? 'The holder cannot sign in until you unblock the name.' : 'This cannot be undone.'}
     </ConfirmButton>
   );
 }
@@ -226,7 +228,68 @@ function Credentials() {
   );
 }
 
+function UnblockButton({ name }: { name: string }) {
+  return (
+    <ConfirmButton
+      label="Unblock"
+      subject={name}
+      permission="admin"
+      done="The name was unblocked."
+      send={(requestId) => api.post('/v1/credentials/{name}/unblock', { path: { name }, requestId })}
+    >
+      The holder can sign in again.
+    </ConfirmButton>
+  );
+}
+
+const issuedColumns: Column<Credential>[] = [
+  ...columns.slice(0, 3),
+  { header: 'Groups', cell: (row) => row.groups?.join(', ') },
+  {
+    header: 'Expires',
+    right: true,
+    cell: (row) => (row.blocked ? <Badge>Blocked</Badge> : <Time value={row.expiresAt} />),
+  },
+  {
+    header: 'Actions',
+    hideHeader: true,
+    right: true,
+    cell: (row) =>
+      row.blocked ? <UnblockButton name={row.name} /> : <RevokeButton name={row.name} isIssued />,
+  },
+];
+
+function IssuedCredentials() {
+  const [typed, setTyped] = useState('');
+  const prefix = useDebounced(typed, 300) || undefined;
+  const list = usePages(['issued-credentials', prefix], async (page, signal) => {
+    const query = { ...page, prefix };
+    const { credentials, next } = await api.get('/v1/issued-credentials', { query, signal });
+    return { rows: credentials, next };
+  });
+  return (
+    <>
+      <Field label="Name starts with">
+        <Input maxLength={128} value={typed} onChange={({ target }) => setTyped(target.value)} />
+      </Field>
+      <PagedTable
+        label="Issued credentials"
+        list={list}
+        columns={issuedColumns}
+        rowKey={(row) => row.name}
+        empty={<Empty icon="key" title="No issued credentials" />}
+      />
+    </>
+  );
+}
+
+const TABS = [
+  { id: 'created', label: 'Created' },
+  { id: 'issued', label: 'Issued at sign-in' },
+];
+
 export function CredentialsPage() {
+  const [tab, setTab] = useState('created');
   const [isCreating, setCreating] = useState(false);
   return (
     <Page
@@ -239,7 +302,9 @@ export function CredentialsPage() {
       }
     >
       <AdminOnly>
-        <Credentials />
+        <Tabs label="Kind of credential" tabs={TABS} value={tab} onChange={setTab}>
+          {tab === 'issued' ? <IssuedCredentials /> : <Credentials />}
+        </Tabs>
       </AdminOnly>
       {isCreating && <CreateDialog onClose={() => setCreating(false)} />}
     </Page>

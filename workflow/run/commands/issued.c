@@ -1,0 +1,337 @@
+#include "workflow/run/commands/issued.h"
+
+#include "proto/base/utf8.h"
+#include "proto/messages/issued.h"
+#include "workflow/run/commands/receipt.h"
+#include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/timer_rows.h"
+
+#define SHOWN(text) (int)(text).size, (const char *)(text).data
+
+static const struct bytes nothing;
+
+/* ---- rows ---- */
+
+/* An absent row is returned as all zeros. */
+static enum pawl_error row_get(struct decide *decide, struct bytes row_key,
+                               struct credential_row *row_out)
+{
+    const enum pawl_error error = changes_get_row(&decide->changes, TABLE_CREDENTIAL, row_key,
+                                                  &schema_credential_row, row_out);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    *row_out = (struct credential_row){0};
+    return PAWL_OK;
+}
+
+static enum pawl_error row_put(struct decide *decide, struct bytes row_key,
+                               const struct credential_row *row)
+{
+    return changes_put_row(&decide->changes, TABLE_CREDENTIAL, row_key, &schema_credential_row, row,
+                           false);
+}
+
+static struct bytes name_key(struct decide *decide, struct bytes name)
+{
+    return issued_key(decide->arena, ISSUED_BY_NAME, name);
+}
+
+/* Returns the credential with this name, its block, or all zeros. */
+static enum pawl_error find_by_name(struct decide *decide, struct bytes name,
+                                    struct credential_row *row_out)
+{
+    TRY(row_get(decide, name_key(decide, name), row_out));
+    if (row_out->key.size == 0)
+        return PAWL_OK;
+    return row_get(decide, issued_key_of(decide->arena, row_out->key), row_out);
+}
+
+static enum pawl_error count_change(struct decide *decide, bool is_added)
+{
+    const struct bytes key = issued_key(decide->arena, ISSUED_COUNT, nothing);
+    struct bytes value;
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_CREDENTIAL, key, &value);
+    if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
+        return error;
+    const uint64_t count = error == PAWL_OK && value.size == 8 ? be64_get(value.data) : 0;
+    if (is_added && count >= ISSUED_MAX)
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_LIMIT,
+            "the cluster already has %d issued credentials; give them shorter lifetimes",
+            ISSUED_MAX);
+    if (!is_added && count <= 1)
+        return changes_delete(&decide->changes, TABLE_CREDENTIAL, key);
+    uint8_t *row = arena_alloc(decide->arena, 8);
+    if (row == NULL)
+        return PAWL_E_NO_MEMORY;
+    be64_put(row, is_added ? count + 1 : count - 1);
+    return changes_put(&decide->changes, TABLE_CREDENTIAL, key, bytes_of(row, 8));
+}
+
+/* A hash, so that an issuer cannot choose a key whose timer replaces another timer. */
+static struct id128 timer_owner(const struct credential_row *row)
+{
+    return credential_session(row->key.data, (struct id128){{0}});
+}
+
+static enum pawl_error timer_delete(struct decide *decide, const struct credential_row *row)
+{
+    return changes_delete(
+        &decide->changes, TABLE_TIMER,
+        key_timer(decide->arena, row->expires_us, timer_owner(row), REQUEST_TIMER_NUMBER));
+}
+
+static enum pawl_error credential_remove(struct decide *decide, const struct credential_row *row)
+{
+    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, issued_key_of(decide->arena, row->key)));
+    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, name_key(decide, row->name)));
+    TRY(count_change(decide, false));
+    TRY(timer_delete(decide, row));
+    return wf_receipt_counter_delete(decide, row->key);
+}
+
+/* ---- what an issuer may grant ---- */
+
+static bool has_group(const struct list *groups, struct bytes group,
+                      bool (*matches)(struct bytes own, struct bytes group))
+{
+    const struct bytes *own = groups->elements;
+    for (size_t i = 0; i < groups->count; i++)
+        if (matches(own[i], group))
+            return true;
+    return false;
+}
+
+static enum pawl_error grant_check(struct decide *decide, const struct credential_row *issuer)
+{
+    const struct msg_credential *given = &decide->command->credential;
+    const struct right *rights = given->rights.elements;
+    const struct bytes *groups = given->groups.elements;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (!rights_issue(&issuer->rights, given->name))
+        return rights_refuse(issuer->name, VERB_ISSUE, nothing, given->name, diag);
+    if (given->subject.size != SUBJECT_BYTES)
+        return diag_fail(diag, PAWL_E_INVALID, "a subject must have %d bytes", SUBJECT_BYTES);
+    if (given->life_ms == 0 || given->life_ms > ISSUED_LIFE_MS_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "an issued credential must expire within 30 days");
+    for (size_t i = 0; i < given->rights.count; i++) {
+        const struct right *right = &rights[i];
+        if (right->verb == VERB_ISSUE || right->verb == VERB_JOIN)
+            return diag_fail(diag, PAWL_E_FORBIDDEN,
+                             "an issued credential cannot have the permission %s",
+                             verb_rule(right->verb)->text);
+        if (!rights_cover(&issuer->rights, right))
+            return rights_refuse(issuer->name, (enum verb)right->verb, right->namespace_name,
+                                 right->type, diag);
+    }
+    for (size_t i = 0; i < given->groups.count; i++)
+        if (!has_group(&issuer->groups, groups[i], pattern_matches))
+            return diag_fail(diag, PAWL_E_FORBIDDEN,
+                             "the credential \"%.*s\" was not given the group \"%.*s\"",
+                             SHOWN(issuer->name), SHOWN(groups[i]));
+    return PAWL_OK;
+}
+
+static enum pawl_error block_check(struct decide *decide, const struct credential_row *named)
+{
+    const struct msg_credential *given = &decide->command->credential;
+    struct bytes name = named->name;
+    const enum pawl_error error =
+        named->is_blocked
+            ? PAWL_OK
+            : changes_get(&decide->changes, TABLE_CREDENTIAL,
+                          issued_key(decide->arena, ISSUED_BLOCKED, given->subject), &name);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the credential \"%.*s\" is blocked; ask an administrator to unblock it",
+                     SHOWN(name));
+}
+
+/* Returns PAWL_E_EXISTS unless the caller may replace `old`, which has the same name or key. */
+static enum pawl_error replacement_check(struct decide *decide, const struct credential_row *old,
+                                         const char *shared)
+{
+    const struct command_context *context = decide->context;
+    const struct msg_credential *given = &decide->command->credential;
+    struct credential_row issuer;
+    if (old->key.size == 0 || credential_has_expired(old, context->now_us))
+        return PAWL_OK;
+    TRY(row_get(decide, old->issuer, &issuer));
+    const bool is_foreign = !rights_issue(&context->by->rights, old->name) ||
+                            (!bytes_equal(old->issuer, context->by_key) && issuer.name.size > 0 &&
+                             issued_is_backed(old, &issuer, context->now_us));
+    if (!is_foreign && bytes_equal(old->subject, given->subject))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
+                     "cannot issue \"%.*s\": another %s holds the %s", SHOWN(given->name),
+                     is_foreign ? "issuer" : "subject", shared);
+}
+
+static enum pawl_error ordinary_key_check(struct decide *decide)
+{
+    const struct view *view = decide->changes.view;
+    const struct bytes half = bytes_of(decide->command->credential.key.data, KEY_HALF_BYTES);
+    struct row row;
+    size_t count;
+    TRY(view->scan(view->self, TABLE_CREDENTIAL, half, key_end(decide->arena, half), 1, &row,
+                   &count));
+    return count == 0 ? PAWL_OK
+                      : diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
+                                  "another credential already has this key");
+}
+
+/* ---- issuing ---- */
+
+/* Returns whether `a` has every permission and group of `b`. */
+static bool includes(const struct credential_row *a, const struct credential_row *b)
+{
+    const struct right *rights = b->rights.elements;
+    const struct bytes *groups = b->groups.elements;
+    bool is_so = true;
+    for (size_t i = 0; i < b->rights.count; i++)
+        is_so &= rights_cover(&a->rights, &rights[i]);
+    for (size_t i = 0; i < b->groups.count; i++)
+        is_so &= has_group(&a->groups, groups[i], bytes_equal);
+    return is_so;
+}
+
+static struct credential_row row_of_command(struct decide *decide)
+{
+    const struct command_context *context = decide->context;
+    const struct msg_credential *given = &decide->command->credential;
+    return (struct credential_row){.name = given->name,
+                                   .kind = given->kind,
+                                   .rights = given->rights,
+                                   .created_us = context->now_us,
+                                   .expires_us = context->now_us + given->life_ms * 1000,
+                                   .created_by = context->by->name,
+                                   .groups = given->groups,
+                                   .key = given->key,
+                                   .subject = given->subject,
+                                   .issuer = context->by_key,
+                                   .issuer_created_us = context->by->created_us};
+}
+
+/* Removes the credentials that have the name and the key of `row`, and claims both. */
+static enum pawl_error name_claim(struct decide *decide, const struct credential_row *row,
+                                  const struct credential_row *named,
+                                  const struct credential_row *keyed)
+{
+    TRY(ordinary_key_check(decide));
+    if (named->key.size > 0)
+        TRY(credential_remove(decide, named));
+    if (keyed->key.size > 0 && !bytes_equal(keyed->key, named->key))
+        TRY(credential_remove(decide, keyed));
+    TRY(count_change(decide, true));
+    return row_put(decide, name_key(decide, row->name), &(struct credential_row){.key = row->key});
+}
+
+enum pawl_error wf_issued_put(struct decide *decide, struct credential_row *row_out,
+                              bool *is_changed_out)
+{
+    struct credential_row named, keyed;
+    if (decide->context->by == NULL)
+        return PAWL_E_FORBIDDEN;
+    TRY(grant_check(decide, decide->context->by));
+    struct credential_row row = row_of_command(decide);
+    const struct bytes row_key = issued_key_of(decide->arena, row.key);
+    TRY(row_get(decide, row_key, &keyed));
+    TRY(replacement_check(decide, &keyed, "key"));
+    /* With a new name, a person could approve what that person requested under the old one. */
+    if (keyed.key.size > 0 && !credential_has_expired(&keyed, decide->context->now_us))
+        row.name = keyed.name;
+    TRY(find_by_name(decide, row.name, &named));
+    TRY(block_check(decide, &named));
+    TRY(replacement_check(decide, &named, "name"));
+
+    const struct credential_row *old = named.key.size > 0 ? &named : &keyed;
+    const bool is_same_subject = bytes_equal(old->subject, row.subject);
+    const bool is_extension = is_same_subject && bytes_equal(named.key, row.key);
+    *is_changed_out = is_same_subject && !(includes(old, &row) && includes(&row, old));
+    if (is_extension) {
+        row.created_us = old->created_us;
+        row.expires_us = old->expires_us > row.expires_us ? old->expires_us : row.expires_us;
+    } else {
+        TRY(name_claim(decide, &row, &named, &keyed));
+    }
+    TRY(row_put(decide, row_key, &row));
+    if (is_extension)
+        TRY(timer_delete(decide, old));
+    *row_out = row;
+    return wf_timer_row_put(decide, row.expires_us, timer_owner(&row), REQUEST_TIMER_NUMBER,
+                            &(struct timer_row){.kind = TIMER_CREDENTIAL, .row = row.key});
+}
+
+enum pawl_error wf_issued_check_unused(struct decide *decide)
+{
+    const struct msg_credential *given = &decide->command->credential;
+    struct credential_row row;
+    TRY(find_by_name(decide, given->name, &row));
+    if (row.name.size > 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
+                         "the name \"%.*s\" is %s; choose another name", SHOWN(given->name),
+                         row.is_blocked ? "blocked" : "held by an issued credential");
+    TRY(row_get(decide, issued_key_of(decide->arena, given->key), &row));
+    return row.name.size == 0 ? PAWL_OK
+                              : diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
+                                          "another credential already has this key");
+}
+
+enum pawl_error wf_issued_expire(struct decide *decide, struct bytes key)
+{
+    struct credential_row row;
+    TRY(row_get(decide, issued_key_of(decide->arena, key), &row));
+    if (credential_has_expired(&row, decide->context->now_us))
+        TRY(credential_remove(decide, &row));
+    return changes_delete(&decide->changes, TABLE_TIMER,
+                          arena_copy(decide->arena, decide->command->timer_key));
+}
+
+/* ---- blocking ---- */
+
+enum pawl_error wf_issued_block(struct decide *decide, struct bytes name, bool is_reserved)
+{
+    const struct credential_row *by = decide->context->by;
+    struct credential_row old = {0};
+    if (utf8_is_name(name))
+        TRY(find_by_name(decide, name, &old));
+    if (old.name.size == 0 && !(is_reserved && utf8_is_name(name)))
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+                         "there is no credential \"%.*s\"", SHOWN(name));
+    if (old.is_blocked)
+        return PAWL_OK;
+    if (old.key.size > 0) {
+        TRY(credential_remove(decide, &old));
+        TRY(changes_put(&decide->changes, TABLE_CREDENTIAL,
+                        issued_key(decide->arena, ISSUED_BLOCKED, old.subject),
+                        arena_copy(decide->arena, name)));
+    }
+    return row_put(decide, name_key(decide, name),
+                   &(struct credential_row){.name = name,
+                                            .kind = old.kind != 0 ? old.kind : CREDENTIAL_PERSON,
+                                            .created_us = decide->context->now_us,
+                                            .created_by = by != NULL ? by->name : nothing,
+                                            .subject = old.subject,
+                                            .is_blocked = true});
+}
+
+enum pawl_error wf_issued_unblock(struct decide *decide, struct bytes name)
+{
+    struct credential_row block = {0};
+    struct bytes blocked;
+    if (utf8_is_name(name))
+        TRY(find_by_name(decide, name, &block));
+    if (!block.is_blocked)
+        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+                         "the name \"%.*s\" is not blocked", SHOWN(name));
+    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, name_key(decide, name)));
+    const struct bytes subject = issued_key(decide->arena, ISSUED_BLOCKED, block.subject);
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_CREDENTIAL, subject, &blocked);
+    if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
+        return error;
+    if (error == PAWL_OK && bytes_equal(blocked, name))
+        TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, subject));
+    return wf_audit(decide, "credential-unblocked", name);
+}
