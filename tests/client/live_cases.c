@@ -18,7 +18,7 @@
 #include "proto/messages/key_text.h"
 #include "proto/value/value.h"
 
-enum { LONG_MS = 600000 };
+enum { LONG_MS = 600000, KEY_ROOM = 256 };
 
 static struct pawl *admin; /* has its own thread, and the namespace shop */
 static struct pawl_loop *loop;
@@ -371,6 +371,47 @@ static void test_freeing_the_loop_cancels_what_is_pending(void **state)
     pawl_close(scope);
 }
 
+static enum pawl_task_state detach(struct pawl_task *task, void *user)
+{
+    char *key = user;
+    if (strcmp(pawl_task_workflow_id(task), "detached") == 0)
+        snprintf(key, KEY_ROOM, "%s", pawl_task_idempotency_key(task));
+    (void)pawl_task_detach(task);
+    return PAWL_TASK_DONE;
+}
+
+static void wait_until_detached(const struct pawl_target *target)
+{
+    for (bool is_detached = false; !is_detached; iterate(1)) {
+        struct pawl_answer *answer;
+        assert_int_equal(pawl_show(admin, target, &answer, NULL), PAWL_OK);
+        is_detached = strstr(pawl_answer_json(answer), "\"state\":\"detached\"") != NULL;
+        pawl_answer_free(answer);
+    }
+}
+
+static void test_detached_step_outlives_its_worker(void **state)
+{
+    (void)state;
+    char key[KEY_ROOM] = "";
+    struct pawl_worker *worker;
+    struct pawl_answer *answer;
+    const struct pawl_target target = start_held("detached");
+    assert_int_equal(pawl_worker_new(admin, NULL, &worker, NULL), PAWL_OK);
+    assert_int_equal(pawl_worker_handle(worker, "payment.charge", detach, key, NULL), PAWL_OK);
+    assert_int_equal(pawl_worker_start(worker, NULL), PAWL_OK);
+    wait_until_detached(&target);
+    assert_int_equal(pawl_worker_stop(worker, LONG_MS), PAWL_OK);
+    pawl_worker_free(worker);
+    wait_until_detached(&target);
+    const struct pawl_step_finish outcome = {
+        .size = sizeof outcome, .idempotency_key = key, .output_json = "[7]"};
+    assert_int_equal(pawl_step_finish(admin, &outcome, NULL, NULL), PAWL_OK);
+    assert_int_equal(pawl_result(admin, &target, &answer, NULL), PAWL_OK);
+    assert_has(pawl_answer_json(answer), "[7]");
+    pawl_answer_free(answer);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -382,6 +423,7 @@ int main(void)
         cmocka_unit_test(test_scope_has_its_own_namespace_and_request_id),
         cmocka_unit_test(test_start_records_only_a_valid_traceparent),
         cmocka_unit_test(test_scope_is_cancelled_and_closed_from_another_thread),
+        cmocka_unit_test(test_detached_step_outlives_its_worker),
         cmocka_unit_test(test_freeing_the_loop_cancels_what_is_pending),
     };
     const struct pawl_options options = {.size = sizeof options, .namespace_name = "shop"};

@@ -30,6 +30,8 @@ ERASER_SEED_FIRST = 21 * 10**10
 GATHER_SEED_FIRST = 12 * 10**10
 GATHER_MUTANTS = ("workflow.GATHER_", "workflow.ATTRIBUTE_", "workflow.ARGUMENTS_",
                   "workflow.TIMESTAMP_")
+# Only these have human tasks.
+HUMAN_SEED_FIRST = 161 * 10**9
 # Only these form clusters from empty disks; see tests/sim/formation/run.h.
 FORMATION_SEED_FIRST = 3 * 10**12
 
@@ -57,6 +59,8 @@ def kill(program, mutant, recorded, limit):
         first = CAPTURE_SEED_FIRST
     if mutant.startswith("workflow.ERASE_"):
         first = ERASER_SEED_FIRST
+    if mutant.startswith("workflow.INBOX_"):
+        first = HUMAN_SEED_FIRST
     if mutant.startswith(GATHER_MUTANTS):
         first = GATHER_SEED_FIRST
     if mutant.startswith("node.FOUNDING_"):

@@ -14,6 +14,7 @@ add_executable(sim
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
   actors/batch_loops.c
   actors/signals.c check/engine/signals.c
+  actors/clerk.c check/engine/inboxes.c ../workflow/support/inbox.c
   actors/eraser.c check/engine/erasures.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   actors/gatherings.c check/engine/gathered.c
@@ -38,6 +39,9 @@ set_tests_properties(sim_seeds_erasures PROPERTIES LABELS search TIMEOUT 3600 CO
 # Seeds from DETACHED_SEED_FIRST (plan.h) on have detached steps.
 add_test(NAME sim_seeds_detached COMMAND sim --seeds 20 --from 160000000000)
 set_tests_properties(sim_seeds_detached PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from HUMAN_SEED_FIRST (plan.h) on also have human tasks.
+add_test(NAME sim_seeds_human_tasks COMMAND sim --seeds 10 --from 161000000000)
+set_tests_properties(sim_seeds_human_tasks PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from BATCH_LOOP_SEED_FIRST (plan.h) on have concurrent loops.
 add_test(NAME sim_seeds_batch_loops COMMAND sim --seeds 20 --from 350000000000)
 set_tests_properties(sim_seeds_batch_loops PROPERTIES LABELS search TIMEOUT 3600 COST 100)

@@ -161,8 +161,9 @@ static void choose_unrestored(uint64_t seed, struct plan *plan)
                       plan->change != CHANGE_RESTORE;
     /* A restored cluster would wait for outcomes that the lost one has acknowledged. */
     plan->has_detached_steps = seed >= DETACHED_SEED_FIRST &&
-                              seed - DETACHED_SEED_FIRST < 1000000000 &&
+                              seed < HUMAN_SEED_FIRST + 1000000000 &&
                               plan->change != CHANGE_RESTORE;
+    plan->has_human_tasks = plan->has_detached_steps && seed >= HUMAN_SEED_FIRST;
 }
 
 /* Each range of seeds adds a workload. */

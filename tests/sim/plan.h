@@ -25,6 +25,8 @@ enum {
 #define ERASER_SEED_COUNT 10000000000u
 /* In the billion seeds from this one on, workers detach steps and finish them by their keys. */
 #define DETACHED_SEED_FIRST 160000000000u
+/* The next billion seeds also have the human tasks of actors/clerk.c. */
+#define HUMAN_SEED_FIRST 161000000000u
 /* In this range of seeds, workers save checkpoints. */
 #define CHECKPOINT_SEED_FIRST 230000000000u
 #define CHECKPOINT_SEED_END   240000000000u
@@ -119,7 +121,7 @@ struct plan {
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
     bool has_queued_starts;
-    bool has_detached_steps;
+    bool has_detached_steps, has_human_tasks;
     bool has_checkpoints;
     bool has_event_budgets, has_captures, has_batch_loops;
     bool has_signals;

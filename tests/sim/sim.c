@@ -83,6 +83,8 @@ static void begin_hosts(struct sim *sim)
     }
     if (plan->has_eraser) /* its seeds have no gateways */
         add_host(sim, SIM_PROGRAMS_MAX, eraser_new(&sim->hosts[SIM_PROGRAMS_MAX]));
+    if (plan->has_human_tasks) /* likewise */
+        add_host(sim, SIM_PROGRAMS_MAX, clerk_new(&sim->hosts[SIM_PROGRAMS_MAX]));
     if (plan->has_mender)
         add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }

@@ -22,6 +22,7 @@
 #include "tests/sim/check/engine/erasures.h"
 #include "tests/sim/check/engine/gating.h"
 #include "tests/sim/check/engine/hearing.h"
+#include "tests/sim/check/engine/inboxes.h"
 #include "tests/sim/check/engine/incidents.h"
 #include "tests/sim/check/engine/promises.h"
 #include "tests/sim/check/engine/quotas.h"

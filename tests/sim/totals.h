@@ -51,6 +51,7 @@
     X(RUNS_MIGRATED, "times that one came to another version")                                     \
     X(VERSIONS_DELETED, "versions deleted")                                                        \
     X(FAMILIES_DELETED, "runs deleted with children")                                              \
+    X(DECISIONS, "human tasks decided")                                                            \
     X(RECEIPTS, "receipts returned")                                                               \
     X(QUOTA_STARTS, "workflows begun under a quota")                                               \
     X(BUDGET_EVENTS, "events published under a small budget")                                      \

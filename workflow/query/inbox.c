@@ -263,9 +263,10 @@ static enum pawl_error merge_take(struct query *query, struct merge *merge, stru
         if (at->has_head && memcmp(at->head, merge->last, sizeof at->head) == 0)
             TRY(stream_seek(query, at, bytes_of(merge->last, sizeof merge->last)));
     TRY(task_find(query, space, run, be32_get(merge->last + 24), found));
-    if (found->step == NULL)
-        return diag_fail(query->diag, PAWL_E_INTERNAL, "the inbox lists a task that is not open");
-    return PAWL_OK;
+    if (found->step != NULL)
+        return PAWL_OK;
+    (void)diag_fail(query->diag, PAWL_E_INTERNAL, "the inbox lists a task that is not open");
+    return PAWL_E_INTERNAL;
 }
 
 static enum pawl_error page_show(struct query *query, const struct msg_tasks *asked)

@@ -70,7 +70,11 @@ def _deciding(office):
         office.fails('ops', line, 'no permission to work')
     for line in ('wf show one', 'wf history one', 'wf ls', 'def ls', 'events', 'wf why one'):
         office.fails('ada', line, 'no permission')
-    office.fails('ops', f'step complete {task[:36]}/do/0/ask/0', 'only a candidate')
+    for name, verb in (('ops', 'complete'), ('root', 'complete'), ('root', 'fail')):
+        office.fails(name, f'step {verb} {task[:36]}/do/0/ask/0', 'only a candidate')
+    assert 'pawl.human' not in office.run('ops', 'worker ls').out + office.run('root', 'status').out
+    assert office.ok('ops', 'wf why one')['waits'][0]['because'] == 'human-task'
+    assert [office.ok(name, 'task ls one')['tasks'] for name in ('sam', 'rex')] == [[], []]
     office.fails('ada', f'task complete {task} --data \'{{"ok": 1}}\'', 'still open')
     office.ok('ada', f'task claim {task}')
     office.fails('bob', f'task complete {task} {YES}', 'claimed by "ada"')
@@ -79,8 +83,8 @@ def _deciding(office):
     office.ok('root', f'task claim {task} --release')
 
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        tries = dict(zip(('ada', 'bob'), pool.map(
-            lambda name: office.run(name, f'task complete {task} {YES}'), ('ada', 'bob'))))
+        tries = dict(pool.map(lambda name: (name, office.run(name, f'task complete {task} {YES}')),
+                              ('ada', 'bob')))
     winner, loser = sorted(tries, key=lambda name: tries[name].code)
     assert tries[winner].code == 0 and f'completed by "{winner}"' in tries[loser].err, tries
     office.fails('sam', f'task complete {task} {YES}', 'no open task')
@@ -183,6 +187,8 @@ def case_human_tasks(test):
             ({**WITH, 'form': {'type': 'colour'}}, 'the schema'), ({'users': ['a']}, 'title')):
         outcome = test.pawl('def', 'lint', office.file('bad', {'a': {**ASK, 'with': arguments}}))
         assert outcome.code != 0 and message in outcome.out + outcome.err, outcome.err
+    warning = test.pawl('def', 'lint', office.file('ask', {'ask': ASK})).err
+    assert 'if no candidate decides, it waits forever' in warning
     office.deploy('ask', {'ask': ASK})
     for part in (_deciding, _repairing, _ending, _paging, _namespaces):
         part(office)

@@ -11,6 +11,7 @@ struct actor follower_new(struct host *host);
 struct actor operator_new(struct host *host);
 struct actor mover_new(struct host *host);
 struct actor mender_new(struct host *host);
+struct actor clerk_new(struct host *host);
 struct actor eraser_new(struct host *host);
 struct actor guest_new(struct host *host);
 struct actor warden_new(struct host *host, struct host *guest);

@@ -279,6 +279,7 @@ const struct decision *world_decide(struct world *world, const struct command *c
                                       .level = world->level,
                                       .seed = {world->index * 77, world->index * 1001},
                                       .dispatch = world->dispatch,
+                                      .by = world->by,
                                       .defect = world->defect};
     struct buffer with_misses = {.limit = 0}, without = {.limit = 0}, after = {.limit = 0};
     if (world->misses_rows)

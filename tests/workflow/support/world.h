@@ -24,12 +24,13 @@ struct world {
     struct dispatch *dispatch;
     struct shelf shelf;
     uint64_t now_us, index, random;
-    uint32_t level;                 /* of the cluster; RELEASE_LEVEL from the beginning */
-    const struct defect *defect;    /* for the context of decisions; NULL from the beginning */
-    bool misses_rows;               /* see 2; true from the beginning */
-    bool is_checked_inside;         /* see 3; true from the beginning */
-    uint32_t missed;                /* of 16 reads; while a decision is made with misses */
-    struct world_handout *handouts; /* every one ever made */
+    uint32_t level;                  /* of the cluster; RELEASE_LEVEL from the beginning */
+    const struct defect *defect;     /* for the context of decisions; NULL from the beginning */
+    const struct credential_row *by; /* likewise */
+    bool misses_rows;                /* see 2; true from the beginning */
+    bool is_checked_inside;          /* see 3; true from the beginning */
+    uint32_t missed;                 /* of 16 reads; while a decision is made with misses */
+    struct world_handout *handouts;  /* every one ever made */
     size_t handout_count, handout_capacity;
     struct arena lasting; /* the texts of hand-outs */
     struct arena arena;   /* of the last decision */

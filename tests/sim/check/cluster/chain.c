@@ -303,6 +303,8 @@ static void entry_committed(struct chain *chain, struct sim *sim, const struct s
         versions_entry(sim, index, &entry);
     if (!sim_has_failed(sim) && sim->plan.has_eraser)
         erasures_entry(sim, index, &entry);
+    if (!sim_has_failed(sim) && sim->plan.has_human_tasks)
+        inboxes_entry(sim, index);
     if (!sim_has_failed(sim))
         gathered_entry(sim, index, &entry);
     if (!sim_has_failed(sim))

@@ -614,6 +614,8 @@ static void story_goes_on(const struct page *page, struct story *story,
     else if (event->kind == EV_STEP_RETURNED || event->kind == EV_STEP_HANDED_OVER ||
              event->kind == EV_STEP_DETACHED)
         step_given_back(page, story, event);
+    else if (event->kind == EV_HUMAN_TASK_OPENED)
+        step_find(story, event->step)->is_detached = true;
     else if (event->kind == EV_WAIT_STARTED)
         wait_started(page, story, event);
     else if (event->kind == EV_TIMER_FIRED &&
