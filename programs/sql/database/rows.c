@@ -78,7 +78,8 @@ static size_t token_size(struct bytes json, bool *is_number_out)
             size += json.data[size] == '\\' ? 2 : 1;
         return size < json.size ? size + 1 : json.size;
     }
-    while (*is_number_out && size < json.size && memchr("0123456789.eE+-", json.data[size], 15))
+    while (*is_number_out && size < json.size && json.data[size] != 0 &&
+           strchr("0123456789.eE+-", json.data[size]))
         size++;
     return size;
 }

@@ -1,12 +1,14 @@
 """`call: sql.NAME` on real servers: results, values, errors, limits and the barrier."""
 import base64
 import contextlib
+import hashlib
 import json
 import re
+from pathlib import Path
 
 import pytest
 
-from cluster import wait_until
+from cluster import ROOT, wait_until
 from databases import PASSWORD, SERVERS, SqlService, sql_task
 
 RETRY = {'retry': {'limit': {'attempt': {'count': 1}}}}
@@ -25,7 +27,7 @@ class Shop(SqlService):
             'rotated': {'url': server.url('wrong-hunter2')}})
         server.script('create table stock (sku varchar(40) primary key, n int check (n >= 0));\n'
                       "insert into stock values ('a', 10), ('b', 10);\n")
-        self.start()
+        self.start('--grace', '100ms')
 
     def pick(self, postgresql, mariadb):
         return postgresql if self.is_postgresql else mariadb
@@ -72,6 +74,13 @@ def check_results(shop):
     assert shop.server.query('select count(*) from pawl_steps') == [(1,)]
     assert shop.rows((shop.sql('insert into stock values ($1, $2) returning n'), 'c', 4)) == [
         {'n': 4}]
+    if shop.is_postgresql:
+        reserve = sql_task({
+            'sql': 'update stock set n = n - $1 where sku = $2 and n >= $1 returning n',
+            'parameters': ['${ .count }', '${ .sku }'], 'expect': {'rows': 1}})
+        assert shop.result(reserve, {'count': 3, 'sku': 'c'}) == {
+            'results': [{'rowCount': 1, 'rows': [{'n': 1}]}]}
+        assert shop.error(reserve, {'count': 3, 'sku': 'c'})['title'] == 'Unexpected row count'
 
 
 def check_values(shop):
@@ -140,6 +149,13 @@ def check_errors(shop):
         assert error['title'] == f'SQLSTATE {state}' and state in error['detail'], error
     shop.fails(sql_task(shop.take(1), shop.take(1, 'z', expect={'rows': 1}), shop.take(99)),
                'validation', 'statement 2: expected 1 row, but found 0')
+    assert shop.result({'try': [{'step': sql_task(raised('45000'))}], 'catch': {
+        'errors': {'with': {'title': 'SQLSTATE 45000'}}, 'do': [{'ok': {'set': {'ok': 1}}}]}}) == {
+            'ok': 1}
+    if shop.is_postgresql:
+        shop.server.query('create table late (n int unique deferrable initially deferred)')
+        shop.fails(sql_task(shop.take(1), 'insert into late values (1), (1)'), 'validation',
+                   'cannot commit')
     shop.fails(sql_task(shop.take(1), readOnly=True), 'configuration', '25006')
     for ending in ('commit', ' /* /* */ select */ END', '-- select\nRollback', ';commit',
                    'set autocommit = 1', 'select 1; commit', '/*!commit*/ select 1; select 1',
@@ -230,6 +246,16 @@ def check_barrier(shop):
         assert shop.stock() == before
     assert shop.server.query('select count(*) from pawl_steps where result is null') == [(1,)]
 
+    # A step that has not learned of its cancellation finds the row that the barrier inserted.
+    failpoints.pause_at('sql.before_begin')
+    workflow = shop.begin(task)
+    wait_until('the step', lambda: failpoints.is_reached('sql.before_begin'))
+    run = shop.test.pawl_ok('-o', 'json', 'wf', 'show', workflow).json['run']
+    shop.server.query('insert into pawl_steps (step_key) values (%s)',
+                      hashlib.sha256(f'{run}/do/0/only/0'.encode()).digest())
+    failpoints.resume('sql.before_begin')
+    assert 'bars the step' in shop.outcome(workflow).json['detail'] and shop.stock() == before
+
     # The engine abbreviates keys of more than 256 bytes, so that of a compensation first.
     for size in (251, 252, 257):
         name = 'n' * ((size - 50) // 2)
@@ -242,12 +268,32 @@ def check_barrier(shop):
         assert shop.stock() == before and count('skipped') == 1
 
 
+def check_old_keys(shop):
+    guide = Path(ROOT, 'docs', 'guides', 'sql.md').read_text()
+    shop.server.query("update pawl_steps set created_at = '2020-01-01' where result is not null")
+    shop.server.query(re.search('^delete from pawl_steps.*', guide, re.M)[0])
+    assert shop.server.query('select count(*), count(result) from pawl_steps') == [(2, 0)]
+
+
+def check_stop(shop):
+    """After the grace period, a running step is rolled back, and goes to another connector."""
+    before, blocked = shop.stock(), "update stock set n = n - 1 where sku = 'b'"
+    with contextlib.closing(shop.server.connect()) as other, other.cursor() as cursor:
+        cursor.execute('begin')
+        cursor.execute("update stock set n = n where sku = 'b'")
+        workflow = shop.begin(sql_task(shop.take(1), blocked))
+        wait_until('the statement to wait', lambda: shop.server.active(blocked))
+        shop.program.terminate()
+        assert shop.program.wait() == 0
+        assert PASSWORD[:7] not in shop.program.log()
+    shop.start()
+    assert shop.outcome(workflow).code == 0
+    assert shop.stock() == {**before, 'a': before['a'] - 1, 'b': before['b'] - 1}
+
+
 @pytest.mark.parametrize('dialect', SERVERS)
 def case_steps_on_a_server(test, dialect):
     shop = Shop(test, dialect)
     for check in (check_results, check_values, check_errors, check_password, check_waiting,
-                  check_barrier):
+                  check_barrier, check_old_keys, check_stop):
         check(shop)
-    shop.program.terminate()
-    assert shop.program.wait() == 0
-    assert PASSWORD[:7] not in shop.program.log()

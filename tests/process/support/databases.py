@@ -191,6 +191,8 @@ class MariaDB(Server):
             copy = Path(shutil.copy(self.certificate.with_suffix(suffix), self.directory))
             copy.chmod(0o644)
             self.options += (f'--ssl-{option}={copy}',)
+        if self.certificate is None:  # newer servers would take seconds to generate one
+            self.options += ('--skip-ssl',)
         setup = self.directory / 'setup.sql'
         setup.write_text('create database if not exists shop character set utf8mb4;\n'
                          f"create user if not exists shop@'%' identified by '{PASSWORD}';\n"
