@@ -981,6 +981,9 @@ struct pawl_step_finish {
     const char *output_json;            /* NULL: null */
     const struct pawl_problem *problem; /* not NULL: the step fails, and has no output */
     const char *request_id;             /* a UUID, to repeat an earlier call; NULL: generated */
+    /* In place of the key: the last segment of a callback URL, of any namespace. It needs the
+     * permission `callback` instead. PAWL_E_NOT_FOUND: this cluster has not issued it. */
+    const char *callback_token;
 };
 /* Completes or fails a step that is detached, or that a worker still holds. Needs the permission to
  * serve its type. Answer: run, workflowId, repeated (it was already completed with this output).

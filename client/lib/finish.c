@@ -1,7 +1,8 @@
-/* Finishing detached steps: by their idempotency key, or as human tasks. */
+/* Finishing detached steps: by their idempotency key or callback token, or as human tasks. */
 #include "client/lib/options.h"
 #include "client/lib/question.h"
 #include "client/lib/report.h"
+#include "proto/text/callback_token.h"
 #include "proto/text/json.h"
 
 static enum pawl_error finish_ask(struct pawl *pawl, const struct pawl_step_finish *given,
@@ -20,8 +21,16 @@ static enum pawl_error finish_ask(struct pawl *pawl, const struct pawl_step_fini
         TRY(report_fault_read(finish.problem, texts, &message.fault, diag));
     if (finish.output_json != NULL)
         TRY(json_read(bytes_string(finish.output_json), NULL, output, diag));
+    if (finish.callback_token != NULL) {
+        if (finish.idempotency_key != NULL)
+            return diag_fail(diag, PAWL_E_INVALID, "specify a key or a callback token, not both");
+        message.namespace_name = bytes_of(NULL, 0);
+        message.key = bytes_string(finish.callback_token);
+    }
+    callback_tokens_mask(output);
     message.output = buffer_bytes(output);
-    const struct question question = {.kind = REQUEST_FINISH,
+    const struct question question = {.kind = finish.callback_token != NULL ? REQUEST_CALLBACK
+                                                                            : REQUEST_FINISH,
                                       .message = &message,
                                       .request_id = finish.request_id,
                                       .timeout_ms = pawl->timeout_ms};

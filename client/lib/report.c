@@ -3,6 +3,7 @@
 #include "client/lib/options.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/text/callback_token.h"
 
 enum { TYPE_BYTES_MAX = 512, TITLE_BYTES_MAX = 1024 };
 
@@ -11,6 +12,7 @@ static struct bytes text_repair(const char *text, size_t bytes_max, struct arena
 {
     struct buffer repaired = {0};
     utf8_keep_first(bytes_string(text), bytes_max, &repaired);
+    callback_tokens_mask(&repaired);
     const struct bytes copy = arena_copy(arena, buffer_bytes(&repaired));
     buffer_done(&repaired);
     return copy;

@@ -6,3 +6,9 @@ bool assignment_is_at_most_once(const struct pawl_task *task)
 {
     return task->handout.is_at_most_once;
 }
+
+const char *assignment_callback_token(const struct pawl_task *task)
+{
+    const struct bytes token = task->handout.callback_token;
+    return token.size > 0 ? (const char *)token.data : NULL;
+}

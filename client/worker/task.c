@@ -27,10 +27,12 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     task->namespace_name = text_copy(&at, handout->namespace_name);
     task->workflow_id = text_copy(&at, handout->workflow_id);
     task->idempotency_key = text_copy(&at, handout->idempotency_key);
+    const char *callback_token = text_copy(&at, handout->callback_token);
     if (handout->input.size > 0)
         memcpy(at, handout->input.data, handout->input.size);
     task->handout = *handout;
     task->handout.checkpoint = bytes_of(NULL, 0);
+    task->handout.callback_token = bytes_of(callback_token, handout->callback_token.size);
     task->handout.input = bytes_of(at, handout->input.size);
     task->handout.type = bytes_string(task->type);
     task->handout.namespace_name = bytes_string(task->namespace_name);
@@ -41,10 +43,11 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
 struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
                            const struct msg_handout *handout)
 {
-    enum { STRINGS = 4 };
+    enum { STRINGS = 5 };
     const struct msg_fence *fence = &handout->fence;
     size_t bytes = handout->type.size + handout->namespace_name.size + handout->workflow_id.size +
-                   handout->idempotency_key.size + STRINGS + handout->input.size;
+                   handout->idempotency_key.size + handout->callback_token.size + STRINGS +
+                   handout->input.size;
     struct pawl_task *task = calloc(1, sizeof *task + bytes);
     if (task == NULL)
         return NULL;

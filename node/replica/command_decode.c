@@ -2,6 +2,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/remote.h"
+#include "proto/text/callback_token.h"
 
 /* Takes only the names, so that a client cannot supply the result of the scan. */
 static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, struct undeploy *out)
@@ -38,6 +39,23 @@ static enum pawl_error credential_decode(const struct msg_request *request, stru
     return PAWL_OK;
 }
 
+/* Replaces a callback token with the name of its step, or with nothing if its MAC is wrong. */
+static enum pawl_error finish_decode(struct replica *replica, const struct msg_request *request,
+                                     struct command *out)
+{
+    struct bytes *key = &out->finish.key;
+    out->kind = CMD_FINISH;
+    TRY(codec_decode(&schema_finish, request->body, &replica->turn_arena, &out->finish, NULL));
+    if (request->kind != REQUEST_CALLBACK)
+        return PAWL_OK;
+    char *name = arena_alloc(&replica->turn_arena, CALLBACK_NAME_BYTES);
+    if (name == NULL)
+        return PAWL_E_NO_MEMORY;
+    const bool is_valid = callback_token_open(replica->options.cluster_key.secret, *key, name);
+    *key = bytes_string(is_valid ? name : "");
+    return PAWL_OK;
+}
+
 enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
                                const struct client_connection *connection, struct command *out)
 {
@@ -54,8 +72,8 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_STEP_REPORT;
         return codec_decode(&schema_report, request->body, arena, &out->report, NULL);
     case REQUEST_FINISH:
-        out->kind = CMD_FINISH;
-        return codec_decode(&schema_finish, request->body, arena, &out->finish, NULL);
+    case REQUEST_CALLBACK:
+        return finish_decode(replica, request, out);
     case REQUEST_SAVE:
         return save_decode(replica, request->body, connection, out);
     case REQUEST_TASK:

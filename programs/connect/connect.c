@@ -2,7 +2,9 @@
 
 #include <stdio.h>
 
+#include "client/worker/assignment.h"
 #include "programs/common/exec/serving.h"
+#include "programs/connect/call/callback.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
@@ -11,6 +13,7 @@
 #include "programs/connect/process.h"
 #include "programs/connect/sql.h"
 #include "proto/messages/remote_messages.h"
+#include "proto/text/callback_token.h"
 
 struct connection {
     const char *type;
@@ -60,7 +63,9 @@ static enum pawl_error call_run(const struct service *service, struct call *call
         call->arguments = bytes_of(input, size);
         return mail_run(call, account, output);
     }
-    const enum pawl_error error = secrets_fill(call->connector->secrets, bytes_of(input, size),
+    const char *url;
+    TRY(callback_url_make(call, &url));
+    const enum pawl_error error = secrets_fill(call->connector->secrets, url, bytes_of(input, size),
                                                &call->arena, &call->arguments, &call->masks, &diag);
     if (error == PAWL_E_FORBIDDEN)
         return call_refuse(call, "authorization", "%s", diag.text);
@@ -70,12 +75,17 @@ static enum pawl_error call_run(const struct service *service, struct call *call
     return connection_find(pawl_task_type(call->task))->run(call, output);
 }
 
-static void outcome_tell(struct call *call, enum pawl_error error, const struct buffer *output)
+static void outcome_tell(struct call *call, enum pawl_error error, struct buffer *output)
 {
     struct pawl_diag diag = {.line = 0};
     if (call->is_ended)
         return;
     call->has_succeeded |= error == PAWL_OK;
+    if (call->has_succeeded && assignment_callback_token(call->task) != NULL) {
+        (void)pawl_task_detach(call->task);
+        return;
+    }
+    callback_tokens_mask(output); /* a service can return the URL of another step */
     if (error == PAWL_OK && output->is_failed)
         error = PAWL_E_LIMIT;
     if (error == PAWL_OK)
@@ -192,6 +202,8 @@ static enum exit_code service_run(struct service *service, const struct argument
     if (error == PAWL_OK && types_check(service, arguments) != EXIT_OK)
         return EXIT_USAGE;
     if (error == PAWL_OK)
+        error = callback_base_check(connector->callback_url, &diag);
+    if (error == PAWL_OK)
         error = types_select(service, arguments, &diag);
     if (error != PAWL_OK) {
         (void)error_print(arguments, error, diag.text, NULL);
@@ -217,6 +229,7 @@ enum exit_code connect_run(const struct arguments *arguments)
 {
     struct service service = {.connector = CONNECTOR_EMPTY};
     service.connector.secrets = arguments->values[OPTION_SECRETS];
+    service.connector.callback_url = arguments->values[OPTION_CALLBACK_URL];
     const enum exit_code code = service_run(&service, arguments);
     arena_done(&service.arena);
     return code;

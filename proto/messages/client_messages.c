@@ -516,6 +516,8 @@ static const struct field handout_fields[] = {
     FIELD(struct msg_handout, deadline_ms, 10, FIELD_U64, .meaning = "cluster clock; 0: none"),
     FIELD(struct msg_handout, is_at_most_once, 11, FIELD_BOOL, .meaning = "never handed out again"),
     FIELD(struct msg_handout, checkpoint, 15, FIELD_VALUE, .meaning = "of an earlier attempt"),
+    FIELD(struct msg_handout, callback_token, 20, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of a step with a callback URL"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

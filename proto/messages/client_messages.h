@@ -207,7 +207,7 @@ struct msg_report {
 /* The outcome of a step, from a client that does not hold its assignment. */
 struct msg_finish {
     struct bytes namespace_name; /* empty: any */
-    struct bytes key;            /* the step's idempotency key */
+    struct bytes key;            /* the step's idempotency key, or its callback token */
     uint8_t outcome;             /* REPORT_COMPLETED or REPORT_FAILED */
     struct bytes output;         /* value; empty: null */
     struct msg_fault fault;
@@ -487,7 +487,9 @@ struct msg_handout {
     struct bytes input;           /* value */
     uint64_t deadline_ms;         /* since 1970 UTC, cluster clock; 0: none */
     bool is_at_most_once;
+    bool has_callback;       /* not sent: the node then sets callback_token */
     struct bytes checkpoint; /* value that an earlier attempt saved; empty: none */
+    struct bytes callback_token;
 };
 
 struct msg_handouts {

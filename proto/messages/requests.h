@@ -35,6 +35,7 @@
     X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
     X(DECIDED, FINISH, 160, &schema_finish, TIMED, SERVE)      /* {run, workflowId, ..} */         \
     X(DECIDED, TASK, 161, &schema_task_act, TIMED, WORK)       /* {id, ..} */                      \
+    X(DECIDED, CALLBACK, 200, &schema_finish, TIMED, CALLBACK) /* FINISH by a token */             \
     X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)         /* the quota */                     \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \
     X(DECIDED, CONTROL_AT, 100, &schema_control, TIMED, CONTROL)                                   \

@@ -23,7 +23,8 @@
     X(JOIN, 7, "join", CLUSTER, "add a node to the cluster")                                       \
     X(ADMIN, 8, "admin", CLUSTER, "everything, in every namespace")                                \
     X(WORK, 9, "work", NAMESPACE, "see and complete the human tasks for which it is a candidate")  \
-    X(ISSUE, 10, "issue", NAMES, "issue expiring credentials whose names have a prefix")
+    X(ISSUE, 10, "issue", NAMES, "issue expiring credentials whose names have a prefix")           \
+    X(CALLBACK, 11, "callback", NAMESPACE, "finish a step by the token of its callback URL")
 
 #define VERB_NUMBER(name, number, text, where, meaning) VERB_##name = (number),
 enum verb {

@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 # How many seeds a mutant may survive, by family.
-SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000}
+SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000, "callback": 1000}
 # Only these simulator seeds have remote workers; see tests/sim/plan.h.
 REMOTE_SEED_FIRST = 10**12
 # Only these have checkpoints.

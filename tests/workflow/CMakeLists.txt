@@ -113,6 +113,7 @@ endif()
 # The examples do what their scenarios say, and nothing in them looks like a mistake.
 file(GLOB example_definitions CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/*/*.yaml)
 list(FILTER example_definitions EXCLUDE REGEX "pipeline/(kafka|warehouse)\\.yaml$") # other formats
+list(FILTER example_definitions EXCLUDE REGEX "/hooks\\.yaml$")
 set(example_scenarios ${example_definitions})
 list(FILTER example_definitions EXCLUDE REGEX "\\.test\\.yaml$")
 list(FILTER example_scenarios INCLUDE REGEX "\\.test\\.yaml$")
@@ -150,6 +151,10 @@ pawl_mutants(workflow workflow_random_test
   attempt-forgotten undo-doubled loop-uncounted round-unnamed
   paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated
   signal-not-forwarded)
+
+pawl_test(workflow_callback_test SOURCES run/callback_random_test.c ROOMS workflow
+  LIBRARIES support_workflow ARGS --seeds 300)
+pawl_mutants(callback workflow_callback_test by-key by-worker)
 
 math(EXPR repair_seeds "${random_seeds} * 10")
 pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c

@@ -572,6 +572,12 @@ $defs:
       atMostOnce:
         description: It is never handed out again once it may have begun.
         type: boolean
+      callback:
+        description: The step sends a URL in place of this secret, and waits for a POST to it.
+        type: object
+        required: [secret]
+        additionalProperties: false
+        properties: { secret: { type: string } }
       failFast:
         description: While the breaker of its type is open it fails at once, with breaker-open.
         type: boolean

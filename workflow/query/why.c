@@ -182,6 +182,8 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     if (step->state == STEP_DETACHED) {
         wait->cause = WAIT_FOR_OUTCOME;
         wait->due_us = step->deadline_us;
+        if (step->has_callback)
+            return PAWL_OK;
         return wf_idempotency_key(search->query->arena, search->run->id, step, &wait->detail);
     }
     return wait->cause == WAIT_FOR_CHILD ? child_tell(search, step->session, wait)

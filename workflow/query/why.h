@@ -21,7 +21,7 @@ enum wait_cause {
     WAIT_FOR_EVENT,
     WAIT_FOR_LIMIT, /* of its step's type; from due_us on as WAIT_FOR_WORKER */
     WAIT_FOR_QUEUE, /* another run has its workflow ID */
-    /* Its step is detached; `detail` is the idempotency key. */
+    /* Its step is detached; `detail` is the idempotency key, or empty if it has a callback URL. */
     WAIT_FOR_OUTCOME,
     /* A human task is open; `detail` is its ID, and `by` has claimed it. */
     WAIT_FOR_DECISION,

@@ -170,7 +170,9 @@ static void detached_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "detached";
     say_type(teller, wait);
-    say(teller, " is detached, and waits to be completed or failed by its key ");
+    say(teller, wait->detail.size == 0
+                    ? " is detached, and waits for a POST to its callback URL"
+                    : " is detached, and waits to be completed or failed by its key ");
     say_bytes(teller, wait->detail);
     say(teller, wait->due_us == 0 ? "; it has no timeout" : "; it times out in ");
     if (wait->due_us != 0)

@@ -59,6 +59,8 @@ enum wf_mutant {
     WF_MUTANT_CAPTURE_NEEDS_RESULT,    /* nor is that of a step with an undeliverable result */
     WF_MUTANT_DETACHED_OFFERED,        /* a detached step is dispatched again */
     WF_MUTANT_INBOX_ROW_LEFT,          /* a closed human task stays in an inbox */
+    WF_MUTANT_CALLBACK_BY_KEY,         /* the key alone finishes a step with a callback URL */
+    WF_MUTANT_CALLBACK_BY_WORKER,      /* the worker's result completes such a step */
     WF_MUTANT_SPELLING_COMPARED,       /* a retry must have the same bytes as the first request */
     WF_MUTANT_SPELLING_ALIAS_LOST,     /* a request is not recognised by its alias */
     WF_MUTANT_QUEUE_OVERTAKEN,         /* a queued run does not wait for its turn */

@@ -87,6 +87,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, is_human, 37, FIELD_BOOL),
     FIELD(struct step_row, human, 38, FIELD_BINARY),
     FIELD(struct step_row, is_finished_by_key, 39, FIELD_BOOL),
+    FIELD(struct step_row, has_callback, 40, FIELD_BOOL),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);

@@ -141,6 +141,7 @@ struct step_row {
     uint8_t priority;         /* 0: that of its run */
     bool fails_fast;          /* it does not wait for a breaker */
     bool is_human;            /* it is never dispatched, but detached in an inbox */
+    bool has_callback;        /* only its callback URL completes it */
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     struct task_name name;    /* of its task */
     struct bytes human;       /* struct human_task, encoded, while it has rows in the inbox */

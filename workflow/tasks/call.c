@@ -3,6 +3,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/function.h"
+#include "workflow/definition/clauses/callback.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/clauses/record.h"
 #include "workflow/definition/read/compile.h"
@@ -96,11 +97,11 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
     return PAWL_OK;
 }
 
-static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
+static enum pawl_error options_read(struct compile *compile, struct bytes node, struct task *task)
 {
     static const struct key_rule rules[] = {
         {"compensate", NULL}, {"compensateOn", NULL}, {"atMostOnce", NULL}, {"failFast", NULL},
-        {"priority", NULL},   {"record", NULL},       {NULL, NULL}};
+        {"priority", NULL},   {"record", NULL},       {"callback", NULL},   {NULL, NULL}};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a task", rules));
     CHECK(compile, compile_record(compile, node, &task->records_arguments));
@@ -128,6 +129,14 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     task->compensation = spec;
     task->keeps_input = task->keeps_input || (spec->with != NULL && spec->with->reads_dot);
     return PAWL_OK;
+}
+
+static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
+{
+    struct bytes callback;
+    TRY(options_read(compile, node, task));
+    return node_get(node, "callback", &callback) ? compile_callback(compile, callback, task)
+                                                 : PAWL_OK;
 }
 
 static enum pawl_error arguments_make(struct decide *decide, struct run *run, struct token *token,
@@ -161,6 +170,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_output_filter_offer(decide, task, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
+    step.has_callback = task->callback_secret.size > 0;
     step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;
     return wf_step_schedule(decide, run, token, arguments, &step);
 }

@@ -5,6 +5,7 @@
  *    others, since a decision that goes on is one too.
  */
 #include "workflow/trial/play.h"
+#include "proto/text/callback_token.h"
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
@@ -169,6 +170,7 @@ static enum pawl_error call_add(struct play *play, const struct decision_handout
     *call = (struct call){.session = given->session, .handout = given->handout};
     call->handout.type = arena_copy(play->arena, given->handout.type);
     call->handout.input = arena_copy(play->arena, given->handout.input);
+    call->handout.idempotency_key = arena_copy(play->arena, given->handout.idempotency_key);
     TRY(asked_find(play, &call->handout, &asked));
     TRY(dispatch_note(play, &call->handout, &asked));
     call->answer = answer_find(play->scenarios, play->scenario, &asked, &play->given, play->arena);
@@ -416,6 +418,15 @@ static enum pawl_error call_answer(struct play *play, struct call *call)
     if (!answer->is_failure)
         TRY(answer_output(answer, call->handout.input, play->scenarios->zones, play->arena,
                           &command.report.output, play->diag));
+    if (answer->is_failure || !call->handout.has_callback)
+        return decide(play, &command);
+    char name[CALLBACK_NAME_BYTES]; /* the output is that of the callback */
+    callback_name(call->handout.run, call->handout.idempotency_key, name);
+    command = (struct command){.kind = CMD_FINISH,
+                               .verb = VERB_CALLBACK,
+                               .finish = {.key = bytes_string(name),
+                                          .outcome = REPORT_COMPLETED,
+                                          .output = command.report.output}};
     return decide(play, &command);
 }
 

@@ -8,6 +8,7 @@
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/remote.h"
+#include "proto/text/callback_token.h"
 
 /* ---- sending ---- */
 
@@ -18,6 +19,12 @@ static size_t encode_handout(const struct partition *partition, uint64_t attachm
                              struct buffer *out)
 {
     struct msg_handout copy = *handout;
+    char token[CALLBACK_TOKEN_BYTES];
+    if (copy.has_callback) {
+        callback_token_make(partition->replica->options.cluster_key.secret, copy.run,
+                            copy.idempotency_key, token);
+        copy.callback_token = bytes_string(token);
+    }
     const struct msg_handouts message = {.partition = partition->number,
                                          .term = partition->role.term,
                                          .attachment = attachment,

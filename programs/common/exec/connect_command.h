@@ -15,6 +15,7 @@
              OPT(RESOURCES, "Also serve the resources in FILE, such as mail.NAME"),                \
              OPT(ALLOW, "Also allow calls to these: private (loopback and private networks), "     \
                         "a host, an address or a network"),                                        \
+             OPT(CALLBACK_URL, "Public address of pawl hooks, for steps with a callback"),         \
              OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
              GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \
      .words_setting = "types",                                                                     \

@@ -14,6 +14,7 @@ struct kept_lock;
 /* What all steps share. */
 struct connector {
     const char *secrets; /* a directory; NULL: none */
+    const char *callback_url; /* the public address of pawl hooks; NULL: none */
     struct reach reach;
     struct running_list running;
     pthread_mutex_t mutex;   /* over what follows */

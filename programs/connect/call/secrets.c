@@ -11,6 +11,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
+#include "proto/text/callback_token.h"
 #include "proto/text/json.h"
 
 /* One step's arguments being filled. */
@@ -19,6 +20,7 @@ struct filling {
     struct arena *arena;
     struct masks *masks;
     struct pawl_diag *diag;
+    struct bytes callback_secret, callback_url;
 };
 
 struct named_secret {
@@ -203,7 +205,10 @@ static enum pawl_error secret_read(const struct filling *filling, struct bytes w
     if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY || head.count == 0 ||
         value_take(&cursor, &part) != PAWL_OK || !value_string(part, &name))
         return diag_fail(filling->diag, PAWL_E_INVALID, "a secret without a name");
-    TRY(text_read(filling, name, &text));
+    if (filling->callback_url.size > 0 && bytes_equal(name, filling->callback_secret))
+        text = filling->callback_url;
+    else
+        TRY(text_read(filling, name, &text));
     TRY(value_make(filling, text, value_out));
     while (cursor.at != cursor.end) {
         if (value_take(&cursor, &part) != PAWL_OK || !value_string(part, &text) ||
@@ -321,10 +326,13 @@ static enum pawl_error ways_read(const struct filling *filling, struct bytes pla
     return PAWL_OK;
 }
 
-enum pawl_error secrets_fill(const char *directory, struct bytes arguments, struct arena *arena,
-                             struct bytes *filled_out, struct masks *masks, struct pawl_diag *diag)
+enum pawl_error secrets_fill(const char *directory, const char *callback_url,
+                             struct bytes arguments, struct arena *arena, struct bytes *filled_out,
+                             struct masks *masks, struct pawl_diag *diag)
 {
-    const struct filling filling = {directory, arena, masks, diag};
+    const struct bytes name = value_map_string(arguments, BYTES_LITERAL("callback"));
+    const struct bytes url = bytes_string(callback_url);
+    const struct filling filling = {directory, arena, masks, diag, name, url};
     struct buffer filled = {.limit = 0};
     struct ways ways = {.count = 0};
     struct bytes places;
@@ -424,4 +432,5 @@ void masks_write(const struct masks *masks, struct bytes text, struct buffer *ou
         else
             buffer_append(out, text.data + at, 1);
     }
+    callback_tokens_mask(out);
 }

@@ -24,10 +24,12 @@ struct masks {
 
 /* The arguments of a step with all secrets in their places, where the list that came with them says
  * that they are. directory NULL: there is none. PAWL_E_FORBIDDEN: one is not here; PAWL_E_INVALID:
- * one is empty or of another form. diag never shows one. */
-MUST_USE enum pawl_error secrets_fill(const char *directory, struct bytes arguments,
-                                      struct arena *arena, struct bytes *filled_out,
-                                      struct masks *masks, struct pawl_diag *diag);
+ * one is empty or of another form. diag never shows one. callback_url, unless NULL, is the value of
+ * the secret that the argument `callback` names. */
+MUST_USE enum pawl_error secrets_fill(const char *directory, const char *callback_url,
+                                      struct bytes arguments, struct arena *arena,
+                                      struct bytes *filled_out, struct masks *masks,
+                                      struct pawl_diag *diag);
 /* Returns the end of an error message that names a secret with a control character in `text`, or ""
  * if there is none. */
 const char *masks_control_hint(const struct masks *masks, struct arena *arena, struct bytes text);

@@ -204,9 +204,9 @@ components:
           minItems: 1
           maxItems: 32
           description: >-
-            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `work` or `admin`,
-            optionally after `<namespace>/`. Namespaces and step types can end in `*`. Also
-            `issue:PREFIX:*`.
+            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `work`, `callback` or
+            `admin`, optionally after `<namespace>/`. Namespaces and step types can end in `*`.
+            Also `issue:PREFIX:*`.
           items: {type: string, minLength: 1}
         groups:
           type: array

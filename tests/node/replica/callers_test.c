@@ -10,6 +10,7 @@
 
 #include "node/replica/base/mutant.h"
 #include "proto/messages/remote_messages.h"
+#include "proto/text/callback_token.h"
 #include "tests/node/replica/single.h"
 
 static const char definition[] =
@@ -215,6 +216,12 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.task = {.namespace_name = space, .id = one, .act = TASK_CLAIM}};
     if (kind == REQUEST_TASKS)
         return (union body){.tasks = {.namespace_name = space}};
+    static char token[CALLBACK_TOKEN_BYTES];
+    callback_token_make((const uint8_t[CALLBACK_SECRET_BYTES]){0}, run, step_key(run), token);
+    if (kind == REQUEST_BATCHES)
+        return (union body){.batch = {.namespace_name = space}};
+    if (kind == REQUEST_CALLBACK)
+        return (union body){.finish = {.key = bytes_string(token), .outcome = REPORT_COMPLETED}};
     if (kind == REQUEST_FINISH)
         return (union body){.finish = {.key = step_key(run), .outcome = REPORT_COMPLETED}};
     if (kind == REQUEST_INCIDENTS)
@@ -247,8 +254,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     case REQUEST_BATCH:
         return (union body){.batch = pausing};
-    case REQUEST_BATCHES:
-        return (union body){.batch = {.namespace_name = space}};
     case REQUEST_RETENTION:
     case REQUEST_RETENTION_SET:
         return (union body){.retention = {.namespace_name = space, .keep_s = 60}};
@@ -290,6 +295,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_TASK:
     case REQUEST_TASKS:
     case REQUEST_FINISH:
+    case REQUEST_CALLBACK:
+    case REQUEST_BATCHES:
     case REQUEST_SAVE:
     case REQUEST_WHOAMI:
         REQUESTS_OF_NODE(REQUEST_CASE)

@@ -238,6 +238,7 @@ bool call_is_same(const struct definition *from, const struct task *call,
 {
     return call->kind == other->kind && bytes_equal(call->call_type, other->call_type) &&
            call->is_at_most_once == other->is_at_most_once &&
+           bytes_equal(call->callback_secret, other->callback_secret) &&
            call->fails_fast == other->fails_fast &&
            bytes_equal(with_of(from, call), with_of(to, other)) &&
            bytes_equal(part_of(call, "run"), part_of(other, "run")) &&

@@ -305,8 +305,9 @@ static enum pawl_error idle_find(struct compile *compile)
 static const char *const document_options[] = {"attributes", "limits", "onFault",  "priority",
                                                "record",     "runBy",  "schedule", NULL};
 static const char *const task_option_names[] = {
-    "atMostOnce", "collect", "compensate", "compensateOn", "concurrency", "failFast", "gather",
-    "keep",       "onFault", "priority",   "record",       "since",       "tolerate", NULL};
+    "atMostOnce",  "callback", "collect", "compensate", "compensateOn",
+    "concurrency", "failFast", "gather",  "keep",       "onFault",
+    "priority",    "record",   "since",   "tolerate",   NULL};
 
 static enum pawl_error stray_options_find(struct compile *compile, struct bytes owner,
                                           const char *const *names)

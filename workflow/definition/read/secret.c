@@ -163,9 +163,8 @@ static uint32_t places_add(const struct template *template, const struct way *wa
     return count;
 }
 
-/* One more pair of a map. */
-static enum pawl_error pair_add(struct compile *compile, const char *key, struct bytes value,
-                                struct template *map)
+enum pawl_error compile_argument_add(struct compile *compile, const char *key, struct bytes value,
+                                     struct template *map)
 {
     struct template *parts = arena_array(compile->arena, map->count + 1, sizeof *parts);
     struct bytes *keys = arena_array(compile->arena, map->count + 1, sizeof *keys);
@@ -193,5 +192,31 @@ enum pawl_error compile_secret_places(struct compile *compile, struct template *
     buffer_done(&value);
     if (is_failed)
         return PAWL_E_NO_MEMORY;
-    return count > 0 ? pair_add(compile, "secrets", copy, arguments) : PAWL_OK;
+    return count > 0 ? compile_argument_add(compile, "secrets", copy, arguments) : PAWL_OK;
+}
+
+static void uses_add(const struct template *template, bool is_in_place, struct bytes name,
+                     struct secret_uses *uses)
+{
+    struct bytes first, text;
+    if (is_in_place && template->kind == TEMPLATE_VALUE) {
+        struct node_elements way =
+            node_elements_of(value_map_part(template->value, BYTES_LITERAL("secret")));
+        if (node_element_next(&way, &first) && value_string(first, &text) &&
+            bytes_equal(text, name))
+            *uses = (struct secret_uses){true, uses->is_divided || way.left > 0};
+    }
+    if (template->kind == TEMPLATE_WITHIN)
+        uses_add(&template->parts[1], false, name, uses);
+    if (template->kind == TEMPLATE_MAP || template->kind == TEMPLATE_ARRAY)
+        for (size_t i = 0; i < template->count; i++)
+            uses_add(&template->parts[i], template->has_secret, name, uses);
+}
+
+struct secret_uses secret_uses(const struct template *arguments, struct bytes name)
+{
+    struct secret_uses uses = {false, false};
+    if (arguments != NULL)
+        uses_add(arguments, false, name, &uses);
+    return uses;
 }

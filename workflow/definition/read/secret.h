@@ -23,5 +23,15 @@ MUST_USE enum pawl_error compile_secret_use(struct compile *compile, struct byte
 enum pawl_error compile_secret_misplaced(const struct compile *compile, struct bytes node);
 /* `secrets` for a map of arguments that has any. */
 MUST_USE enum pawl_error compile_secret_places(struct compile *compile, struct template *arguments);
+/* Adds a member with a constant value to a map of arguments. */
+MUST_USE enum pawl_error compile_argument_add(struct compile *compile, const char *key,
+                                              struct bytes value, struct template *map);
+
+struct secret_uses {
+    bool is_used;
+    bool is_divided; /* some place names a member of it */
+};
+/* Returns how the arguments, which may be NULL, use a secret. */
+struct secret_uses secret_uses(const struct template *arguments, struct bytes name);
 
 #endif

@@ -100,6 +100,12 @@ static enum pawl_error work_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the permission issue needs cluster version %d; upgrade all nodes first",
                          LEVEL_ISSUED_CREDENTIALS);
+    for (size_t i = 0; i < credential->rights.count; i++)
+        if (rights[i].verb == VERB_CALLBACK && decide->context->level < LEVEL_DETACHED_STEPS)
+            return diag_fail(
+                diag, PAWL_E_VERSION,
+                "the permission callback needs cluster version %d; upgrade all nodes first",
+                LEVEL_DETACHED_STEPS);
     if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the permission work needs cluster version %d; upgrade all nodes first",

@@ -7,7 +7,11 @@
  *    a step that was dispatched to a worker: see key_admit.
  * 4. A completion leaves the sum of its output in TABLE_TAKEN, so that a repeat is recognised for
  *    as long as the run is kept.
+ * 5. A step with a callback URL is finished only by a command with the verb CALLBACK. The node has
+ *    checked its token, and put the callback_name in place of the key. Its sender has no request
+ *    ID, so a failure leaves a sum too: its repeat is recognised until the next dispatch.
  */
+#include "proto/text/callback_token.h"
 #include "proto/value/value_sum.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -25,6 +29,11 @@ static const struct msg_finish *finish_of(const struct decide *decide)
     return &decide->command->finish;
 }
 
+static bool is_callback(const struct decide *decide)
+{
+    return decide->command->verb == VERB_CALLBACK;
+}
+
 static struct bytes output_of(const struct decide *decide)
 {
     return finish_of(decide)->output.size > 0 ? finish_of(decide)->output : value_null;
@@ -34,6 +43,8 @@ static enum pawl_error finish_check(struct decide *decide)
 {
     const struct msg_finish *finish = finish_of(decide);
     struct pawl_diag *diag = &decide->decision->diag;
+    if (is_callback(decide) && finish->key.size == 0)
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "this cluster has not issued the callback token");
     if (id128_is_none(wf_key_run(finish->key)))
         return diag_fail(diag, PAWL_E_INVALID,
                          "invalid idempotency key; send the key of the step unchanged, as in "
@@ -57,7 +68,7 @@ static enum pawl_error run_find(struct decide *decide, struct run *run)
     if (error == PAWL_OK && (finish->namespace_name.size == 0 ||
                              bytes_equal(finish->namespace_name, run->row.namespace_name)))
         return wf_permit(decide, run->row.namespace_name);
-    return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+    return diag_fail(&decide->decision->diag, is_callback(decide) ? PAWL_E_STALE : PAWL_E_NOT_FOUND,
                      "there is no run %.36s in this namespace", (const char *)finish->key.data);
 }
 
@@ -80,14 +91,34 @@ static struct bytes completion_key(struct decide *decide, const struct run *run)
     return key_taken(decide->arena, run->id, sum);
 }
 
+/* Returns the row's value for this outcome: 8 bytes for a completion, and 9 for a failure. */
+static struct bytes outcome_sum(const struct decide *decide, uint8_t room[9])
+{
+    const struct msg_fault *fault = &finish_of(decide)->fault;
+    if (finish_of(decide)->outcome == REPORT_COMPLETED) {
+        be64_put(room, value_sum(output_of(decide)));
+        return bytes_of(room, 8);
+    }
+    be64_put(room, wf_sum(wf_sum(wf_sum(fault->status, fault->type), fault->title), fault->detail));
+    room[8] = REPORT_FAILED;
+    return bytes_of(room, 9);
+}
+
 /* ---- finding the step ---- */
 
 static enum pawl_error key_compare(struct decide *decide, const struct run *run,
                                    const struct step_row *step, bool *is_equal_out)
 {
     struct bytes key = {NULL, 0};
-    if (step->state != 0)
-        TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
+    char name[CALLBACK_NAME_BYTES];
+    *is_equal_out = false;
+    if (step->state == 0 || (is_callback(decide) && !step->has_callback))
+        return PAWL_OK;
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
+    if (is_callback(decide)) {
+        callback_name(run->id, key, name);
+        key = bytes_string(name);
+    }
     *is_equal_out = bytes_equal(key, finish_of(decide)->key);
     return PAWL_OK;
 }
@@ -134,26 +165,30 @@ static enum pawl_error attempt_find(struct decide *decide, struct run *run, bool
     return PAWL_OK;
 }
 
-static enum pawl_error unawaited_answer(struct decide *decide, struct run *run)
+/* Answers for a step that no worker has and that is not detached. */
+static enum pawl_error idle_answer(struct decide *decide, struct run *run, bool is_due)
 {
     struct pawl_diag *diag = &decide->decision->diag;
     struct bytes sum = {NULL, 0};
-    bool is_due;
-    TRY(attempt_find(decide, run, &is_due));
-    if (is_due)
-        return PAWL_E_BETWEEN_ATTEMPTS;
+    uint8_t room[9];
+    if (!is_due)
+        TRY(attempt_find(decide, run, &is_due));
     const enum pawl_error error =
         changes_get(&decide->changes, TABLE_TAKEN, completion_key(decide, run), &sum);
-    if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(diag, PAWL_E_STALE,
-                         "the run awaits no step with this key: the step has finished, timed out "
-                         "or was cancelled, or the key is wrong; nothing was changed");
-    TRY(error);
-    if (finish_of(decide)->outcome == REPORT_COMPLETED && sum.size == 8 &&
-        be64_get(sum.data) == value_sum(output_of(decide)))
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    const bool was_completed = error == PAWL_OK && sum.size == 8;
+    if (error == PAWL_OK && !(is_due && was_completed) &&
+        bytes_equal(sum, outcome_sum(decide, room)))
         return answer_make(decide, run, true);
+    if (is_due)
+        return PAWL_E_BETWEEN_ATTEMPTS;
+    if (was_completed)
+        return diag_fail(diag, PAWL_E_STALE,
+                         "the step was already completed with another result; nothing was changed");
     return diag_fail(diag, PAWL_E_STALE,
-                     "the step was already completed with another result; nothing was changed");
+                     "the run awaits no step with this key: the step has finished, timed out "
+                     "or was cancelled, or the key is wrong; nothing was changed");
 }
 
 /* ---- finishing it ---- */
@@ -167,8 +202,11 @@ static enum pawl_error key_admit(struct decide *decide, const struct run *run,
     const struct bytes space = run->row.namespace_name;
     const char *obstacle = wf_detach_obstacle(run, step);
     struct pawl_diag *diag = &decide->decision->diag;
-    if (by != NULL && !rights_allow(&by->rights, VERB_SERVE, space, step->type))
+    if (by != NULL && !is_callback(decide) &&
+        !rights_allow(&by->rights, VERB_SERVE, space, step->type))
         return rights_refuse(by->name, VERB_SERVE, space, step->type, diag);
+    if (step->has_callback && !is_callback(decide) && !WF_MUTANT(CALLBACK_BY_KEY))
+        obstacle = "only its callback URL can finish this step, not its key";
     if (obstacle != NULL)
         return diag_fail(diag, PAWL_E_CONFLICT, "%s; nothing was changed", obstacle);
     if (step->state != STEP_OUT && step->state != STEP_DETACHED)
@@ -178,12 +216,11 @@ static enum pawl_error key_admit(struct decide *decide, const struct run *run,
 
 static enum pawl_error completion_keep(struct decide *decide, const struct run *run)
 {
-    uint8_t *sum = arena_room(decide->arena, 8);
-    if (sum == NULL)
+    uint8_t *room = arena_room(decide->arena, 9);
+    if (room == NULL)
         return PAWL_E_NO_MEMORY;
-    be64_put(sum, value_sum(output_of(decide)));
     return changes_put(&decide->changes, TABLE_TAKEN, completion_key(decide, run),
-                       bytes_of(sum, 8));
+                       outcome_sum(decide, room));
 }
 
 static enum pawl_error step_finish(struct decide *decide, struct run *run, struct token *token)
@@ -198,10 +235,10 @@ static enum pawl_error step_finish(struct decide *decide, struct run *run, struc
                                               .fault = finish->fault}};
     struct step_row step = token->row.awaited;
     TRY(key_admit(decide, run, &step));
-    if (finish->outcome == REPORT_COMPLETED) {
+    if (finish->outcome == REPORT_COMPLETED)
         TRY(wf_quota_payload(decide, run->row.namespace_name, "the result", finish->output));
+    if (finish->outcome == REPORT_COMPLETED || is_callback(decide))
         TRY(completion_keep(decide, run));
-    }
     step.is_finished_by_key = true;
     if (decide->context->by != NULL)
         decide->finished_by = decide->context->by->name;
@@ -225,7 +262,10 @@ enum pawl_error wf_finish(struct decide *decide)
         TRY(wf_run_define(decide, &run));
     TRY(token_find(decide, &run, &token));
     if (token == NULL)
-        return unawaited_answer(decide, &run);
+        return idle_answer(decide, &run, false);
+    const uint8_t state = token->row.awaited.state;
+    if (is_callback(decide) && state != STEP_OUT && state != STEP_DETACHED)
+        return idle_answer(decide, &run, true);
     TRY(step_finish(decide, &run, token));
     TRY(wf_run_finish(decide, &run));
     TRY(answer_make(decide, &run, false));

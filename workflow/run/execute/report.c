@@ -340,6 +340,18 @@ static enum pawl_error report_check(struct decide *decide)
     return PAWL_OK;
 }
 
+/* The worker of a step with a callback URL only hands that URL over. Its result is ignored. */
+static enum pawl_error report_as_detached(struct decide *decide)
+{
+    const struct command *asked = decide->command;
+    struct command instead = *asked;
+    instead.report.outcome = REPORT_DETACHED;
+    decide->command = &instead;
+    const enum pawl_error error = wf_report(decide);
+    decide->command = asked;
+    return error;
+}
+
 enum pawl_error wf_report(struct decide *decide)
 {
     const struct msg_report *report = report_of(decide);
@@ -353,6 +365,8 @@ enum pawl_error wf_report(struct decide *decide)
     if (error == PAWL_E_NOT_FOUND)
         return report_stale(decide, &run);
     TRY(error);
+    if (step.has_callback && report->outcome == REPORT_COMPLETED && !WF_MUTANT(CALLBACK_BY_WORKER))
+        return report_as_detached(decide);
     TRY(repeated_find(decide, &run, &step, &is_repeated));
     if (is_repeated && !WF_MUTANT(REQUEST_FORGOTTEN)) {
         decide->decision->answer = value_empty_map;

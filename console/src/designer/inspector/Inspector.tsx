@@ -124,7 +124,11 @@ function TaskForm({ task }: { task: Task }) {
   const KindForm = isHuman ? HumanForm : KIND_FORMS[kind];
   const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
-  const flags = ['atMostOnce', 'failFast', 'record'].map((flag) => ['metadata', 'pawl', flag]);
+  const flags = ['atMostOnce', 'failFast', 'record', 'callback'].map((flag) => [
+    'metadata',
+    'pawl',
+    flag,
+  ]);
   const moveTo = (to: number) => attempt(() => moveTask(task, { list, index: to }));
   return (
     <>
@@ -219,6 +223,13 @@ function TaskForm({ task }: { task: Task }) {
             base={base}
             path={['metadata', 'pawl', 'failFast']}
           />
+          {(body.call === 'http' || body.call === 'openapi') && (
+            <ValueField
+              label="Wait for a callback; the secret that stands for its URL"
+              base={base}
+              path={['metadata', 'pawl', 'callback', 'secret']}
+            />
+          )}
           {kind === 'call' && <RecordField label="Record what it is called with" base={base} />}
         </Section>
       )}
