@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -85,4 +86,20 @@ enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_ou
     const enum pawl_error error = tcp_bind(address, addresses, listener_out, diag);
     freeaddrinfo(addresses);
     return error;
+}
+
+bool tcp_is_loopback(const struct addrinfo *address)
+{
+    if (address->ai_family == AF_INET6)
+        return IN6_IS_ADDR_LOOPBACK(&((const struct sockaddr_in6 *)address->ai_addr)->sin6_addr);
+    return ntohl(((const struct sockaddr_in *)address->ai_addr)->sin_addr.s_addr) >> 24 ==
+           IN_LOOPBACKNET;
+}
+
+const struct addrinfo *tcp_prefer_ipv4(const struct addrinfo *addresses)
+{
+    for (const struct addrinfo *at = addresses; at != NULL; at = at->ai_next)
+        if (at->ai_family == AF_INET)
+            return at;
+    return addresses;
 }

@@ -3,6 +3,7 @@
 #define PAWL_RUNTIME_TCP_H
 
 #include <netdb.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/base/error.h"
@@ -28,5 +29,9 @@ enum { TCP_MALFORMED = 1 };
 int tcp_lookup(const char *address, struct addrinfo **addresses_out);
 MUST_USE enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
                                   struct tcp_listener *listener_out, struct pawl_diag *diag);
+/* Returns the first IPv4 address, or else the first one, so that "localhost" also works for clients
+ * that do not try IPv6. */
+const struct addrinfo *tcp_prefer_ipv4(const struct addrinfo *addresses);
+bool tcp_is_loopback(const struct addrinfo *address);
 
 #endif

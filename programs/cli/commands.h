@@ -17,6 +17,7 @@ enum exit_code sql_become(const struct arguments *arguments);
 enum exit_code gateway_become(const struct arguments *arguments);
 enum exit_code stats_become(const struct arguments *arguments);
 enum exit_code traces_become(const struct arguments *arguments);
+enum exit_code hooks_become(const struct arguments *arguments);
 enum exit_code kafka_become(const struct arguments *arguments);
 enum exit_code version_show(const struct arguments *arguments);
 

@@ -30,6 +30,11 @@ enum exit_code gateway_become(const struct arguments *arguments)
     return become(arguments, (char[]){"pawl-gateway"});
 }
 
+enum exit_code hooks_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-hooks"});
+}
+
 enum exit_code traces_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-traces"});

@@ -7,6 +7,7 @@
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/exec/gateway_command.h"
 #include "programs/common/exec/health.h"
+#include "programs/common/exec/hooks_command.h"
 #include "programs/common/exec/kafka_command.h"
 #include "programs/common/exec/sql_command.h"
 #include "programs/common/exec/traces_command.h"
@@ -50,6 +51,7 @@ const struct noun nouns[] = {
     {"run", "Run a program as a worker", "workers"},
     {"connect", "Run built-in connectors", "workers"},
     {"sql", "Run SQL steps", "workers"},
+    {"hooks", "Receive webhooks, callbacks", "workers"},
     {"worker", "List and drain workers", "workers"},
     {"limit", "Set rate, concurrency limits", "workers"},
 

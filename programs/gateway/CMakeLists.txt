@@ -11,7 +11,7 @@ add_custom_command(OUTPUT ${embedded}
 pawl_room(gateway
   FOLDERS base openapi http routes workers authoring service .
   SOURCES ${embedded}
-  ROOMS admin authoring exec shell client tasks definition time regex proto
+  ROOMS tls admin authoring exec shell client tasks definition time regex proto
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)
 
 pawl_program(pawl_gateway_program NAME pawl-gateway ROOM gateway COMPONENT node)

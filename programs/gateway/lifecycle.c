@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "programs/common/shell/print.h"
+#include "programs/common/tls/tls.h"
 #include "programs/gateway/base/fields.h"
-#include "programs/gateway/base/tls.h"
 #include "programs/gateway/bindings.h"
 #include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/server.h"
@@ -80,7 +80,9 @@ static enum pawl_error secrets_load(struct gateway *gateway, struct pawl_diag *d
     if (config->cookie_key != NULL)
         TRY(cookie_key_read(config->cookie_key, key, diag));
     if (config->tls_certificate != NULL)
-        TRY(tls_load(config, &tls, diag));
+        TRY(tls_load(
+            &(struct tls_paths){config->tls_certificate, config->tls_key, config->tls_client_ca},
+            &tls, diag));
     tls_release(gateway->tls);
     gateway->tls = tls;
     memcpy(gateway->cookie_key, key, sizeof key);

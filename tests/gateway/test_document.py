@@ -64,7 +64,7 @@ COMMANDS = {
     'sql serve': 'is a worker program', 'sql schema': LOCAL,
     'traces': 'is a reader of the event feed',
     'health': 'is a client of /readyz and /livez',
-    'kafka': 'is a client program',
+    'kafka': 'is a client program', 'hooks': 'is a client program',
     'connect': 'is a worker program', 'gateway': 'is the HTTP server itself',
     **dict.fromkeys((
         'dev', 'version', 'auth token', 'context add', 'context use', 'context ls', 'context show',

@@ -82,7 +82,8 @@ BASICS = {
     r"# (HELP|TYPE) ": ("runtime/prometheus.h", """
         runtime/prometheus.c node/replica/admin/metrics.c"""),
     r"\bMHD_start_daemon\(": ("programs/common/monitor/monitor.h", """
-        programs/common/monitor/monitor.c programs/gateway/http/server.c node/http/http.c"""),
+        programs/common/monitor/monitor.c programs/gateway/http/server.c node/http/http.c
+        programs/hooks/server.c"""),
 }
 
 ENGINE_KINDS = "workflow/tasks/kinds.def"

@@ -22,6 +22,7 @@ static const struct program {
 } programs[] = {
     {"node", "PAWLD", "http", "127.0.0.1:4779", "/readyz?include=caught_up"},
     {"gateway", "PAWL_GATEWAY", "listen", "127.0.0.1:4780", "/readyz"},
+    {"hooks", "PAWL_HOOKS", "monitor", "127.0.0.1:4786", "/readyz"},
     {"stats", "PAWL_STATS", "listen", "127.0.0.1:4781", "/readyz"},
     {"traces", "PAWL_TRACES", "listen", "127.0.0.1:4782", "/readyz"},
     {"sql", "PAWL_SQL", "listen", "127.0.0.1:4788", "/readyz"},
@@ -45,7 +46,8 @@ static bool program_take(const char *name, bool is_liveness, struct endpoint *en
         const char *address = variable_get(program->prefix, program->setting, variable);
         snprintf(endpoint->address, sizeof endpoint->address, "%s",
                  address != NULL ? address : program->address);
-        endpoint->is_tls = variable_get(program->prefix, "tls-cert", variable) != NULL;
+        endpoint->is_tls = strcmp(program->setting, "monitor") != 0 &&
+                           variable_get(program->prefix, "tls-cert", variable) != NULL;
         endpoint->path = is_liveness ? "/livez" : program->ready_path;
         if (address == NULL)
             endpoint->hint = i == 0 ? "a node serves health checks only with the http setting; for "
@@ -166,7 +168,7 @@ enum exit_code health_check(const struct arguments *arguments, health_exchange *
     if (!program_take(arguments->words[0], is_liveness, &endpoint) &&
         !url_take(arguments->words[0], is_liveness, &endpoint)) {
         (void)error_print(arguments, PAWL_E_INVALID,
-                          "expected node, gateway, stats, traces, kafka, or a URL such as "
+                          "expected node, gateway, stats, traces, kafka, hooks, or a URL such as "
                           "http://127.0.0.1:4779",
                           NULL);
         return EXIT_USAGE;

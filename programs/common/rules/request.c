@@ -188,6 +188,14 @@ enum pawl_error request_send(struct pawl *pawl, const struct request *request,
                : pawl_publish_async(pawl, &request->publish, answered, user, diag);
 }
 
+enum pawl_error request_call(struct pawl *pawl, const struct request *request,
+                             struct pawl_diag *diag)
+{
+    return request->rule->action == ACTION_START
+               ? pawl_start(pawl, &request->start, NULL, diag)
+               : pawl_publish(pawl, &request->publish, NULL, diag);
+}
+
 /* ---- answers ---- */
 
 static bool starts_with(const char *text, const char *prefix)

@@ -31,14 +31,17 @@ struct request {
 /* Derives a version 8 UUID. Changing it would repeat the messages that an upgrade redelivers. */
 void uuid_derive(const struct bytes *parts, size_t count, char id_out[REQUEST_UUID_BYTES]);
 
-/* Fills a request that is zeroed apart from `id`, and must not move afterwards. Any error means that
- * the message is unusable; PAWL_E_NO_MEMORY, that its rule needs more than HEAVY_ARENA_MAX. Free
- * `storage` in every case. */
+/* Fills a request that is zeroed apart from `id`, and must not move afterwards. Any error means
+ * that the message is unusable; PAWL_E_NO_MEMORY, that its rule needs more than HEAVY_ARENA_MAX.
+ * Free `storage` in every case. */
 MUST_USE enum pawl_error request_build(const struct rule_input *input, struct arena *scratch,
                                        struct request *request, struct pawl_diag *diag);
 /* Sends a request that has a rule, as pawl_start_async does. */
 MUST_USE enum pawl_error request_send(struct pawl *pawl, const struct request *request,
                                       pawl_answered answered, void *user, struct pawl_diag *diag);
+/* The same, but waits for the answer, whose detail is in `diag`. */
+MUST_USE enum pawl_error request_call(struct pawl *pawl, const struct request *request,
+                                      struct pawl_diag *diag);
 /* Classifies pawl's answer to a request. */
 enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
                                      const char *detail);

@@ -73,6 +73,7 @@ static enum pawl_error start_read(const struct reading *reading, struct bytes no
     if (rule->on_conflict == PAWL_CONFLICT_QUEUE && rule->on_reuse != PAWL_REUSE_ALLOW)
         return document_fail(document, node,
                              "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");
+    rule->can_start = true;
     rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
                                 !has_expression(member_of(node, "version"));
     code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");
@@ -131,6 +132,7 @@ static enum pawl_error signal_start_read(const struct reading *reading, struct b
     TRY(document_keys(document, node, "the 'start' of a signal",
                       NAMES("definition", "version", "input")));
     TRY(document_require(document, node, "the 'start' of a signal", "definition"));
+    rule->can_start = true;
     rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
                                 !has_expression(member_of(node, "version"));
     TRY(members_append(reading, node, NAMES("definition", "version"), true, code));

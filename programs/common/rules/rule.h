@@ -22,6 +22,7 @@ struct in_rule {
     /* Gives a map: the members of a start; or `event`, and for a signal `workflowId` and the
      * members of its `start`. Any rule can add `requestId`. */
     const struct expression *arguments;
+    bool can_start;           /* a start, or a signal with start */
     bool is_definition_fixed; /* no message can change the definition or its version */
     enum pawl_on_conflict on_conflict;
     enum pawl_on_reuse on_reuse;

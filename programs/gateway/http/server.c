@@ -1,13 +1,12 @@
 #include "programs/gateway/http/server.h"
 
 #include <arpa/inet.h>
-#include <gnutls/abstract.h>
 #include <limits.h>
 #include <microhttpd.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "programs/gateway/base/tls.h"
+#include "programs/common/tls/tls.h"
 #include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/call.h"
 #include "programs/gateway/http/connection.h"
@@ -18,11 +17,6 @@
 enum {
     CONNECTION_BYTES = 16 << 10, /* the head of a request, 64 bytes per line, and buffers */
 };
-
-/* Only forward-secret key exchanges and AEAD ciphers. */
-static const char tls_priorities[] =
-    "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:-MAC-ALL:+AEAD:"
-    "-CIPHER-ALL:+AES-256-GCM:+CHACHA20-POLY1305:+AES-128-GCM";
 
 static void deadline_fired(struct timer *timer)
 {
@@ -180,17 +174,6 @@ static size_t escapes_keep(void *user, struct MHD_Connection *handle, char *text
     return strlen(text);
 }
 
-/* The library needs a source of certificates, but tls_attach replaces it for each connection. */
-static int certificate_refuse(gnutls_session_t session, const gnutls_datum_t *issuers,
-                              int issuer_count, const gnutls_pk_algorithm_t *algorithms,
-                              int algorithm_count, gnutls_pcert_st **chain, unsigned *chain_count,
-                              gnutls_privkey_t *key)
-{
-    (void)session, (void)issuers, (void)issuer_count, (void)algorithms, (void)algorithm_count;
-    (void)chain, (void)chain_count, (void)key;
-    return -1;
-}
-
 static void daemon_ready(struct watch *watch, uint32_t events)
 {
     struct gateway *gateway = watch->user;
@@ -224,7 +207,7 @@ enum pawl_error server_open(struct gateway *gateway, struct pawl_diag *diag)
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES,
         MHD_OPTION_CONNECTION_LIMIT, config->connections_max + SURPLUS_CONNECTIONS,
         MHD_OPTION_CONNECTION_TIMEOUT, silence_s,
-        has_tls ? MHD_OPTION_HTTPS_CERT_CALLBACK : MHD_OPTION_END, certificate_refuse,
+        has_tls ? MHD_OPTION_HTTPS_CERT_CALLBACK : MHD_OPTION_END, tls_certificate_refuse,
         MHD_OPTION_HTTPS_PRIORITIES, tls_priorities,
         MHD_OPTION_END);
     /* clang-format on */

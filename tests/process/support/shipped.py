@@ -5,6 +5,7 @@
 CASES = {
     'pawl-connect': 'tests/process/engine/test_connect',
     'pawl-gateway': 'tests/gateway/',
+    'pawl-hooks': 'tests/process/hooks/',
     'pawl-kafka': 'tests/process/kafka/',
     'pawl-sql': 'tests/process/sql/',
     'pawl-stats': 'tests/gateway/test_statistics',

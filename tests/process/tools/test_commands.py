@@ -221,6 +221,7 @@ def _gateway(story, test, token):
     story('sql schema mariadb', '^create table')
     story.tell(['gateway'])
     story.tell(['stats'])
+    story.tell(['hooks'])  # tests/process/hooks runs it
     story.tell(['traces'])  # tests/process/observability runs it
     mapping = test.write('kafka.yaml', 'name: shop\nkafka: { bootstrap.servers: localhost }\n'
                                        'out: [ { topic: results, emitted: all } ]')

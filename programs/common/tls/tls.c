@@ -1,4 +1,4 @@
-#include "programs/gateway/base/tls.h"
+#include "programs/common/tls/tls.h"
 
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
@@ -6,6 +6,11 @@
 #include <stdlib.h>
 
 #include "runtime/file.h"
+
+/* Only forward-secret key exchanges and AEAD ciphers. */
+const char tls_priorities[] =
+    "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:-MAC-ALL:+AEAD:"
+    "-CIPHER-ALL:+AES-256-GCM:+CHACHA20-POLY1305:+AES-128-GCM";
 
 struct tls {
     size_t reference_count;
@@ -23,11 +28,11 @@ static gnutls_datum_t datum_of(const struct buffer *buffer)
     return (gnutls_datum_t){buffer->data, (unsigned)buffer->size};
 }
 
-static enum pawl_error credentials_load(struct tls *tls, const struct config *config,
+static enum pawl_error credentials_load(struct tls *tls, const struct tls_paths *paths,
                                         struct pem_files *files, struct pawl_diag *diag)
 {
-    TRY(file_read_regular(config->tls_certificate, "certificate", &files->certificate, diag));
-    TRY(file_read_regular(config->tls_key, "private key", &files->key, diag));
+    TRY(file_read_regular(paths->certificate, "certificate", &files->certificate, diag));
+    TRY(file_read_regular(paths->key, "private key", &files->key, diag));
     const gnutls_datum_t certificate = datum_of(&files->certificate), key = datum_of(&files->key);
     int result = gnutls_certificate_set_x509_key_mem(tls->credentials, &certificate, &key,
                                                      GNUTLS_X509_FMT_PEM);
@@ -35,19 +40,20 @@ static enum pawl_error credentials_load(struct tls *tls, const struct config *co
         return diag_fail(diag, PAWL_E_INVALID,
                          "cannot use the certificate %s with the key %s (both must be PEM, and the "
                          "key unencrypted): %s",
-                         config->tls_certificate, config->tls_key, gnutls_strerror(result));
+                         paths->certificate, paths->key, gnutls_strerror(result));
     if (!tls->verifies_clients)
         return PAWL_OK;
-    TRY(file_read_regular(config->tls_client_ca, "client CA", &files->client_ca, diag));
+    TRY(file_read_regular(paths->client_ca, "client CA", &files->client_ca, diag));
     const gnutls_datum_t client_ca = datum_of(&files->client_ca);
     result =
         gnutls_certificate_set_x509_trust_mem(tls->credentials, &client_ca, GNUTLS_X509_FMT_PEM);
     return result > 0 ? PAWL_OK
                       : diag_fail(diag, PAWL_E_INVALID, "the client CA %s has no PEM certificate",
-                                  config->tls_client_ca);
+                                  paths->client_ca);
 }
 
-enum pawl_error tls_load(const struct config *config, struct tls **tls_out, struct pawl_diag *diag)
+enum pawl_error tls_load(const struct tls_paths *paths, struct tls **tls_out,
+                         struct pawl_diag *diag)
 {
     static unsigned char client_purpose[] = GNUTLS_KP_TLS_WWW_CLIENT;
     struct pem_files files = {0};
@@ -57,9 +63,9 @@ enum pawl_error tls_load(const struct config *config, struct tls **tls_out, stru
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the certificate");
     }
     tls->reference_count = 1;
-    tls->verifies_clients = config->tls_client_ca != NULL;
+    tls->verifies_clients = paths->client_ca != NULL;
     tls->purpose = (gnutls_typed_vdata_st){GNUTLS_DT_KEY_PURPOSE_OID, client_purpose, 0};
-    const enum pawl_error error = credentials_load(tls, config, &files, diag);
+    const enum pawl_error error = credentials_load(tls, paths, &files, diag);
     if (files.key.data != NULL)
         sodium_memzero(files.key.data, files.key.size);
     buffer_done(&files.certificate);
@@ -90,4 +96,14 @@ void tls_release(struct tls *tls)
         return;
     gnutls_certificate_free_credentials(tls->credentials);
     free(tls);
+}
+
+int tls_certificate_refuse(gnutls_session_t session, const gnutls_datum_t *issuers,
+                           int issuer_count, const gnutls_pk_algorithm_t *algorithms,
+                           int algorithm_count, gnutls_pcert_st **chain, unsigned *chain_count,
+                           gnutls_privkey_t *key)
+{
+    (void)session, (void)issuers, (void)issuer_count, (void)algorithms, (void)algorithm_count;
+    (void)chain, (void)chain_count, (void)key;
+    return -1;
 }

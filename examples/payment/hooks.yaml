@@ -1,0 +1,12 @@
+# The file for `pawl hooks`: Stripe's event becomes a signal to the order that it pays for.
+namespace: payment
+in:
+  - path: /stripe
+    verify: { scheme: stripe, secret: { env: STRIPE_WEBHOOK_SECRET } }
+    if: ${ .type == "payment_intent.succeeded" }
+    signal:
+      workflowId: order-${ .data.object.metadata.order }
+      type: paid
+      data:
+        payment: ${ .data.object.id }
+        amount: ${ .data.object.amount_received }

@@ -1,0 +1,87 @@
+#include "programs/hooks/callback.h"
+
+#include <microhttpd.h>
+
+#include "programs/common/resources/document.h"
+#include "proto/base/limits.h"
+#include "proto/text/callback_token.h"
+#include "proto/text/json.h"
+
+enum { STATUS_MIN = 100, STATUS_MAX = 599 };
+
+static const struct reply unknown = {VERDICT_UNVERIFIED, MHD_HTTP_NOT_FOUND, "not found"};
+
+static const char *text_of(struct bytes map, const char *key, struct arena *arena)
+{
+    const struct bytes text = value_map_string(map, bytes_string(key));
+    return text.size > 0 ? arena_string(arena, text) : NULL;
+}
+
+/* Services report failures in many forms, so a body that has no `detail` is the detail. */
+static struct pawl_problem problem_read(struct bytes body, struct arena *arena)
+{
+    struct pawl_problem problem = {.size = sizeof problem};
+    struct buffer value = {0};
+    int64_t status = 0;
+    if (json_read(body, NULL, &value, NULL) == PAWL_OK) {
+        const struct bytes map = buffer_bytes(&value);
+        problem.type = text_of(map, "type", arena);
+        problem.title = text_of(map, "title", arena);
+        problem.detail = text_of(map, "detail", arena);
+        if (value_integer(member_of(map, "status"), &status) && status >= STATUS_MIN &&
+            status <= STATUS_MAX)
+            problem.status = (uint32_t)status;
+    }
+    if (problem.detail == NULL)
+        problem.detail =
+            body.size > 0 ? arena_string(arena, body) : "the service reported a failure";
+    buffer_done(&value);
+    return problem;
+}
+
+static struct reply reply_of(enum pawl_error error)
+{
+    if (error == PAWL_OK)
+        return (struct reply){VERDICT_ACCEPTED, MHD_HTTP_OK, "accepted"};
+    if (error == PAWL_E_NOT_FOUND)
+        return unknown;
+    if (error == PAWL_E_STALE)
+        return (struct reply){VERDICT_SKIPPED, MHD_HTTP_GONE, "the step no longer waits"};
+    /* libpawl checks the body before the cluster checks the token. */
+    if (error == PAWL_E_INVALID)
+        return (struct reply){VERDICT_UNVERIFIED, MHD_HTTP_BAD_REQUEST, "the body is not JSON"};
+    if (error == PAWL_E_LIMIT || error == PAWL_E_QUOTA_PAYLOAD)
+        return (struct reply){error == PAWL_E_LIMIT ? VERDICT_UNVERIFIED : VERDICT_REJECTED, 413,
+                              "the result is too large"};
+    return reply_deferred(error);
+}
+
+struct reply callback_answer(struct pawl *pawl, const char *path, struct bytes body,
+                             struct pawl_diag *diag)
+{
+    enum { TOKEN_SIZE = CALLBACK_TOKEN_BYTES - 1 };
+    char token[CALLBACK_TOKEN_BYTES] = "";
+    struct pawl_step_finish finish = {.size = sizeof finish, .callback_token = token};
+    struct pawl_problem problem;
+    struct arena arena = {.limit = HEAVY_ARENA_MAX};
+    enum pawl_error error = PAWL_OK;
+    if (strcspn(path, "/") != TOKEN_SIZE || strspn(path, "pcb_0123456789abcdef") != TOKEN_SIZE ||
+        (path[TOKEN_SIZE] != '\0' && strcmp(path + TOKEN_SIZE, "/fail") != 0))
+        return unknown;
+    memcpy(token, path, TOKEN_SIZE);
+    if (path[TOKEN_SIZE] != '\0') {
+        problem = problem_read(body, &arena);
+        finish.problem = &problem;
+    } else if (body.size > 0) {
+        finish.output_json = arena_string(&arena, body);
+        error = finish.output_json == NULL               ? PAWL_E_NO_MEMORY
+                : strlen(finish.output_json) < body.size ? PAWL_E_INVALID
+                                                         : PAWL_OK;
+    }
+    if (error == PAWL_OK)
+        error = pawl_step_finish(pawl, &finish, NULL, diag);
+    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT) /* the reason can quote the body */
+        *diag = (struct pawl_diag){0};
+    arena_done(&arena);
+    return reply_of(error);
+}

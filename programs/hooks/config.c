@@ -1,0 +1,179 @@
+#include "programs/hooks/config.h"
+
+#include "proto/base/array.h"
+#include "proto/base/limits.h"
+
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+#define NOT_BASE64      "a secret of the scheme 'standard' must be base64, after an optional whsec_"
+
+enum { PATH_BYTES_MAX = 200 };
+
+static const struct rule_source deliveries = {
+    .noun = "delivery",
+    .event_defaults =
+        "{id: $delivery.id, source: (\"/hooks\" + $delivery.path), type: $delivery.path[1:]}"};
+
+static bool is_callback(const char *path)
+{
+    return bytes_have_prefix(bytes_string(path), BYTES_LITERAL(CALLBACKS_PATH "/"));
+}
+
+struct endpoint *config_endpoint(const struct config *config, const char *path)
+{
+    if (is_callback(path))
+        return config->callbacks;
+    for (size_t i = 0; i < config->endpoint_count; i++)
+        if (config->endpoints[i].rule_count > 0 && strcmp(config->endpoints[i].path, path) == 0)
+            return &config->endpoints[i];
+    return NULL;
+}
+
+size_t endpoint_secrets(const struct endpoint *endpoint, struct arena *arena,
+                        const char *values_out[SECRETS_MAX], struct pawl_diag *diag)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < endpoint->secret_count; i++) {
+        if (secret_source_read(&endpoint->secrets[i], arena, &values_out[count], diag) != PAWL_OK)
+            continue;
+        if (signature_accepts_secret(endpoint->scheme, values_out[count]))
+            count++;
+        else
+            (void)diag_fail(diag, PAWL_E_INVALID, NOT_BASE64);
+    }
+    return count;
+}
+
+static enum pawl_error secret_add(const struct document *document, struct bytes node,
+                                  struct endpoint *endpoint)
+{
+    const char *value;
+    if (value_kind_of(node) != VALUE_MAP)
+        return document_fail(document, node,
+                             "write a secret as { file: PATH } or { env: NAME }, so that its value "
+                             "stays out of this file");
+    TRY(secret_source_parse(document, node, "a secret",
+                            &endpoint->secrets[endpoint->secret_count++], &value));
+    return signature_accepts_secret(endpoint->scheme, value)
+               ? PAWL_OK
+               : document_fail(document, node, NOT_BASE64);
+}
+
+static enum pawl_error verify_read(const struct document *document, struct bytes node,
+                                   struct endpoint *endpoint)
+{
+    unsigned scheme;
+    TRY(document_keys(document, node, "'verify'", NAMES("scheme", "secret", "header")));
+    TRY(document_require(document, node, "'verify'", "scheme"));
+    TRY(document_require(document, node, "'verify'", "secret"));
+    TRY(document_choice(document, node, "scheme", NAMES("standard", "github", "stripe", "token"),
+                        &scheme));
+    endpoint->scheme = (enum scheme)scheme;
+    TRY(document_member(document, node, "header", &endpoint->header));
+    if (endpoint->header != NULL && endpoint->scheme != SCHEME_TOKEN)
+        return document_fail(document, node_key(node, "header"),
+                             "only the scheme 'token' has a 'header'");
+    if (endpoint->header != NULL && endpoint->header[strspn(endpoint->header, NAME_CHARACTERS)])
+        return document_fail(document, member_of(node, "header"),
+                             "'header' must be the name of a header, such as X-Gitlab-Token");
+    struct bytes secret = member_of(node, "secret");
+    struct node_elements secrets = node_elements_of(secret);
+    if (value_kind_of(secret) != VALUE_ARRAY)
+        return secret_add(document, secret, endpoint);
+    if (secrets.left == 0 || secrets.left > SECRETS_MAX)
+        return document_fail(document, secret, "list one or two secrets");
+    while (node_element_next(&secrets, &secret))
+        TRY(secret_add(document, secret, endpoint));
+    return PAWL_OK;
+}
+
+static enum pawl_error path_read(const struct document *document, struct bytes node,
+                                 const char **path_out)
+{
+    TRY(document_text(document, node, "path", path_out));
+    const char *path = *path_out;
+    const size_t size = strspn(path, NAME_CHARACTERS "./");
+    if (path[0] != '/' || path[size] != '\0' || size < 2 || size > PATH_BYTES_MAX)
+        return document_fail(document, node,
+                             "invalid path; write '/' and then up to %d letters, digits, '/', '.', "
+                             "'_' and '-', as in /payments",
+                             PATH_BYTES_MAX - 1);
+    if (is_callback(path) || strcmp(path, CALLBACKS_PATH) == 0)
+        return document_fail(document, node, CALLBACKS_PATH " is reserved for callback URLs");
+    return PAWL_OK;
+}
+
+static enum pawl_error later_rule_check(const struct document *document, struct bytes entry,
+                                        const struct endpoint *endpoint)
+{
+    if (endpoint->rules[endpoint->rule_count - 1].condition == NULL)
+        return document_fail(document, entry,
+                             "this rule never applies: an earlier rule for %s has no 'if'",
+                             endpoint->path);
+    if (member_of(entry, "verify").size > 0)
+        return document_fail(document, node_key(entry, "verify"),
+                             "'verify' applies to all of %s; keep it only in the path's first rule",
+                             endpoint->path);
+    return PAWL_OK;
+}
+
+static enum pawl_error in_read(const struct document *document, struct bytes entry,
+                               struct config *config)
+{
+    const char *path;
+    struct in_rule rule;
+    TRY(document_keys(document, entry, "a rule of 'in'",
+                      NAMES("path", "verify", "if", "start", "signal", "event")));
+    TRY(document_require(document, entry, "a rule", "path"));
+    TRY(path_read(document, member_of(entry, "path"), &path));
+    struct endpoint *endpoint = config_endpoint(config, path);
+    if (endpoint != NULL) {
+        TRY(later_rule_check(document, entry, endpoint));
+    } else {
+        endpoint = &config->endpoints[config->endpoint_count++];
+        endpoint->path = path;
+        TRY(document_require(document, entry, "the first rule of a path", "verify"));
+        TRY(verify_read(document, member_of(entry, "verify"), endpoint));
+    }
+    TRY(rule_read(&deliveries, document, entry, &rule));
+    /* Senders retry for longer than a request ID lasts. The default workflow ID identifies the
+     * delivery, so rejecting its reuse extends that time to the workflow's retention. */
+    const struct bytes start = member_of(entry, "start");
+    if (start.size > 0 && member_of(start, "workflowId").size == 0 &&
+        member_of(start, "onReuse").size == 0 && member_of(start, "onConflict").size == 0)
+        rule.on_reuse = PAWL_REUSE_REJECT;
+    if (!ARENA_RESERVE(document->arena, &endpoint->rules, &endpoint->rule_capacity,
+                       endpoint->rule_count + 1))
+        return PAWL_E_NO_MEMORY;
+    endpoint->rules[endpoint->rule_count++] = rule;
+    return PAWL_OK;
+}
+
+enum pawl_error config_read(const char *path, struct config *config_out, struct pawl_diag *diag)
+{
+    struct config *config = config_out;
+    struct document document;
+    bool has_callbacks = false;
+    *config = (struct config){.arena = {.limit = HEAVY_ARENA_MAX}};
+    TRY(document_read(path, &config->arena, &document, diag));
+    const struct bytes root = document.root, callbacks = member_of(root, "callbacks");
+    struct bytes node = member_of(root, "in");
+    struct node_elements rules = node_elements_of(node);
+    TRY(document_keys(&document, root, "the file", NAMES("in", "callbacks", "namespace")));
+    TRY(document_member(&document, root, "namespace", &config->namespace_name));
+    if (callbacks.size > 0 && !value_boolean(callbacks, &has_callbacks))
+        return document_fail(&document, callbacks, "'callbacks' must be true or false");
+    if (node.size > 0 && value_kind_of(node) != VALUE_ARRAY)
+        return document_fail(&document, node, "'in' must be a list of rules: - path: ...");
+    config->endpoints = arena_array(&config->arena, rules.left + 1, sizeof *config->endpoints);
+    if (config->endpoints == NULL)
+        return PAWL_E_NO_MEMORY;
+    while (node_element_next(&rules, &node))
+        TRY(in_read(&document, node, config));
+    if (has_callbacks) {
+        config->callbacks = &config->endpoints[config->endpoint_count++];
+        config->callbacks->path = CALLBACKS_PATH;
+    }
+    return config->endpoint_count > 0
+               ? PAWL_OK
+               : document_fail(&document, root, "the file needs 'in' or 'callbacks: true'");
+}

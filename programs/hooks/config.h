@@ -1,0 +1,47 @@
+/* The file of pawl hooks, as docs/guides/webhooks.md describes it. Immutable once read, apart from
+ * the counters. */
+#ifndef PAWL_HOOKS_CONFIG_H
+#define PAWL_HOOKS_CONFIG_H
+
+#include <stdatomic.h>
+
+#include "programs/common/resources/secret_source.h"
+#include "programs/common/rules/rule.h"
+#include "programs/hooks/signature.h"
+#include "proto/text/callback_token.h"
+
+enum { SECRETS_MAX = 2 };
+
+/* A path of `in`, or that of all callbacks, which has no rules. */
+struct endpoint {
+    const char *path;
+    enum scheme scheme;
+    const char *header; /* as in struct signature_check */
+    struct secret_source secrets[SECRETS_MAX];
+    size_t secret_count;
+    struct in_rule *rules;
+    size_t rule_count, rule_capacity;
+
+    _Atomic uint64_t counts[VERDICT_COUNT];
+    _Atomic uint64_t logged_s[VERDICT_COUNT]; /* when each was last logged */
+};
+
+struct config {
+    struct arena arena;
+    const char *namespace_name; /* NULL: the connection's */
+    struct endpoint *endpoints;
+    size_t endpoint_count;
+    struct endpoint *callbacks; /* one of `endpoints`; NULL: they are not served */
+};
+
+/* Returns PAWL_E_INVALID, with FILE:LINE:COLUMN in diag. Free the arena whatever the result. */
+MUST_USE enum pawl_error config_read(const char *path, struct config *config_out,
+                                     struct pawl_diag *diag);
+/* Returns the endpoint that serves a request's path, or NULL. */
+struct endpoint *config_endpoint(const struct config *config, const char *path);
+/* Reads the current values of an endpoint's secrets, and returns how many are usable. If that is
+ * none, `diag` has the reason. */
+size_t endpoint_secrets(const struct endpoint *endpoint, struct arena *arena,
+                        const char *values_out[SECRETS_MAX], struct pawl_diag *diag);
+
+#endif

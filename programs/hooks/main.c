@@ -1,0 +1,307 @@
+/* pawl-hooks: the program that `pawl hooks` executes. */
+#include <signal.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <sys/resource.h>
+
+#include "programs/common/admin/credentials.h"
+#include "programs/common/exec/hooks_command.h"
+#include "programs/common/monitor/monitor.h"
+#include "programs/common/shell/environment.h"
+#include "programs/common/shell/session.h"
+#include "programs/hooks/server.h"
+#include "runtime/clock.h"
+#include "runtime/file.h"
+#include "runtime/log.h"
+#include "runtime/prometheus.h"
+#include "runtime/variables.h"
+
+enum {
+    REQUEST_TIMEOUT_MS = 8000, /* GitHub waits for ten seconds */
+    READ_TIMEOUT_MS = 10000,
+    CONNECTIONS = 512,
+    OTHER_DESCRIPTORS = 448,
+    TICK_MS = 100,
+    PROBE_MS = 1000,
+};
+
+static const struct command commands[] = {HOOKS_COMMAND(NULL), {0}};
+
+struct program {
+    struct config config;
+    struct server server;
+    struct monitor monitor;
+    struct tls_paths tls_paths;
+    struct file_version tls_versions[2];
+    atomic_bool is_probing;
+    pthread_mutex_t mutex;
+    struct pawl_diag problem; /* of the last probe; `mutex` protects it */
+};
+
+/* ---- health and metrics ---- */
+
+static enum pawl_error endpoint_check(const struct program *program,
+                                      const struct endpoint *endpoint, struct bytes whoami,
+                                      struct pawl_diag *diag)
+{
+    const char *namespace_name = pawl_namespace(program->server.pawl), *secrets[SECRETS_MAX];
+    struct arena arena = {.limit = HEAVY_ARENA_MAX};
+    struct pawl_diag cause = {0};
+    if (endpoint == program->config.callbacks)
+        return credential_require(whoami, "callback", namespace_name, diag);
+    for (size_t i = 0; i < endpoint->rule_count; i++) {
+        const struct in_rule *rule = &endpoint->rules[i];
+        if (rule->action != ACTION_START)
+            TRY(credential_require(whoami, "signal", namespace_name, diag));
+        if (rule->can_start)
+            TRY(credential_require(whoami, "start", namespace_name, diag));
+    }
+    const size_t count = endpoint_secrets(endpoint, &arena, secrets, &cause);
+    arena_done(&arena);
+    return count > 0 ? PAWL_OK
+                     : diag_fail(diag, PAWL_E_INVALID, "%s has no secret: %s", endpoint->path,
+                                 cause.text);
+}
+
+static void probe_answered(struct pawl_answer *answer, void *user)
+{
+    struct program *program = user;
+    struct pawl_diag diag = {0};
+    struct bytes whoami;
+    enum pawl_error error = pawl_answer_error(answer);
+    if (error == PAWL_E_CANCELLED)
+        return;
+    whoami.data = pawl_answer_msgpack(answer, &whoami.size);
+    if (error != PAWL_OK)
+        (void)diag_fail(&diag, error, "cannot use the cluster: %s", pawl_error_text(error));
+    for (size_t i = 0; i < program->config.endpoint_count && error == PAWL_OK; i++)
+        error = endpoint_check(program, &program->config.endpoints[i], whoami, &diag);
+    pthread_mutex_lock(&program->mutex);
+    const bool is_new = strcmp(program->problem.text, diag.text) != 0;
+    program->problem = diag;
+    pthread_mutex_unlock(&program->mutex);
+    if (is_new)
+        log_print(error == PAWL_OK ? "info" : "warn", "%s", error == PAWL_OK ? "ready" : diag.text);
+    program->is_probing = false;
+}
+
+static void probe_start(struct program *program)
+{
+    if (!atomic_exchange(&program->is_probing, true) &&
+        pawl_whoami_async(program->server.pawl, 0, probe_answered, program, NULL) != PAWL_OK)
+        program->is_probing = false;
+}
+
+static bool is_ready(void *self, struct pawl_diag *problem_out)
+{
+    struct program *program = self;
+    pthread_mutex_lock(&program->mutex);
+    *problem_out = program->problem;
+    pthread_mutex_unlock(&program->mutex);
+    return problem_out->text[0] == '\0';
+}
+
+static void metrics_write(void *self, struct buffer *out)
+{
+    static const char *const outcomes[] = {[VERDICT_ACCEPTED] = "accepted",
+                                           [VERDICT_SKIPPED] = "skipped",
+                                           [VERDICT_UNVERIFIED] = "unverified",
+                                           [VERDICT_REJECTED] = "rejected",
+                                           [VERDICT_DEFERRED] = "deferred"};
+    struct program *program = self;
+    prometheus_single(out, "pawl_hooks_ready", "gauge", "1 while /readyz succeeds", NULL,
+                      is_ready(program, &(struct pawl_diag){0}));
+    prometheus_single(out, "pawl_hooks_connections", "gauge", "Connections to the public port",
+                      NULL, (double)program->server.connection_count);
+    prometheus_family(out, "pawl_hooks_requests_total", "counter", "Answered requests");
+    for (size_t i = 0; i < program->config.endpoint_count; i++) {
+        const struct endpoint *endpoint = &program->config.endpoints[i];
+        for (size_t verdict = 0; verdict < VERDICT_COUNT; verdict++)
+            prometheus_sample(out, "pawl_hooks_requests_total",
+                              LABELS("path", endpoint->path, "outcome", outcomes[verdict]),
+                              (double)endpoint->counts[verdict]);
+    }
+}
+
+/* ---- starting ---- */
+
+/* Loads the certificate if one of its files is new. */
+static enum pawl_error certificate_update(struct program *program, struct pawl_diag *diag)
+{
+    const struct tls_paths *paths = &program->tls_paths;
+    struct tls *tls;
+    if (paths->key == NULL)
+        return PAWL_OK;
+    const bool is_new = file_has_changed(paths->certificate, &program->tls_versions[0]);
+    if (!file_has_changed(paths->key, &program->tls_versions[1]) && !is_new &&
+        program->server.tls != NULL)
+        return PAWL_OK;
+    TRY(tls_load(paths, &tls, diag));
+    server_certificate_take(&program->server, tls);
+    return PAWL_OK;
+}
+
+static enum pawl_error descriptors_reserve(uint32_t connections, struct pawl_diag *diag)
+{
+    struct rlimit limit;
+    const rlim_t needed = (rlim_t)connections + OTHER_DESCRIPTORS;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= needed)
+        return PAWL_OK;
+    limit.rlim_cur = needed;
+    return setrlimit(RLIMIT_NOFILE, &limit) == 0
+               ? PAWL_OK
+               : diag_fail(diag, PAWL_E_INVALID,
+                           "%u connections need %llu open files; raise that limit, or lower "
+                           "--max-connections",
+                           connections, (unsigned long long)needed);
+}
+
+static enum pawl_error listener_open(struct server *server, const struct arguments *arguments,
+                                     struct pawl_diag *diag)
+{
+    const char *given = arguments->values[OPTION_LISTEN];
+    const char *address = given != NULL ? given : HOOKS_ADDRESS;
+    struct addrinfo *resolved;
+    TRY(tcp_resolve(address, &resolved, diag));
+    const struct addrinfo *chosen = tcp_prefer_ipv4(resolved);
+    const bool is_allowed = tcp_is_loopback(chosen) || server->tls != NULL ||
+                            arguments->values[OPTION_ALLOW_PLAIN_HTTP] != NULL;
+    const enum pawl_error error =
+        is_allowed ? tcp_bind(address, chosen, &server->listener, diag)
+                   : diag_fail(diag, PAWL_E_INVALID,
+                               "plain HTTP on %s would expose the senders' secrets; pass "
+                               "--tls-cert and --tls-key, or --allow-plain-http behind a proxy "
+                               "that terminates TLS",
+                               address);
+    freeaddrinfo(resolved);
+    return error;
+}
+
+static enum pawl_error cluster_open(struct program *program, const struct arguments *arguments,
+                                    struct pawl_diag *diag)
+{
+    const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    TRY(session_options(arguments, path, &options, diag));
+    options.name = "pawl hooks";
+    options.timeout_ms = timeout_ms != 0 ? timeout_ms : REQUEST_TIMEOUT_MS;
+    if (options.namespace_name == NULL)
+        options.namespace_name = program->config.namespace_name;
+    return pawl_open(&options, &program->server.pawl, diag);
+}
+
+static enum pawl_error program_open(struct program *program, const struct arguments *arguments,
+                                    struct pawl_diag *diag)
+{
+    const char *const *values = arguments->values;
+    const char *monitor = values[OPTION_MONITOR];
+    const uint32_t connections = option_number(arguments, OPTION_MAX_CONNECTIONS);
+    const uint32_t read_timeout_ms = option_number(arguments, OPTION_READ_TIMEOUT);
+    struct server *server = &program->server;
+    server->connections_max = connections != 0 ? connections : CONNECTIONS;
+    server->read_timeout_ms = read_timeout_ms != 0 ? read_timeout_ms : READ_TIMEOUT_MS;
+    program->tls_paths = (struct tls_paths){values[OPTION_TLS_CERT], values[OPTION_TLS_KEY], NULL};
+    if ((values[OPTION_TLS_CERT] == NULL) != (values[OPTION_TLS_KEY] == NULL))
+        return diag_fail(diag, PAWL_E_INVALID, "TLS needs both --tls-cert and --tls-key");
+    TRY(descriptors_reserve(server->connections_max, diag));
+    TRY(certificate_update(program, diag));
+    TRY(listener_open(server, arguments, diag));
+    TRY(cluster_open(program, arguments, diag));
+    TRY(monitor_open(&program->monitor, monitor != NULL ? monitor : HOOKS_MONITOR_ADDRESS, diag));
+    TRY(server_open(server, diag));
+    log_print("info", "listening on %s://%s for the namespace %s; monitoring on %s",
+              server->tls != NULL ? "https" : "http", server->listener.address,
+              pawl_namespace(server->pawl), program->monitor.listener.address);
+    return PAWL_OK;
+}
+
+/* ---- running ---- */
+
+static enum pawl_error program_serve(struct program *program, const struct arguments *arguments,
+                                     struct pawl_diag *diag)
+{
+    const struct timespec tick = clock_timespec(TICK_MS);
+    sigset_t stops;
+    sigemptyset(&stops);
+    sigaddset(&stops, SIGINT);
+    sigaddset(&stops, SIGTERM);
+    sigprocmask(SIG_BLOCK, &stops, NULL);
+    (void)signal(SIGPIPE, SIG_IGN);
+    (void)signal(SIGHUP, SIG_IGN);
+    TRY(program_open(program, arguments, diag));
+    probe_start(program);
+    for (uint64_t ticks = 1; sigtimedwait(&stops, NULL, &tick) < 0; ticks++) {
+        struct pawl_diag cause = {0};
+        server_expire(&program->server);
+        if (ticks % (PROBE_MS / TICK_MS) != 0)
+            continue;
+        probe_start(program);
+        if (certificate_update(program, &cause) != PAWL_OK)
+            log_print("error", "the previous certificate stays in use: %s", cause.text);
+    }
+    monitor_close(&program->monitor);
+    while (!server_drain(&program->server))
+        (void)nanosleep(&tick, NULL);
+    return PAWL_OK;
+}
+
+static void summary_print(const struct arguments *arguments, const char *path,
+                          const struct config *config)
+{
+    struct buffer value = {0};
+    pack_map(&value, 2);
+    pack_pair_unsigned(&value, "paths", config->endpoint_count - (config->callbacks != NULL));
+    pack_text(&value, "callbacks");
+    pack_bool(&value, config->callbacks != NULL);
+    if (wants_json(arguments))
+        json_print(buffer_bytes(&value));
+    else
+        printf("%s is valid\n", path);
+    buffer_done(&value);
+}
+
+static enum pawl_error program_run(struct program *program, struct arguments *arguments,
+                                   struct pawl_diag *diag)
+{
+    char variable[VARIABLE_NAME_BYTES];
+    TRY(service_begin(arguments, "PAWL_HOOKS", diag));
+    const char *path = arguments->word_count > 0 ? arguments->words[0]
+                                                 : variable_get("PAWL_HOOKS", "file", variable);
+    if (path == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "pawl hooks needs a file: pawl hooks FILE");
+    if (sodium_init() < 0)
+        return diag_fail(diag, PAWL_E_IO, "cannot initialize libsodium");
+    TRY(config_read(path, &program->config, diag));
+    if (arguments->values[OPTION_CHECK] == NULL)
+        return program_serve(program, arguments, diag);
+    summary_print(arguments, path, &program->config);
+    return PAWL_OK;
+}
+
+int main(int argc, char **argv)
+{
+    static struct program program = {
+        .server = {.config = &program.config, .mutex = PTHREAD_MUTEX_INITIALIZER},
+        .monitor = {.user = &program, .metrics_write = metrics_write, .is_ready = is_ready},
+        .mutex = PTHREAD_MUTEX_INITIALIZER,
+        .problem = {.text = "not connected yet"}};
+    struct arguments arguments;
+    struct pawl_diag diag = {0};
+    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
+        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
+        fprintf(stderr, "pawl-hooks is started by pawl; see pawl hooks --help\n");
+        return EXIT_USAGE;
+    }
+    const enum pawl_error error = program_run(&program, &arguments, &diag);
+    monitor_close(&program.monitor);
+    server_close(&program.server);
+    pawl_close(program.server.pawl);
+    arena_done(&program.config.arena);
+    if (error == PAWL_OK)
+        return EXIT_OK;
+    const enum exit_code code = error_print(&arguments, error, diag.text, "see pawl hooks --help");
+    if (error == PAWL_E_INVALID)
+        return EXIT_USAGE;
+    return (int)code;
+}

@@ -1,0 +1,343 @@
+#include "programs/hooks/server.h"
+
+#include <errno.h>
+#include <microhttpd.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "programs/hooks/callback.h"
+#include "programs/hooks/webhook.h"
+#include "runtime/clock.h"
+#include "runtime/log.h"
+
+enum {
+    HEAD_BYTES_MAX = 32 << 10, /* with the library's buffers */
+    BODY_BYTES_MAX = 1 << 20,
+    BODY_BYTES_OWN = 64 << 10,
+    SHARED_BYTES_MAX = 32 << 20,
+    CLOSING_CONNECTIONS_MAX = 128, /* dropped, but their threads have not exited yet */
+};
+
+struct connection {
+    int fd;
+    struct tls *tls;
+    uint64_t deadline_ms;
+    bool is_answering; /* its request is complete, and the response is not sent yet */
+    bool is_dropped;
+    LIST_LINK(struct connection) link;
+    size_t shared_bytes;
+
+    /* Only the connection's own thread uses these. */
+    struct endpoint *endpoint;
+    struct buffer body;
+    struct reply refusal; /* status 0: none */
+    bool is_unread;       /* it was answered before its body */
+};
+
+static const struct reply too_large = {VERDICT_UNVERIFIED, 413, "the body is larger than 1 MiB"};
+static const struct reply busy = {VERDICT_DEFERRED, MHD_HTTP_SERVICE_UNAVAILABLE,
+                                  "the receiver is busy; retry later"};
+
+/* ---- connections ---- */
+
+/* Needs the mutex. The library closes the descriptor only after connection_free. */
+static void connection_drop(struct server *server, struct connection *connection)
+{
+    if (connection->is_dropped)
+        return;
+    connection->is_dropped = true;
+    LIST_REMOVE(&server->connections, connection, link);
+    server->connection_count--;
+    (void)shutdown(connection->fd, SHUT_RDWR);
+}
+
+static struct connection *connection_new(struct server *server, struct MHD_Connection *handle)
+{
+    const int fd = MHD_get_connection_info(handle, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    struct connection *connection = calloc(1, sizeof *connection);
+    if (connection == NULL) {
+        (void)shutdown(fd, SHUT_RDWR);
+        return NULL;
+    }
+    connection->fd = fd;
+    connection->deadline_ms = clock_monotonic_ms() + server->read_timeout_ms;
+    if (server->tls != NULL)
+        connection->tls = tls_attach(
+            server->tls,
+            MHD_get_connection_info(handle, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
+    LIST_APPEND(&server->connections, connection, link);
+    if (++server->connection_count > server->connections_max) {
+        struct connection *oldest = server->connections.first;
+        while (oldest->is_answering)
+            oldest = oldest->link.next;
+        connection_drop(server, oldest);
+    }
+    return connection;
+}
+
+static void connection_free(struct server *server, struct connection *connection)
+{
+    connection_drop(server, connection);
+    tls_release(connection->tls);
+    free(connection);
+}
+
+static void connection_changed(void *user, struct MHD_Connection *handle, void **context,
+                               enum MHD_ConnectionNotificationCode code)
+{
+    struct server *server = user;
+    pthread_mutex_lock(&server->mutex);
+    if (code == MHD_CONNECTION_NOTIFY_STARTED)
+        *context = connection_new(server, handle);
+    else if (*context != NULL)
+        connection_free(server, *context);
+    pthread_mutex_unlock(&server->mutex);
+}
+
+void server_expire(struct server *server)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    pthread_mutex_lock(&server->mutex);
+    for (struct connection *at = server->connections.first, *next; at != NULL; at = next) {
+        next = at->link.next;
+        if (!at->is_answering && at->deadline_ms <= now_ms)
+            connection_drop(server, at);
+    }
+    pthread_mutex_unlock(&server->mutex);
+}
+
+/* ---- answers ---- */
+
+/* Logs the configured path, never the request's, which can hold a callback token. Anyone can send
+ * requests, so only rejections, which are verified, are logged more than once a second. */
+static void reply_note(struct endpoint *endpoint, struct reply reply, const char *reason)
+{
+    const uint64_t now_s = clock_wall_ms() / 1000;
+    endpoint->counts[reply.verdict]++;
+    if (reply.status == MHD_HTTP_OK ||
+        (atomic_exchange(&endpoint->logged_s[reply.verdict], now_s) == now_s &&
+         reply.verdict != VERDICT_REJECTED))
+        return;
+    log_print("warn", "answered %u at %s: %s", reply.status, endpoint->path,
+              reason[0] != '\0' ? reason : reply.text);
+}
+
+static enum MHD_Result reply_queue(struct MHD_Connection *handle, struct reply reply)
+{
+    char line[128];
+    snprintf(line, sizeof line, "%s\n", reply.text);
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer(strlen(line), line, MHD_RESPMEM_MUST_COPY);
+    if (response == NULL)
+        return MHD_NO;
+    (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain");
+    (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");
+    if (reply.verdict == VERDICT_DEFERRED)
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_RETRY_AFTER, "5");
+    if (reply.status == MHD_HTTP_METHOD_NOT_ALLOWED)
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, "POST");
+    const enum MHD_Result result = MHD_queue_response(handle, reply.status, response);
+    MHD_destroy_response(response);
+    return result;
+}
+
+/* ---- requests ---- */
+
+static enum MHD_Result head_take(const struct server *server, struct connection *connection,
+                                 struct MHD_Connection *handle, const char *path,
+                                 const char *method)
+{
+    const char *length =
+        MHD_lookup_connection_value(handle, MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_LENGTH);
+    struct reply reply = {VERDICT_UNVERIFIED, MHD_HTTP_NOT_FOUND, "not found"};
+    connection->endpoint = config_endpoint(server->config, path);
+    if (connection->endpoint != NULL) {
+        if (strcmp(method, MHD_HTTP_METHOD_POST) != 0)
+            reply = (struct reply){VERDICT_UNVERIFIED, MHD_HTTP_METHOD_NOT_ALLOWED, "use POST"};
+        else if (length != NULL && strtoull(length, NULL, 10) > BODY_BYTES_MAX)
+            reply = too_large;
+        else if (MHD_get_connection_values(handle, MHD_HEADER_KIND, NULL, NULL) > POST_HEADERS_MAX)
+            reply = (struct reply){VERDICT_UNVERIFIED, 431, "the request has too many headers"};
+        else
+            return MHD_YES;
+        reply_note(connection->endpoint, reply, "");
+    }
+    connection->is_unread = true;
+    return reply_queue(handle, reply);
+}
+
+/* Makes the connection's share of the budget fit a body of that size, if the budget allows it. */
+static bool share_set(struct server *server, struct connection *connection, size_t body_bytes)
+{
+    const size_t share = body_bytes > BODY_BYTES_OWN ? body_bytes - BODY_BYTES_OWN : 0;
+    pthread_mutex_lock(&server->mutex);
+    const size_t total = server->shared_bytes - connection->shared_bytes + share;
+    if (total <= SHARED_BYTES_MAX) {
+        server->shared_bytes = total;
+        connection->shared_bytes = share;
+    }
+    pthread_mutex_unlock(&server->mutex);
+    return total <= SHARED_BYTES_MAX;
+}
+
+static void body_free(struct server *server, struct connection *connection)
+{
+    buffer_done(&connection->body);
+    (void)share_set(server, connection, 0);
+}
+
+/* The library cannot answer in the middle of a body, so the rest of a refused one is discarded. */
+static void part_take(struct server *server, struct connection *connection, struct bytes part)
+{
+    const size_t size = connection->body.size + part.size;
+    if (connection->refusal.status != 0)
+        return;
+    if (size <= BODY_BYTES_MAX && share_set(server, connection, size))
+        buffer_append(&connection->body, part.data, part.size);
+    if (connection->body.size == size)
+        return;
+    connection->refusal = size > BODY_BYTES_MAX ? too_large : busy;
+    body_free(server, connection);
+}
+
+static enum MHD_Result header_add(void *user, enum MHD_ValueKind kind, const char *name,
+                                  const char *value)
+{
+    struct post *post = user;
+    (void)kind;
+    post->headers[post->header_count++] = (struct post_header){name, value != NULL ? value : ""};
+    return post->header_count < POST_HEADERS_MAX ? MHD_YES : MHD_NO;
+}
+
+static bool answering_start(struct server *server, struct connection *connection)
+{
+    pthread_mutex_lock(&server->mutex);
+    const bool may_start = !server->is_stopping && !connection->is_dropped &&
+                           server->answering_count < (server->connections_max + 1) / 2;
+    connection->is_answering = may_start;
+    server->answering_count += may_start;
+    pthread_mutex_unlock(&server->mutex);
+    return may_start;
+}
+
+static enum MHD_Result request_answer(struct server *server, struct connection *connection,
+                                      struct MHD_Connection *handle, const char *path)
+{
+    struct post post = {.body = buffer_bytes(&connection->body)};
+    struct pawl_diag diag = {0};
+    struct reply reply = connection->refusal.status != 0 ? connection->refusal : busy;
+    if (connection->refusal.status == 0 && answering_start(server, connection)) {
+        (void)MHD_get_connection_values(handle, MHD_HEADER_KIND, header_add, &post);
+        reply = connection->endpoint == server->config->callbacks
+                    ? callback_answer(server->pawl, path + sizeof CALLBACKS_PATH, post.body, &diag)
+                    : webhook_answer(server->pawl, connection->endpoint, &post, &diag);
+    }
+    reply_note(connection->endpoint, reply, diag.text);
+    return reply_queue(handle, reply);
+}
+
+/* The library calls this with the head, with each part of the body, and after the last one. */
+static enum MHD_Result request_advanced(void *user, struct MHD_Connection *handle, const char *path,
+                                        const char *method, const char *version, const char *part,
+                                        size_t *part_size, void **context)
+{
+    struct connection *connection = *context;
+    (void)version;
+    if (connection == NULL) {
+        *context =
+            MHD_get_connection_info(handle, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+        return *context != NULL ? head_take(user, *context, handle, path, method) : MHD_NO;
+    }
+    if (*part_size == 0)
+        return request_answer(user, connection, handle, path);
+    part_take(user, connection, bytes_of(part, *part_size));
+    *part_size = 0;
+    return MHD_YES;
+}
+
+/* Closing a socket with unread input resets it, and a sender that is still writing would miss the
+ * response. Returns when the sender closes the connection, or when the server drops it. */
+static void input_discard(int fd)
+{
+    char unused[16 << 10];
+    ssize_t count;
+    (void)shutdown(fd, SHUT_WR);
+    do {
+        (void)poll(&(struct pollfd){fd, POLLIN, 0}, 1, -1);
+        count = recv(fd, unused, sizeof unused, MSG_DONTWAIT);
+    } while (count > 0 || (count < 0 && (errno == EAGAIN || errno == EINTR)));
+}
+
+static void request_ended(void *user, struct MHD_Connection *handle, void **context,
+                          enum MHD_RequestTerminationCode code)
+{
+    struct server *server = user;
+    struct connection *connection = *context;
+    (void)handle;
+    if (connection == NULL)
+        return;
+    *context = NULL;
+    body_free(server, connection);
+    pthread_mutex_lock(&server->mutex);
+    server->answering_count -= connection->is_answering;
+    connection->is_answering = false;
+    pthread_mutex_unlock(&server->mutex);
+    if (connection->is_unread && code == MHD_REQUEST_TERMINATED_COMPLETED_OK)
+        input_discard(connection->fd);
+}
+
+/* ---- the server ---- */
+
+enum pawl_error server_open(struct server *server, struct pawl_diag *diag)
+{
+    const bool has_tls = server->tls != NULL;
+    /* clang-format off */
+    server->daemon = MHD_start_daemon(
+        MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_THREAD_PER_CONNECTION | MHD_USE_ITC |
+            (has_tls ? MHD_USE_TLS : 0), 0, NULL, NULL,
+        request_advanced, server,
+        MHD_OPTION_LISTEN_SOCKET, server->listener.fd,
+        MHD_OPTION_NOTIFY_CONNECTION, connection_changed, server,
+        MHD_OPTION_NOTIFY_COMPLETED, request_ended, server,
+        MHD_OPTION_STRICT_FOR_CLIENT, 1,
+        MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEAD_BYTES_MAX,
+        MHD_OPTION_CONNECTION_LIMIT, server->connections_max + CLOSING_CONNECTIONS_MAX,
+        has_tls ? MHD_OPTION_HTTPS_CERT_CALLBACK : MHD_OPTION_END, tls_certificate_refuse,
+        MHD_OPTION_HTTPS_PRIORITIES, tls_priorities,
+        MHD_OPTION_END);
+    /* clang-format on */
+    return server->daemon != NULL ? PAWL_OK
+                                  : diag_fail(diag, PAWL_E_IO, "cannot start the HTTP server on %s",
+                                              server->listener.address);
+}
+
+void server_certificate_take(struct server *server, struct tls *tls)
+{
+    pthread_mutex_lock(&server->mutex);
+    tls_release(server->tls);
+    server->tls = tls;
+    pthread_mutex_unlock(&server->mutex);
+}
+
+bool server_drain(struct server *server)
+{
+    /* The library's thread may still poll the listener, so it is only closed after that exits. */
+    if (!server->is_stopping && MHD_quiesce_daemon(server->daemon) >= 0)
+        (void)shutdown(server->listener.fd, SHUT_RDWR);
+    pthread_mutex_lock(&server->mutex);
+    server->is_stopping = true;
+    const bool is_drained = server->answering_count == 0;
+    pthread_mutex_unlock(&server->mutex);
+    return is_drained;
+}
+
+void server_close(struct server *server)
+{
+    if (server->daemon != NULL)
+        MHD_stop_daemon(server->daemon);
+    if (server->is_stopping)
+        close(server->listener.fd);
+    server_certificate_take(server, NULL);
+}

@@ -1,0 +1,330 @@
+"""pawl hooks: signatures, redeliveries, backpressure and bounds."""
+import base64
+import contextlib
+import json
+import os
+import select
+import shutil
+import ssl
+import subprocess
+import urllib.parse
+
+import pytest
+from cluster import ROOT, listens, wait_until
+from hooks import Hooks, Signer
+
+ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.0.0' }
+do: [ { same: { set: '${ . }' } } ]
+'''
+LISTEN = '''document: { dsl: '1.0.3', namespace: default, name: listen, version: '1.0.0' }
+do: [ { hear: { listen: { to: { all: [ { with: { type: paid } }, { with: { type: end } } ] } } } } ]
+'''
+SECRET, OTHER = (f'whsec_{base64.b64encode(key).decode()}' for key in (b'k' * 32, b'o' * 24))
+ENVIRONMENT = {'SECRET': SECRET}
+TOKEN = {'Authorization': f'Bearer {SECRET}'}
+SIGNED = ('standard', 'github', 'stripe')
+MIB = 1 << 20
+
+
+def rule(path, scheme='token', secret=None, **rest):
+    verify = {'scheme': scheme, 'secret': secret or {'env': 'SECRET'}, **rest.pop('verify', {})}
+    return {'path': path, 'verify': verify, **(rest or {'start': {'definition': 'echo'}})}
+
+
+def serve(test, rules, *options, **named):
+    path = test.write('hooks.yaml', json.dumps({'in': rules}))
+    return Hooks(test, path, *options, environment=ENVIRONMENT, **named)
+
+
+def cluster(test):
+    node = test.cluster(1).form().nodes[0]
+    test.pawl_ok('def', 'deploy', test.write('echo.yaml', ECHO), test.write('listen.yaml', LISTEN))
+    return node
+
+
+def started(test):
+    listed = test.pawl_ok('wf', 'ls', '--definition', 'echo', '-o', 'json').json['instances']
+    return sorted(workflow['workflowId'] for workflow in listed)
+
+
+def result(test, workflow):
+    return test.pawl_ok('wf', 'result', workflow, '-o', 'json').json
+
+
+def is_closed(connection):
+    if not select.select([connection], [], [], 0)[0]:
+        return False
+    with contextlib.suppress(ConnectionError):
+        return connection.recv(1) == b''
+    return True
+
+
+@pytest.mark.quick
+def test_each_scheme_accepts_only_its_sender(test):
+    cluster(test)
+    start = {'definition': 'echo', 'workflowId': '${ .id }',
+             'input': {'body': '${ . }', 'headers': '${ $delivery.headers }'}}
+    hooks = serve(test, [*(rule(f'/{name}', name, start=start) for name in (*SIGNED, 'token')),
+                         rule('/gitlab', verify={'header': 'X-Gitlab-Token'}, start=start)]).start()
+    sign = Signer(test)
+    for scheme in SIGNED:
+        path, body = f'/{scheme}', f'{{ "id":\t"{scheme}",\r\n "name": "Zoë \\u00e9" }}\n'
+        headers = sign(scheme, SECRET, body)
+        assert hooks.count(path, 'unverified') == 0
+        assert hooks.post(path, body) == 401
+        assert hooks.post(path, body, sign(scheme, OTHER, body)) == 401
+        assert hooks.post(path, body.strip(), headers) == 401
+        assert hooks.post(path, body, {name: text[:-1] for name, text in headers.items()}) == 401
+        assert hooks.post(path, '{not JSON', headers) == 401
+        assert hooks.post(path, '{not JSON', sign(scheme, SECRET, '{not JSON')) == 400
+        assert hooks.count(path, 'unverified') == 5 and hooks.count(path, 'rejected') == 1
+        for age_s in (3600, -3600) if scheme != 'github' else ():
+            late = hooks.send(path, body, sign(scheme, SECRET, body, age_s=age_s)).response()
+            assert late.status == 401 and 'timestamp' in late.text
+        assert scheme not in started(test)
+        assert hooks.post(path + '?from=test', body, {**headers, 'X-Kind': 'push'}) == 200
+        seen = result(test, scheme)
+        assert seen['body'] == json.loads(body) and seen['headers']['x-kind'] == 'push'
+        assert 'signature' not in json.dumps(seen)
+
+    body = '{"id": "svix"}'
+    headers = sign('standard', SECRET, body)
+    assert hooks.post('/standard', body, {**headers, 'webhook-id': 'another'}) == 401
+    svix = {name.replace('webhook', 'svix'): text for name, text in headers.items()}
+    svix['svix-signature'] = f'v1a,AAAA v1,AAAA {svix["svix-signature"]}'
+    assert hooks.post('/standard', body, svix) == 200
+    form = urllib.parse.urlencode({'payload': '{"id": "form", "text": "a+b & c"}'})
+    assert hooks.post('/github', form, sign('github', SECRET, form)) == 200
+    assert result(test, 'form')['body']['text'] == 'a+b & c'
+
+    for path, name, prefix in (('/token', 'Authorization', 'Bearer '),
+                               ('/gitlab', 'X-Gitlab-Token', '')):
+        body = json.dumps({'id': name})
+        for wrong in ('', SECRET[:-1], SECRET + 'x'):
+            assert hooks.post(path, body, {name: prefix + wrong}) == 401
+        assert hooks.post(path, body, {name: prefix + SECRET}) == 200
+        assert SECRET not in json.dumps(result(test, name))
+    assert [hooks.post(path) for path in ('/', '/metrics', '/readyz', '/token/')] == [404] * 4
+    assert hooks.post('/token', method='GET') == 405
+    test.environment['PAWL_HOOKS_MONITOR'] = hooks.monitor
+    test.pawl_ok('health', 'hooks')
+    assert hooks.stop() == 0 and SECRET not in hooks.log()
+
+
+def test_a_redelivery_does_nothing_twice(test):
+    cluster(test)
+    rules = [rule(f'/{name}', name) for name in (*SIGNED, 'token')]
+    first, second = serve(test, rules).start(), serve(test, rules).start()
+    sign = Signer(test)
+
+    def deliver(hooks, number, attempt):
+        """Stripe's body, GitHub's unsigned ID and all timestamps differ between attempts."""
+        body = json.dumps({'id': f'evt_{number}'})
+        stripe = json.dumps({'id': f'evt_{number}', 'pending_webhooks': attempt})
+        return [hooks.send('/standard', '{}', sign('standard', SECRET, '{}', body, attempt)),
+                hooks.send('/github', body, sign('github', SECRET, body)),
+                hooks.send('/stripe', stripe, sign('stripe', SECRET, stripe, age_s=attempt)),
+                hooks.send('/token', body, TOKEN)]
+
+    def statuses(pending):
+        return {request.response().status for request in pending}
+
+    assert statuses(deliver(first, 1, 1) + deliver(second, 1, 2)) == {200}
+    assert len(started(test)) == 4
+    test.failpoints.exit_at('hooks-answered')
+    with pytest.raises(ConnectionError):
+        first.post('/token', '{"id": "evt_2"}', TOKEN)
+    first.wait()
+    assert len(started(test)) == 5
+    first.start()
+    assert statuses(deliver(first, 1, 3) + deliver(first, 2, 1) + deliver(second, 2, 2)) == {200}
+    assert len(started(test)) == 8
+
+    # Another cluster knows no request ID, like this one after a day, but has the workflows.
+    workflows = started(test)
+    cluster(test)
+    for workflow in workflows:
+        test.pawl_ok('wf', 'start', 'echo', '--id', workflow, '--wait')
+    assert statuses(deliver(serve(test, rules).start(), 1, 4)) == {200}
+    assert started(test) == workflows
+
+
+def test_only_an_acknowledged_delivery_gets_200(test):
+    node = cluster(test)
+    connection = test.path('hooks.pawl')
+    test.pawl_ok('auth', 'create', 'hooks', '--can', 'start,signal', '--out', connection)
+    rules = [rule('/pay', signal={'workflowId': 'order-${ .order }', 'type': 'paid'},
+                  **{'if': '${ .kind == "paid" }'}),
+             {'path': '/pay', 'if': '${ .kind == "end" }', 'event': {'type': 'end'}},
+             rule('/later', start={'definition': 'later'}),
+             rule('/named', start={'definition': 'listen', 'workflowId': '${ .id }'})]
+    hooks = serve(test, rules, '--connection', connection).start()
+    paid = json.dumps({'kind': 'paid', 'order': 1})
+    early = hooks.send('/pay', paid, TOKEN).response()
+    assert early.status == 503 and early.headers['Retry-After']
+    assert hooks.post('/named', '{"id": "order-1"}', TOKEN) == 200
+    assert hooks.post('/named', '{"id": "order-1", "other": 1}', TOKEN) == 409
+    assert hooks.post('/pay', '{"kind": "paid"}', TOKEN) == 422
+    assert 'answered 422 at /pay' in hooks.log() and '.order' in hooks.log()
+    assert hooks.post('/pay', '{"kind": "other"}', TOKEN) == 200
+    assert hooks.count('/pay', 'skipped') == 1
+    assert [hooks.post('/pay', body, TOKEN) for body in (paid, '{"kind": "end"}')] == [200, 200]
+    assert result(test, 'order-1') == [json.loads(paid), {'kind': 'end'}]
+    assert hooks.post('/pay', paid, TOKEN) == 200
+    assert hooks.post('/pay', '{"kind": "paid", "order": 1, "again": 1}', TOKEN) == 409
+    assert hooks.post('/later', '', TOKEN) == 503
+
+    assert hooks.post('/named', '{"id": "open"}', TOKEN) == 200
+    test.pawl_ok('quota', 'set', 'open=1', '-n', 'default')
+    assert hooks.post('/named', '{"id": "beyond"}', TOKEN) == 429
+
+    test.failpoints.pause_at('hooks-answered')
+    pending = hooks.send('/pay', paid, TOKEN)
+    wait_until('the request', lambda: test.failpoints.is_reached('hooks-answered'))
+    hooks.terminate()
+    wait_until('the port to close', lambda: not listens(hooks.address))
+    test.failpoints.resume('hooks-answered')
+    assert pending.response().status == 200 and hooks.wait() == 0
+
+    test.pawl_ok('auth', 'create', 'weak', '--can', 'start', '--out', test.path('weak.pawl'))
+    weak = serve(test, rules, '--connection', test.path('weak.pawl'), '--timeout', '2s')
+    weak.start(is_ready=False)
+    wait_until('the missing permission', lambda: 'signal' in weak.get('/readyz').text)
+    assert weak.post('/pay', paid, TOKEN) == 503
+    node.kill()
+    assert weak.post('/named', '{"id": "lost"}', TOKEN) == 503
+    wait_until('the outage', lambda: 'cannot use the cluster' in weak.get('/readyz').text)
+    assert weak.metric('pawl_hooks_ready') == 0 and weak.get('/livez').status == 200
+
+
+def test_secrets_and_certificates_rotate(test):
+    cluster(test)
+
+    def certify(name):
+        subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt',
+                        'ec_paramgen_curve:P-256', '-nodes', '-subj', f'/CN={name}', '-out',
+                        'tls.pem', '-keyout', 'tls.key', '-addext', 'subjectAltName=IP:127.0.0.1'],
+                       cwd=test.directory, check=True, capture_output=True)
+        return ssl.create_default_context(cafile=test.path('tls.pem'))
+
+    def statuses():
+        return [hooks.post('/a', '1', sign('standard', secret, '1')) for secret in (SECRET, OTHER)]
+
+    def is_trusted():
+        with contextlib.suppress(ssl.SSLError):
+            return hooks.post('/') == 404
+
+    sign = Signer(test)
+    old, new = test.write('old', SECRET + '\n'), test.write('new', OTHER)
+    hooks = serve(test, [rule('/a', 'standard', [{'file': 'old'}, {'file': 'new'}])],
+                  '--tls-cert', test.path('tls.pem'), '--tls-key', test.path('tls.key'),
+                  tls=certify('old')).start()
+    hooks.socket()  # never starts its handshake
+    assert statuses() == [200, 200]
+    assert hooks.post('/a', b' ' * 4 * MIB) == 413
+    shutil.copy(new, old)
+    assert statuses() == [401, 200]
+    os.remove(old)
+    assert statuses() == [401, 200]
+    os.remove(new)
+    assert statuses() == [503, 503]
+    wait_until('the missing secret', lambda: 'has no secret' in hooks.get('/readyz').text)
+    hooks.tls = certify('new')
+    wait_until('the new certificate', is_trusted)
+    assert hooks.stop() == 0
+
+
+def test_large_and_slow_senders_are_bounded(test):
+    cluster(test)
+    rules = [rule('/a', start={'definition': 'echo', 'input': None})]
+    hooks = serve(test, rules, '--max-connections', '48', '--read-timeout', '1h').start()
+    head = b'POST /a HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n'
+    announced = hooks.socket()
+    announced.sendall(head % (MIB + 1))
+    assert announced.recv(100).startswith(b'HTTP/1.1 413')
+    announced.close()
+    assert hooks.post('/a', b' ' * 8 * MIB, TOKEN) == 413
+    assert hooks.post('/a', iter([b' ' * MIB, b'1']), TOKEN) == 413
+    assert hooks.post('/a', iter([b' ' * (MIB - 1), b'1']), TOKEN) == 200
+    assert hooks.post('/a', '1', {**TOKEN, **{f'X-{n}': 'x' for n in range(100)}}) == 431
+
+    large = []
+
+    def is_budget_used():
+        """Adds one more sender that stops before the end of its body."""
+        large.append(hooks.socket())
+        large[-1].sendall(head % MIB + b' ' * (MIB - 1))
+        return len(large) > 32 and hooks.post('/a', b' ' * MIB) == 503
+
+    wait_until('the budget to be used', is_budget_used, every_s=0.001)
+    assert hooks.post('/a', '2', TOKEN) == 200
+
+    idle = [hooks.socket() for _ in range(60)]
+    wait_until('the oldest to be dropped', lambda: all(map(is_closed, large + idle[:12])))
+    assert hooks.metric('pawl_hooks_connections') <= 48 and not is_closed(idle[-1])
+    wait_until('the budget to return', lambda: hooks.post('/a', b' ' * MIB) == 401)
+    assert hooks.stop() == 0
+
+    def is_cut_off():
+        with contextlib.suppress(ConnectionError):
+            slow.sendall(b' ')
+        return is_closed(slow)
+
+    slow = serve(test, rules, '--read-timeout', '500ms').start().socket()
+    slow.sendall(head % MIB)
+    wait_until('the slow sender to be dropped', is_cut_off)
+
+
+VERIFY = 'verify: { scheme: token, secret: { env: SECRET } }'
+MISTAKES = [
+    ('{}', "1:1: the file needs 'in' or 'callbacks: true'"),
+    ('callbacks: yes please', "'callbacks' must be true or false"),
+    ('in: { path: /a }', "'in' must be a list"),
+    ('in: [ { path: /a, event: {} } ]', "needs 'verify'"),
+    (f'in: [ {{ path: a, {VERIFY}, event: {{}} }} ]', '1:15: invalid path'),
+    (f'in: [ {{ path: /v1/callbacks/a, {VERIFY}, event: {{}} }} ]', 'is reserved'),
+    (f'in: [ {{ path: /a, {VERIFY}, signal: {{ workflowId: a, wait: 1s }} }} ]', "'wait'"),
+    (f'in: [ {{ path: /a, {VERIFY}, event: {{}} }}, {{ path: /a, event: {{}} }} ]',
+     'never applies'),
+    (f'in: [ {{ path: /a, {VERIFY}, if: .a, event: {{}} }},'
+     f' {{ path: /a, {VERIFY}, event: {{}} }} ]', "keep it only in the path's first rule"),
+    *((f'in: [ {{ path: /a, verify: {{ {verify} }}, event: {{}} }} ]', message)
+      for verify, message in (
+          ('secret: { env: SECRET }', "needs 'scheme'"),
+          ('scheme: strip, secret: { env: SECRET }', 'stripe'),
+          ('scheme: token, secret: hunter2', 'so that its value stays out of this file'),
+          ('scheme: token, secret: []', 'one or two secrets'),
+          ('scheme: token, secret: { env: UNSET }', 'UNSET is not set'),
+          ('scheme: standard, secret: { env: SECRET }', 'must be base64'),
+          ('scheme: github, header: X, secret: { env: SECRET }', "only the scheme 'token'")))]
+
+
+def test_mistakes_are_reported_with_their_position(test):
+    test.environment['SECRET'] = 'hunter2!'
+    for text, message in MISTAKES:
+        outcome = test.pawl('hooks', test.write('hooks.yaml', text), '--check')
+        assert outcome.code == 2 and message in outcome.err and 'hooks.yaml:1:' in outcome.err
+        assert 'hunter2' not in outcome.err
+    path = test.write('hooks.yaml', 'callbacks: true')
+    assert 'is valid' in test.pawl_ok('hooks', path, '--check').out
+    assert '--allow-plain-http' in test.pawl('hooks', path, '--listen', '0.0.0.0:0').err
+    assert 'both' in test.pawl('hooks', path, '--tls-key', path).err
+
+
+def test_the_payment_example(test):
+    test.cluster(1).form()
+    folder = os.path.join(ROOT, 'examples', 'payment')
+    environment = {**test.environment, 'STRIPE_WEBHOOK_SECRET': SECRET}
+    test.pawl_ok('def', 'deploy', f'{folder}/order.yaml')
+    hooks = Hooks(test, f'{folder}/hooks.yaml', environment=environment).start()
+    for order in ('1', '2'):
+        test.pawl_ok('wf', 'start', 'order', '--id', f'order-{order}', '-i', '{"amount": 4200}',
+                     namespace='payment')
+    sent = subprocess.run([f'{folder}/pay', '1', '4200'], capture_output=True, text=True,
+                          env={**environment, 'HOOKS_URL': f'http://{hooks.address}'}, check=True)
+    assert sent.stdout == 'accepted\n'
+    body = json.dumps({'id': 'evt_2', 'type': 'payment_intent.succeeded', 'data': {
+        'object': {'id': 'pi_2', 'amount_received': 100, 'metadata': {'order': '2'}}}})
+    assert hooks.post('/stripe', body, Signer(test)('stripe', SECRET, body)) == 200
+    assert [test.pawl_ok('wf', 'result', f'order-{order}', '-o', 'json', namespace='payment').json
+            for order in '12'] == [{'status': 'paid'}, {'status': 'underpaid'}]
