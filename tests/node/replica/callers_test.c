@@ -18,7 +18,7 @@ static const char definition[] =
     "do:\n"
     "  - work: { call: a.work, with: { n: 1 } }\n";
 
-enum { BY_NODE = 60 }; /* a connection over the node's socket */
+enum { BY_NODE = 200 }; /* a connection over the node's socket */
 
 static uint64_t newest[UINT8_MAX + 1]; /* attachments, by session */
 static uint8_t request_count;
@@ -32,7 +32,7 @@ static int begin(void **state)
         return -1;
     single_begin(single);
     single_deploy(single, 1, definition);
-    single_attach(single, BY_NODE, 60, 1);
+    single_attach(single, BY_NODE, BY_NODE, 1);
     *state = single;
     return 0;
 }
