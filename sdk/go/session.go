@@ -2,11 +2,14 @@ package pawl
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"net/http"
 	"os"
 	"sort"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -21,11 +24,11 @@ const (
 	leaveTimeout = 2 * time.Second
 )
 
-// session is the work under one token and worker ID: its polls, its reports and the final leave.
+// session is the work under one credential and worker ID: its polls, its reports and the final leave.
 type session struct {
 	tasks
 	token   string
-	headers http.Header
+	headers atomic.Pointer[http.Header]
 	path    string
 	request pollRequest
 	lease   time.Duration
@@ -69,12 +72,31 @@ func newSession(owner *service, token string, values context.Context) *session {
 			changed: make(chan struct{}, 1), reportable: make(chan struct{}, 1),
 			hasAside: make(chan struct{}, 1),
 		},
-		token: token, headers: requestHeaders(owner.gateways.headers, token, "application/json"),
 		path: "workers/" + newUUID(), request: request, lease: defaultLease,
 	}
 	s.session = s
+	s.useToken(token)
 	s.open, s.close = context.WithCancel(values)
 	return s
+}
+
+func (s *session) useToken(token string) {
+	headers := requestHeaders(s.gateways.headers, token, "application/json")
+	s.token = token
+	s.headers.Store(&headers)
+}
+
+// identityOf returns what two tokens of one credential share: a JWT's issuer and subject, or the
+// token.
+func identityOf(token string) [2]string {
+	var claims struct{ Iss, Sub string }
+	if parts := strings.Split(token, "."); len(parts) == 3 {
+		payload, err := base64.RawURLEncoding.DecodeString(parts[1])
+		if err == nil && json.Unmarshal(payload, &claims) == nil && claims.Iss != "" && claims.Sub != "" {
+			return [2]string{claims.Iss, claims.Sub}
+		}
+	}
+	return [2]string{token}
 }
 
 func (s *session) start(loop func(context.Context)) {
@@ -113,7 +135,10 @@ func (s *session) serve(ctx context.Context) (next string, rejection *Error) {
 		}
 		next, failure = s.gateways.tokens.get(ctx)
 		if failure == nil && next != s.token && ctx.Err() == nil {
-			return next, nil
+			if identityOf(next) != identityOf(s.token) {
+				return next, nil
+			}
+			s.useToken(next)
 		}
 		if failure != nil && hasToken && ctx.Err() == nil {
 			s.options.Logf("pawl: the worker keeps its token: %v", failure)
@@ -180,7 +205,7 @@ func (s *session) finish(serving context.Context, isRejected bool) {
 
 func (s *session) post(route string, body []byte, timeout time.Duration) attempt {
 	return attempt{
-		method: http.MethodPost, path: s.path + route, headers: s.headers, body: body,
+		method: http.MethodPost, path: s.path + route, headers: *s.headers.Load(), body: body,
 		timeout: timeout,
 	}
 }

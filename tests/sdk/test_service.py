@@ -147,6 +147,38 @@ def test_a_worker_follows_its_token_file(test, sdk):
     assert 'empty-token' in empty.log()
 
 
+def test_a_worker_keeps_its_steps_when_its_jwt_is_renewed(test, sdk):
+    """The proxy stands in for single sign-on: it accepts only the JWTs that have not expired."""
+    def jwt(subject, expiry):
+        claims = json.dumps({'iss': 'https://cluster.test', 'sub': subject, 'exp': expiry})
+        return f'e30.{base64.urlsafe_b64encode(claims.encode()).decode().rstrip("=")}.c2ln'
+
+    def exchange(request):
+        token = request.headers['Authorization'].split()[1]
+        if request.route == 'poll':
+            polls.append((token, request.path))
+        key = sdk.environment['PAWL_TOKEN'] if token in valid else 'expired'
+        request.headers['Authorization'] = f'Bearer {key}'
+        return 'pass'
+
+    def rotate(token):
+        replace(test, 'token', token)
+        return wait_until('a poll', lambda: next((at for by, at in polls if by == token), None))
+
+    first, second, other = valid = [jwt('till', 1), jwt('till', 2), jwt('other', 2)]
+    polls = []
+    client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']], exchange)
+    sdk.worker(PAWL_URL=proxy.url, PAWL_TOKEN='', PAWL_TOKEN_FILE=replace(test, 'token', first))
+    client.deploy_task('hold', call='hold', metadata={'pawl': {'atMostOnce': True}})
+    client.start('hold', 'long', {'until': test.path('long')})
+    fence = sdk.wait_begin('long')['fence']
+    assert rotate(second) == polls[0][1]
+    valid.remove(first)
+    test.write('long', '')
+    assert client.result('long') == {'fence': fence}
+    assert rotate(other) != polls[0][1]
+
+
 def test_a_client_follows_its_token(test, sdk):
     tokens = [token_of(test, name, 'admin') for name in ('first', 'second')]
     proxy, path = Proxy(test, [sdk.environment['PAWL_URL']]), replace(test, 'token', tokens[0])

@@ -1,5 +1,7 @@
 """Where the token comes from: an argument, a function, PAWL_TOKEN or PAWL_TOKEN_FILE."""
 
+import base64
+import json
 import os
 import re
 from collections.abc import Callable
@@ -22,6 +24,16 @@ def _read_file(path: str) -> str:
     except OSError as error:
         raise ValueError(f"cannot read {name}: {error.strerror}") from error
     return _checked(text, f"{name} {'must hold one token' if text.strip() else 'is empty'}")
+
+
+def identity_of(token: str) -> object:
+    """Return what two tokens of one credential share: a JWT's issuer and subject, or the token."""
+    try:
+        _, payload, _ = token.split(".")
+        claims = json.loads(base64.urlsafe_b64decode(payload + "=="))
+        return claims["iss"], claims["sub"]
+    except (ValueError, KeyError, TypeError):
+        return token
 
 
 class TokenSource:

@@ -22,6 +22,7 @@ from pawl._logs import log
 from pawl._middleware import Middleware, check
 from pawl._session import Session
 from pawl._step import Step
+from pawl._token import identity_of
 
 Function = TypeVar("Function", bound=Callable[[Step[Any]], Any])
 _Middleware = TypeVar("_Middleware", bound=Middleware[Step[Any]])
@@ -107,7 +108,9 @@ class _Run:
             self._has_token_failed = True
         else:
             self._has_token_failed = False
-            if token != self._sessions[-1].token:
+            if identity_of(token) == identity_of(self._sessions[-1].token):
+                self._sessions[-1].token = token
+            else:
                 log.info("the token has changed; polling under a new worker ID")
                 self._open_session(token)
         for session in self._sessions[:-1]:

@@ -60,6 +60,17 @@ function isFinal(error: PawlError): boolean {
   return !error.retryable && error.code !== 'STALE' && error.code !== 'INTERNAL';
 }
 
+/** Returns what two tokens of one credential share: a JWT's issuer and subject, or the token. */
+function identityOf(token: string): string {
+  try {
+    const payload = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
+    const { iss, sub } = JSON.parse(payload) as { iss?: string; sub?: string };
+    return iss && sub ? JSON.stringify([iss, sub]) : token;
+  } catch {
+    return token;
+  }
+}
+
 class Service {
   readonly #options: ServiceOptions;
   readonly #post: (message: FromService) => void;
@@ -89,6 +100,9 @@ class Service {
       void this.#save(message.fence, message.sequence, message.value);
     } else if (message.kind === 'token') {
       this.#token = message.token;
+      for (const session of [this.#current, ...this.#retired]) {
+        if (identityOf(session.token) === identityOf(this.#token)) session.token = this.#token;
+      }
     } else if (message.kind === 'drain') {
       this.#isDraining = true;
       this.#interrupt.abort(); // so that the cluster learns of the drain immediately

@@ -1,4 +1,4 @@
-/** The work under one token and worker ID: polls, reports and the final leave. */
+/** The work under one credential and worker ID: polls, reports and the final leave. */
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 
@@ -70,12 +70,11 @@ function isRejection(error: PawlError | undefined): boolean {
 }
 
 export class Session {
-  readonly token: string;
+  token: string;
   readonly #options: SessionOptions;
   readonly #gateways: Gateways;
   readonly #warn: (message: string) => void;
   readonly #path: string;
-  readonly #headers: HeaderMap;
   readonly #held = new Map<string, Held>();
   /** Released since the current poll was sent; its response may still contain them. */
   readonly #released = new Set<string>();
@@ -104,8 +103,11 @@ export class Session {
     this.#gateways = gateways;
     this.#warn = warn;
     this.#path = `/v1/namespaces/${segment(options.namespace)}/workers/${randomUUID()}`;
-    const own = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' };
-    this.#headers = { ...options.headers, ...own };
+  }
+
+  get #headers(): HeaderMap {
+    const own = { Authorization: `Bearer ${this.token}`, 'Content-Type': 'application/json' };
+    return { ...this.#options.headers, ...own };
   }
 
   /** Aborted once the session sends no more polls and reports. */
