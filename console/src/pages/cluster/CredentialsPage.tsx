@@ -177,7 +177,9 @@ function RevokeButton({ name, isIssued = false }: { name: string; isIssued?: boo
       send={(requestId) => api.delete('/v1/credentials/{name}', { path: { name }, requestId })}
     >
       Its connections are closed immediately, and its steps go to other workers.{' '}
-      {isIssued ? 'The holder cannot sign in until you unblock the name.' : 'This cannot be undone.'}
+      {isIssued
+        ? 'The holder cannot sign in until you unblock the name.'
+        : 'This cannot be undone.'}
     </ConfirmButton>
   );
 }
@@ -235,7 +237,9 @@ function UnblockButton({ name }: { name: string }) {
       subject={name}
       permission="admin"
       done="The name was unblocked."
-      send={(requestId) => api.post('/v1/credentials/{name}/unblock', { path: { name }, requestId })}
+      send={(requestId) =>
+        api.post('/v1/credentials/{name}/unblock', { path: { name }, requestId })
+      }
     >
       The holder can sign in again.
     </ConfirmButton>
