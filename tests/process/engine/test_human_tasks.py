@@ -2,6 +2,7 @@
 import concurrent.futures
 import json
 import shlex
+import uuid
 
 from cluster import wait_until
 
@@ -141,6 +142,22 @@ def _ending(office):
     office.check_empty()
 
 
+def _guards(office):
+    """The output must remain a value that workers accept, and a request ID belongs to its user."""
+    office.deploy('free', {'ask': {**ASK, 'with': {'title': 'Free', 'groups': ['finance']}}})
+    task = office.open('free', 'free')
+    deep = '[' * 64 + ']' * 64
+    office.fails('ada', f'task complete {task} --data {deep}', 'more than 64 levels')
+    office.fails('ops', f'wf skip free --result {deep}', 'more than 64 levels')
+    claim = f'task claim {task} --request {uuid.uuid4()}'
+    complete = f'task complete {task} --data {deep[1:-1]} --request {uuid.uuid4()}'
+    for line, message in ((claim, 'used by another user'), (complete, 'completed by "ada"')):
+        assert office.ok('ada', line) == office.ok('ada', line)
+        office.fails('bob', line, message)
+        office.fails('sam', line, 'no open task')
+    office.check_empty()
+
+
 def _paging(office):
     for name, after in (('slow', 'P9D'), ('fast', 'P1D')):
         office.deploy(name, {'ask': {**ASK, 'timeout': {'after': after}}})
@@ -190,5 +207,5 @@ def case_human_tasks(test):
     warning = test.pawl('def', 'lint', office.file('ask', {'ask': ASK})).err
     assert 'if no candidate decides, it waits forever' in warning
     office.deploy('ask', {'ask': ASK})
-    for part in (_deciding, _repairing, _ending, _paging, _namespaces):
+    for part in (_deciding, _repairing, _ending, _guards, _paging, _namespaces):
         part(office)

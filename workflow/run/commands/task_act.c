@@ -142,6 +142,18 @@ static enum pawl_error answer_keep(struct decide *decide, const struct act *act)
     return wf_request_answer_keep(decide);
 }
 
+/* Request IDs are shared by all credentials, and another user's answer would report success. */
+static enum pawl_error replay_check(struct decide *decide, struct act *act)
+{
+    struct decision *decision = decide->decision;
+    if (bytes_equal(value_map_string(decision->answer, BYTES_LITERAL("actor")), act->viewer.name))
+        return PAWL_OK;
+    decision->answer = bytes_of(NULL, 0);
+    TRY(task_find(decide, act));
+    return diag_fail(&decision->diag, PAWL_E_CONFLICT,
+                     "the request id was used by another user; nothing was changed");
+}
+
 enum pawl_error wf_task_act(struct decide *decide)
 {
     const struct msg_task_act *asked = &decide->command->task;
@@ -156,7 +168,7 @@ enum pawl_error wf_task_act(struct decide *decide)
     TRY(wf_permit(decide, asked->namespace_name));
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
-        return PAWL_OK;
+        return replay_check(decide, &act);
     TRY(task_find(decide, &act));
     if (act.task.by.size > 0 && !bytes_equal(act.task.by, act.viewer.name) &&
         !(asked->act == TASK_RELEASE && act.viewer.is_admin))

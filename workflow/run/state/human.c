@@ -249,5 +249,13 @@ enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struc
         pack_null(out);
     pack_text(out, "at");
     time_pack(decide->context->now_us, out);
-    return wf_scratch_take(decide, begin, output_out);
+    TRY(wf_scratch_take(decide, begin, output_out));
+    /* The value alone fits the limits. A worker cannot decode an input that exceeds them. */
+    struct pawl_diag diag;
+    const enum pawl_error error = value_check(*output_out, NULL, &diag);
+    if (error != PAWL_E_LIMIT)
+        return error;
+    return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                     "the data does not fit into the task's output: %s; nothing was changed",
+                     diag.text);
 }
