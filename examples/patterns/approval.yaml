@@ -20,7 +20,11 @@ do:
                 - remind:
                     do:
                       - patience: { wait: P1D }
-                      - reminder: { call: team.remind, with: { group: finance }, then: patience }
+                      - optional:
+                          try:
+                            - reminder: { call: team.remind, with: { group: finance } }
+                          catch: {}
+                          then: patience
             timeout: { after: PT60H }
       catch:
         errors: { with: { status: 408 } }
