@@ -189,6 +189,15 @@ groups:
         annotations:
           summary: Gateway {{ $labels.instance }} rejects more than one token a second
           runbook: docs/operating/alerts.md#pawlgatewayauthenticationfailures
+      - alert: PawlSsoFailing
+        expr: |
+          pawl_sso_issuer_up == 0
+          or increase(pawl_sso_exchanges_total{result="failed"}[4m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: pawl sso at {{ $labels.instance }} cannot reach a provider or the cluster
+          runbook: docs/operating/alerts.md#pawlssofailing
       - alert: PawlShareExceeded
         expr: |
           increase(pawl_share_rejections_total[5m]) > 0

@@ -202,6 +202,10 @@ tests:
         values: 0+10x30
       - {series: 'pawl_gateway_authentication_failures_total{instance="bad"}', values: 0+70x30}
       - {series: 'pawl_gateway_authentication_failures_total{instance="good"}', values: 0+50x30}
+      - {series: 'pawl_sso_issuer_up{issuer="bad"}', values: 0x30}
+      - {series: 'pawl_sso_issuer_up{issuer="good"}', values: 1x22 0x8}
+      - {series: 'pawl_sso_exchanges_total{result="failed"}', values: 0+1x30}
+      - {series: 'pawl_sso_exchanges_total{result="rejected"}', values: 0+1x30}
       - {series: 'pawl_feed_lag_seconds{reader="bad"}', values: 0+60x30}
       - {series: 'pawl_feed_lag_seconds{reader="good"}', values: 290x30}
       - {series: 'pawl_feed_gaps_total{reader="bad"}', values: 0x10 1x20}
@@ -221,6 +225,8 @@ tests:
           - {labels: '{alertname="PawlServiceDown", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlGatewayErrors", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlGatewayAuthenticationFailures", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlSsoFailing", issuer="bad"}', value: 1}
+          - {labels: '{alertname="PawlSsoFailing", result="failed"}', value: 1}
           - {labels: '{alertname="PawlFeedReaderBehind", reader="bad"}', value: 1}
           - {labels: '{alertname="PawlFeedGap", reader="bad"}', value: 1}
           - {labels: '{alertname="PawlSpansRejected", instance="bad"}', value: 1}

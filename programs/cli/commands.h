@@ -15,6 +15,7 @@ enum exit_code worker_run(const struct arguments *arguments);
 enum exit_code connector_become(const struct arguments *arguments);
 enum exit_code sql_become(const struct arguments *arguments);
 enum exit_code gateway_become(const struct arguments *arguments);
+enum exit_code sso_become(const struct arguments *arguments);
 enum exit_code stats_become(const struct arguments *arguments);
 enum exit_code traces_become(const struct arguments *arguments);
 enum exit_code hooks_become(const struct arguments *arguments);

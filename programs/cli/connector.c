@@ -40,6 +40,11 @@ enum exit_code traces_become(const struct arguments *arguments)
     return become(arguments, (char[]){"pawl-traces"});
 }
 
+enum exit_code sso_become(const struct arguments *arguments)
+{
+    return become(arguments, (char[]){"pawl-sso"});
+}
+
 enum exit_code stats_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-stats"});

@@ -10,6 +10,7 @@
 #include "programs/common/exec/hooks_command.h"
 #include "programs/common/exec/kafka_command.h"
 #include "programs/common/exec/sql_command.h"
+#include "programs/common/exec/sso_command.h"
 #include "programs/common/exec/traces_command.h"
 #include "programs/common/shell/stats_command.h"
 
@@ -58,6 +59,7 @@ const struct noun nouns[] = {
     {"cluster", "Create, resize, inspect", "cluster"},
     {"node", "Drain, defragment a node", "cluster"},
     {"gateway", "Serve HTTP and the console", "cluster"},
+    {"sso", "Run single sign-on", "cluster"},
     {"stats", "Compute statistics", "cluster"},
     {"traces", "Export OpenTelemetry traces", "cluster"},
     {"kafka", "Connect to Kafka topics", "cluster"},

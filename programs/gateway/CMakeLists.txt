@@ -9,7 +9,7 @@ add_custom_command(OUTPUT ${embedded}
   DEPENDS embed.cmake api ${fragments} VERBATIM)
 
 pawl_room(gateway
-  FOLDERS base openapi http routes workers authoring service .
+  FOLDERS base openapi callers http routes workers authoring service .
   SOURCES ${embedded}
   ROOMS tls admin authoring exec shell client tasks definition time regex proto
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)

@@ -233,6 +233,8 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
                                                .key = &gateway->config->stats_key,
                                                .timeout_ms = gateway->config->request_timeout_ms,
                                                .threads_max = UINT32_MAX}; /* shares limit them */
+    sso_init(&gateway->sso, &gateway->callers, &gateway->log);
+    jwts_init(&gateway->jwts, &gateway->sso);
     bounds_init(gateway);
     return server_open(gateway, diag);
 }
@@ -243,6 +245,7 @@ static void process_close(struct process *process)
     server_close(gateway);
     pawl_close(gateway->readiness.probe);
     gateway->readiness.probe = NULL;
+    jwts_done(&gateway->jwts);
     callers_done(&gateway->callers);
     pawl_loop_free(gateway->pawl_loop);
     metrics_done(&gateway->metrics);

@@ -88,6 +88,19 @@ static enum pawl_error stats_read(const struct arguments *arguments, struct conf
     return key != NULL ? channel_key_read(&config->stats_key, diag) : PAWL_OK;
 }
 
+static enum pawl_error sso_read(const struct arguments *arguments, struct config *config,
+                                struct pawl_diag *diag)
+{
+    const char *address = arguments->values[OPTION_SSO], *key = arguments->values[OPTION_SSO_KEY];
+    if ((address == NULL) != (key == NULL))
+        return diag_fail(diag, PAWL_E_INVALID, "single sign-on needs both --sso and --sso-key");
+    if (address != NULL && !address_is_sound(bytes_string(address)))
+        return diag_fail(diag, PAWL_E_INVALID, "--sso must be HOST:PORT, such as 127.0.0.1:4784");
+    config->sso_address = address;
+    config->sso_key = (struct channel_key){.service = &channel_sso, .path = key};
+    return key != NULL ? channel_key_read(&config->sso_key, diag) : PAWL_OK;
+}
+
 enum pawl_error config_read(struct arguments *arguments, struct config *config_out,
                             struct pawl_diag *diag)
 {
@@ -123,5 +136,6 @@ enum pawl_error config_read(struct arguments *arguments, struct config *config_o
     TRY(origins_check(config->cors_origins, diag));
     TRY(console_find(values[OPTION_CONSOLE], &config->console, diag));
     TRY(stats_read(arguments, config, diag));
+    TRY(sso_read(arguments, config, diag));
     return cluster_read(arguments, config, diag);
 }

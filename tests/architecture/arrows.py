@@ -98,6 +98,9 @@ ARROWS = {
                         "workflow/expression", "workflow/rows", MONITOR, VOCABULARY, RESOURCES,
                         RULES],
                        ["rdkafka", "sodium"]),
+    "programs/sso": (["proto", "runtime", "client", SHELL, EXEC, "workflow/definition",
+                      "workflow/expression", MONITOR, RESOURCES, RULES],
+                     ["cjose", "curl", "openssl", "sodium"]),  # the headers of cjose need OpenSSL
     "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT, MONITOR],
                        ["lmdb", "sodium"]),
 }
@@ -134,6 +137,7 @@ LIBRARIES = {
     "libpq": (r"/postgresql/", ["-lpq"]),
     "mariadb": (r"/mariadb/", ["-lmariadb"]),
     "curl": (r"/curl/", ["-lcurl"]),
+    "cjose": (r"/cjose/", ["-lcjose"]),
     "rdkafka": (r"/librdkafka/", ["-lrdkafka"]),
 }
 

@@ -25,7 +25,7 @@ ORDER = {
     "programs/connect": "call http openapi mail .",
     "programs/kafka": "config records .",
     "programs/sql": "database steps .",
-    "programs/gateway": "base openapi http routes workers authoring service .",
+    "programs/gateway": "base openapi callers http routes workers authoring service .",
 }
 
 # Headers that lower sub-folders include for their types and constants, as they may any header

@@ -15,7 +15,7 @@ from releases import FORMAT_4, RELEASES
 from scenario import ask, serve, wait_for_event, write_definitions
 
 # These run until they are stopped, and print no answer.
-SERVERS = {'dev', 'run', 'connect', 'gateway', 'stats', 'traces', 'kafka'}
+SERVERS = {'dev', 'run', 'connect', 'gateway', 'sso', 'stats', 'traces', 'kafka'}
 # These appear only when the machine is slow.
 UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
 NO_WORKFLOW = "--query 'definition = none'"

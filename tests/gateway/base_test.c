@@ -225,6 +225,31 @@ static void test_a_removed_watch_misses_its_pending_event(void **state)
     loop_done(&rivals.loop);
 }
 
+static void test_a_login_returns_only_to_the_console(void **state)
+{
+    static const char *const unsafe[] = {NULL,
+                                         "",
+                                         "inbox",
+                                         "https://a.example",
+                                         "//a.example",
+                                         "/\\a.example",
+                                         "/\t/a.example",
+                                         "/a\r\nSet-Cookie: b",
+                                         "/a b",
+                                         "/\xc3\xa9",
+                                         "/v1/login?ticket=a",
+                                         "/a/../v1/login",
+                                         "/%2E//a.example"};
+    char longer[RETURN_PATH_BYTES_MAX + 2] = {0};
+    (void)state;
+    for (size_t i = 0; i < sizeof unsafe / sizeof unsafe[0]; i++)
+        assert_string_equal(field_return_path(unsafe[i]), "/");
+    assert_string_equal(field_return_path("/inbox?a=%20/../#b"), "/inbox?a=%20/../#b");
+    memset(longer, 'a', sizeof longer - 1);
+    longer[0] = '/';
+    assert_string_equal(field_return_path(longer), "/");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -234,6 +259,7 @@ int main(void)
         cmocka_unit_test(test_names_match_whole),
         cmocka_unit_test(test_the_time_of_a_key),
         cmocka_unit_test(test_tokens_are_masked),
+        cmocka_unit_test(test_a_login_returns_only_to_the_console),
         cmocka_unit_test(test_a_bucket_allows_a_burst_and_then_the_rate),
         cmocka_unit_test(test_a_ticket_opens_only_unchanged_and_for_its_purpose),
         cmocka_unit_test(test_timers_fire_in_order_unless_stopped),

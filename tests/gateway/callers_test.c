@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "client/lib/answer.h"
-#include "programs/gateway/http/callers.h"
+#include "programs/gateway/callers/callers.h"
 #include "proto/value/value.h"
 
 enum { USES_MAX = 1024, UNDECIDED = -1 };

@@ -79,6 +79,8 @@ static void test_mistakes_are_rejected(void **state)
                                            "--tls-client-ca a",
                                            "--stats a:1",
                                            "--stats-key a",
+                                           "--sso a:1",
+                                           "--sso-key a",
                                            "--namespace shop",
                                            "--auth-failure-rate often",
                                            "--cors-origins app.example.com",

@@ -46,9 +46,11 @@ ONLY_IN_THE_API = {'fullScan', 'previous', 'next'}  # the command reads all page
 REACHING_HTTP = ('workflow', 'node/replica', 'node/daemon/health.c', 'proto/base', 'client/core',
                  'client/lib', 'programs/common/admin', 'programs/common/authoring',
                  'programs/common/shell/channel.c', 'programs/stats/serve.c',
-                 'programs/common/monitor/channel_server.c',
+                 'programs/common/monitor/channel_server.c', 'programs/sso/jwt.c',
+                 'programs/sso/grant.c',
                  *(f'programs/gateway/{folder}' for folder in
-                   ('http', 'routes', 'service', 'workers', 'authoring', 'openapi', 'base')))
+                   ('http', 'routes', 'service', 'workers', 'authoring', 'openapi', 'base',
+                    'callers')))
 NOT_RESPONSES = ('client/lib/access.c', 'programs/gateway/http/listener.c',
                  'programs/gateway/authoring/child.h')
 NOT_MESSAGES = ('"pawl cluster prepare"', '"pawl gateway"', '<code>--console')

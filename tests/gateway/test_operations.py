@@ -426,6 +426,9 @@ def call_the_rest_with_examples(api):
     """The authoring and service operations, whose own tests check their content."""
     api.logIn({'token': api.gateway.token}, token=None, headers={'Origin': api.gateway.url})
     api.logInWithLink(ticket='expired', token=None, status=303)
+    assert api.listSsoProviders(token=None) == {'providers': []}
+    api.startSsoLogin(token=None, status=303)
+    api.finishSsoLogin(token=None, status=303)
     api.logOut(token=None, headers={'Origin': api.gateway.url})
     for operation in api.document.operations.values():
         if operation.id not in api.succeeded and not operation.path.startswith('/v1/namespaces'):

@@ -60,7 +60,8 @@ def test_every_operation_checks_the_credential(test):
                 if response.status not in (403, 404) or b'order-17' in response.body:
                     wrong.append((operation.id, namespace, response.status, response.body))
     assert not wrong, '\n'.join(map(str, wrong))
-    assert public == {'/livez', '/readyz', '/metrics', '/v1/openapi.json', '/v1/login'}
+    assert public == {'/livez', '/readyz', '/metrics', '/v1/openapi.json', '/v1/login', '/v1/sso',
+                      '/v1/sso/login', '/v1/sso/callback'}
     assert (api.listAuditRecords(), api.getWorkflowHistory(workflowId='order-17')) == before
 
 

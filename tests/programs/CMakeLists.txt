@@ -16,6 +16,7 @@ add_dependencies(client_cli_test pawl_command)
 pawl_test(stats_fold_test SOURCES stats_fold_test.c ROOMS stats)
 pawl_test(stats_report_test SOURCES stats_report_test.c ROOMS stats)
 pawl_test(channel_test SOURCES channel_test.c ROOMS stats)
+pawl_test(sso_test SOURCES sso_test.c ROOMS sso)
 pawl_test(kafka_checkpoints_test SOURCES kafka_checkpoints_test.c ROOMS kafka)
 pawl_test(kafka_clients_test SOURCES kafka_clients_test.c ROOMS kafka)
 target_link_options(kafka_clients_test PRIVATE

@@ -1,8 +1,25 @@
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
 import { queryClient } from '../api/queries';
 import { Button, ErrorState, Field, Input, Notice, useTitle } from '../ui';
+
+/** By the parameter `login`, with which the gateway reports a failed login. */
+const FAILURES = new Map([
+  ['expired', 'This login link has expired or was already used.'],
+  ['sso-expired', 'The login took too long, or was started in another window. Try again.'],
+  ['sso-denied', 'Your account has no access to pawl. Ask an administrator.'],
+  ['sso-failed', 'The login failed. Try again, or ask an administrator to check the log.'],
+  ['sso-unavailable', 'The identity provider cannot be used at the moment. Try again later.'],
+]);
+
+/** Returns to the requested page, without the outcome of an earlier attempt. */
+function ssoUrl(issuer: string): string {
+  const page = new URL(location.href);
+  page.searchParams.delete('login');
+  const query = new URLSearchParams({ issuer, return: page.pathname + page.search + page.hash });
+  return `/v1/sso/login?${query.toString()}`;
+}
 
 export function Login() {
   useTitle('Log in');
@@ -12,7 +29,9 @@ export function Login() {
     // Nothing that an earlier credential read may stay.
     onSuccess: () => queryClient.resetQueries(),
   });
-  const expired = new URLSearchParams(location.search).get('login') === 'expired';
+  const sso = useQuery({ queryKey: ['sso'], queryFn: () => api.get('/v1/sso', {}) });
+  const providers = sso.data?.providers ?? [];
+  const failure = FAILURES.get(new URLSearchParams(location.search).get('login') ?? '');
   return (
     <main className="login">
       <form
@@ -24,9 +43,13 @@ export function Login() {
       >
         <img src="/favicon.svg" alt="" width={36} height={36} />
         <h1>Log in to pawl</h1>
-        {expired && login.isIdle && (
-          <Notice tone="warning">This login link has expired or was already used.</Notice>
-        )}
+        {failure && login.isIdle && <Notice tone="warning">{failure}</Notice>}
+        {sso.isError && !sso.data && <Notice tone="warning">Single sign-on is unavailable.</Notice>}
+        {providers.map(({ issuer, label }) => (
+          <a key={issuer} className="button primary sso" href={ssoUrl(issuer)}>
+            Log in with {label}
+          </a>
+        ))}
         <Field label="Token" hint="Paste a token, or the contents of a credential file.">
           <Input
             type="password"
@@ -38,7 +61,11 @@ export function Login() {
           />
         </Field>
         {login.error && <ErrorState error={login.error.message} />}
-        <Button type="submit" variant="primary" busy={login.isPending}>
+        <Button
+          type="submit"
+          variant={providers.length > 0 ? 'default' : 'primary'}
+          busy={login.isPending}
+        >
           Log in
         </Button>
         <p className="muted small">

@@ -34,6 +34,8 @@
              OPT(CONSOLE, "Serve the console from DIR (default: the installed one)"),              \
              OPT(STATS, "Address of the statistics reader; see pawl stats"),                       \
              OPT(STATS_KEY, "File with the key of the statistics reader"),                         \
+             OPT(SSO, "Address of the single sign-on service; see pawl sso"),                      \
+             OPT(SSO_KEY, "File with the key of the single sign-on service"),                      \
              OPT(ACCESS_LOG, "Requests to log (default: all)"),                                    \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "The gateway takes only the addresses and the cluster key from the connection.\n"  \

@@ -23,6 +23,7 @@ static const struct program {
     {"node", "PAWLD", "http", "127.0.0.1:4779", "/readyz?include=caught_up"},
     {"gateway", "PAWL_GATEWAY", "listen", "127.0.0.1:4780", "/readyz"},
     {"hooks", "PAWL_HOOKS", "monitor", "127.0.0.1:4786", "/readyz"},
+    {"sso", "PAWL_SSO", "listen", "127.0.0.1:4784", "/readyz"},
     {"stats", "PAWL_STATS", "listen", "127.0.0.1:4781", "/readyz"},
     {"traces", "PAWL_TRACES", "listen", "127.0.0.1:4782", "/readyz"},
     {"sql", "PAWL_SQL", "listen", "127.0.0.1:4788", "/readyz"},
@@ -167,10 +168,11 @@ enum exit_code health_check(const struct arguments *arguments, health_exchange *
     struct pawl_diag diag = {0};
     if (!program_take(arguments->words[0], is_liveness, &endpoint) &&
         !url_take(arguments->words[0], is_liveness, &endpoint)) {
-        (void)error_print(arguments, PAWL_E_INVALID,
-                          "expected node, gateway, stats, traces, kafka, hooks, or a URL such as "
-                          "http://127.0.0.1:4779",
-                          NULL);
+        (void)error_print(
+            arguments, PAWL_E_INVALID,
+            "expected node, gateway, sso, stats, traces, kafka, hooks, or a URL such as "
+            "http://127.0.0.1:4779",
+            NULL);
         return EXIT_USAGE;
     }
     enum pawl_error error;

@@ -30,7 +30,7 @@ const struct channel_service channel_statistics = {.label = "pawl statistics cha
 const struct channel_service channel_sso = {.label = "pawl single sign-on channel",
                                             .name = "the single sign-on service",
                                             .key_name = "single sign-on key",
-                                            .remedy = "start pawl sso"};
+                                            .remedy = "start the service"};
 
 enum pawl_error channel_key_read(struct channel_key *key, struct pawl_diag *diag)
 {

@@ -60,6 +60,72 @@ paths:
       responses:
         '204': {description: The cookie is deleted.}
         default: *problem
+  /v1/sso:
+    get:
+      operationId: listSsoProviders
+      tags: [gateway]
+      summary: List the identity providers through which a browser can log in
+      security: []
+      responses:
+        '200':
+          description: The providers; none without single sign-on.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [providers]
+                properties:
+                  providers:
+                    type: array
+                    items:
+                      type: object
+                      required: [issuer, label]
+                      properties:
+                        issuer: {type: string, description: The issuer's URL.}
+                        label: {type: string, description: The name on the login page.}
+              example:
+                providers: [{issuer: 'https://login.example.com/realms/shop', label: Shop account}]
+        default: *problem
+  /v1/sso/login:
+    get:
+      operationId: startSsoLogin
+      tags: [gateway]
+      summary: Send a browser to its identity provider
+      security: []
+      parameters:
+        - name: issuer
+          in: query
+          description: The issuer's URL. The default is the first provider.
+          schema: {type: string}
+        - name: return
+          in: query
+          description: The console path to open afterwards. Any other target is replaced by `/`.
+          schema: {type: string}
+      responses:
+        '303':
+          description: >-
+            A redirect to the provider, or after a failure to the return path with the parameter
+            `login`.
+        default: *problem
+  /v1/sso/callback:
+    get:
+      operationId: finishSsoLogin
+      tags: [gateway]
+      summary: Start a browser session with the response of an identity provider
+      description: The provider sends the browser here. Other query parameters are ignored.
+      security: []
+      x-open-query: true
+      parameters:
+        - {name: code, in: query, description: The authorization code., schema: {type: string}}
+        - {name: state, in: query, description: Identifies the login., schema: {type: string}}
+        - {name: iss, in: query, description: The issuer's URL., schema: {type: string}}
+        - {name: error, in: query, description: The provider's error code., schema: {type: string}}
+      responses:
+        '303':
+          description: >-
+            A redirect to the return path. After a failure, its parameter `login` is `sso-expired`,
+            `sso-denied`, `sso-failed` or `sso-unavailable`.
+        default: *problem
   /livez:
     get:
       operationId: getLiveness

@@ -33,8 +33,8 @@ struct config {
     const char *cookie_key;
     uint64_t session_ms;
     const char *console;
-    const char *stats_address;
-    struct channel_key stats_key;
+    const char *stats_address, *sso_address;
+    struct channel_key stats_key, sso_key;
     enum access_log access_log;
 };
 

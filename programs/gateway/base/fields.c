@@ -200,6 +200,34 @@ struct bytes field_cookie(const char *header, const char *name)
     return bytes_of(NULL, 0);
 }
 
+bool field_is_jwt(struct bytes token)
+{
+    size_t dot_count = 0;
+    for (size_t i = 0; i < token.size; i++) {
+        const uint8_t byte = token.data[i];
+        dot_count += byte == '.';
+        if (byte != '.' && byte != '-' && byte != '_' && (byte > '~' || !isalnum(byte)))
+            return false;
+    }
+    return dot_count == 2;
+}
+
+/* Browsers read a backslash as a slash, drop tabs and line breaks, and resolve dot segments. */
+const char *field_return_path(const char *path)
+{
+    const struct bytes text = bytes_string(path);
+    if (text.size == 0 || text.size > RETURN_PATH_BYTES_MAX || path[0] != '/' || path[1] == '/' ||
+        bytes_have_prefix(text, BYTES_LITERAL("/v1/")))
+        return "/";
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] <= ' ' || text.data[i] > '~' || path[i] == '\\')
+            return "/";
+    for (struct bytes rest = bytes_of(path, strcspn(path, "?#")); rest.data != NULL;)
+        if (list_has(".,..,%2e,%2e.,.%2e,%2e%2e", text_split(&rest, '/')))
+            return "/";
+    return path;
+}
+
 uint64_t field_key_time_ms(const char *key)
 {
     static const char prefix[] = "pawl.timed.";

@@ -48,6 +48,12 @@ struct bytes field_bearer(const char *authorization);
 struct bytes field_cookie(const char *header, const char *name);
 /* Returns the Unix time in milliseconds of a timed idempotency key, or 0 for any other key. */
 uint64_t field_key_time_ms(const char *key);
+/* Returns whether a bearer token has the form of a JWT: base64url with two dots. */
+bool field_is_jwt(struct bytes token);
+
+enum { RETURN_PATH_BYTES_MAX = 1024 };
+/* Returns `path` if a redirect to it leads to a page of the console, and otherwise "/". */
+const char *field_return_path(const char *path);
 /* Returns a Host header without its port. */
 struct bytes field_host_name(const char *host);
 /* Returns whether a comma-separated list has the item, ignoring ASCII case. */

@@ -1,5 +1,6 @@
 #include "programs/gateway/base/queries.h"
 
+#include <assert.h>
 #include <pthread.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -82,10 +83,10 @@ static void query_answer(struct query *query)
     query_free(query);
 }
 
-static void dequeue(struct query *query)
+static void dequeue(struct query_queue *queue, struct query *query)
 {
-    LIST_REMOVE(&query->queue->waiting, query, link);
-    query->queue->waiting_count--;
+    LIST_REMOVE(&queue->waiting, query, link);
+    queue->waiting_count--;
     query->is_waiting = false;
 }
 
@@ -99,7 +100,8 @@ static void query_finished(struct watch *watch, uint32_t events)
     query_answer(query);
     while (queue->thread_count < queue->threads_max && queue->waiting.first != NULL) {
         struct query *next = queue->waiting.first;
-        dequeue(next);
+        assert(next->link.previous == NULL);
+        dequeue(queue, next);
         if (thread_start(next))
             continue;
         next->error = diag_fail(&next->diag, PAWL_E_NOT_READY, "too many queries wait for %s",
@@ -142,7 +144,7 @@ void query_cancel(struct query *query)
         return;
     query->answered = NULL;
     if (query->is_waiting) {
-        dequeue(query);
+        dequeue(query->queue, query);
         query_free(query);
     }
 }

@@ -42,12 +42,35 @@ bool authenticate_admit(struct exchange *exchange, const struct caller_use *use)
     return false;
 }
 
+static struct bytes bearer_of(struct request *request)
+{
+    return field_bearer(request_header(request, "Authorization"));
+}
+
+static void jwt_exchange(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    const char *token = (const char *)request_keep(request, bearer_of(request)).data;
+    if (token != NULL)
+        jwts_exchange(&request->gateway->jwts, token, exchange->client, &exchange->jwt);
+    else
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+}
+
 static void decided(struct caller_use *use, enum pawl_error error, const char *detail)
 {
     struct exchange *exchange = use->user;
     const request_handler next = exchange->on_authenticated;
     if (next == NULL || (error == PAWL_OK && !authenticate_admit(exchange, use)))
         return;
+    /* The credential of a remembered JWT may have been deleted, and can perhaps be issued again. */
+    if (error == PAWL_E_UNAUTHENTICATED && exchange->jwt.decided != NULL &&
+        !exchange->jwt.has_waited) {
+        caller_release(use);
+        jwts_drop(&exchange->request.gateway->jwts, bearer_of(&exchange->request));
+        jwt_exchange(exchange);
+        return;
+    }
     const uint64_t wait_ms = error == PAWL_OK ? caller_count_request(use) : 0;
     if (error == PAWL_E_UNAUTHENTICATED)
         failure_reply(exchange, detail);
@@ -67,6 +90,35 @@ static void acquire(struct exchange *exchange, uint8_t secret[KEY_BYTES], reques
     exchange->use = (struct caller_use){.decided = decided, .user = exchange};
     callers_acquire(&exchange->request.gateway->callers, secret, exchange->client, &exchange->use);
     sodium_memzero(secret, KEY_BYTES);
+}
+
+static void jwt_decided(struct jwt_use *use, enum pawl_error error, const char *detail,
+                        const uint8_t *secret)
+{
+    struct exchange *exchange = use->user;
+    uint8_t copy[KEY_BYTES];
+    if (error == PAWL_OK) {
+        memcpy(copy, secret, sizeof copy);
+        acquire(exchange, copy, exchange->on_authenticated);
+    } else if (error == PAWL_E_UNAUTHENTICATED) {
+        failure_reply(exchange, detail);
+    } else if (error == PAWL_E_BUSY) {
+        throttle(exchange, 0, detail);
+    } else {
+        request_fail_with(&exchange->request, &(struct problem){.error = error, .detail = detail});
+    }
+}
+
+static void authenticate_jwt(struct exchange *exchange, request_handler next)
+{
+    if (exchange->request.gateway->config->sso_address == NULL) {
+        failure_reply(exchange, "the token is a JWT, but this gateway has no single sign-on; give "
+                                "it the settings 'sso' and 'sso-key'");
+        return;
+    }
+    exchange->on_authenticated = next;
+    exchange->jwt = (struct jwt_use){.decided = jwt_decided, .user = exchange};
+    jwt_exchange(exchange);
 }
 
 void authenticate_token(struct exchange *exchange, struct bytes token, request_handler next)
@@ -91,9 +143,11 @@ static bool session_read(struct request *request, struct ticket *ticket_out)
 void authenticate(struct exchange *exchange, request_handler next)
 {
     struct request *request = &exchange->request;
-    const struct bytes token = field_bearer(request_header(request, "Authorization"));
+    const struct bytes token = bearer_of(request);
     struct ticket ticket;
-    if (token.size > 0)
+    if (field_is_jwt(token))
+        authenticate_jwt(exchange, next);
+    else if (token.size > 0)
         authenticate_token(exchange, token, next);
     else if (!session_read(request, &ticket))
         request_fail(request, PAWL_E_UNAUTHENTICATED,
@@ -106,9 +160,11 @@ void authenticate(struct exchange *exchange, request_handler next)
 void authenticate_early(struct exchange *exchange, struct caller_use *use)
 {
     struct request *request = &exchange->request;
-    const struct bytes token = field_bearer(request_header(request, "Authorization"));
+    const struct bytes token = bearer_of(request);
     struct ticket ticket;
-    if (token.size > 0 ? key_parse(token, ticket.secret) : session_read(request, &ticket))
+    if (field_is_jwt(token) ? jwts_find(&request->gateway->jwts, token, ticket.secret)
+        : token.size > 0    ? key_parse(token, ticket.secret)
+                            : session_read(request, &ticket))
         callers_acquire(&request->gateway->callers, ticket.secret, exchange->client, use);
     sodium_memzero(&ticket, sizeof ticket);
 }

@@ -379,6 +379,7 @@ void exchange_free(struct exchange *exchange)
         exchange->on_end(request);
     metrics_count(&gateway->metrics, request->operation, status, duration_us);
     access_log(exchange, status, duration_us);
+    jwt_release(&exchange->jwt);
     caller_release(&exchange->use);
     caller_release(&exchange->sender);
     LIST_REMOVE(&gateway->exchanges, exchange, link);

@@ -59,6 +59,7 @@ struct exchange {
     struct input input;
 
     /* The caller and the pending call */
+    struct jwt_use jwt;
     struct caller_use use;
     request_handler on_authenticated;
     struct pawl *scope, *previous_scope;

@@ -5,7 +5,8 @@
 #include "programs/common/admin/ticket.h"
 #include "programs/gateway/base/config.h"
 #include "programs/gateway/base/queries.h"
-#include "programs/gateway/http/callers.h"
+#include "programs/gateway/callers/callers.h"
+#include "programs/gateway/callers/jwts.h"
 #include "programs/gateway/http/metrics.h"
 #include "programs/gateway/http/request.h"
 #include "proto/base/limits.h"
@@ -43,6 +44,8 @@ struct gateway {
     struct metrics metrics;
     struct readiness readiness;
     struct query_queue statistics;
+    struct sso sso;
+    struct jwts jwts;
 
     uint8_t cookie_key[TICKET_KEY_BYTES];
     char cookie_name[32];

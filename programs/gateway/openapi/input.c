@@ -45,7 +45,7 @@ static enum pawl_error pair_read(const struct operation *operation, struct bytes
         input->parameters[i] = is_bare_flag ? "true" : value;
         return PAWL_OK;
     }
-    return query_unknown(operation, name, diag);
+    return operation->has_open_query ? PAWL_OK : query_unknown(operation, name, diag);
 }
 
 /* Packs the text as the type that the shape expects if it has that form, and else as a string. */

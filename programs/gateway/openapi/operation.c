@@ -174,6 +174,7 @@ static enum pawl_error operation_compile(struct shape_compiler *compiler,
     if (members_next(&tags))
         (void)value_string(tags.value, &operation->tag);
     operation->is_public = security.size > 0 && members_of(security).count == 0;
+    operation->has_open_query = value_map_is_true(operation->source, BYTES_LITERAL("x-open-query"));
     TRY(parameters_compile(compiler, path->value, operation));
     TRY(segments_compile(compiler, operation));
     TRY(document_resolve(compiler->document, member_of(operation->source, "requestBody"), &body,

@@ -1,4 +1,6 @@
 /* Browser sessions. The cookie is the encrypted token, so the gateway stores no sessions. */
+#include "programs/gateway/service/login.h"
+
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -12,10 +14,10 @@
 enum { NO_CONTENT = 204, SEE_OTHER = 303 };
 
 /* Behind a proxy that terminates TLS, only Origin shows that the browser uses HTTPS. */
-static void cookie_set(struct request *request, const char *value, uint64_t life_s)
+static void cookie_set(struct request *request, const char *value, uint64_t life_s, bool is_secure)
 {
     const struct gateway *gateway = request->gateway;
-    const bool is_secure =
+    is_secure |=
         gateway->tls != NULL || bytes_have_prefix(bytes_string(request_header(request, "Origin")),
                                                   BYTES_LITERAL("https://"));
     char cookie[256];
@@ -25,21 +27,25 @@ static void cookie_set(struct request *request, const char *value, uint64_t life
     request_add_header(request, "Set-Cookie", cookie);
 }
 
-static void session_start(struct request *request, const uint8_t secret[KEY_BYTES])
+/* A ticket expires a fixed time after it was issued, so a shorter session is dated back. */
+void session_start(struct request *request, const uint8_t secret[KEY_BYTES], uint64_t life_ms,
+                   bool is_secure)
 {
-    struct ticket ticket = {.issued_ms = clock_wall_ms()};
+    const uint64_t full_ms = request->gateway->config->session_ms, now_ms = clock_wall_ms();
+    life_ms = life_ms < full_ms ? life_ms : full_ms;
+    struct ticket ticket = {.issued_ms = now_ms - (full_ms - life_ms)};
     char text[TICKET_TEXT_BYTES];
     memcpy(ticket.secret, secret, KEY_BYTES);
     ticket_write(&ticket, TICKET_SESSION, request->gateway->cookie_key, text);
     sodium_memzero(&ticket, sizeof ticket);
-    cookie_set(request, text, (request->gateway->config->session_ms + 999) / 1000);
+    cookie_set(request, text, (life_ms + 999) / 1000, is_secure);
 }
 
 static void token_confirmed(struct request *request, struct pawl_answer *answer)
 {
     if (request_relay_error(request, answer))
         return;
-    session_start(request, caller_secret(&exchange_of(request)->use));
+    session_start(request, caller_secret(&exchange_of(request)->use), UINT64_MAX, false);
     request_reply_bytes(request, NO_CONTENT, NULL, bytes_of(NULL, 0));
 }
 
@@ -84,7 +90,7 @@ void service_log_in_with_link(struct request *request)
                           ticket.issued_ms > gateway->link_issued_after_ms;
     if (is_valid) {
         gateway->link_issued_after_ms = ticket.issued_ms;
-        session_start(request, ticket.secret);
+        session_start(request, ticket.secret, UINT64_MAX, false);
     }
     sodium_memzero(&ticket, sizeof ticket);
     request_add_header(request, "Location", is_valid ? "/" : "/?login=expired");
@@ -93,6 +99,6 @@ void service_log_in_with_link(struct request *request)
 
 void service_log_out(struct request *request)
 {
-    cookie_set(request, "", 0);
+    cookie_set(request, "", 0, false);
     request_reply_bytes(request, NO_CONTENT, NULL, bytes_of(NULL, 0));
 }

@@ -22,7 +22,9 @@ class ApiError(Failed):
         self.path, self.status = path, status
 
 
-class ControlPlane:
+class ApiServer:
+    """Listens on fixed ports, so it needs a network namespace."""
+
     def __init__(self, test):
         self.test, self.token = test, secrets.token_hex(16)
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -39,20 +41,6 @@ class ControlPlane:
             'PATH': ':'.join([test.pawl_path.rpartition('/')[0], *folders,
                               test.environment['PATH'], '/usr/sbin'])}
         self._start_api_server()
-        for name in NODES:
-            room = {'cpu': '8', 'memory': '32Gi', 'pods': '110'}
-            self.call('POST', '/api/v1/nodes', {
-                'metadata': {'name': name, 'labels': {'kubernetes.io/hostname': name}},
-                'status': {'capacity': room, 'allocatable': room,
-                           'addresses': [{'type': 'InternalIP', 'address': ADDRESS}]}})
-        alone = [f'--kubeconfig={config}', '--leader-elect=false', '--secure-port=0']
-        self._spawn('kube-controller-manager', *alone, f'--controllers={CONTROLLERS}')
-        self._spawn('kube-scheduler', *alone)
-        run('ip', 'route', 'add', SERVICES, 'dev', 'lo', 'src', ADDRESS)
-        # The size of the connection table is not a setting of the namespace, so leave it alone.
-        self._spawn('kube-proxy', f'--kubeconfig={config}', '--proxy-mode=nftables',
-                    f'--hostname-override={NODES[0]}', '--conntrack-max-per-core=0',
-                    '--oom-score-adj=0')
 
     def _spawn(self, name, *options):
         self.test.spawn(name, [tool(name), *options], self.environment)
@@ -90,6 +78,26 @@ class ControlPlane:
 
     def items(self, path):
         return self.call('GET', path)['items']
+
+
+class ControlPlane(ApiServer):
+    def __init__(self, test):
+        super().__init__(test)
+        config = self.environment['KUBECONFIG']
+        for name in NODES:
+            room = {'cpu': '8', 'memory': '32Gi', 'pods': '110'}
+            self.call('POST', '/api/v1/nodes', {
+                'metadata': {'name': name, 'labels': {'kubernetes.io/hostname': name}},
+                'status': {'capacity': room, 'allocatable': room,
+                           'addresses': [{'type': 'InternalIP', 'address': ADDRESS}]}})
+        alone = [f'--kubeconfig={config}', '--leader-elect=false', '--secure-port=0']
+        self._spawn('kube-controller-manager', *alone, f'--controllers={CONTROLLERS}')
+        self._spawn('kube-scheduler', *alone)
+        run('ip', 'route', 'add', SERVICES, 'dev', 'lo', 'src', ADDRESS)
+        # The size of the connection table is not a setting of the namespace, so leave it alone.
+        self._spawn('kube-proxy', f'--kubeconfig={config}', '--proxy-mode=nftables',
+                    f'--hostname-override={NODES[0]}', '--conntrack-max-per-core=0',
+                    '--oom-score-adj=0')
 
     def shell(self, script, is_hopeless=lambda: False):
         """Runs commands as a user would, at the top of the repository."""

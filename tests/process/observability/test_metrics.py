@@ -16,6 +16,7 @@ import yaml
 from bridge import Bridge, kafka_start
 from cluster import ROOT, listens, wait_until
 from gateway import Gateway
+from sso import Provider, Sso
 from stats import Stats
 from traces import Receiver, Traces, get
 
@@ -213,8 +214,11 @@ def case_dashboards_and_alerts_in_prometheus(test):
     traces = Traces(test, Receiver(test).start().url).start()
     kafka = kafka_start(test, False, {'news': 1})
     bridge = Bridge(test, kafka, 'in: [ { topic: news, event: {} } ]').start()
+    sso = Sso(test, [{'url': Provider(test).start().url, 'audience': 'pawl', 'name': '${ .sub }',
+                      'rules': [{'can': ['shop/read']}]}]).start()
     since = time.time()
     prometheus = Prometheus(test, {
+        'pawl-sso': [sso.address],
         'pawl': [node.http for node in cluster.nodes], 'pawl-gateway': [gateway.address],
         'pawl-stats': [stats.address], 'pawl-traces': [traces.address],
         'pawl-kafka': [bridge.address]})
@@ -249,6 +253,7 @@ def case_dashboards_and_alerts_in_prometheus(test):
     wait_until('both feed readers to be scraped', lambda: {'stats', 'traces'} == {
         result['metric']['reader'] for result in prometheus.now('pawl_feed_events_total > 0')})
     leader, readers = cluster.leader(), (stats.address, traces.address, bridge.address)
+    readers += (sso.address,)
     for address in (*readers, leader.http):
         wait_until('readiness', lambda a=address: get(a, '/readyz') == (200, 'ok\n'))
     for text in (*(get(address, '/metrics')[1] for address in readers), leader.metrics()):

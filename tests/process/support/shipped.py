@@ -8,6 +8,7 @@ CASES = {
     'pawl-hooks': 'tests/process/hooks/',
     'pawl-kafka': 'tests/process/kafka/',
     'pawl-sql': 'tests/process/sql/',
+    'pawl-sso': 'tests/gateway/test_sso',
     'pawl-stats': 'tests/gateway/test_statistics',
     'pawl-traces': 'tests/process/observability/test_traces',
 }

@@ -220,6 +220,7 @@ def _gateway(story, test, token):
     story.tell(['sql', 'serve'])  # tests/process/sql runs it
     story('sql schema mariadb', '^create table')
     story.tell(['gateway'])
+    story.tell(['sso'])  # tests/gateway runs it
     story.tell(['stats'])
     story.tell(['hooks'])  # tests/process/hooks runs it
     story.tell(['traces'])  # tests/process/observability runs it

@@ -1,4 +1,4 @@
-#include "programs/gateway/http/callers.h"
+#include "programs/gateway/callers/callers.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -272,12 +272,27 @@ uint64_t callers_count_failure(struct callers *callers, const char *address)
                        loop_now_ms(callers->loop));
 }
 
+bool callers_is_suspect(struct callers *callers, const char *address)
+{
+    return bucket_wait_ms(failures_of(callers, address), callers->config->failure_rate,
+                          loop_now_ms(callers->loop)) > 0;
+}
+
+void callers_renew(struct callers *callers, const uint8_t secret[KEY_BYTES], struct bytes name)
+{
+    uint8_t digest[DIGEST_BYTES];
+    struct caller *caller = caller_find(callers, secret, digest);
+    if (caller != NULL && caller->state == CALLER_REJECTED)
+        caller->state = CALLER_NEW;
+    else if (caller != NULL && caller->state == CALLER_ACCEPTED && name.size > 0)
+        snprintf(caller->name, sizeof caller->name, "%.*s", (int)name.size,
+                 (const char *)name.data);
+}
+
 static bool enqueue(struct caller *caller, const char *address)
 {
     struct callers *callers = caller->callers;
-    const bool is_slow =
-        bucket_wait_ms(failures_of(callers, address), callers->config->failure_rate,
-                       loop_now_ms(callers->loop)) > 0;
+    const bool is_slow = callers_is_suspect(callers, address);
     caller->queue = is_slow ? &callers->slow_queue : &callers->queue;
     if (caller->queue->count >= (is_slow ? SLOW_QUEUED_MAX : QUEUED_MAX))
         return false;

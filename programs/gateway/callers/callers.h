@@ -69,6 +69,10 @@ void caller_release(struct caller_use *use);
 /* Counts a failed authentication. Returns 0, or the milliseconds for which the address is over its
  * limit. */
 uint64_t callers_count_failure(struct callers *callers, const char *address);
+/* Returns whether the address is over its limit of failed authentications. */
+bool callers_is_suspect(struct callers *callers, const char *address);
+/* Records that the credential has just been issued, so an earlier rejection no longer holds. */
+void callers_renew(struct callers *callers, const uint8_t secret[KEY_BYTES], struct bytes name);
 
 /* Returns NULL if the use has no credential. */
 struct pawl *caller_handle(const struct caller_use *use);

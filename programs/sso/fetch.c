@@ -1,0 +1,101 @@
+#include "programs/sso/fetch.h"
+
+#include <curl/curl.h>
+
+#include "programs/sso/url.h"
+#include "proto/text/json.h"
+#include "workflow/definition/read/node.h"
+
+enum { TIMEOUT_MS = 10000, RESPONSE_BYTES_MAX = 1 << 20, HTTP_OK = 200 };
+
+static size_t response_take(char *data, size_t size, size_t count, void *user)
+{
+    struct buffer *response = user;
+    buffer_append(response, data, size * count);
+    return response->is_failed || response->size > RESPONSE_BYTES_MAX ? 0 : size * count;
+}
+
+static int cancellation_check(void *user, curl_off_t expected, curl_off_t received,
+                              curl_off_t to_send, curl_off_t sent)
+{
+    const struct fetch *fetch = user;
+    (void)expected, (void)received, (void)to_send, (void)sent;
+    return fetch->is_cancelled != NULL && *fetch->is_cancelled;
+}
+
+static CURLcode request_perform(CURL *curl, const struct fetch *fetch, struct buffer *response)
+{
+    struct curl_slist *headers = curl_slist_append(NULL, "Accept: application/json, */*");
+    curl_easy_setopt(curl, CURLOPT_URL, fetch->url);
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)TIMEOUT_MS);
+    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl, CURLOPT_USERAGENT, "pawl-sso/" PAWL_VERSION);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, response_take);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, response);
+    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, cancellation_check);
+    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, fetch);
+    if (strncmp(fetch->url, "http://", 7) == 0) /* plain text must stay on this machine */
+        curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    if (fetch->ca_file != NULL) {
+        curl_easy_setopt(curl, CURLOPT_CAINFO, fetch->ca_file);
+        curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
+    }
+    if (fetch->bearer != NULL) {
+        curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+        curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, fetch->bearer);
+    }
+    if (fetch->basic != NULL)
+        curl_easy_setopt(curl, CURLOPT_USERPWD, fetch->basic);
+    if (fetch->form != NULL)
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, fetch->form);
+    const CURLcode code = curl_easy_perform(curl);
+    curl_slist_free_all(headers);
+    return code;
+}
+
+static enum pawl_error response_read(const struct fetch *fetch, long status, struct bytes body,
+                                     struct arena *arena, struct bytes *map_out,
+                                     struct pawl_diag *diag)
+{
+    struct buffer value = {0};
+    const bool is_json = body.size > 0 && json_read(body, NULL, &value, NULL) == PAWL_OK;
+    *map_out = is_json ? arena_copy(arena, buffer_bytes(&value)) : value_null;
+    buffer_done(&value);
+    if (map_out->data == NULL)
+        return PAWL_E_NO_MEMORY;
+    const struct bytes code = value_map_string(*map_out, BYTES_LITERAL("error"));
+    if (fetch->form != NULL && status / 100 == 4 && code.size > 0)
+        return diag_fail(diag, PAWL_E_UNAUTHENTICATED, "the provider rejected the code with '%.*s'",
+                         TEXT_OF(code));
+    if (status != HTTP_OK)
+        return diag_fail(diag, PAWL_E_NOT_READY, "%s answered with status %ld", fetch->url, status);
+    if (value_kind_of(*map_out) != VALUE_MAP)
+        return diag_fail(diag, PAWL_E_NOT_READY, "%s did not answer with a JSON object",
+                         fetch->url);
+    return PAWL_OK;
+}
+
+enum pawl_error fetch_json(const struct fetch *fetch, struct arena *arena, struct bytes *map_out,
+                           struct pawl_diag *diag)
+{
+    struct buffer response = {0};
+    long status = 0;
+    if (!url_is_protected(fetch->url))
+        return diag_fail(diag, PAWL_E_NOT_READY, "'%s' is not an https:// URL", fetch->url);
+    CURL *curl = curl_easy_init();
+    if (curl == NULL)
+        return PAWL_E_NO_MEMORY;
+    const CURLcode code = request_perform(curl, fetch, &response);
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_cleanup(curl);
+    const enum pawl_error error =
+        code == CURLE_OK
+            ? response_read(fetch, status, buffer_bytes(&response), arena, map_out, diag)
+            : diag_fail(diag, PAWL_E_NOT_READY, "cannot fetch %s: %s", fetch->url,
+                        code == CURLE_WRITE_ERROR ? "the response is larger than 1 MiB"
+                                                  : curl_easy_strerror(code));
+    buffer_done(&response);
+    return error;
+}

@@ -1,0 +1,269 @@
+#include "programs/sso/service.h"
+
+#include <sodium.h>
+
+#include "programs/common/shell/sso_protocol.h"
+#include "programs/sso/grant.h"
+#include "programs/sso/login.h"
+#include "proto/messages/key_text.h"
+#include "runtime/clock.h"
+#include "runtime/log.h"
+
+/* A token that lasts longer is exchanged again, so that changed rules reach it. */
+enum { TOKEN_LIFE_MS_MAX = 24 * 3600 * 1000 };
+
+struct exchange {
+    struct service *service;
+    struct arena arena;
+    bool is_login;
+    struct provider *provider; /* NULL until it is known */
+    struct bytes subject;      /* empty until the signature is verified */
+    struct grant grant;
+    uint64_t life_ms;
+};
+
+static enum pawl_error provider_find(struct service *service, struct bytes url, bool needs_login,
+                                     struct provider **provider_out, struct pawl_diag *diag)
+{
+    for (size_t i = 0; i < service->provider_count; i++) {
+        const struct issuer *issuer = service->providers[i].issuer;
+        if ((!needs_login || issuer->login != NULL) &&
+            (bytes_equal(url, bytes_string(issuer->url)) || (needs_login && url.size == 0))) {
+            *provider_out = &service->providers[i];
+            return PAWL_OK;
+        }
+    }
+    if (needs_login)
+        return diag_fail(diag, PAWL_E_NOT_FOUND, "no login is configured for the issuer '%.*s'",
+                         TEXT_OF(url));
+    return diag_fail(diag, PAWL_E_UNAUTHENTICATED, "the token's issuer '%.*s' is not trusted",
+                     TEXT_OF(url));
+}
+
+/* ---- credentials ---- */
+
+static struct bytes answer_take(struct pawl_answer *answer, struct arena *arena)
+{
+    size_t size;
+    const void *data = pawl_answer_msgpack(answer, &size);
+    const struct bytes copy = arena_copy(arena, bytes_of(data, size));
+    pawl_answer_free(answer);
+    return copy;
+}
+
+enum pawl_error service_credential_read(struct service *service, struct arena *arena,
+                                        struct bytes *credential_out, struct pawl_diag *diag)
+{
+    struct pawl_answer *answer = NULL;
+    struct pawl_diag cause = {0};
+    struct bytes element, permission;
+    if (pawl_whoami(service->pawl, &answer, &cause) != PAWL_OK)
+        return diag_fail(diag, PAWL_E_NOT_READY, "cannot use the cluster: %s", cause.text);
+    *credential_out = answer_take(answer, arena);
+    if (credential_out->data == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (struct node_elements all = node_elements_of(member_of(*credential_out, "can"));
+         node_element_next(&all, &element);)
+        if (value_string(element, &permission) &&
+            bytes_have_prefix(permission, BYTES_LITERAL("issue:")))
+            return PAWL_OK;
+    return diag_fail(diag, PAWL_E_NOT_READY,
+                     "the credential of pawl sso is missing a permission such as issue:sso:*");
+}
+
+/* An identity always gets the same key, so a worker keeps its steps when its token is renewed. */
+static void keys_derive(const struct exchange *exchange, uint8_t subject_out[PAWL_SUBJECT_BYTES],
+                        uint8_t secret_out[KEY_BYTES], uint8_t public_out[KEY_BYTES])
+{
+    const char *url = exchange->provider->issuer->url;
+    const struct channel_key *key = &exchange->service->identity_key;
+    crypto_generichash_state state;
+    (void)crypto_generichash_init(&state, NULL, 0, PAWL_SUBJECT_BYTES);
+    (void)crypto_generichash_update(&state, (const uint8_t *)url, strlen(url) + 1);
+    (void)crypto_generichash_update(&state, exchange->subject.data, exchange->subject.size);
+    (void)crypto_generichash_final(&state, subject_out, PAWL_SUBJECT_BYTES);
+    (void)crypto_generichash(secret_out, KEY_BYTES, subject_out, PAWL_SUBJECT_BYTES, key->bytes,
+                             sizeof key->bytes);
+    (void)crypto_scalarmult_base(public_out, secret_out);
+}
+
+static bool is_about_the_identity(enum pawl_error error)
+{
+    return error == PAWL_E_FORBIDDEN || error == PAWL_E_CONFLICT || error == PAWL_E_EXISTS ||
+           error == PAWL_E_INVALID;
+}
+
+static enum pawl_error credential_issue(struct exchange *exchange, struct buffer *reply,
+                                        struct pawl_diag *diag)
+{
+    uint8_t subject[PAWL_SUBJECT_BYTES], secret[KEY_BYTES], public_key[KEY_BYTES];
+    struct grant *grant = &exchange->grant;
+    const struct pawl_issued_credential credential = {
+        .size = sizeof credential,
+        .name = grant->name,
+        .kind = exchange->is_login ? PAWL_CREDENTIAL_PERSON : PAWL_CREDENTIAL_SERVICE,
+        .subject = subject,
+        .key = public_key,
+        .can = grant->permissions,
+        .groups = grant->groups,
+        .group_count = grant->group_count,
+        .life_ms = exchange->life_ms};
+    struct pawl_answer *answer = NULL;
+    struct pawl_diag cause = {0};
+    keys_derive(exchange, subject, secret, public_key);
+    enum pawl_error error =
+        pawl_credential_issue(exchange->service->pawl, &credential, &answer, &cause);
+    if (error == PAWL_OK) {
+        const struct bytes name =
+            value_map_string(answer_take(answer, &exchange->arena), BYTES_LITERAL("name"));
+        grant->name = arena_string(&exchange->arena, name);
+        pack_map(reply, 3);
+        pack_pair_string(reply, "name", name);
+        pack_pair_unsigned(reply, "lifeMs", exchange->life_ms);
+        pack_text(reply, "secret");
+        pack_binary(reply, bytes_of(secret, sizeof secret));
+    } else {
+        error =
+            diag_fail(diag, is_about_the_identity(error) ? PAWL_E_FORBIDDEN : PAWL_E_NOT_READY,
+                      "the cluster did not issue the credential %s: %s", grant->name, cause.text);
+    }
+    sodium_memzero(secret, sizeof secret);
+    return error;
+}
+
+static enum pawl_error token_accept(struct exchange *exchange, const struct jwt *jwt,
+                                    struct bytes nonce, struct buffer *reply,
+                                    struct pawl_diag *diag)
+{
+    const struct issuer *issuer = exchange->provider->issuer;
+    struct bytes own = {0};
+    uint64_t left_ms;
+    TRY(provider_verify(exchange->provider, jwt, &exchange->arena, diag));
+    exchange->subject = value_map_string(jwt->claims, BYTES_LITERAL("sub"));
+    const struct jwt_expectation expected = {issuer->url, issuer->audience, nonce, clock_wall_ms()};
+    TRY(jwt_claims_check(jwt->claims, &expected, &left_ms, diag));
+    exchange->life_ms = exchange->is_login            ? issuer->login->session_ms
+                        : left_ms < TOKEN_LIFE_MS_MAX ? left_ms
+                                                      : TOKEN_LIFE_MS_MAX;
+    TRY(service_credential_read(exchange->service, &exchange->arena, &own, diag));
+    const struct grant_input input = {jwt->claims, member_of(own, "groups"), expected.now_ms};
+    TRY(grant_decide(issuer, &input, &exchange->arena, &exchange->grant, diag));
+    return credential_issue(exchange, reply, diag);
+}
+
+/* ---- operations ---- */
+
+static enum pawl_error token_exchange(struct exchange *exchange, struct bytes query,
+                                      struct buffer *reply, struct pawl_diag *diag)
+{
+    struct jwt jwt;
+    TRY(jwt_parse(value_map_string(query, BYTES_LITERAL("token")), &exchange->arena, &jwt, diag));
+    TRY(provider_find(exchange->service, value_map_string(jwt.claims, BYTES_LITERAL("iss")), false,
+                      &exchange->provider, diag));
+    return token_accept(exchange, &jwt, bytes_of(NULL, 0), reply, diag);
+}
+
+static enum pawl_error discovery_find(struct exchange *exchange, struct bytes query,
+                                      struct bytes *discovery_out, struct pawl_diag *diag)
+{
+    TRY(provider_find(exchange->service, value_map_string(query, BYTES_LITERAL("issuer")), true,
+                      &exchange->provider, diag));
+    return provider_discovery(exchange->provider, &exchange->arena, discovery_out, diag);
+}
+
+static enum pawl_error code_redeem(struct exchange *exchange, struct bytes query,
+                                   struct buffer *reply, struct pawl_diag *diag)
+{
+    const struct bytes nonce = value_map_string(query, BYTES_LITERAL("nonce"));
+    struct bytes discovery, token;
+    struct jwt jwt;
+    if (nonce.size == 0)
+        return diag_fail(diag, PAWL_E_UNAUTHENTICATED, "the login has no nonce");
+    TRY(discovery_find(exchange, query, &discovery, diag));
+    TRY(login_redeem(exchange->provider->issuer, discovery, query, &exchange->arena, &token, diag));
+    TRY(jwt_parse(token, &exchange->arena, &jwt, diag));
+    return token_accept(exchange, &jwt, nonce, reply, diag);
+}
+
+static enum pawl_error login_authorize(struct exchange *exchange, struct bytes query,
+                                       struct buffer *reply, struct pawl_diag *diag)
+{
+    struct buffer url = {0};
+    struct bytes discovery;
+    TRY(discovery_find(exchange, query, &discovery, diag));
+    const struct issuer *issuer = exchange->provider->issuer;
+    login_url_write(issuer, discovery, query, &url);
+    pack_map(reply, 3);
+    pack_pair_string(reply, "url", buffer_bytes(&url));
+    pack_pair_string(reply, "issuer", bytes_string(issuer->url));
+    pack_text(reply, "isSecure");
+    pack_bool(reply, strncmp(issuer->login->redirect_url, "https:", 6) == 0);
+    reply->is_failed |= url.is_failed;
+    buffer_done(&url);
+    return PAWL_OK;
+}
+
+static void providers_list(const struct service *service, struct buffer *reply)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < service->provider_count; i++)
+        count += service->providers[i].issuer->login != NULL;
+    pack_map(reply, 1);
+    pack_text(reply, "providers");
+    pack_array(reply, count);
+    for (size_t i = 0; i < service->provider_count; i++) {
+        const struct issuer *issuer = service->providers[i].issuer;
+        if (issuer->login == NULL)
+            continue;
+        pack_map(reply, 2);
+        pack_pair_string(reply, "issuer", bytes_string(issuer->url));
+        pack_pair_string(reply, "label", bytes_string(issuer->login->label));
+    }
+}
+
+static void outcome_record(struct exchange *exchange, enum pawl_error error, const char *reason)
+{
+    static const char *const messages[RESULT_COUNT] = {"issued a credential", "rejected a token",
+                                                       "cannot issue a credential"};
+    static const char *const levels[RESULT_COUNT] = {"info", "warn", "error"};
+    const bool is_rejected =
+        error == PAWL_E_UNAUTHENTICATED || error == PAWL_E_FORBIDDEN || error == PAWL_E_NOT_FOUND;
+    const enum result result = error == PAWL_OK ? RESULT_ISSUED
+                               : is_rejected    ? RESULT_REJECTED
+                                                : RESULT_FAILED;
+    const struct grant *grant = &exchange->grant;
+    struct log log = {0};
+    exchange->service->result_counts[result]++;
+    log_begin(&log, levels[result], messages[result]);
+    log_text(&log, "flow", exchange->is_login ? "login" : "bearer");
+    log_text(&log, "issuer", exchange->provider != NULL ? exchange->provider->issuer->url : NULL);
+    if (exchange->subject.size > 0)
+        log_text(&log, "subject", arena_string(&exchange->arena, exchange->subject));
+    log_text(&log, "credential", grant->name);
+    log_text(&log, "permissions", grant->permissions);
+    log_text(&log, "reason", error != PAWL_OK ? reason : NULL);
+    log_text(&log, "warning", grant->warning.text[0] != '\0' ? grant->warning.text : NULL);
+    log_end(&log);
+    log_done(&log);
+}
+
+enum pawl_error service_answer(void *user, struct bytes query, struct buffer *reply,
+                               struct pawl_diag *diag)
+{
+    const struct bytes operation = value_map_string(query, BYTES_LITERAL("operation"));
+    struct exchange exchange = {.service = user,
+                                .is_login = bytes_equal(operation, BYTES_LITERAL(SSO_REDEEM))};
+    enum pawl_error error = PAWL_OK;
+    if (exchange.is_login || bytes_equal(operation, BYTES_LITERAL(SSO_EXCHANGE))) {
+        error = (exchange.is_login ? code_redeem : token_exchange)(&exchange, query, reply, diag);
+        outcome_record(&exchange, error, diag->text[0] ? diag->text : pawl_error_text(error));
+    } else if (bytes_equal(operation, BYTES_LITERAL(SSO_AUTHORIZE))) {
+        error = login_authorize(&exchange, query, reply, diag);
+    } else if (bytes_equal(operation, BYTES_LITERAL(SSO_LIST))) {
+        providers_list(exchange.service, reply);
+    } else {
+        error = diag_fail(diag, PAWL_E_VERSION, "pawl sso is older than the gateway; upgrade it");
+    }
+    arena_done(&exchange.arena);
+    return error;
+}
