@@ -52,7 +52,7 @@ static enum signature_state hex_verify(const char *secret, const struct bytes *p
 {
     uint8_t digest[DIGEST_BYTES];
     char expected[2 * DIGEST_BYTES + 1];
-    digest_make(bytes_string(secret), parts, count, digest);
+    digest_make(bytes_of(secret, strlen(secret)), parts, count, digest);
     sodium_bin2hex(expected, sizeof expected, digest, sizeof digest);
     return list_verify(list, prefix, expected);
 }

@@ -10,6 +10,16 @@ from stub import Stub
 
 HEAD = {'dsl': '1.0.3', 'namespace': 'default', 'version': '1.0.0'}
 PUBLIC = 'https://hooks.example.com'
+HOOKS = '''namespace: other
+callbacks: true
+in:
+  - path: /status
+    verify: { scheme: token, secret: { env: SECRET } }
+    start: { definition: echo, workflowId: status }
+'''
+ECHO = '''document: { dsl: '1.0.3', namespace: other, name: echo, version: '1.0.0' }
+do: [ { same: { set: '${ . }' } } ]
+'''
 
 
 def scan(endpoint, body='${ $secrets.done }'):
@@ -41,11 +51,12 @@ class Rig:
                           '/jobs': lambda asked: (200, {}, self.urls)})
         test.defer(self.stub.close)
         self.connection = test.path('hooks.pawl')
-        test.pawl_ok('auth', 'create', 'hooks', '--can', 'callback', '--out', self.connection)
-        self.hooks = Hooks(test, test.write('hooks.yaml', 'callbacks: true'),
-                           '--connection', self.connection).start()
+        test.pawl_ok('auth', 'create', 'hooks', '--can', '*/callback,other/start',
+                     '--out', self.connection)
+        self.hooks = Hooks(test, test.write('hooks.yaml', HOOKS), '--connection', self.connection,
+                           environment={'SECRET': 's'}).start()
         self.connector = test.spawn('connector', test.words(
-            'connect', 'http', '--allow', 'private', '--concurrency', '1',
+            'connect', 'http', 'openapi', '--allow', 'private', '--concurrency', '1',
             '--callback-url', f'{PUBLIC}/'))
 
     def keep(self, asked):
@@ -118,6 +129,9 @@ def test_a_url_completes_only_its_step(test):
         'call': 'http', 'with': {'method': 'get', 'endpoint': rig.stub.at('/jobs')}}))
     listed = test.pawl_ok('wf', 'start', 'list', '--wait', '-o', 'json').json
     assert listed == [url[:-32] + '*' * 32 for url in rig.urls]
+    test.pawl_ok('def', 'deploy', test.write('echo.yaml', ECHO))
+    assert post('/status', json.dumps(rig.urls), {'Authorization': 'Bearer s'}) == 200
+    assert test.pawl_ok('wf', 'result', 'status', '-o', 'json', namespace='other').json == listed
     echo = json.dumps({'clean': True, 'url': PUBLIC + second}).replace('/', '\\/')
     assert post(second, echo) == 200 and post(second, echo) == 200
     assert rig.result('two') == {'clean': True, 'url': PUBLIC + second[:-32] + '*' * 32}
@@ -133,6 +147,20 @@ def test_a_url_completes_only_its_step(test):
 
     early = rig.start('early', scan(rig.stub.at('/early')))
     assert rig.result('early') == 'early' and post(early, '"early"') == 200
+    count = len(rig.urls)
+    iteration = rig.start('loop', {'for': {'in': '[1, 2]'}, 'do': [{'scan': scan(accept)}]})
+    assert post(iteration, '1') == 200 and rig.path(count + 1) != iteration
+    assert post(iteration, '1') == 200 and post(rig.path(count + 1), '2') == 200
+    assert rig.result('loop') == 2
+
+    operation = {'operationId': 'scan', 'requestBody': {'content': {'application/json': {}}}}
+    rig.stub.answers['/api'] = lambda asked: (200, {}, {
+        'openapi': '3.0.3', 'servers': [{'url': rig.stub.at('')}],
+        'paths': {'/accept': {'post': operation}}})
+    described = rig.start('described', {**scan(accept), 'call': 'openapi', 'with': {
+        'document': {'endpoint': rig.stub.at('/api')}, 'operationId': 'scan',
+        'parameters': {'body': {'to': '${ $secrets.done }'}}}})
+    assert post(described, '3') == 200 and rig.result('described') == 3
     rig.start('refused', scan(rig.stub.at('/refuse')))
     assert '*** ***' in rig.result('refused')['detail']
     rig.check_no_token_is_kept()

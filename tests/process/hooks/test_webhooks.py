@@ -17,7 +17,8 @@ ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.
 do: [ { same: { set: '${ . }' } } ]
 '''
 LISTEN = '''document: { dsl: '1.0.3', namespace: default, name: listen, version: '1.0.0' }
-do: [ { hear: { listen: { to: { all: [ { with: { type: paid } }, { with: { type: end } } ] } } } } ]
+do: [ { hear: { listen: { to: { all: [ { with: { type: paid } },
+                                        { with: { type: pay, source: /hooks/pay } } ] } } } } ]
 '''
 SECRET, OTHER = (f'whsec_{base64.b64encode(key).decode()}' for key in (b'k' * 32, b'o' * 24))
 ENVIRONMENT = {'SECRET': SECRET}
@@ -155,7 +156,7 @@ def test_only_an_acknowledged_delivery_gets_200(test):
     test.pawl_ok('auth', 'create', 'hooks', '--can', 'start,signal', '--out', connection)
     rules = [rule('/pay', signal={'workflowId': 'order-${ .order }', 'type': 'paid'},
                   **{'if': '${ .kind == "paid" }'}),
-             {'path': '/pay', 'if': '${ .kind == "end" }', 'event': {'type': 'end'}},
+             {'path': '/pay', 'if': '${ .kind == "end" }', 'event': {}},
              rule('/later', start={'definition': 'later'}),
              rule('/named', start={'definition': 'listen', 'workflowId': '${ .id }'})]
     hooks = serve(test, rules, '--connection', connection).start()
