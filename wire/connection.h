@@ -56,6 +56,8 @@ struct wire {
     struct connection_list postponed;    /* not armed, and waiting for an input slot */
     uint32_t slots_held;                 /* input slots of connections */
     uint32_t slots_lent;                 /* those whose blocks events still point into */
+    bool has_slot_input;                 /* a holder has received since wire_close_stalled */
+    uint64_t stalled_ms;                 /* when the holders count as stalled; 0: none waits */
     struct events events;
     bool has_begun; /* events are being gathered for the next wire_take */
     uint64_t take_count;

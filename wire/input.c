@@ -243,6 +243,7 @@ static bool room_find(struct connection *connection, nng_iov *iov_out)
 
 static void arrived(struct connection *connection, size_t bytes)
 {
+    connection->wire->has_slot_input |= connection->has_slot;
     if (connection->seal != NULL)
         connection->sealed_bytes += bytes;
     else

@@ -306,6 +306,27 @@ void wire_close(struct wire *wire, uint64_t connection)
     pthread_mutex_unlock(&closing->mutex);
 }
 
+/* Those that wait are closed too. Any number of them may have the same peer, and each would stall
+ * in its turn. */
+uint64_t wire_close_stalled(struct wire *wire, uint64_t now_ms)
+{
+    if (wire->postponed.count == 0) {
+        wire->stalled_ms = 0;
+        return UINT64_MAX;
+    }
+    if (wire->stalled_ms == 0 || wire->has_slot_input)
+        wire->stalled_ms = now_ms + WIRE_STALL_MS;
+    wire->has_slot_input = false;
+    if (now_ms < wire->stalled_ms)
+        return wire->stalled_ms;
+    for (size_t i = 0; i <= wire->bucket_mask; i++)
+        for (struct connection *at = wire->buckets[i]; at != NULL; at = at->bucket_next)
+            if (at->has_slot || at->needs_slot)
+                connection_fail(at, "a node stopped sending in the middle of a message");
+    wire->stalled_ms = 0;
+    return UINT64_MAX;
+}
+
 /* Events */
 
 /* Connections to be read. The owner's first ones stand before all others. */

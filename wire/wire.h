@@ -53,7 +53,7 @@ struct wire_options {
     uint64_t first_tag_max;   /* connections of tags 1 to this are read before all others */
     /* Bounds the memory of input: only this many connections at a time receive more than a small
      * block, and the others wait in order. A peer that stalls within a frame keeps its slot until
-     * the connection is closed, so this suits trusted peers only. 0: no limit. */
+     * the connection is closed; see wire_close_stalled. 0: no limit. */
     uint32_t input_slots;
     const struct record_port *records;      /* outlives the wire; NULL: records_sodium */
     const struct wire_plaintext *plaintext; /* outlives the wire; NULL: no such peer is answered */
@@ -119,6 +119,12 @@ size_t wire_buffered(struct wire *wire, uint64_t connection);
 /* End a connection: what was queued is handed to the stream first, WIRE_CLOSED follows. Unknown:
  * nothing happens. */
 void wire_close(struct wire *wire, uint64_t connection);
+
+enum { WIRE_STALL_MS = 3000 };
+/* If connections have waited for an input slot for WIRE_STALL_MS while no slot received anything,
+ * closes all that hold or await one. Call it after wire_fd. Returns when to call it again at the
+ * latest, or UINT64_MAX. */
+uint64_t wire_close_stalled(struct wire *wire, uint64_t now_ms);
 
 /* What to poll before the next wire_take: a descriptor that is readable while events wait. Asked
  * for anew before each wait, for it is not always the same one: what arrived since the last

@@ -200,11 +200,15 @@ void pawl_loop_run(struct pawl_loop *loop)
 
 int pawl_loop_prepare(struct pawl_loop *loop)
 {
-    if (loop->active.first != NULL || wire_fd(loop->wire) != wire_idle_fd(loop->wire))
+    const bool is_busy =
+        loop->active.first != NULL || wire_fd(loop->wire) != wire_idle_fd(loop->wire);
+    const uint64_t now_ms = handle_now_ms();
+    /* A handle sends no heartbeats to a former leader, so it would never close that connection. */
+    deadline_note(loop, wire_close_stalled(loop->wire, now_ms));
+    if (is_busy)
         return 0;
     if (loop->due_ms == UINT64_MAX)
         return -1;
-    const uint64_t now_ms = handle_now_ms();
     const uint64_t wait_ms = loop->due_ms > now_ms ? loop->due_ms - now_ms : 0;
     return wait_ms < WAIT_MS_MAX ? (int)wait_ms : WAIT_MS_MAX;
 }

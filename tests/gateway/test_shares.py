@@ -9,7 +9,7 @@ import socket
 
 import pytest
 
-from cluster import DEADLINE_S, wait_until
+from cluster import DEADLINE_S, SHIPPED, wait_until
 from gateway import Gateway, token_of
 from serving import SHOP, EventStream, check_problem, is_closed, open_shop, read_response, start
 
@@ -317,3 +317,28 @@ def test_authoring_requests_and_statistics_queries(test):
     assert len(answered(jobs[8:])) < 30, 'it does not wait behind the whole queue'
     release(gateway, 'authoring_requests', jobs)
     assert gateway.stop() == 0
+
+
+@pytest.mark.integration
+def test_large_responses_arrive_after_the_leader_hangs_within_others(test):
+    cluster = test.cluster(3, **SHIPPED).form()
+    test.pawl_ok('def', 'deploy', '-', stdin=(
+        'document: {dsl: 1.0.3, namespace: shop, name: late, version: 1.0.0}\n'
+        'do: [a: {listen: {to: {one: {with: {type: go}}}}}, b: {set: "${ $workflow.input }"}]'))
+    tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(16)]
+    gateway = Gateway(test, '--timeout', '5m').start()
+    assert start(gateway, 'late', 'late', input='x' * 1_000_000).response().status == 201
+    waiting = [gateway.send('GET', f'{SHOP}/workflows/late/result', token=token,
+                            headers={'Prefer': 'wait=300'}) for token in tokens * 6]
+    wait_until('the waits', lambda: cluster.leader().status()['resultsWaiting'] == len(waiting))
+
+    # Each credential's responses exceed what its socket buffers, so the last one is incomplete.
+    leader = cluster.leader()
+    gateway.pause()
+    test.pawl_ok('wf', 'signal', 'late', 'go', namespace='shop')
+    wait_until('the results', lambda: leader.status()['resultsWaiting'] < len(waiting))
+    leader.pause()
+    test.defer(leader.resume)
+    cluster.leader([node for node in cluster.nodes if node is not leader])
+    gateway.resume()
+    assert {pending.response().status for pending in waiting} - {429} == {200}

@@ -283,6 +283,58 @@ static void test_input_slot_of_a_stalled_frame_is_freed_by_closing(void **state)
     bed_close(&bed);
 }
 
+/* Sends an empty frame and a part of a large one, and waits until the server has read the first. */
+static void stall(struct bed *bed, int fd)
+{
+    static uint8_t frames[10000];
+    le32_put(frames + FRAME_HEAD_BYTES, 2 * sizeof frames);
+    raw_write(fd, frames, sizeof frames);
+    assert_int_equal(event_wait(bed->server).kind, WIRE_FRAME);
+}
+
+static void test_stalled_input_slots_are_closed_with_those_that_wait(void **state)
+{
+    (void)state;
+    static uint8_t frame[FRAME_HEAD_BYTES + 20000];
+    struct bed bed;
+    int fds[4];
+    uint64_t connections[4];
+    bed_open(&bed, &(struct wire_options){.input_slots = 1}, NULL);
+    for (size_t i = 0; i < 4; i++) {
+        fds[i] = raw_dial(&bed);
+        connections[i] = accept_one(&bed);
+    }
+    stall(&bed, fds[0]);
+    assert_true(wire_close_stalled(bed.server, 1) == UINT64_MAX); /* it delays no other */
+    stall(&bed, fds[1]);
+    stall(&bed, fds[2]);
+    const uint64_t due_ms = wire_close_stalled(bed.server, 10000);
+    assert_int_equal(due_ms, 10000 + WIRE_STALL_MS);
+    assert_int_equal(wire_close_stalled(bed.server, due_ms - 1), due_ms);
+
+    raw_write(fds[0], frame, 1); /* a slow peer is not stalled */
+    for (const struct wire_event *events; wire_close_stalled(bed.server, due_ms - 1) == due_ms;) {
+        struct pollfd poller = {.fd = wire_fd(bed.server), .events = POLLIN};
+        assert_int_equal(poll(&poller, 1, DEADLINE_POLLS * POLL_MS), 1);
+        assert_int_equal(wire_take(bed.server, &events), 0);
+    }
+
+    assert_true(wire_close_stalled(bed.server, due_ms + WIRE_STALL_MS) == UINT64_MAX);
+    for (size_t closed = 0; closed < 3;) {
+        const struct wire_event *events;
+        struct pollfd poller = {.fd = wire_fd(bed.server), .events = POLLIN};
+        assert_int_equal(poll(&poller, 1, DEADLINE_POLLS * POLL_MS), 1);
+        for (size_t i = wire_take(bed.server, &events); i-- > 0; closed++)
+            assert_true(events[i].kind == WIRE_CLOSED && events[i].connection != connections[3]);
+    }
+    le32_put(frame, sizeof frame - FRAME_HEAD_BYTES);
+    raw_write(fds[3], frame, sizeof frame);
+    assert_int_equal(event_wait(bed.server).body.size, sizeof frame - FRAME_HEAD_BYTES);
+    for (size_t i = 0; i < 4; i++)
+        close(fds[i]);
+    bed_close(&bed);
+}
+
 static void test_frames_byte_by_byte_are_cut_whole(void **state)
 {
     (void)state;
@@ -774,6 +826,7 @@ int main(void)
         cmocka_unit_test(test_echo_many_sizes_arrive_whole_and_in_order),
         cmocka_unit_test(test_input_slots_bound_each_take_and_keep_frames_in_order),
         cmocka_unit_test(test_input_slot_of_a_stalled_frame_is_freed_by_closing),
+        cmocka_unit_test(test_stalled_input_slots_are_closed_with_those_that_wait),
         cmocka_unit_test(test_frames_byte_by_byte_are_cut_whole),
         cmocka_unit_test(test_bad_heads_close_the_connection),
         cmocka_unit_test(test_largest_frame_is_taken),
