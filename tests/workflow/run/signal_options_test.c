@@ -231,6 +231,70 @@ static void test_the_next_signal_takes_over_those_of_a_failed_run(void **state)
     }
 }
 
+static void test_the_next_signal_takes_over_those_of_a_compensated_run(void **state)
+{
+    static const char source[] =
+        "document: {dsl: '1.0.3', namespace: test, name: undone, version: '1.0.0',\n"
+        "           metadata: {pawl: {onFault: compensate}}}\n"
+        "use: {functions: {f: " PAUSE "}}\n"
+        "do: [c: {call: f, metadata: {pawl: {compensate: {call: undo}}}},\n"
+        "     f: " FAIL ", l: " LISTEN "]";
+    (void)state;
+    assert_int_equal(
+        decide((struct command){.kind = CMD_DEPLOY, .deploy.source = bytes_string(source)}),
+        PAWL_OK);
+    deploy("p: " PAUSE ", l: " LISTEN);
+    for (char id[] = "1"; id[0] < '3'; id[0]++) {
+        assert_int_equal(send_as("undone", "a", id, 0), PAWL_OK);
+        pass(60);
+        assert_true(has_event(newest(), "compensation-started"));
+        assert_int_equal(control(CONTROL_SKIP, NULL), PAWL_OK);
+        assert_true(has_event(newest(), "workflow-faulted"));
+        assert_false(has_event(newest(), "event-dropped"));
+        assert_int_equal(control(CONTROL_RETRY, NULL), PAWL_E_CONFLICT);
+    }
+    give("a", "3");
+    for (char output[] = "[\"1\"]"; output[2] < '4'; output[2]++) {
+        const struct id128 run = newest();
+        pass(60);
+        assert_string_equal(query(REQUEST_RESULT, run, NULL), output);
+    }
+}
+
+static void test_a_plain_start_does_not_take_over_signals(void **state)
+{
+    struct msg_start plain = {TARGET, .definition = BYTES_INITIAL("e")};
+    (void)state;
+    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN);
+    assert_int_equal(deploy_as("e", "l: " LISTEN), PAWL_OK);
+    for (int is_queued = 0; is_queued < 2; is_queued++) {
+        give("a", "1");
+        pass(is_queued ? 0 : 60);
+        if (is_queued)
+            plain.on_conflict = ON_CONFLICT_QUEUE;
+        assert_int_equal(decide((struct command){.kind = CMD_START, .start = plain}), PAWL_OK);
+        pass(60);
+        assert_false(has_event(newest(), "event-received"));
+        assert_int_equal(send_as("e", "a", "2", 0), PAWL_OK);
+        assert_string_equal(query(REQUEST_RESULT, newest(), NULL), "[\"2\"]");
+    }
+}
+
+static void test_a_fork_copies_signals_with_start_as_plain_signals(void **state)
+{
+    (void)state;
+    deploy("p: " PAUSE ", l: " LISTEN ", q: " PAUSE);
+    give("a", "1");
+    give("a", "2");
+    pass(60);
+    assert_int_equal(control(CONTROL_TERMINATE, NULL), PAWL_OK);
+    assert_int_equal(control(CONTROL_FORK, "q"), PAWL_OK);
+    const struct id128 fork = newest();
+    pass(60);
+    assert_true(id128_equal(fork, newest()) && has_event(fork, "workflow-completed"));
+    assert_true(has_event(fork, "event-dropped"));
+}
+
 static void test_a_failed_run_without_room_rejects_the_next_signal(void **state)
 {
     (void)state;
@@ -451,6 +515,9 @@ int main(void)
         CASE(test_a_successor_waits_behind_queued_runs),
         CASE(test_a_failed_run_passes_on_all_signals_or_keeps_them),
         CASE(test_the_next_signal_takes_over_those_of_a_failed_run),
+        CASE(test_the_next_signal_takes_over_those_of_a_compensated_run),
+        CASE(test_a_plain_start_does_not_take_over_signals),
+        CASE(test_a_fork_copies_signals_with_start_as_plain_signals),
         CASE(test_a_failed_run_without_room_rejects_the_next_signal),
         CASE(test_a_signal_that_nothing_consumes_ends_the_runs),
         CASE(test_a_stopped_run_records_its_signals_and_has_no_successor),
