@@ -198,6 +198,28 @@ static void test_arguments_that_the_connector_rejects(void **state)
     rows_check(rows, sizeof rows / sizeof *rows);
 }
 
+#define ASYNCAPI(more)                                                                             \
+    THEN_B("call: asyncapi, with: { document: { endpoint: 'https://a' }, operation: o, " more " "  \
+           "}")
+
+static void test_calls_that_no_connector_serves(void **state)
+{
+    static const struct row rows[] = {
+        {THEN_B("call: grpc, with: { proto: { endpoint: 'https://a' }, method: m, "
+                "service: { name: s, host: h } }"),
+         "no connector of pawl serves 'grpc'"},
+        {THEN_B("call: a2a, with: { server: 'https://a', method: tasks/list }"), "serves 'a2a'"},
+        {THEN_B("call: mcp, with: { method: tools/list, transport: { stdio: { command: c } } }"),
+         "serves 'mcp'"},
+        {ASYNCAPI("protocol: mqtt, message: {}"), "serves 'mqtt'"},
+        {ASYNCAPI("protocol: kafka, message: {}"), NULL},
+        {ASYNCAPI("message: {}"), NULL},
+        {THEN_B("call: payment.charge"), NULL},
+    };
+    (void)state;
+    rows_check(rows, sizeof rows / sizeof *rows);
+}
+
 #define SET(program) THEN_B("set: { v: '${ " program " }' }")
 
 static void test_invalid_regular_expressions(void **state)
@@ -285,6 +307,7 @@ int main(void)
         cmocka_unit_test(test_fields_that_the_data_no_longer_has),
         cmocka_unit_test(test_functions_that_nothing_calls),
         cmocka_unit_test(test_arguments_that_the_connector_rejects),
+        cmocka_unit_test(test_calls_that_no_connector_serves),
         cmocka_unit_test(test_invalid_regular_expressions),
         cmocka_unit_test(test_waits_that_a_timeout_ends),
         cmocka_unit_test(test_steps_that_a_failed_function_leaves_uncompensated),

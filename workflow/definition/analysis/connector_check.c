@@ -1,5 +1,6 @@
 #include "workflow/definition/analysis/connector_check.h"
 
+#include "workflow/definition/calls/connector.h"
 #include "workflow/definition/clauses/uri.h"
 
 #define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
@@ -119,11 +120,33 @@ static enum pawl_error run_check(struct compile *compile, struct bytes run)
     return endpoint_check(compile, part_of(part_of(part_of(run, "script"), "source"), "endpoint"));
 }
 
+/* `pawl kafka` publishes for asyncapi, and the engine itself serves a subscription. */
+static enum pawl_error unserved_check(struct compile *compile, struct bytes source)
+{
+    const struct bytes protocol = part_of(part_of(source, "with"), "protocol");
+    struct bytes node = part_of(source, "call");
+    if (bytes_equal(literal_of(node), BYTES_LITERAL("asyncapi"))) {
+        if (connector_subscription(source).size > 0 || literal_of(protocol).size == 0 ||
+            bytes_equal(literal_of(protocol), BYTES_LITERAL("kafka")))
+            return PAWL_OK;
+        node = protocol;
+    }
+    const struct bytes name = literal_of(node);
+    TRY(compile_warn(compile, node,
+                     "no connector of pawl serves '%.*s'; run a worker of your own for this call, "
+                     "or use 'call: http'",
+                     TEXT_OF(name)));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
 static enum pawl_error task_check(struct compile *compile, struct bytes source)
 {
     const struct bytes call = literal_of(part_of(source, "call")), with = part_of(source, "with");
     if (bytes_equal(call, BYTES_LITERAL("http")))
         return http_check(compile, with);
+    if (connector_is_called(call) && !connector_is_served(call))
+        return unserved_check(compile, source);
     if (!bytes_equal(call, BYTES_LITERAL("openapi")))
         return run_check(compile, part_of(source, "run"));
     TRY(authentication_check(compile, with));
