@@ -9,11 +9,14 @@
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/mail/mail.h"
+#include "programs/connect/metrics.h"
 #include "programs/connect/openapi/openapi.h"
 #include "programs/connect/process.h"
+#include "programs/connect/route/settings.h"
 #include "programs/connect/sql.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/callback_token.h"
+#include "runtime/clock.h"
 
 struct connection {
     const char *type;
@@ -38,6 +41,8 @@ struct service {
     struct connector connector;
     struct arena arena; /* of the resources */
     struct resources resources;
+    struct http_settings http;
+    struct metrics metrics;
     struct mail_account accounts[RESOURCES_MAX]; /* in the order of the resources */
     const char *types[CONNECTIONS + RESOURCES_MAX + 1];
 };
@@ -75,15 +80,16 @@ static enum pawl_error call_run(const struct service *service, struct call *call
     return connection_find(pawl_task_type(call->task))->run(call, output);
 }
 
-static void outcome_tell(struct call *call, enum pawl_error error, struct buffer *output)
+static enum step_outcome outcome_tell(struct call *call, enum pawl_error error,
+                                      struct buffer *output)
 {
     struct pawl_diag diag = {.line = 0};
     if (call->is_ended)
-        return;
+        return STEP_FAILED;
     call->has_succeeded |= error == PAWL_OK;
     if (call->has_succeeded && assignment_callback_token(call->task) != NULL) {
         (void)pawl_task_detach(call->task);
-        return;
+        return STEP_COMPLETED;
     }
     callback_tokens_mask(output); /* a service can return the URL of another step */
     if (error == PAWL_OK && output->is_failed)
@@ -91,10 +97,10 @@ static void outcome_tell(struct call *call, enum pawl_error error, struct buffer
     if (error == PAWL_OK)
         error = pawl_task_complete_msgpack(call->task, output->data, output->size, &diag);
     if (error == PAWL_OK || error == PAWL_E_CONFLICT || error == PAWL_E_CLOSED)
-        return;
+        return error == PAWL_OK ? STEP_COMPLETED : STEP_INTERRUPTED;
     if (error == PAWL_E_CANCELLED) {
         (void)pawl_task_hand_over(call->task);
-        return;
+        return STEP_INTERRUPTED;
     }
     if (error != PAWL_E_EXPRESSION) {
         (void)call_fail(call, "runtime", "there is no result: %s",
@@ -105,6 +111,7 @@ static void outcome_tell(struct call *call, enum pawl_error error, struct buffer
     if (call->has_succeeded)
         call->problem.title = REPORT_UNDELIVERABLE;
     (void)pawl_task_fail_as(call->task, &call->problem, NULL);
+    return STEP_FAILED;
 }
 
 static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
@@ -114,12 +121,18 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     struct call call = {.connector = connector, .task = task, .arena = {.limit = 64 << 20}};
     struct buffer output = {.limit = 0};
     if (!running_begin(&connector->running, &call.running, task)) {
+        metrics_count_step(&service->metrics, pawl_task_type(task), STEP_FAILED, 0);
         (void)pawl_task_fail(task, NULL, 0, "no file descriptor is left", false);
         return PAWL_TASK_DONE;
     }
+    const uint64_t began_us = clock_monotonic_us();
+    service->metrics.running_count++;
     const enum pawl_error error = call_run(service, &call, &output);
+    service->metrics.running_count--;
     running_end(&connector->running, &call.running);
-    outcome_tell(&call, error, &output);
+    const enum step_outcome outcome = outcome_tell(&call, error, &output);
+    metrics_count_step(&service->metrics, pawl_task_type(task), outcome,
+                       clock_monotonic_us() - began_us);
     buffer_done(&output);
     arena_done(&call.arena);
     return PAWL_TASK_DONE;
@@ -181,19 +194,36 @@ static enum pawl_error types_select(struct service *service, const struct argume
     }
     if (next > service->types || sql_is_selected(arguments, resources))
         return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID, "nothing to serve: %s has no resource",
-                     arguments->values[OPTION_RESOURCES]);
+    return diag_fail(diag, PAWL_E_INVALID, "nothing to serve: %s has no resource%s",
+                     arguments->values[OPTION_RESOURCES],
+                     member_of(resources->document.root, "http").size > 0
+                         ? "; to serve HTTP, name the type: pawl connect http"
+                         : "");
+}
+
+/* A connector that serves only resources does not need the secrets of the section `http`. */
+static enum pawl_error http_configure(struct service *service)
+{
+    if (service->resources.document.root.size == 0 || service->types[0] == NULL ||
+        connection_find(service->types[0]) == NULL)
+        return PAWL_OK;
+    service->connector.http = &service->http;
+    return http_settings_read(&service->resources.document, &service->http);
 }
 
 static enum exit_code service_run(struct service *service, const struct arguments *arguments)
 {
     struct connector *connector = &service->connector;
     const char *path = arguments->values[OPTION_RESOURCES];
+    const char *address = arguments->values[OPTION_LISTEN];
+    struct metrics *metrics = &service->metrics;
     const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
     const struct serving serving = {.types = service->types,
                                     .handler = task_execute,
                                     .user = service,
                                     .running = &connector->running,
+                                    .cluster_error =
+                                        address != NULL ? &metrics->cluster_error : NULL,
                                     .concurrency = concurrency > 0 ? concurrency : CONCURRENCY};
     struct pawl_diag diag = {.line = 0};
     enum pawl_error error =
@@ -205,6 +235,8 @@ static enum exit_code service_run(struct service *service, const struct argument
         error = callback_base_check(connector->callback_url, &diag);
     if (error == PAWL_OK)
         error = types_select(service, arguments, &diag);
+    if (error == PAWL_OK)
+        error = http_configure(service);
     if (error != PAWL_OK) {
         (void)error_print(arguments, error, diag.text, NULL);
         return EXIT_USAGE;
@@ -218,7 +250,13 @@ static enum exit_code service_run(struct service *service, const struct argument
         error = PAWL_E_NO_MEMORY;
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
-    const enum exit_code code = serving_run(arguments, &serving);
+    metrics->serving = &serving;
+    metrics->connector = connector;
+    if (address != NULL)
+        error = metrics_listen(metrics, address, &diag);
+    const enum exit_code code = error == PAWL_OK ? serving_run(arguments, &serving)
+                                                 : error_print(arguments, error, diag.text, NULL);
+    monitor_close(&metrics->monitor);
     exchange_end(connector);
     kept_free(connector);
     reach_done(&connector->reach);

@@ -81,8 +81,8 @@ ARROWS = {
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", ADMIN, AUTHORING], ["sodium", "zstd"]),
     "programs/connect": (["proto", "runtime", "client", SHELL, EXEC, "workflow/expression",
-                          RESOURCES],
-                         ["curl", "sodium"]),
+                          RESOURCES, MONITOR],
+                         ["curl", "resolv", "sodium"]),
     "programs/gateway": (["proto", "client", SHELL, EXEC, "workflow/regex", "workflow/definition",
                           ADMIN, AUTHORING, "workflow/time", "workflow/tasks",
                           "workflow/expression", "workflow/trial", "programs/common/tls"],
@@ -138,6 +138,7 @@ LIBRARIES = {
     "mariadb": (r"/mariadb/", ["-lmariadb"]),
     "curl": (r"/curl/", ["-lcurl"]),
     "cjose": (r"/cjose/", ["-lcjose"]),
+    "resolv": (r"/resolv\.h$", ["-lresolv"]),
     "rdkafka": (r"/librdkafka/", ["-lrdkafka"]),
 }
 

@@ -58,7 +58,9 @@ def test_awkward_names_stay_valid_and_distinct():
     for (_, name), found in objects.items():
         assert len(name) <= 63 and name == name.lower() and '_' not in name
         assert found['metadata']['namespace'] == '123'
-    assert sum('-connect-' in name for _, name in objects) == len(connectors)
+    for wanted in ('Deployment', 'Service', 'ServiceMonitor', 'NetworkPolicy'):
+        assert sum(kind == wanted and '-connect-' in name
+                   for kind, name in objects) == len(connectors)
 
 
 def test_a_connector_gets_its_resource_file():

@@ -12,11 +12,12 @@
     {"connect", NULL, "TYPE...", "Run connectors: http, openapi, shell, script, container",        \
      "pawl connect http -n shop --secrets /etc/pawl/secrets", WORDS(0, 9), .run = (function),      \
      OPTIONS(OPT(SECRETS, "Read secrets from the files in DIR (or set PAWL_SECRET_NAME)"),         \
-             OPT(RESOURCES, "Also serve the resources in FILE, such as mail.NAME"),                \
+             OPT(RESOURCES, "Read HTTP settings and resources, such as mail.NAME, from FILE"),     \
              OPT(ALLOW, "Also allow calls to these: private (loopback and private networks), "     \
                         "a host, an address or a network"),                                        \
              OPT(CALLBACK_URL, "Public address of pawl hooks, for steps with a callback"),         \
              OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
+             OPT(LISTEN, "Address for metrics and health checks (default: none)"),                 \
              GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \
      .words_setting = "types",                                                                     \
      .details = "Each option can also be set in the environment: PAWL_CONNECT_ALLOW for --allow,\n"\

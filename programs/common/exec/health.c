@@ -21,6 +21,7 @@ static const struct program {
     const char *name, *prefix, *setting, *address, *ready_path;
 } programs[] = {
     {"node", "PAWLD", "http", "127.0.0.1:4779", "/readyz?include=caught_up"},
+    {"connect", "PAWL_CONNECT", "listen", "127.0.0.1:4787", "/readyz"},
     {"gateway", "PAWL_GATEWAY", "listen", "127.0.0.1:4780", "/readyz"},
     {"hooks", "PAWL_HOOKS", "monitor", "127.0.0.1:4786", "/readyz"},
     {"sso", "PAWL_SSO", "listen", "127.0.0.1:4784", "/readyz"},
@@ -53,7 +54,9 @@ static bool program_take(const char *name, bool is_liveness, struct endpoint *en
         if (address == NULL)
             endpoint->hint = i == 0 ? "a node serves health checks only with the http setting; for "
                                       "another address, set PAWLD_HTTP or pass a URL"
-                                    : "pass a URL if the program listens at another address";
+                             : i == 1 ? "a connector serves health checks only with --listen; for "
+                                        "another address, set PAWL_CONNECT_LISTEN or pass a URL"
+                                      : "pass a URL if the program listens at another address";
         return true;
     }
     return false;
@@ -168,11 +171,10 @@ enum exit_code health_check(const struct arguments *arguments, health_exchange *
     struct pawl_diag diag = {0};
     if (!program_take(arguments->words[0], is_liveness, &endpoint) &&
         !url_take(arguments->words[0], is_liveness, &endpoint)) {
-        (void)error_print(
-            arguments, PAWL_E_INVALID,
-            "expected node, gateway, sso, stats, traces, kafka, hooks, or a URL such as "
-            "http://127.0.0.1:4779",
-            NULL);
+        (void)error_print(arguments, PAWL_E_INVALID,
+                          "expected node, gateway, connect, sso, stats, traces, kafka, sql, hooks, "
+                          "or a URL such as http://127.0.0.1:4779",
+                          NULL);
         return EXIT_USAGE;
     }
     enum pawl_error error;

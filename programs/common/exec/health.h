@@ -8,18 +8,17 @@
 
 /* clang-format off */
 #define HEALTH_COMMAND(function)                                                                   \
-    {"health", NULL, "node|gateway|sso|stats|traces|kafka|hooks|URL",                              \
+    {"health", NULL, "node|gateway|connect|sso|stats|traces|kafka|sql|hooks|URL",                  \
      "Check that a program is ready; exit with 0 or 1",                                            \
      "pawl health node", WORDS(1, 1), .run = (function),                                           \
      OPTIONS(OPT(LIVE, "Check only that the program is running"),                                  \
              OPT(TIMEOUT, "Time limit (default: 5s)"),                                             \
              OPT(TLS_CERT, "PEM client certificate, if the gateway requires one"),                 \
              OPT(TLS_KEY, "PEM private key of the client certificate")),                           \
-     .details = "The address of a program is that in PAWLD_HTTP, PAWL_GATEWAY_LISTEN,\n"           \
-                "PAWL_SSO_LISTEN, PAWL_STATS_LISTEN, PAWL_TRACES_LISTEN, PAWL_KAFKA_LISTEN or\n"   \
-                "PAWL_HOOKS_MONITOR, or else its default port on 127.0.0.1. A node is ready\n"     \
-                "once it has caught up. The check needs no credential, and does not verify the\n"  \
-                "certificate of an https URL.\n"}
+     .details = "The address of a program is that in PAWLD_HTTP, in PAWL_HOOKS_MONITOR, or in\n"   \
+                "PAWL_GATEWAY_LISTEN, PAWL_CONNECT_LISTEN and so on, or else its default port\n"   \
+                "on 127.0.0.1. A node is ready once it has caught up. The check needs no\n"        \
+                "credential, and does not verify the certificate of an https URL.\n"}
 /* clang-format on */
 
 /* Sends the request on a connected, blocking socket, and reads until the peer closes it or `reply`

@@ -1,6 +1,7 @@
 #include "programs/common/exec/serving.h"
 
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -11,6 +12,8 @@ enum {
     GRACE_MS = 25000, /* less than what most who stop a service wait for */
     HANDOVER_MS = 2000,
     TYPES_BYTES = 400,
+    PROBE_INTERVAL_S = 1,
+    PROBE_MS = 3000,
 };
 
 struct server {
@@ -22,6 +25,7 @@ struct server {
     enum pawl_error refusal; /* the cluster gives it nothing; 0: it does */
     char refused_because[sizeof(struct pawl_diag)];
     char trouble[sizeof(struct pawl_diag)]; /* that people were told last */
+    _Atomic bool is_probing;
 };
 
 static void signals_take(sigset_t *awaited)
@@ -102,15 +106,40 @@ static enum pawl_error stop(struct server *server, struct pawl_worker *worker)
     return error;
 }
 
+static void probe_answered(struct pawl_answer *answer, void *user)
+{
+    struct server *server = user;
+    _Atomic enum pawl_error *state = server->serving->cluster_error;
+    enum pawl_error before = *state;
+    if (before != PAWL_E_CLOSED)
+        (void)atomic_compare_exchange_strong(state, &before, pawl_answer_error(answer));
+    server->is_probing = false;
+}
+
+static void signal_await(struct server *server)
+{
+    int number;
+    if (server->serving->cluster_error == NULL) {
+        sigwait(&server->awaited, &number);
+        return;
+    }
+    do {
+        if (!atomic_exchange(&server->is_probing, true) &&
+            pawl_whoami_async(server->session.pawl, PROBE_MS, probe_answered, server, NULL) !=
+                PAWL_OK)
+            server->is_probing = false;
+    } while (sigtimedwait(&server->awaited, NULL, &(struct timespec){PROBE_INTERVAL_S, 0}) < 0);
+    *server->serving->cluster_error = PAWL_E_CLOSED;
+}
+
 static enum exit_code serve(struct server *server, struct pawl_worker *worker)
 {
     struct session *session = &server->session;
-    int number;
     enum pawl_error error = pawl_worker_start(worker, &session->diag);
     if (error != PAWL_OK)
         return session_fail(session, error, NULL);
     greeting_ask(server);
-    sigwait(&server->awaited, &number);
+    signal_await(server);
     error = stop(server, worker);
     if (server->refusal != PAWL_OK)
         return error_print(session->arguments, server->refusal, server->refused_because, NULL);

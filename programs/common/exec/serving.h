@@ -12,6 +12,9 @@ struct serving {
     void *user;
     struct running_list *running; /* what the handler runs */
     uint32_t concurrency;
+    /* If not NULL, is kept at the result of a periodic request to the leader, and is PAWL_E_CLOSED
+     * during shutdown. */
+    _Atomic enum pawl_error *cluster_error;
 };
 
 /* A whole command, with the options of `pawl run`. */

@@ -40,7 +40,7 @@ enum pawl_error resources_read(const char *path, const char *kind, struct arena 
     struct node_pair pair;
     resources_out->count = 0;
     TRY(document_read(path, arena, document, diag));
-    TRY(document_keys(document, document->root, "the resource file", NAMES("mail", "sql")));
+    TRY(document_keys(document, document->root, "the resource file", NAMES("http", "mail", "sql")));
     const struct bytes named = member_of(document->root, kind);
     if (named.size == 0)
         return PAWL_OK;

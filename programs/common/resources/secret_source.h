@@ -17,5 +17,10 @@ MUST_USE enum pawl_error secret_source_parse(const struct document *document, st
  * PAWL_E_INVALID if it is missing or empty. */
 MUST_USE enum pawl_error secret_source_read(const struct secret_source *source, struct arena *arena,
                                             const char **value_out, struct pawl_diag *diag);
+/* Reads the members `user` and `password` of a map, which must have both or neither. Leaves
+ * *user_out unchanged without them. `what` names the map in errors. */
+MUST_USE enum pawl_error secret_login_parse(const struct document *document, struct bytes map,
+                                            const char *what, const char **user_out,
+                                            struct secret_source *password_out);
 
 #endif

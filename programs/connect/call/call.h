@@ -3,19 +3,34 @@
 #ifndef PAWL_CONNECT_CALL_H
 #define PAWL_CONNECT_CALL_H
 
+#include <stdatomic.h>
+
 #include "programs/common/exec/running.h"
 #include "programs/connect/call/reach.h"
 #include "programs/connect/call/secrets.h"
 
 struct client;
+struct http_settings;
 struct kept;
 struct kept_lock;
+
+enum http_result {
+    HTTP_RESULT_2XX,
+    HTTP_RESULT_3XX,
+    HTTP_RESULT_4XX,
+    HTTP_RESULT_5XX,
+    HTTP_RESULT_FAILED,  /* no complete response arrived */
+    HTTP_RESULT_BLOCKED, /* by the address check */
+    HTTP_RESULT_COUNT,
+};
 
 /* What all steps share. */
 struct connector {
     const char *secrets; /* a directory; NULL: none */
     const char *callback_url; /* the public address of pawl hooks; NULL: none */
     struct reach reach;
+    const struct http_settings *http; /* NULL: none */
+    _Atomic uint64_t http_results[HTTP_RESULT_COUNT];
     struct running_list running;
     pthread_mutex_t mutex;   /* over what follows */
     struct client *clients;  /* that are free */

@@ -96,18 +96,26 @@ static bool is_open(const struct reach *reach, const uint8_t address[REACH_WIDTH
     return memcmp(address, mapped, sizeof mapped) == 0 || address[0] >> 5 == 1;
 }
 
+bool reach_has_name(const struct reach *reach, struct bytes host)
+{
+    for (size_t i = 0; i < reach->rule_count; i++) {
+        const struct reach_rule *rule = &reach->rules[i];
+        if (rule->host != NULL && rule->host_size == host.size &&
+            strncasecmp(rule->host, (const char *)host.data, host.size) == 0)
+            return true;
+    }
+    return false;
+}
+
 static bool has_rule(const struct reach *reach, struct bytes host,
                      const uint8_t address[REACH_WIDTH])
 {
     for (size_t i = 0; i < reach->rule_count; i++) {
         const struct reach_rule *rule = &reach->rules[i];
-        if (rule->host == NULL
-                ? is_within(address, rule->network, rule->bits)
-                : rule->host_size == host.size &&
-                      strncasecmp(rule->host, (const char *)host.data, host.size) == 0)
+        if (rule->host == NULL && is_within(address, rule->network, rule->bits))
             return true;
     }
-    return false;
+    return reach_has_name(reach, host);
 }
 
 bool reach_names(const struct reach *reach, struct bytes host, const struct sockaddr *from)

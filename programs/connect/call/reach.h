@@ -36,5 +36,7 @@ void reach_done(struct reach *reach);
  */
 bool reach_names(const struct reach *reach, struct bytes host, const struct sockaddr *address);
 bool reach_has(const struct reach *reach, struct bytes host, const struct sockaddr *address);
+/* Returns whether the operator has allowed this name, at any address. */
+bool reach_has_name(const struct reach *reach, struct bytes host);
 
 #endif

@@ -7,7 +7,9 @@
 #include <strings.h>
 
 #include "programs/connect/http/content.h"
+#include "programs/connect/http/redirect.h"
 #include "programs/connect/http/url.h"
+#include "programs/connect/route/route.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
@@ -36,6 +38,7 @@ struct exchange {
     struct buffer body;
     size_t header_bytes;
     struct url url;
+    struct route route;
     bool is_sent;
     bool is_challenged; /* the last response was a 401, so the request had no effect */
     bool is_unsealed;   /* without TLS, which has to be allowed */
@@ -103,8 +106,9 @@ static curl_socket_t socket_open(void *user, curlsocktype purpose, struct curl_s
     (void)purpose;
     const struct reach *reach = &exchange->call->connector->reach;
     const struct bytes host_name = bytes_string(exchange->url.host);
-    if (exchange->is_unsealed ? reach_names(reach, host_name, &address->addr)
-                              : reach_has(reach, host_name, &address->addr)) {
+    if (exchange->route.proxy != NULL || /* the route has only checked targets */
+        (exchange->is_unsealed ? reach_names(reach, host_name, &address->addr)
+                               : reach_has(reach, host_name, &address->addr))) {
         exchange->has_reached = true;
         return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
     }
@@ -121,7 +125,7 @@ static int send_permit(void *user, char *address, char *local_address, int port,
     (void)address, (void)local_address, (void)port, (void)local_port;
     if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
         return CURL_PREREQFUNC_ABORT;
-    exchange->is_sent = true;
+    exchange->is_sent = exchange->has_reached = true;
     exchange->is_challenged = false;
     return CURL_PREREQFUNC_OK;
 }
@@ -273,13 +277,39 @@ static void method_set(CURL *curl, const struct request *request, curl_mime *mul
         curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
 }
 
+static void blob_set(CURL *curl, CURLoption option, struct bytes content)
+{
+    struct curl_blob blob = {(void *)(uintptr_t)content.data, content.size, CURL_BLOB_COPY};
+    curl_easy_setopt(curl, option, &blob);
+}
+
+/* libcurl reuses a connection or a TLS session only for a certificate with the same content. */
+static void route_set(CURL *curl, const struct route *route, struct curl_slist *target)
+{
+    curl_easy_setopt(curl, CURLOPT_CONNECT_TO, target);
+    /* The empty strings override the environment. */
+    curl_easy_setopt(curl, CURLOPT_PROXY, route->proxy != NULL ? route->proxy : "");
+    curl_easy_setopt(curl, CURLOPT_NOPROXY, "");
+    if (route->proxy != NULL) {
+        /* Without a tunnel, the proxy could resolve the host again, or respond in its place. */
+        curl_easy_setopt(curl, CURLOPT_HTTPPROXYTUNNEL, 1L);
+        curl_easy_setopt(curl, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+        curl_easy_setopt(curl, CURLOPT_PROXYUSERNAME, route->proxy_user);
+        curl_easy_setopt(curl, CURLOPT_PROXYPASSWORD, route->proxy_password);
+    }
+    if (route->certificate.size > 0) {
+        blob_set(curl, CURLOPT_SSLCERT_BLOB, route->certificate);
+        blob_set(curl, CURLOPT_SSLKEY_BLOB, route->key);
+        curl_easy_setopt(curl, CURLOPT_KEYPASSWD, ""); /* an encrypted key fails without a prompt */
+    }
+}
+
 static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist *headers)
 {
     const struct request *request = exchange->request;
     const char *authorities = getenv("SSL_CERT_FILE");
     curl_easy_setopt(curl, CURLOPT_URL, exchange->url.text);
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* it would judge addresses, and we could not */
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
     if (request->is_uninterruptible)
@@ -302,8 +332,10 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, exchange);
     curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, header_take);
     curl_easy_setopt(curl, CURLOPT_HEADERDATA, exchange);
-    if (authorities != NULL)
+    if (authorities != NULL) {
         curl_easy_setopt(curl, CURLOPT_CAINFO, authorities);
+        curl_easy_setopt(curl, CURLOPT_PROXY_CAINFO, authorities);
+    }
     if (request->user != NULL) {
         curl_easy_setopt(curl, CURLOPT_HTTPAUTH,
                          request->is_digest ? (long)CURLAUTH_DIGEST : (long)CURLAUTH_BASIC);
@@ -335,6 +367,11 @@ static enum pawl_error attend(struct exchange *exchange, struct client *client, 
     return PAWL_OK;
 }
 
+static bool is_blocked(const struct exchange *exchange)
+{
+    return exchange->blocked[0] != '\0' && !exchange->has_reached;
+}
+
 static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode code)
 {
     struct call *call = exchange->call;
@@ -342,12 +379,12 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
     const char *const place = request_place(call, exchange->request);
     const char *const why =
         exchange->trouble[0] != '\0' ? exchange->trouble : curl_easy_strerror(code);
-    if (exchange->blocked[0] != '\0' && !exchange->has_reached && exchange->is_unsealed)
+    if (is_blocked(exchange) && exchange->is_unsealed)
         return call_refuse(call, "authorization",
                            "%s is not asked without TLS; --allow and the name of its host have "
                            "it asked all the same",
                            place);
-    if (exchange->blocked[0] != '\0' && !exchange->has_reached)
+    if (is_blocked(exchange))
         return call_refuse(call, "authorization",
                            "%s is at %s, where this connector may not reach; its operator can "
                            "allow it (--allow)",
@@ -365,7 +402,8 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
                            method, place,
                            code == CURLE_ABORTED_BY_CALLBACK ? "it would have to be sent again"
                                                              : why);
-    return call_fail(call, "communication", "%s %s: %s", method, place, why);
+    return call_fail(call, "communication", "%s %s%s: %s", method, place,
+                     exchange->route.proxy != NULL ? " through the proxy" : "", why);
 }
 
 /* Seconds, or a date. */
@@ -406,19 +444,24 @@ static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char *
                : PAWL_OK;
 }
 
-/* *location_out: where the answer leads; NULL: nowhere. */
-static enum pawl_error ask(struct exchange *exchange, struct client *client, char **location_out)
+/* `target` is one of the route's. *location_out: where the answer leads; NULL: nowhere. */
+static enum pawl_error ask(struct exchange *exchange, struct client *client, const char *target,
+                           char **location_out)
 {
     CURLcode code = CURLE_OK;
     const struct request *request = exchange->request;
     struct curl_slist *headers = headers_make(request);
     curl_mime *multipart = request->part_count > 0 ? multipart_make(client->one, request) : NULL;
+    struct curl_slist *connect_to = target != NULL ? curl_slist_append(NULL, target) : NULL;
     options_set(client->one, exchange, headers);
+    route_set(client->one, &exchange->route, connect_to);
     method_set(client->one, request, multipart);
     enum pawl_error error = PAWL_E_NO_MEMORY;
     if (headers != NULL && (multipart != NULL || request->part_count == 0) &&
+        (connect_to != NULL || target == NULL) &&
         curl_multi_add_handle(client->many, client->one) == CURLM_OK) {
         error = attend(exchange, client, &code);
+        exchange->has_reached |= code == CURLE_COULDNT_RESOLVE_HOST; /* a retry may succeed */
         if (error == PAWL_OK && code != CURLE_OK)
             error = trouble_tell(exchange, code);
         if (exchange->is_too_large)
@@ -430,84 +473,41 @@ static enum pawl_error ask(struct exchange *exchange, struct client *client, cha
     curl_easy_reset(client->one);
     curl_mime_free(multipart);
     curl_slist_free_all(headers);
+    curl_slist_free_all(connect_to);
     return error;
 }
 
-/* ---- from one place to the next ---- */
-
-/* Keeps the headers that `is_dropped` does not select, in a new array. */
-static enum pawl_error headers_filter(struct call *call, struct request *request,
-                                      bool (*is_dropped)(const struct header *header))
+/* Tries the next target only while nothing has been sent. */
+static enum pawl_error targets_ask(struct exchange *exchange, struct client *client,
+                                   char **location_out)
 {
-    size_t kept = 0;
-    struct header *headers = arena_array(&call->arena, request->header_count + 1, sizeof *headers);
-    if (headers == NULL)
-        return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < request->header_count; i++)
-        if (!is_dropped(&request->headers[i]))
-            headers[kept++] = request->headers[i];
-    request->headers = headers;
-    request->header_count = request->header_capacity = kept;
-    return PAWL_OK;
-}
-
-static bool is_secret(const struct header *header)
-{
-    return header->is_secret;
-}
-
-static bool describes_body(const struct header *header)
-{
-    return strncasecmp(header->name, "content-", strlen("content-")) == 0;
-}
-
-/* What another host gets of a request. */
-static enum pawl_error strip(struct call *call, struct request *request)
-{
-    if (request->has_body)
-        return call_refuse(call, "communication",
-                           "%s %s is sent on to another host, which is not given its body",
-                           request->method, request_place(call, request));
-    request->user = request->password = NULL;
-    return headers_filter(call, request, is_secret);
-}
-
-/* RFC 9110, 15.4. Only 303 changes the method. After 301 or 302 it is unknown whether a POST was
- * processed: a GET could report success for a lost request, and a POST could repeat it. */
-static enum pawl_error method_change(struct call *call, struct request *request, long status,
-                                     const char *location)
-{
-    enum { SEE_OTHER = 303 };
-    if (status < SEE_OTHER && strcmp(request->method, "POST") == 0) {
-        (void)call_refuse(call, "communication",
-                          "POST %s answers %ld, a redirect to %s that is not followed for a POST; "
-                          "use that endpoint, or set 'redirect: true' to accept the response",
-                          request_place(call, request), status,
-                          request_place(call, &(struct request){.uri = location}));
-        call->problem.status = (uint32_t)status;
-        return PAWL_E_EXPRESSION;
+    const struct url *url = &exchange->url;
+    const struct destination destination = {.host = url->host,
+                                            .ascii_host = url->ascii_host,
+                                            .port = (uint16_t)strtoul(url->port, NULL, 10),
+                                            .is_tls = strcasecmp(url->scheme, "https") == 0};
+    struct route *route = &exchange->route;
+    TRY(route_plan(exchange->call, &destination, route));
+    if (route->target_count == 0) {
+        snprintf(exchange->blocked, sizeof exchange->blocked, "%s", route->blocked);
+        return trouble_tell(exchange, CURLE_COULDNT_CONNECT);
     }
-    if (status != SEE_OTHER || strcmp(request->method, "HEAD") == 0)
-        return PAWL_OK;
-    request->method = "GET";
-    request->has_body = false;
-    request->body = bytes_of(NULL, 0);
-    request->part_count = 0;
-    return headers_filter(call, request, describes_body);
+    enum pawl_error error = PAWL_E_EXPRESSION;
+    for (size_t i = 0; i < route->target_count && error == PAWL_E_EXPRESSION && !exchange->is_sent;
+         i++)
+        error = ask(exchange, client, route->targets[i], location_out);
+    return error;
 }
 
-static enum pawl_error follow(struct call *call, struct request *request, long status,
-                              const char *location)
+static enum http_result result_of(const struct exchange *exchange, enum pawl_error error)
 {
-    struct url from, to;
-    const bool stays = url_parse(&call->arena, NULL, request->uri, &from) &&
-                       url_parse(&call->arena, NULL, location, &to) && url_same_origin(&from, &to);
-    TRY(method_change(call, request, status, location));
-    if (!stays)
-        TRY(strip(call, request));
-    request->uri = location;
-    return PAWL_OK;
+    const long class = exchange->answer.status / 100;
+    if (error == PAWL_OK && class >= 2 && class <= 5)
+        return (enum http_result)(HTTP_RESULT_2XX + class - 2);
+    return is_blocked(exchange) ? HTTP_RESULT_BLOCKED : HTTP_RESULT_FAILED;
 }
+
+/* ---- from one place to the next ---- */
 
 static enum pawl_error ask_one(struct call *call, struct client *client,
                                const struct request *request, struct answer *answer_out,
@@ -518,7 +518,8 @@ static enum pawl_error ask_one(struct call *call, struct client *client,
     if (!url_parse(&call->arena, NULL, request->uri, &exchange.url))
         return trouble_tell(&exchange, CURLE_URL_MALFORMAT);
     exchange.is_unsealed = call->is_sealed && strcasecmp(exchange.url.scheme, "https") != 0;
-    const enum pawl_error error = ask(&exchange, client, location_out);
+    const enum pawl_error error = targets_ask(&exchange, client, location_out);
+    call->connector->http_results[result_of(&exchange, error)]++;
     buffer_done(&exchange.body);
     *answer_out = exchange.answer;
     /* 307, 308 and the error statuses report that the request was not carried out. */
@@ -549,7 +550,7 @@ enum pawl_error exchange_run(struct call *call, const struct request *given, boo
             error = call_refuse(call, "communication", "%s %s is sent on more than %d times",
                                 given->method, request_place(call, given), REDIRECTS_MAX);
         else
-            error = follow(call, &request, answer_out->status, location);
+            error = redirect_follow(call, &request, answer_out->status, location);
         if (error == PAWL_OK)
             error = ask_one(call, client, &request, answer_out, &location);
     }

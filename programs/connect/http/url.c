@@ -41,6 +41,9 @@ bool url_parse(struct arena *arena, const char *base, const char *reference, str
         const char *text = part_get(arena, parsed, CURLUPART_URL, 0);
         url_out->scheme = part_get(arena, parsed, CURLUPART_SCHEME, 0);
         url_out->host = part_get(arena, parsed, CURLUPART_HOST, 0);
+        url_out->ascii_host = part_get(arena, parsed, CURLUPART_HOST, CURLU_PUNYCODE);
+        if (url_out->ascii_host == NULL)
+            url_out->ascii_host = url_out->host;
         url_out->port = part_get(arena, parsed, CURLUPART_PORT, CURLU_DEFAULT_PORT);
         if (text != NULL && url_out->host != NULL)
             url_out->text = non_ascii_escape(arena, text);

@@ -8,6 +8,7 @@
 struct url {
     const char *text; /* normalized, with non-ASCII characters percent-encoded */
     const char *scheme, *host, *port;
+    const char *ascii_host; /* after IDNA */
 };
 
 /* Parses `reference`, relative to `base` unless that is NULL. Returns false if it is malformed. */

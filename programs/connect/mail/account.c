@@ -23,30 +23,6 @@ static enum pawl_error url_check(const struct document *document, struct bytes n
                                     "smtps://HOST:PORT for implicit TLS");
 }
 
-static enum pawl_error login_read(const struct document *document, const struct resource *resource,
-                                  struct mail_account *account)
-{
-    const struct bytes user = member_of(resource->settings, "user");
-    const struct bytes password = member_of(resource->settings, "password");
-    struct secret_source user_source;
-    const char *value;
-    if (user.size == 0 && password.size == 0)
-        return PAWL_OK;
-    TRY(document_require(document, resource->settings, resource->type, "user"));
-    TRY(document_require(document, resource->settings, resource->type, "password"));
-    if (value_kind_of(user) == VALUE_MAP)
-        TRY(secret_source_parse(document, user, "'user'", &user_source, &account->user));
-    else if (value_kind_of(user) == VALUE_STRING)
-        TRY(document_text(document, user, "user", &account->user));
-    else /* YAML reads 007 as 7 */
-        return document_fail(document, user,
-                             "'user' must be a quoted string, { file: PATH } or { env: NAME }");
-    if (value_kind_of(password) != VALUE_MAP)
-        return document_fail(document, password,
-                             "'password' must be { file: PATH } or { env: NAME }");
-    return secret_source_parse(document, password, "'password'", &account->password, &value);
-}
-
 enum pawl_error mail_account_read(const struct document *document, const struct resource *resource,
                                   struct mail_account *account_out)
 {
@@ -62,5 +38,6 @@ enum pawl_error mail_account_read(const struct document *document, const struct 
     const char *problem = mailbox_parse(bytes_string(from), document->arena, &account_out->from);
     if (problem != NULL)
         return document_fail(document, member_of(node, "from"), "'from' %s", problem);
-    return login_read(document, resource, account_out);
+    return secret_login_parse(document, node, resource->type, &account_out->user,
+                              &account_out->password);
 }

@@ -198,9 +198,8 @@ static void test_arguments_that_the_connector_rejects(void **state)
     rows_check(rows, sizeof rows / sizeof *rows);
 }
 
-#define ASYNCAPI(more)                                                                             \
-    THEN_B("call: asyncapi, with: { document: { endpoint: 'https://a' }, operation: o, " more " "  \
-           "}")
+#define DOCUMENT       "document: { endpoint: 'https://a' }"
+#define ASYNCAPI(more) THEN_B("call: asyncapi, with: { " DOCUMENT ", operation: o, " more " }")
 
 static void test_calls_that_no_connector_serves(void **state)
 {

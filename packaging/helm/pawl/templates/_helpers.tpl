@@ -176,6 +176,15 @@ spec:
     - { name: http, port: {{ index . 2 }}, targetPort: http }
 {{- end }}
 
+{{/* The component of a pawl namespace, which can have characters that a Kubernetes name cannot. */}}
+{{- define "pawl.connector" -}}
+{{- $name := regexReplaceAll "[^a-z0-9]+" (lower .) "-" | trunc 14 | trimAll "-" }}
+{{- if ne $name . }}
+{{- $name = print (trunc 9 $name | trimAll "-") "-" (sha256sum . | trunc 4) }}
+{{- end -}}
+connect-{{ $name }}
+{{- end }}
+
 {{- define "pawl.disruptionBudget" -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,10 +1,6 @@
 {{- $seen := list }}
 {{- range .Values.connectors }}
-{{- /* A pawl namespace can have characters that a Kubernetes name cannot. */}}
-{{- $name := regexReplaceAll "[^a-z0-9]+" (lower .namespace) "-" | trunc 14 | trimAll "-" }}
-{{- if ne $name .namespace }}
-{{- $name = print (trunc 9 $name | trimAll "-") "-" (sha256sum .namespace | trunc 4) }}
-{{- end }}
+{{- $component := include "pawl.connector" .namespace }}
 {{- if has .namespace $seen }}
 {{- fail (print "connectors lists the namespace " .namespace " twice; set replicas instead") }}
 {{- end }}
@@ -15,9 +11,10 @@
 {{- $checksum := dict "checksum/resources" (toYaml . | sha256sum) }}
 {{- $values = merge (dict "podAnnotations" $checksum) $values }}
 {{- end }}
-{{- $this := list $ (print "connect-" $name) $values }}
+{{- $this := list $ $component $values }}
 {{- $env := dict
   "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
+  "PAWL_CONNECT_LISTEN" "0.0.0.0:4787"
   "PAWL_CONNECT_NAMESPACE" .namespace
   "PAWL_CONNECT_TYPES" (.types | default (list "http" "openapi") | join ",") }}
 {{- with .allow }}{{ $_ := set $env "PAWL_CONNECT_ALLOW" (join "," .) }}{{ end }}
@@ -45,6 +42,9 @@ spec:
         - name: connector
           {{- include "pawl.container" (append $this $env) | nindent 10 }}
           command: [pawl, connect]
+          ports:
+            - { name: http, containerPort: 4787 }
+          {{- include "pawl.probes" (list "HTTP" "/readyz") | nindent 10 }}
           volumeMounts:
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
             {{- if .secrets }}
@@ -60,7 +60,7 @@ spec:
         - {{ include "pawl.secrets" (append $this list) | indent 10 | trim }}
         {{- if .resourceFile }}
         - name: resources
-          configMap: { name: {{ include "pawl.name" $ }}-connect-{{ $name }} }
+          configMap: { name: {{ include "pawl.name" $ }}-{{ $component }} }
         {{- end }}
         {{- with .resourceSecrets }}
         - name: resource-secrets
@@ -70,4 +70,6 @@ spec:
         - name: files
           secret: { secretName: {{ quote . }}, defaultMode: 288 }
         {{- end }}
+---
+{{ include "pawl.readerService" (list $ $component 4787) }}
 {{- end }}

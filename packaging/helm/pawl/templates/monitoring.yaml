@@ -1,6 +1,10 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- range $component := list "node" "gateway" "stats" "traces" "kafka" }}
-{{- $values := get $.Values $component }}
+{{- $components := list "node" "gateway" "stats" "traces" "kafka" }}
+{{- range .Values.connectors }}
+{{- $components = append $components (include "pawl.connector" .namespace) }}
+{{- end }}
+{{- range $component := $components }}
+{{- $values := get $.Values $component | default dict }}
 {{- if dig "enabled" true $values }}
 ---
 apiVersion: monitoring.coreos.com/v1

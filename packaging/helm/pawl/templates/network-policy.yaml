@@ -14,6 +14,9 @@
   "stats" (list (list 4781 $from.gateway) (list 4781 $policy.monitoring))
   "traces" (list (list 4782 $policy.monitoring))
   "kafka" (list (list 4783 $policy.monitoring)) }}
+{{- range .Values.connectors }}
+{{- $_ := set $rules (include "pawl.connector" .namespace) (list (list 4787 $policy.monitoring)) }}
+{{- end }}
 {{- /* The gateway serves metrics on its only port, which an empty list must not open to all. */}}
 {{- with $policy.monitoring }}
 {{- $_ := set $rules "gateway" (append $rules.gateway (list 4780 .)) }}
@@ -25,7 +28,7 @@ spec:
   podSelector: {{ toJson $own.podSelector }}
   policyTypes: [Ingress]
 {{- range $component, $pairs := $rules }}
-{{- if dig "enabled" true (get $.Values $component) }}
+{{- if dig "enabled" true (get $.Values $component | default dict) }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
