@@ -112,6 +112,8 @@ def case_lint_warns_and_rejects_nothing(test):
             (undone(plain, barred), None), (undone({'call': 'step'}, {'call': 'undo'}), None),
             ({'call': 'sql.mine', 'with': {'query': '${ .n }', 'statements': 7}}, None),
             ({**spliced, 'call': 'sqlite.mine'}, None),
+            ({'call': 'sql.a', 'with': {'copy': {'query': 'table t${ .n }'}}}, 'is run as SQL'),
+            ({'call': 'sql.a', 'with': {'copy': {'parameters': ['${ .n }']}}}, None),
             (spliced, "'${ .n }' is run as SQL"), (undone(plain, spliced), 'is run as SQL'),
             ({**spliced, 'call': 'step'}, 'is run as SQL'), (barred, "'barrier' belongs"),
             (undone(sql_task('select 1', resource='crm'), barred), 'the same resource, sql.shop'),

@@ -35,27 +35,35 @@ static struct bytes argument_of(const struct compile *compile, struct bytes call
     return node;
 }
 
+static enum pawl_error text_check(struct compile *compile, struct bytes map, const char *key)
+{
+    const struct bytes sql = value_map_string(map, bytes_string(key));
+    size_t begin, end;
+    if (sql.size == 0 || !text_expression_find(sql, 0, &begin, &end))
+        return PAWL_OK;
+    const struct bytes expression = bytes_of(sql.data + begin, end - begin);
+    TRY(compile_warn(compile, part_of(map, key),
+                     "the value of '%.*s' is run as SQL, which allows injection; pass it in "
+                     "'parameters'",
+                     TEXT_OF(expression)));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
 static enum pawl_error statements_check(struct compile *compile, struct bytes call)
 {
     const struct bytes list = part_of(part_of(call, "with"), "statements");
+    const struct bytes copy = part_of(part_of(call, "with"), "copy");
     for (int i = 0; i < FUNCTION_CHAIN_MAX && function_of(compile, call).size > 0; i++)
         call = function_of(compile, call);
-    if (!is_sql(value_map_string(call, BYTES_LITERAL("call"))) ||
-        value_kind_of(list) != VALUE_ARRAY)
+    if (!is_sql(value_map_string(call, BYTES_LITERAL("call"))))
+        return PAWL_OK;
+    TRY(text_check(compile, copy, "query"));
+    if (value_kind_of(list) != VALUE_ARRAY)
         return PAWL_OK;
     struct bytes statement;
-    for (struct node_elements all = node_elements_of(list); node_element_next(&all, &statement);) {
-        const struct bytes sql = value_map_string(statement, BYTES_LITERAL("sql"));
-        size_t begin, end;
-        if (sql.size == 0 || !text_expression_find(sql, 0, &begin, &end))
-            continue;
-        const struct bytes expression = bytes_of(sql.data + begin, end - begin);
-        TRY(compile_warn(compile, part_of(statement, "sql"),
-                         "the value of '%.*s' is run as SQL, which allows injection; pass it in "
-                         "'parameters'",
-                         TEXT_OF(expression)));
-        compile_mark_pedantic(compile);
-    }
+    for (struct node_elements all = node_elements_of(list); node_element_next(&all, &statement);)
+        TRY(text_check(compile, statement, "sql"));
     return PAWL_OK;
 }
 
