@@ -231,6 +231,22 @@ groups:
         annotations:
           summary: The collector has rejected spans
           runbook: docs/operating/alerts.md#pawlspansrejected
+      - alert: PawlOutboxStalled
+        expr: |
+          max by (cluster, resource) (pawl_sql_outbox_oldest_seconds) > 300
+          or max by (cluster, resource) (pawl_sql_outbox_up) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Rows in the outbox of {{ $labels.resource }} are not being delivered
+          runbook: docs/operating/alerts.md#pawloutboxstalled
+      - alert: PawlOutboxRowsRejected
+        expr: |
+          max by (cluster, resource) (pawl_sql_outbox_rejected_rows) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The outbox of {{ $labels.resource }} has rejected rows
+          runbook: docs/operating/alerts.md#pawloutboxrowsrejected
       - alert: PawlKafkaLag
         expr: |
           sum by (cluster, topic) (max by (cluster, topic, partition) (pawl_kafka_consumer_lag))

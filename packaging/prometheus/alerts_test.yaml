@@ -289,6 +289,26 @@ tests:
           - {labels: '{alertname="PawlKafkaRecordsLost", topic="expired"}', value: 1}
           - {labels: '{alertname="PawlKafkaRecordsLost", topic="recreated"}', value: 1}
 
+  - name: outboxes are stalled, unreadable, and have rejected rows
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x30}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x30}
+      - {series: 'pawl_sql_outbox_oldest_seconds{resource="old"}', values: 0+60x30}
+      - {series: 'pawl_sql_outbox_oldest_seconds{resource="busy"}', values: 300x30}
+      - {series: 'pawl_sql_outbox_up{resource="missing"}', values: 0x30}
+      - {series: 'pawl_sql_outbox_up{resource="busy", instance="a"}', values: 0x30}
+      - {series: 'pawl_sql_outbox_up{resource="busy", instance="b"}', values: 1x30}
+      - {series: 'pawl_sql_outbox_rejected_rows{resource="bad"}', values: 1x30}
+      - {series: 'pawl_sql_outbox_rejected_rows{resource="busy"}', values: 1x10 0x20}
+    promql_expr_test:
+      - expr: count by (alertname, resource) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PawlOutboxStalled", resource="old"}', value: 1}
+          - {labels: '{alertname="PawlOutboxStalled", resource="missing"}', value: 1}
+          - {labels: '{alertname="PawlOutboxRowsRejected", resource="bad"}', value: 1}
+
   - name: a reader counts a gap and a dead letter before its first scrape
     interval: 1m
     input_series:

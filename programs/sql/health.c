@@ -71,6 +71,12 @@ static bool is_ready(void *self, struct pawl_diag *problem_out)
     pthread_mutex_lock(&health->mutex);
     *problem_out = health->problem;
     pthread_mutex_unlock(&health->mutex);
+    for (size_t i = 0; i < health->service->outbox_count && problem_out->text[0] == '\0'; i++) {
+        const struct outbox *outbox = health->service->outboxes[i];
+        if (outbox->metrics[OUTBOX_UP] == 0)
+            (void)diag_fail(problem_out, PAWL_E_IO, "%s: cannot use pawl_outbox; see the log",
+                            outbox->pool->name);
+    }
     return problem_out->text[0] == '\0';
 }
 
@@ -101,6 +107,7 @@ static void metrics_write(void *self, struct buffer *out)
     for (const struct database *at = first; at < end; at++)
         prometheus_sample(out, "pawl_sql_transaction_retries_total",
                           LABELS("resource", at->pool.name), (double)at->restarts);
+    outbox_metrics_write(service->outboxes, service->outbox_count, out);
 }
 
 enum pawl_error health_open(struct health *health, struct service *service, struct pawl *pawl,

@@ -8,11 +8,12 @@
 #include "programs/common/exec/sql_command.h"
 #include "programs/common/shell/environment.h"
 #include "programs/sql/health.h"
+#include "programs/sql/outbox/table.h"
 #include "programs/sql/steps/keys.h"
 #include "programs/sql/worker.h"
 #include "runtime/variables.h"
 
-enum { CONCURRENCY = 64, REQUEST_TIMEOUT_MS = 3000 };
+enum { CONCURRENCY = 64, REQUEST_TIMEOUT_MS = 3000, SCHEMA_BYTES = 4096 };
 
 static struct service service = {.running = RUNNING_LIST_EMPTY};
 static struct health health;
@@ -26,7 +27,9 @@ static enum exit_code schema_print(const struct arguments *arguments)
         (void)error_print(arguments, PAWL_E_INVALID, "expected postgresql, mariadb or mysql", NULL);
         return EXIT_USAGE;
     }
-    const char *schema = key_statements[is_mariadb ? DIALECT_MARIADB : DIALECT_POSTGRESQL].schema;
+    const enum dialect dialect = is_mariadb ? DIALECT_MARIADB : DIALECT_POSTGRESQL;
+    char schema[SCHEMA_BYTES];
+    snprintf(schema, sizeof schema, "%s%s", key_statements[dialect].schema, table_schema(dialect));
     struct buffer value = {0};
     pack_map(&value, 1);
     pack_pair_string(&value, "sql", bytes_string(schema));
@@ -48,7 +51,11 @@ static enum pawl_error database_add(struct bytes type, struct pawl_diag *diag)
             continue;
         if (service_find(&service, at->type) != NULL)
             return PAWL_OK;
-        TRY(pool_read(&resources->document, at, &service.databases[service.count].pool));
+        struct pool *pool = &service.databases[service.count].pool;
+        struct outbox **outbox = &service.outboxes[service.outbox_count];
+        TRY(pool_read(&resources->document, at, pool));
+        TRY(outbox_read(&resources->document, at, pool, outbox));
+        service.outbox_count += *outbox != NULL;
         service.types[service.count++] = at->type;
         return PAWL_OK;
     }
@@ -100,6 +107,8 @@ static enum pawl_error parts_open(const struct arguments *arguments, struct pawl
     TRY(pawl_open(&options, &handle, diag));
     for (size_t i = 0; i < service.count; i++)
         TRY(pool_open(&service.databases[i].pool));
+    for (size_t i = 0; i < service.outbox_count; i++)
+        TRY(outbox_open(service.outboxes[i], options, diag));
     if (listen == NULL)
         listen = SQL_ADDRESS;
     return health_open(&health, &service, handle, strcmp(listen, "none") != 0 ? listen : NULL,
@@ -108,7 +117,11 @@ static enum pawl_error parts_open(const struct arguments *arguments, struct pawl
 
 static void parts_close(void)
 {
+    for (size_t i = 0; i < service.outbox_count; i++)
+        outbox_stop(service.outboxes[i]);
     health_close(&health);
+    for (size_t i = 0; i < service.outbox_count; i++)
+        outbox_close(service.outboxes[i]);
     for (size_t i = 0; i < service.count; i++)
         pool_close(&service.databases[i].pool);
     pawl_close(handle);

@@ -3,6 +3,7 @@
 #define PAWL_SQL_SERVICE_H
 
 #include "programs/common/exec/running.h"
+#include "programs/sql/outbox/outbox.h"
 #include "programs/sql/steps/transaction.h"
 
 struct database {
@@ -17,6 +18,8 @@ struct service {
     struct database databases[RESOURCES_MAX];
     const char *types[RESOURCES_MAX + 1]; /* of the databases, and NULL */
     size_t count;
+    struct outbox *outboxes[RESOURCES_MAX];
+    size_t outbox_count;
     struct running_list running;
 };
 

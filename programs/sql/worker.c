@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "programs/sql/copy/copy.h"
 #include "programs/sql/service.h"
 #include "programs/sql/steps/statements.h"
 
@@ -44,6 +45,20 @@ static void failure_report(struct pawl_task *task, const struct failure *failure
     (void)pawl_task_fail_as(task, &problem, NULL);
 }
 
+static struct pool *pool_find(void *service, const char *type)
+{
+    struct database *database = service_find(service, type);
+    return database != NULL ? &database->pool : NULL;
+}
+
+static bool arguments_read(struct service *service, struct bytes arguments, struct arena *arena,
+                           struct transaction *transaction)
+{
+    return copy_is_requested(arguments)
+               ? copy_read(arguments, pool_find, service, arena, transaction)
+               : statements_read(arguments, arena, transaction);
+}
+
 enum pawl_task_state step_handle(struct pawl_task *task, void *user)
 {
     struct service *service = user;
@@ -60,9 +75,10 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
         (void)pawl_task_fail(task, "communication", 0, "no file descriptor is left", false);
         return PAWL_TASK_DONE;
     }
-    const enum step_outcome outcome = statements_read(bytes_of(input, size), &arena, &transaction)
-                                          ? transaction_run(&transaction, &result)
-                                          : OUTCOME_FAILED;
+    const enum step_outcome outcome =
+        arguments_read(service, bytes_of(input, size), &arena, &transaction)
+            ? transaction_run(&transaction, &result)
+            : OUTCOME_FAILED;
     running_end(&service->running, &running);
     database->steps[outcome]++;
     database->restarts += transaction.restarts;

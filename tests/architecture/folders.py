@@ -24,7 +24,7 @@ ORDER = {
     "programs/cli": "workflow definition admin .",
     "programs/connect": "call route http openapi mail .",
     "programs/kafka": "config records .",
-    "programs/sql": "database steps .",
+    "programs/sql": "database steps copy outbox .",
     "programs/gateway": "base openapi callers http routes workers authoring service .",
 }
 

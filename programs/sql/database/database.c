@@ -33,6 +33,20 @@ void connection_close(struct connection *connection)
     connection->driver->close(connection);
 }
 
+bool connection_explain(struct connection *connection, struct failure *failure)
+{
+    const int interruption = connection->interruption;
+    if (interruption == FAILURE_TIMEOUT)
+        (void)failure_set_state(failure, "57014", "the transaction exceeded its timeout of %u ms",
+                                connection->timeout_ms);
+    else if (interruption == FAILURE_CANCELLED)
+        (void)failure_set(failure, FAILURE_CANCELLED, "the step was cancelled");
+    else if (interruption == 0 && connection->is_broken)
+        failure->kind = FAILURE_CONNECTION;
+    connection->is_broken |= interruption != 0 || failure->kind == FAILURE_CONNECTION;
+    return false;
+}
+
 bool connection_run(struct connection *connection, struct batch *batch, struct failure *failure)
 {
     connection->is_in_transaction |= batch->begins;
@@ -45,16 +59,7 @@ bool connection_run(struct connection *connection, struct batch *batch, struct f
     /* After a failover, this server may be a replica, and the name may lead to another one. */
     if (strcmp(failure->sqlstate, "25006") == 0 && !batch->is_read_only)
         failure->kind = FAILURE_CONNECTION;
-    const int interruption = connection->interruption;
-    if (interruption == FAILURE_TIMEOUT)
-        (void)failure_set_state(failure, "57014", "the transaction exceeded its timeout of %u ms",
-                                connection->timeout_ms);
-    else if (interruption == FAILURE_CANCELLED)
-        (void)failure_set(failure, FAILURE_CANCELLED, "the step was cancelled");
-    else if (interruption == 0 && connection->is_broken)
-        failure->kind = FAILURE_CONNECTION;
-    connection->is_broken |= interruption != 0 || failure->kind == FAILURE_CONNECTION;
-    return false;
+    return connection_explain(connection, failure);
 }
 
 bool connection_rollback(struct connection *connection, struct failure *failure)

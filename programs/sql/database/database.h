@@ -29,10 +29,15 @@ struct parameter {
     enum parameter_type type;
 };
 
+struct cell;
+
 struct statement {
     const char *sql; /* with the dialect's placeholders: $1 or ? */
     const struct parameter *parameters;
     size_t parameter_count;
+    /* Only in PostgreSQL, and optional: takes each row instead of `rows`, as the server's text. */
+    bool (*row_take)(void *user, const struct cell *cells, size_t count, struct failure *failure);
+    void *user;
 
     /* The result. It starts zeroed, and the caller frees `rows`. */
     struct buffer rows; /* `returned` maps, from column names to values */

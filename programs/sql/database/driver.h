@@ -9,6 +9,12 @@
 
 extern const struct driver postgresql_driver, mariadb_driver;
 
+/* Returns libpq's PGconn. */
+struct pg_conn *postgresql_handle(const struct connection *connection);
+
+/* Corrects a driver's failure for an interruption or a lost connection. Returns false. */
+bool connection_explain(struct connection *connection, struct failure *failure);
+
 /* Ends the current call, and makes the connection unusable. Any thread may call this. */
 static inline void connection_interrupt(struct connection *connection, enum failure_kind reason)
 {

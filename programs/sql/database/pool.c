@@ -48,7 +48,8 @@ enum pawl_error pool_read(const struct document *document, const struct resource
     int64_t count = CONNECTIONS_DEFAULT, us = TIMEOUT_MS_DEFAULT * INT64_C(1000);
     struct bytes text;
     *pool_out = (struct pool){.name = resource->type};
-    TRY(document_keys(document, node, resource->type, NAMES("url", "connections", "timeout")));
+    TRY(document_keys(document, node, resource->type,
+                      NAMES("url", "connections", "timeout", "outbox")));
     TRY(document_require(document, node, resource->type, "url"));
     if (connections.size > 0 &&
         (!value_integer(connections, &count) || count < 1 || count > CONNECTIONS_LIMIT))

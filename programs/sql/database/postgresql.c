@@ -97,6 +97,11 @@ static struct connection *postgresql_open(const struct database_url *address,
     return &self->connection;
 }
 
+PGconn *postgresql_handle(const struct connection *connection)
+{
+    return ((const struct postgresql *)connection)->handle;
+}
+
 static void *cancel_send(void *cancel)
 {
     char ignored[256];
@@ -166,14 +171,14 @@ static enum cell_kind kind_of(Oid type)
     }
 }
 
-static bool cell_read(const PGresult *result, int row, int column, struct cell *cell)
+static bool cell_read(const PGresult *result, int row, int column, bool is_raw, struct cell *cell)
 {
     char *text = PQgetvalue(result, row, column);
     *cell = (struct cell){PQfname(result, column), kind_of(PQftype(result, column)), {0}};
     if (PQgetisnull(result, row, column))
         return true;
     cell->text = bytes_of(text, (size_t)PQgetlength(result, row, column));
-    if (cell->kind != CELL_BYTES)
+    if (is_raw || cell->kind != CELL_BYTES)
         return true;
     uint8_t *bytes = PQunescapeBytea(cell->text.data, &cell->text.size);
     if (bytes == NULL)
@@ -187,14 +192,19 @@ static bool rows_take(struct pipeline *pipeline, const PGresult *result,
                       struct statement *statement)
 {
     const int columns = PQnfields(result);
+    const bool is_raw = statement->row_take != NULL;
     for (int row = 0; row < PQntuples(result); row++) {
         if (statement->returned == 0)
             pipeline->cells =
                 arena_array(&pipeline->connection->arena, columns + 1, sizeof(struct cell));
         for (int i = 0; i < columns; i++)
-            if (pipeline->cells == NULL || !cell_read(result, row, i, &pipeline->cells[i]))
+            if (pipeline->cells == NULL || !cell_read(result, row, i, is_raw, &pipeline->cells[i]))
                 return failure_no_memory(pipeline->failure);
-        if (!row_append(pipeline->batch, statement, pipeline->cells, columns, pipeline->failure))
+        statement->returned += is_raw;
+        if (is_raw
+                ? !statement->row_take(statement->user, pipeline->cells, columns, pipeline->failure)
+                : !row_append(pipeline->batch, statement, pipeline->cells, columns,
+                              pipeline->failure))
             return false;
     }
     return true;
@@ -399,7 +409,7 @@ static bool postgresql_run(struct connection *connection, struct batch *batch,
                            struct failure *failure)
 {
     struct pipeline pipeline = {.connection = connection,
-                                .handle = ((struct postgresql *)connection)->handle,
+                                .handle = postgresql_handle(connection),
                                 .batch = batch,
                                 .failure = failure};
     PGresult *commit;

@@ -73,8 +73,8 @@ static size_t word_find(struct bytes word, const char *const *words)
     return i;
 }
 
-static bool keys_check(struct bytes map, const char *const *keys, const char *expected,
-                       struct failure *failure)
+bool keys_check(struct bytes map, const char *const *keys, const char *expected,
+                struct failure *failure)
 {
     struct node_pair pair;
     if (value_kind_of(map) != VALUE_MAP)
@@ -100,8 +100,8 @@ static bool list_read(struct bytes map, const char *key, size_t count_max,
                        count_max);
 }
 
-static bool parameters_read(struct bytes node, struct arena *arena, struct statement *statement,
-                            struct failure *failure)
+bool parameters_read(struct bytes node, struct arena *arena, struct statement *statement,
+                     struct failure *failure)
 {
     /* In the order of enum parameter_type. */
     const char *const *names = NAMES("auto", "text", "bytes", "decimal", "json", "timestamp");

@@ -64,7 +64,7 @@ bool transaction_execute(struct transaction *transaction, struct statement *stat
     struct statement *list[STATEMENTS_MAX + 1];
     struct keyed claim;
     const size_t first = !transaction->has_begun && !transaction->is_read_only;
-    struct batch batch = {.begins = !transaction->has_begun,
+    struct batch batch = {.begins = !transaction->connection->is_in_transaction,
                           .is_read_only = transaction->is_read_only,
                           .statements = list,
                           .count = first + count};

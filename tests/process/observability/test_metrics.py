@@ -259,6 +259,8 @@ def case_dashboards_and_alerts_in_prometheus(test):
     for text in (*(get(address, '/metrics')[1] for address in readers), leader.metrics()):
         subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True, check=True)
     used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
+    # Other cases check these, with their programs running.
+    used = {name for name in used if not name.startswith('pawl_sql_')}
     assert used - set(prometheus.ask('label/__name__/values')) == set()
 
     for node in cluster.running():

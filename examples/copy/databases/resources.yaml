@@ -1,0 +1,3 @@
+sql:
+  crm: { url: { env: CRM_URL } }
+  shipping: { url: { env: SHIPPING_URL } }

@@ -1,0 +1,1 @@
+create table recipients (id bigint primary key, name text not null, address jsonb);

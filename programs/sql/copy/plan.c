@@ -1,0 +1,263 @@
+#include "programs/sql/copy/plan.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+#include "programs/sql/steps/statements.h"
+
+enum { ROWS_DEFAULT = 10000, ROWS_LIMIT = 1000000, TYPE_BYTES = 128 };
+
+#define STAGE "pg_temp.pawl_copy_batch"
+
+size_t name_find(const char *const *names, size_t count, const char *name)
+{
+    size_t i = 0;
+    while (i < count && strcmp(names[i], name) != 0)
+        i++;
+    return i;
+}
+
+/* ---- SQL text ---- */
+
+static void sql_append(struct buffer *sql, const char *text)
+{
+    buffer_append(sql, text, strlen(text));
+}
+
+static void number_append(struct buffer *sql, const char *prefix, size_t number)
+{
+    char digits[24];
+    snprintf(digits, sizeof digits, "%zu", number);
+    sql_append(sql, prefix);
+    sql_append(sql, digits);
+}
+
+static void name_append(struct buffer *sql, const char *prefix, const char *name)
+{
+    sql_append(sql, prefix);
+    sql_append(sql, "\"");
+    for (; *name != '\0'; name++)
+        buffer_append(sql, *name == '"' ? "\"\"" : name, *name == '"' ? 2 : 1);
+    sql_append(sql, "\"");
+}
+
+static void names_append(struct buffer *sql, const char *prefix, const char *const *names,
+                         size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        name_append(sql, i == 0 ? prefix : ", ", names[i]);
+}
+
+/* Moves the text to the arena. */
+static bool sql_take(struct buffer *sql, struct arena *arena, const char **text_out,
+                     struct failure *failure)
+{
+    *text_out = sql->is_failed ? NULL : arena_string(arena, buffer_bytes(sql));
+    buffer_done(sql);
+    return *text_out != NULL || failure_no_memory(failure);
+}
+
+/* ---- the source ---- */
+
+static void query_append(struct buffer *sql, const char *query)
+{
+    size_t size = strlen(query);
+    while (size > 0 && (isspace((unsigned char)query[size - 1]) || query[size - 1] == ';'))
+        size--;
+    sql_append(sql, " from (");
+    buffer_append(sql, query, size);
+    sql_append(sql, "\n) as query"); /* the query may end in a comment */
+}
+
+/* A comparison of rows is null if a column is null and all columns before it are equal. An index
+ * on the key finds those rows. `first` is the number of the placeholder for the first column. */
+static void hidden_write(const struct plan *plan, const char *query, size_t first,
+                         struct buffer *sql)
+{
+    sql_append(sql, "select count(*) as n");
+    query_append(sql, query);
+    for (size_t i = 0; i < plan->key.count; i++) {
+        name_append(sql, i == 0 ? " where " : " or ", plan->key.at[i]);
+        sql_append(sql, " is null");
+        for (size_t j = 0; j < i; j++) {
+            name_append(sql, " and ", plan->key.at[j]);
+            number_append(sql, " = $", first + j);
+        }
+    }
+}
+
+/* The source compares the keys, because values with different text can be equal: 1.0 and 1.00. */
+static void read_write(const struct plan *plan, const char *query, size_t first, struct buffer *sql)
+{
+    const struct names *key = &plan->key;
+    names_append(sql, "select *, rank() over (order by ", key->at, key->count);
+    sql_append(sql, ") as pawl_rank from (select *");
+    query_append(sql, query);
+    if (value_kind_of(plan->after) != VALUE_NULL) {
+        names_append(sql, " where (", key->at, key->count);
+        for (size_t i = 0; i < key->count; i++)
+            number_append(sql, i == 0 ? ") > ($" : ", $", first + i);
+        sql_append(sql, ")");
+    }
+    names_append(sql, " order by ", key->at, key->count);
+    number_append(sql, " limit ", plan->rows_max + 1);
+    names_append(sql, ") as batch order by ", key->at, key->count);
+}
+
+/* Appends the values of `after` to the parameters of the query. */
+static bool after_bind(struct plan *plan, struct arena *arena, struct failure *failure)
+{
+    struct statement *read = &plan->read;
+    struct parameter *all =
+        arena_array(arena, read->parameter_count + plan->key.count, sizeof *all);
+    if (all == NULL)
+        return failure_no_memory(failure);
+    memcpy(all, read->parameters, read->parameter_count * sizeof *all);
+    read->parameters = all;
+    struct node_elements values = {0};
+    if (value_kind_of(plan->after) == VALUE_ARRAY)
+        values = node_elements_of(plan->after);
+    bool is_valid = values.left == plan->key.count;
+    for (struct bytes value; is_valid && node_element_next(&values, &value);) {
+        is_valid = value_kind_of(value) != VALUE_NULL;
+        all[read->parameter_count++] = (struct parameter){value, PARAMETER_TEXT};
+    }
+    return is_valid || failure_set(failure, FAILURE_INVALID,
+                                   "'after' must be null, or a list with one value that is not "
+                                   "null for each column of 'key'");
+}
+
+static bool reads_write(struct plan *plan, const char *query, struct arena *arena,
+                        struct failure *failure)
+{
+    const size_t first = plan->read.parameter_count + 1;
+    struct buffer sql = {0};
+    read_write(plan, query, first, &sql);
+    if (!sql_take(&sql, arena, &plan->read.sql, failure))
+        return false;
+    if (value_kind_of(plan->after) == VALUE_NULL)
+        return true;
+    if (!after_bind(plan, arena, failure))
+        return false;
+    plan->hidden.parameters = plan->read.parameters;
+    plan->hidden.parameter_count = plan->read.parameter_count - 1;
+    hidden_write(plan, query, first, &sql);
+    return sql_take(&sql, arena, &plan->hidden.sql, failure);
+}
+
+/* ---- the target ---- */
+
+static void table_append(struct buffer *sql, const char *prefix, const struct plan *plan)
+{
+    if (plan->schema != NULL)
+        name_append(sql, prefix, plan->schema);
+    name_append(sql, plan->schema != NULL ? "." : prefix, plan->table);
+}
+
+static void conflict_append(struct buffer *sql, const struct names *upsert,
+                            const char *const *columns, size_t count)
+{
+    size_t updated = 0;
+    names_append(sql, " on conflict (", upsert->at, upsert->count);
+    for (size_t i = 0; i < count; i++) {
+        if (name_find(upsert->at, upsert->count, columns[i]) < upsert->count)
+            continue;
+        name_append(sql, updated++ == 0 ? ") do update set " : ", ", columns[i]);
+        name_append(sql, " = excluded.", columns[i]);
+    }
+    sql_append(sql, updated == 0 ? ") do nothing" : "");
+}
+
+bool plan_writes(const struct plan *plan, const char *const *columns, size_t count,
+                 struct arena *arena, struct writes *writes_out, struct failure *failure)
+{
+    struct buffer sql = {0};
+    writes_out->load = "copy " STAGE " from stdin";
+    names_append(&sql, "create temporary table " STAGE " on commit drop as select ", columns,
+                 count);
+    table_append(&sql, " from ", plan);
+    sql_append(&sql, " with no data");
+    if (!sql_take(&sql, arena, &writes_out->stage, failure))
+        return false;
+    table_append(&sql, "insert into ", plan);
+    names_append(&sql, " as target (", columns, count);
+    sql_append(&sql, ") overriding system value select * from " STAGE);
+    if (plan->upsert.count > 0)
+        conflict_append(&sql, &plan->upsert, columns, count);
+    return sql_take(&sql, arena, &writes_out->merge, failure);
+}
+
+/* ---- arguments ---- */
+
+static bool text_read(struct bytes node, const char *what, struct arena *arena,
+                      const char **text_out, struct failure *failure)
+{
+    struct bytes text;
+    if (!value_string(node, &text) || text.size == 0 || memchr(text.data, 0, text.size) != NULL)
+        return failure_set(failure, FAILURE_INVALID, "%s must be a string that is not empty", what);
+    return (*text_out = arena_string(arena, text)) != NULL || failure_no_memory(failure);
+}
+
+static bool names_read(struct bytes map, const char *key, struct arena *arena,
+                       struct names *names_out, struct failure *failure)
+{
+    struct node_elements all = {0};
+    if (value_kind_of(member_of(map, key)) == VALUE_ARRAY)
+        all = node_elements_of(member_of(map, key));
+    if (all.left == 0 || all.left > KEY_COLUMNS_MAX)
+        return failure_set(failure, FAILURE_INVALID,
+                           "'%s' must be a list of 1 to %d columns, such as [id]", key,
+                           KEY_COLUMNS_MAX);
+    for (struct bytes name; node_element_next(&all, &name);)
+        if (!text_read(name, "a column", arena, &names_out->at[names_out->count++], failure))
+            return false;
+    return true;
+}
+
+static bool source_read(struct bytes copy, struct arena *arena, struct plan *plan,
+                        struct failure *failure)
+{
+    const struct bytes rows = member_of(copy, "rows");
+    const char *from = "", *query = "";
+    int64_t count = ROWS_DEFAULT;
+    if (!keys_check(copy, NAMES("from", "query", "parameters", "types", "key", "rows"),
+                    "from, query, parameters, types, key and rows", failure) ||
+        !text_read(member_of(copy, "from"), "'from'", arena, &from, failure) ||
+        !text_read(member_of(copy, "query"), "'query'", arena, &query, failure) ||
+        !parameters_read(copy, arena, &plan->read, failure) ||
+        !names_read(copy, "key", arena, &plan->key, failure))
+        return failure_prefix(failure, "copy");
+    if (rows.size > 0 && (!value_integer(rows, &count) || count < 1 || count > ROWS_LIMIT))
+        return failure_set(failure, FAILURE_INVALID, "copy: 'rows' must be a number from 1 to %d",
+                           ROWS_LIMIT);
+    plan->rows_max = (uint32_t)count;
+    char *type = arena_alloc(arena, TYPE_BYTES);
+    if (type == NULL)
+        return failure_no_memory(failure);
+    snprintf(type, TYPE_BYTES, "sql.%s", from);
+    plan->source = type;
+    return reads_write(plan, query, arena, failure);
+}
+
+static bool target_read(struct bytes into, struct arena *arena, struct plan *plan,
+                        struct failure *failure)
+{
+    const struct bytes schema = member_of(into, "schema");
+    return (keys_check(into, NAMES("table", "schema", "upsert"), "table, schema and upsert",
+                       failure) &&
+            text_read(member_of(into, "table"), "'table'", arena, &plan->table, failure) &&
+            (schema.size == 0 || text_read(schema, "'schema'", arena, &plan->schema, failure)) &&
+            (member_of(into, "upsert").size == 0 ||
+             names_read(into, "upsert", arena, &plan->upsert, failure))) ||
+           failure_prefix(failure, "into");
+}
+
+bool plan_read(struct bytes arguments, struct arena *arena, struct plan *plan_out,
+               struct failure *failure)
+{
+    const struct bytes after = member_of(arguments, "after");
+    *plan_out = (struct plan){.after = after.size > 0 ? after : value_null};
+    return keys_check(arguments, NAMES("copy", "into", "after"), "copy, into and after", failure) &&
+           source_read(member_of(arguments, "copy"), arena, plan_out, failure) &&
+           target_read(member_of(arguments, "into"), arena, plan_out, failure);
+}

@@ -1,0 +1,120 @@
+#include "programs/sql/outbox/delivery.h"
+
+#include "runtime/clock.h"
+
+enum { IN_FLIGHT_MAX = 64 };
+
+static const char *workflow_of(const struct row *row)
+{
+    return row->state == ROW_REJECTED ? NULL : row->request.start.workflow_id;
+}
+
+static const struct row *previous_find(const struct row *first, const struct row *row)
+{
+    const char *workflow = workflow_of(row);
+    while (workflow != NULL && row > first)
+        if (workflow_of(--row) != NULL && strcmp(workflow_of(row), workflow) == 0)
+            return row;
+    return NULL;
+}
+
+void delivery_begin(struct delivery *delivery, struct row *rows, size_t count)
+{
+    const struct waiting *waiting = delivery->waiting, *end = waiting + delivery->waiting_count;
+    delivery->rows = rows;
+    delivery->count = count;
+    for (struct row *row = rows; row < rows + count; row++) {
+        row->previous = previous_find(rows, row);
+        while (waiting < end && waiting->seq < row->seq)
+            waiting++;
+        if (waiting < end && waiting->seq == row->seq)
+            row->waiting_since_ms = waiting->since_ms;
+    }
+}
+
+/* Returns how long the signal has been waiting. */
+static uint64_t waiting_note(struct row *row)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (row->waiting_since_ms == 0)
+        row->waiting_since_ms = now_ms;
+    return now_ms - row->waiting_since_ms;
+}
+
+static void outcome_take(struct row *row, enum pawl_error error, const char *detail)
+{
+    switch (request_outcome(&row->request, error, detail)) {
+    case OUTCOME_ACKNOWLEDGED:
+        row->state = ROW_DELIVERED;
+        break;
+    case OUTCOME_REJECTED:
+        row_fail(row, ROW_REJECTED, error, detail);
+        break;
+    case OUTCOME_RETRY:
+        row_fail(row, ROW_HELD, error, detail);
+        break;
+    case OUTCOME_WAIT:
+        row_fail(row, waiting_note(row) < row->request.rule->wait_ms ? ROW_WAITING : ROW_REJECTED,
+                 error, detail);
+        break;
+    }
+}
+
+static void answered(struct pawl_answer *answer, void *row)
+{
+    outcome_take(row, pawl_answer_error(answer), pawl_answer_detail(answer));
+}
+
+/* Only a start passes the signals that wait for it. */
+static void row_advance(struct pawl *pawl, struct row *row)
+{
+    const struct row *previous = row->previous;
+    if (previous != NULL && (previous->state == ROW_UNSENT || previous->state == ROW_SENT))
+        return;
+    if (previous != NULL && previous->state == ROW_HELD) {
+        row->state = ROW_HELD;
+        return;
+    }
+    row->follows_waiting =
+        previous != NULL && (previous->state == ROW_WAITING || previous->follows_waiting);
+    if (row->follows_waiting && row->request.rule->action == ACTION_SIGNAL) {
+        row->state = ROW_WAITING;
+        (void)waiting_note(row);
+        return;
+    }
+    struct pawl_diag diag = {0};
+    row->state = ROW_SENT;
+    const enum pawl_error error = request_send(pawl, &row->request, answered, row, &diag);
+    if (error != PAWL_OK)
+        outcome_take(row, error, diag.text);
+}
+
+bool delivery_advance(struct delivery *delivery, bool may_send)
+{
+    size_t in_flight = 0;
+    for (size_t i = 0; i < delivery->count; i++)
+        in_flight += delivery->rows[i].state == ROW_SENT;
+    for (size_t i = 0; may_send && i < delivery->count && in_flight < IN_FLIGHT_MAX; i++) {
+        struct row *row = &delivery->rows[i];
+        if (row->state != ROW_UNSENT)
+            continue;
+        row_advance(delivery->pawl, row);
+        in_flight += row->state == ROW_SENT;
+    }
+    return in_flight > 0;
+}
+
+void delivery_end(struct delivery *delivery)
+{
+    struct row *rows = delivery->rows;
+    /* The time of a signal does not run while pawl holds back its start. */
+    for (size_t i = delivery->count; i-- > 0;)
+        if (rows[i].state == ROW_HELD)
+            for (const struct row *at = &rows[i]; at != NULL; at = at->previous)
+                rows[at - rows].waiting_since_ms = 0;
+    delivery->waiting_count = 0;
+    for (size_t i = 0; i < delivery->count; i++)
+        if (rows[i].waiting_since_ms != 0 && rows[i].state != ROW_REJECTED)
+            delivery->waiting[delivery->waiting_count++] =
+                (struct waiting){rows[i].seq, rows[i].waiting_since_ms};
+}

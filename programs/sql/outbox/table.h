@@ -1,0 +1,34 @@
+/* The table pawl_outbox. A function that returns false has filled in `failure`.
+ *
+ * No statement skips the rows below a position, because a transaction can commit late. None locks a
+ * range either, which would block the inserts of the service in MariaDB. */
+#ifndef PAWL_SQL_TABLE_H
+#define PAWL_SQL_TABLE_H
+
+#include "programs/sql/database/database.h"
+#include "programs/sql/outbox/row.h"
+
+/* One borrowed connection. */
+struct table {
+    struct connection *connection;
+    struct arena *arena; /* owns the rows */
+    struct failure failure;
+};
+
+const char *table_schema(enum dialect dialect);
+
+/* Gives -1 as the age if no row is pending. */
+bool table_age(struct table *table, int64_t *oldest_s_out);
+bool table_count_rejected(struct table *table, int64_t *count_out);
+
+/* Begins a transaction, and takes the lock unless another process has it. If the transaction does
+ * not end with table_commit, the caller must mark the connection as broken to release the lock. */
+bool table_lock(struct table *table, bool *is_locked_out);
+/* Reads the first pending rows, as of one moment. */
+bool table_read(struct table *table, struct row **rows_out, size_t *count_out);
+/* Keeps the server from ending the transaction as idle. */
+bool table_keep_alive(struct table *table);
+/* Deletes the delivered rows, marks the rejected ones, and releases the lock. */
+bool table_commit(struct table *table, const struct row *rows, size_t count);
+
+#endif

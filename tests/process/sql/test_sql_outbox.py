@@ -1,0 +1,246 @@
+"""Each row of pawl_outbox becomes one start, signal or event, whatever fails."""
+import contextlib
+import json
+import re
+import signal
+import urllib.error
+import urllib.request
+import uuid
+from pathlib import Path
+
+import pytest
+
+from cluster import ROOT, wait_until
+from databases import SERVERS, SqlService
+
+INSERT = 'insert into pawl_outbox (topic, payload) values (%s, %s)'
+RULES = [
+    {'topic': 'once', 'if': '${ .id }', 'start': {'definition': 'once', 'workflowId': '${ .id }'}},
+    {'topic': 'once',
+     'start': {'definition': 'once', 'input': {'row': '${ $row }', 'at': '${ now }'}}},
+    {'topic': 'open', 'start': {'definition': 'collect', 'workflowId': '${ .id }'}},
+    {'topic': 'item', 'signal': {'workflowId': '${ .id }', 'wait': '1h'}},
+    {'topic': 'hasty', 'signal': {'workflowId': '${ .id }', 'wait': '200ms'}},
+    {'topic': 'news', 'event': {}},
+    {'topic': 'later', 'start': {'definition': 'later', 'workflowId': '${ .id }'}},
+    {'topic': 'keyed', 'start': {'definition': 'once', 'requestId': '${ .key }'}}]
+ONCE = 'do: [ copy: { set: { got: "${ . }" } } ]'
+COLLECT = """do:
+  - next:
+      listen: { to: { one: { with: { type: item, source: /sql/shop } } } }
+      export: { as: '{ items: ($context.items + [ .[0].n ]) }' }
+  - more: { switch: [ again: { when: '.[0].n != null', then: next } ] }
+  - all: { set: { items: '${ $context.items[:-1] }' } }"""
+DEFINITIONS = {'once': ONCE, 'collect': COLLECT,
+               'reader': 'schedule: { on: { one: { with: { type: news } } } }\n' + ONCE}
+
+
+class Shop(SqlService):
+    def __init__(self, test, dialect):
+        self.server = SERVERS[dialect](test)
+        self.node, = test.cluster(1).form().nodes
+        super().__init__(test, {'shop': {'url': self.server.url(), 'outbox': RULES}})
+        for name, text in DEFINITIONS.items():
+            self.define(name, text)
+        self.start()
+
+    def define(self, name, text):
+        head = f"document: {{ dsl: '1.0.3', namespace: default, name: {name}, version: '1.0.0' }}"
+        self.test.pawl_ok('def', 'deploy', '-', stdin=f'{head}\n{text}\n')
+
+    @contextlib.contextmanager
+    def transaction(self, *rows, end='commit'):
+        with contextlib.closing(self.server.connect()) as connection, connection.cursor() as cursor:
+            cursor.execute('begin')
+            cursor.executemany(INSERT, [
+                (topic, payload if isinstance(payload, str) else json.dumps(payload))
+                for topic, payload in rows])
+            yield
+            cursor.execute(end)
+
+    def insert(self, *rows):
+        with self.transaction(*rows):
+            pass
+
+    def pending(self):
+        return [topic for topic, in self.server.query(
+            'select topic from pawl_outbox where error is null order by seq')]
+
+    def errors(self):
+        return [error for error, in self.server.query(
+            'select error from pawl_outbox where error is not null order by seq')]
+
+    def settle(self, *pending):
+        wait_until(f'only {pending} to be pending', lambda: self.pending() == list(pending))
+
+    def output(self, workflow):
+        return self.test.pawl_ok('-o', 'json', 'wf', 'result', workflow).json
+
+    def runs(self, definition):
+        return int(self.test.pawl_ok('wf', 'count', f'definition = {definition}').out)
+
+    def value(self, name):
+        return self.metric(f'pawl_sql_outbox_{name}', resource='sql.shop')
+
+    def wait_retries(self):
+        before = self.value('retries_total')
+        wait_until('rows to be sent again', lambda: self.value('retries_total') > before + 1)
+
+
+def items(workflow, count):
+    return [*(('item', {'id': workflow, 'n': n}) for n in range(count)), ('item', {'id': workflow})]
+
+
+def check_missing_table(shop):
+    wait_until('the hint', lambda: 'that `pawl sql schema` prints' in shop.program.log())
+    wait_until('the database', lambda: shop.metric('pawl_sql_database_up') == 1)
+
+    def problem():
+        try:
+            urllib.request.urlopen(f'http://{shop.address}/readyz').close()
+        except urllib.error.HTTPError as error:
+            return error.read().decode()
+        return ''
+    wait_until('/readyz to name the table', lambda: 'cannot use pawl_outbox' in problem())
+    assert shop.value('up') == 0
+    shop.server.create_schema()
+    shop.server.create_schema()
+    wait_until('readiness', lambda: problem() == '' and shop.value('up') == 1)
+    alerts = Path(ROOT, 'packaging', 'prometheus', 'alerts.yaml').read_text()
+    assert {name: shop.value(name) for name in re.findall(r'pawl_sql_outbox_(\w+)', alerts)} == {
+        'up': 1, 'oldest_seconds': 0, 'rejected_rows': 0}
+
+
+def check_values(shop):
+    payload = {'id': 'exact', 'n': 2 ** 63 + 1, 'text': 'é😀\'"\\\n', 'large': 'x' * 200_000}
+    shop.insert(('once', payload), ('keyed', {'key': 1}), ('keyed', {'key': 1}))
+    row = str(uuid.uuid4())
+    shop.server.query('insert into pawl_outbox (id, topic, payload, created_at) '
+                      "values (%s, 'once', '{}', %s)", row,
+                      '1971-01-01 00:00:00' + '+00' * (shop.server.dialect == 'postgresql'))
+    shop.settle()
+    assert shop.output('exact') == {'got': payload}
+    assert shop.output(row)['got'] == {
+        'row': {'id': row, 'topic': 'once', 'resource': 'shop'}, 'at': 365 * 86400}
+    assert shop.runs('once') == 3
+    wait_until('the metric', lambda: shop.value('delivered_total') == 4)
+
+
+def check_late_commits(shop):
+    before = shop.runs('once')
+    with shop.transaction(('once', {'id': 'never'}), end='rollback'), \
+            shop.transaction(('once', {'id': 'late'})):
+        shop.insert(('once', {'id': 'early'}))
+        shop.settle()
+        assert shop.runs('once') == before + 1
+    shop.settle()
+    assert shop.output('late') and shop.runs('once') == before + 2
+
+
+def check_rejections(shop):
+    shop.insert(('open', {'id': 'r'}), ('open', {'id': 'r'}), ('typo', {}), ('open', {}),
+                ('once', '[' * 25 + '"x"' + ']' * 25), ('once', {'x': 'x' * 2 ** 20}),
+                ('hasty', {'id': 'nobody'}), *items('r', 2))
+    shop.server.query("insert into pawl_outbox (id, topic, payload) values (%s, 'once', '{}')",
+                      str(uuid.UUID(int=0)))
+    shop.settle()
+    assert shop.output('r') == {'items': [0, 1]}
+    expected = ('EXISTS: ', "no rule matches this row of the topic 'typo'", 'workflowId is null',
+                'EXPRESSION: ', 'the payload exceeds', 'NOT_FOUND: ', 'must be a UUID')
+    for error, text in zip(shop.errors(), expected, strict=True):
+        assert text in error
+    wait_until('the metrics', lambda: (shop.value('rejected_rows'), shop.value('rejections_total'),
+                                       shop.value('oldest_seconds')) == (7, 7, 0))
+    assert 'no rule matches' in shop.program.log()
+    shop.server.query("update pawl_outbox set error = null where error like '%EXISTS%'")
+    shop.insert(*items('r', 1))
+    shop.settle()
+    assert shop.output('r') == {'items': [0]} and len(shop.errors()) == 6
+    shop.server.query('delete from pawl_outbox')
+
+
+def check_rows_that_stay(shop):
+    shop.insert(('open', {'id': 'full'}), ('item', {'id': 'w', 'n': 0}), ('later', {'id': 'l'}),
+                ('hasty', {'id': 'l'}))
+    shop.settle('item', 'later', 'hasty')
+    shop.test.pawl_ok('quota', 'set', '-n', 'default', 'open=1')
+    shop.insert(('open', {'id': 'w'}), *items('w', 3)[1:], ('item', {'id': 'full', 'n': 7}))
+    stay = ('item', 'later', 'hasty', 'open', 'item', 'item', 'item')
+    shop.settle(*stay)
+    shop.wait_retries()
+    wait_until('the age', lambda: shop.value('oldest_seconds') >= 1)
+    assert shop.pending() == list(stay) and 'will be sent again' in shop.program.log()
+    shop.test.pawl_ok('quota', 'rm', '-n', 'default')
+    shop.define('later', COLLECT)
+    shop.settle()
+    assert shop.output('w') == {'items': [0, 1, 2]} and shop.errors() == []
+
+
+@contextlib.contextmanager
+def exactly_once(shop, name, count=3):
+    """Yields rows of every kind, each of which must have had one effect in the end."""
+    before = shop.runs('once'), shop.runs('reader')
+    yield [('open', {'id': name}), *items(name, count), *[('once', {}), ('news', {})] * 3,
+           ('once', {'id': f'{name}-1'})]
+    shop.settle()
+    assert shop.output(name) == {'items': list(range(count))} and shop.errors() == []
+    wait_until('the events', lambda: shop.runs('reader') >= before[1] + 3)
+    assert (shop.runs('once'), shop.runs('reader')) == (before[0] + 4, before[1] + 3)
+
+
+def check_crashes(shop):
+    failpoints = shop.test.failpoints
+    with exactly_once(shop, 'killed') as rows:
+        failpoints.exit_at('sql.outbox_sent')
+        shop.insert(*rows)
+        assert shop.program.wait() == -signal.SIGKILL
+        assert len(shop.pending()) == len(rows)
+        path = Path(shop.resources)  # from now on, a frozen replica soon loses its lock
+        path.write_text(path.read_text().replace('"outbox":', '"timeout": "1s", "outbox":'))
+        shop.start()
+    with exactly_once(shop, 'unknown') as rows:
+        shop.node.pause()
+        shop.insert(*rows)
+        shop.wait_retries()
+        assert len(shop.pending()) == len(rows)
+        shop.node.resume()
+
+
+def check_replicas(shop):
+    failpoints, first = shop.test.failpoints, shop.program
+    with exactly_once(shop, 'frozen') as rows:
+        failpoints.pause_at('sql.outbox_read')
+        shop.insert(*rows)
+        wait_until('the first replica to stall', lambda: failpoints.is_reached('sql.outbox_read'))
+        shop.start()
+        shop.settle()
+        logged = len(first.log())
+        failpoints.resume('sql.outbox_read')
+        wait_until('its stale round', lambda: 'cannot use pawl_outbox' in first.log()[logged:])
+    with exactly_once(shop, 'shared', count=1100) as rows:
+        for at in range(0, 50, 5):
+            shop.insert(*rows[at:at + 5])
+        shop.insert(*rows[50:])
+    for program in (first, shop.program):
+        program.terminate()
+        assert program.wait() == 0
+
+
+@pytest.mark.parametrize('dialect', SERVERS)
+def case_each_row_takes_effect_once(test, dialect):
+    shop = Shop(test, dialect)
+    for check in (check_missing_table, check_values, check_late_commits, check_rejections,
+                  check_rows_that_stay, check_crashes, check_replicas):
+        check(shop)
+
+
+@pytest.mark.quick
+def case_an_invalid_rule_is_rejected_with_its_position(test):
+    for outbox, why in (([], 'at least one rule'), ({'topic': 'a'}, 'must be a list'),
+                        ([{'event': {}}], "needs 'topic'"), ([{'topic': 'a'}], 'exactly one of'),
+                        ([{'topic': 'a', 'event': {}, 'order': 'key'}], "unknown key 'order'"),
+                        ([{'topic': 'a', 'event': {'id': '${ $record }'}}], 'invalid expression')):
+        path = test.write('r.yaml', json.dumps(
+            {'sql': {'shop': {'url': 'postgresql://127.0.0.1/shop', 'outbox': outbox}}}))
+        outcome = test.pawl('sql', 'serve', '--resources', path)
+        assert outcome.code == 2 and 'r.yaml:1:' in outcome.err and why in outcome.err, outcome
