@@ -1,9 +1,10 @@
-"""Measure SQL steps on PostgreSQL, next to pgbench with the same transaction."""
+"""Measure SQL steps and a copy on PostgreSQL, next to pgbench and psql."""
 
 import argparse
 import contextlib
-import importlib
+import importlib.util
 import json
+import os
 import re
 import sys
 import time
@@ -27,7 +28,9 @@ from harness import (
     server,
 )
 from options import add_json, add_number, add_shared
+from sql_copy import copy_measure
 
+SYSTEM_PYTHON = '/usr/bin/python3'  # scripts/install gives it the database clients
 HALF = 50_000  # of the accounts; transfers go from the lower to the upper half, without deadlocks
 MOVE = 'update accounts set balance = balance + $1 where id = $2'
 RESULT = '{"results": [{"rowCount": 1,"rows": []},{"rowCount": 1,"rows": []}]}'
@@ -41,6 +44,10 @@ update accounts set balance = balance + 1 where id = :target;
 update pawl_steps set result = '{RESULT}' where step_key = sha256(int8send(:key));
 commit;
 """
+HEADS = {
+    'steps': ('pgbench/s', 'steps/s', 'connector us', 'servers us', 'ratio'),
+    'copy': ('psql rows/s', 'pawl rows/s', 'connector MB', 'ratio'),
+}
 
 
 @contextlib.contextmanager
@@ -135,19 +142,35 @@ def nodes_cpu_seconds(nodes: Cluster) -> float:
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, seconds=10)
     add_number(parser, 'connections', 16, 'connections to the database')
+    add_number(parser, 'rows', 5_000_000, 'rows to copy')
+    parser.add_argument('--only', choices=list(HEADS), help='measure only this')
     parser.add_argument('--no-fsync', action='store_true', help='turn fsync off in PostgreSQL')
     add_json(parser)
+
+
+def part_measure(part: str, options: argparse.Namespace) -> dict[str, float]:
+    with cluster() as nodes, postgresql(nodes, options) as database:
+        if part == 'copy':
+            with postgresql(nodes, options) as source:
+                return copy_measure(nodes, source, database, options.rows)
+        baseline = pgbench_rate(nodes, database, options)
+        progress(f'pgbench: {baseline:.0f} transactions per s')
+        figures = {'pgbench_per_s': baseline, **steps_measure(nodes, database, options)}
+    return {**figures, 'ratio': figures['steps_per_s'] / baseline}
 
 
 def main(options: argparse.Namespace) -> None:
     if not (ROOT / 'build' / 'tools' / 'postgresql').exists():
         raise BenchError('PostgreSQL is not unpacked; run scripts/install --tests')
+    if importlib.util.find_spec('psycopg2') is None and sys.executable != SYSTEM_PYTHON:
+        os.execv(SYSTEM_PYTHON, [SYSTEM_PYTHON, f'{ROOT}/scripts/bench', *sys.argv[1:]])
     build('programs')
-    with cluster() as nodes, postgresql(nodes, options) as database:
-        baseline = pgbench_rate(nodes, database, options)
-        progress(f'pgbench: {baseline:.0f} transactions per s')
-        figures = {'pgbench_per_s': baseline, **steps_measure(nodes, database, options)}
-    figures['ratio'] = figures['steps_per_s'] / baseline
-    head = ('pgbench/s', 'steps/s', 'connector us', 'servers us', 'ratio')
-    row = [f'{value:.{2 if name == "ratio" else 0}f}' for name, value in figures.items()]
-    print(json.dumps(figures) if options.json else table([head, row]))
+    figures: dict[str, float] = {}
+    for part in [options.only] if options.only else HEADS:
+        found = part_measure(part, options)
+        figures.update(found)
+        if not options.json:
+            row = [f'{value:.{2 if "ratio" in name else 0}f}' for name, value in found.items()]
+            print(table([HEADS[part], row]))
+    if options.json:
+        print(json.dumps(figures))
