@@ -20,7 +20,7 @@ class Shop(SqlService):
     def __init__(self, test, dialect):
         self.server = server = SERVERS[dialect](test)
         self.is_postgresql = dialect == 'postgresql'
-        test.cluster(1).form()
+        test.cluster(1, worker_lease='60s').form()  # the cases count attempts
         super().__init__(test, {
             'shop': {'url': server.url()}, 'hasty': {'url': server.url(), 'timeout': '1s'},
             'single': {'url': server.url(), 'connections': 1},
