@@ -1,4 +1,4 @@
-# One image for nodes, the gateway with its console, the connector and the feed readers.
+# One image for nodes, the gateway with its console, and all other programs.
 #
 #   docker build -f Containerfile -t localhost/pawl .
 #
@@ -20,7 +20,7 @@ RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-ins
         ccache cmake gcc libc6-dev make ninja-build pkgconf \
         libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
         libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libsodium-dev libssl-dev \
-        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libmariadb-dev libpq-dev
+        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libcjose-dev libmariadb-dev libpq-dev
 WORKDIR /src
 COPY CMakeLists.txt ./
 COPY cmake cmake
@@ -41,7 +41,7 @@ RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
 COPY README.md CONTRIBUTING.md SECURITY.md ./
 COPY docs docs
 COPY --from=console /src/console/dist console/dist
-RUN for component in node kafka; do \
+RUN for component in node kafka sql; do \
         DESTDIR=/install cmake --install /build --strip --component $component || exit; \
     done
 # The packages of the libraries that the programs link. Their names differ between Debian releases.
@@ -71,8 +71,12 @@ ENV PAWLD_DATA=/var/lib/pawl \
     PAWL_STATS_DATA=/var/lib/pawl \
     PAWL_TRACES_LISTEN=0.0.0.0:4782 \
     PAWL_TRACES_DATA=/var/lib/pawl \
-    PAWL_KAFKA_LISTEN=0.0.0.0:4783
-EXPOSE 4770 4771 4779 4780 4781 4782 4783
+    PAWL_KAFKA_LISTEN=0.0.0.0:4783 \
+    PAWL_SSO_LISTEN=0.0.0.0:4784 \
+    PAWL_HOOKS_LISTEN=0.0.0.0:4785 \
+    PAWL_HOOKS_MONITOR=0.0.0.0:4786 \
+    PAWL_SQL_LISTEN=0.0.0.0:4788
+EXPOSE 4770 4771 4779 4780 4781 4782 4783 4784 4785 4786 4788
 # Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
 CMD ["pawld"]

@@ -10,7 +10,7 @@ set(CPACK_PACKAGE_CONTACT "${PAWL_PACKAGE_CONTACT}")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated workflow engine")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
-set(CPACK_COMPONENTS_ALL node kafka library development)
+set(CPACK_COMPONENTS_ALL node kafka sql library development)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
@@ -22,19 +22,28 @@ set(CPACK_DEBIAN_NODE_PACKAGE_NAME pawl)
 set(CPACK_DEBIAN_NODE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "adduser, tzdata")
 set(CPACK_DEBIAN_NODE_PACKAGE_RECOMMENDS ca-certificates)
-set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS pawl-kafka)
+set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS "pawl-kafka, pawl-sql")
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
   ${scripts}/preinst ${scripts}/postinst ${scripts}/prerm ${scripts}/postrm)
 set(CPACK_COMPONENT_NODE_DESCRIPTION
   "pawl runs workflows on a cluster that tolerates the loss of nodes. This
 package has the node (pawld), the command line (pawl), the HTTP gateway with
-the web console, the connectors, and the statistics and trace readers.")
+the web console, single sign-on, the connectors, the listener for webhooks, and
+the statistics and trace readers.")
 
-set(CPACK_DEBIAN_KAFKA_PACKAGE_NAME pawl-kafka)
-set(CPACK_DEBIAN_KAFKA_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_KAFKA_PACKAGE_DEPENDS "pawl (= ${PROJECT_VERSION})")
-set(CPACK_DEBIAN_KAFKA_PACKAGE_CONTROL_EXTRA
-  ${scripts}/kafka/postinst ${scripts}/kafka/prerm ${scripts}/kafka/postrm)
+# Programs with libraries that nothing else needs.
+set(optional_programs kafka sql)
+foreach(name IN LISTS optional_programs)
+  string(TOUPPER ${name} upper)
+  set(CPACK_DEBIAN_${upper}_PACKAGE_NAME pawl-${name})
+  set(CPACK_DEBIAN_${upper}_PACKAGE_SECTION net)
+  set(CPACK_DEBIAN_${upper}_PACKAGE_DEPENDS "pawl (= ${PROJECT_VERSION})")
+  set(CPACK_DEBIAN_${upper}_PACKAGE_CONTROL_EXTRA
+    ${scripts}/optional/postinst ${scripts}/optional/prerm ${scripts}/optional/postrm)
+endforeach()
+set(CPACK_COMPONENT_SQL_DESCRIPTION
+  "The program behind pawl sql, which executes the SQL steps of workflows in
+PostgreSQL, MariaDB and MySQL.")
 set(CPACK_COMPONENT_KAFKA_DESCRIPTION
   "The program behind pawl kafka, which starts workflows from Kafka records and
 publishes their events to Kafka topics.")
@@ -63,12 +72,16 @@ function(pawl_install_code component code)
 endfunction()
 pawl_install_code(node "
   pawl_install_relocated(lib/systemd/system pawld.service pawl-connect@.service
-                         pawl-gateway.service pawl-stats.service pawl-traces.service)
+                         pawl-gateway.service pawl-stats.service pawl-traces.service
+                         pawl-sso.service pawl-hooks.service)
   pawl_install_relocated(share/pawl/defaults defaults/pawld.yaml defaults/gateway.env
-                         defaults/stats.env defaults/traces.env)")
-pawl_install_code(kafka "
-  pawl_install_relocated(lib/systemd/system pawl-kafka.service)
-  pawl_install_relocated(share/pawl/defaults defaults/kafka.env)")
+                         defaults/stats.env defaults/traces.env defaults/sso.env
+                         defaults/hooks.env)")
+foreach(name IN LISTS optional_programs)
+  pawl_install_code(${name} "
+    pawl_install_relocated(lib/systemd/system pawl-${name}.service)
+    pawl_install_relocated(share/pawl/defaults defaults/${name}.env)")
+endforeach()
 pawl_install_code(settings "pawl_install_settings()") # in no package; postinst does that
 if(NOT CMAKE_CROSSCOMPILING)
   pawl_install_code(node
@@ -102,7 +115,8 @@ file(WRITE ${PROJECT_BINARY_DIR}/debian/changelog
   "  * The manual describes the changes in docs/operating/upgrading.md.\n\n"
   " -- ${PAWL_PACKAGE_CONTACT}  ${date}\n")
 execute_process(COMMAND gzip -9nf ${PROJECT_BINARY_DIR}/debian/changelog)
-foreach(pair "node pawl" "kafka pawl-kafka" "library libpawl0" "development libpawl-dev")
+foreach(pair "node pawl" "kafka pawl-kafka" "sql pawl-sql" "library libpawl0"
+             "development libpawl-dev")
   separate_arguments(pair)
   list(GET pair 0 component)
   list(GET pair 1 name)

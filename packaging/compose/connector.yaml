@@ -9,6 +9,7 @@ x-pawl: &pawl
   read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
+  restart: 'no'
 
 services:
   # Creates the connector's credential at the first start.
@@ -36,7 +37,7 @@ services:
       PAWL_CONNECT_RESOURCES: /etc/pawl/resources.yaml
       SMTP_PASSWORD: ${SMTP_PASSWORD:-}
     volumes:
-      - ./resources.yaml:/etc/pawl/resources.yaml:ro,z
+      - ${RESOURCES_FILE:-./resources.yaml}:/etc/pawl/resources.yaml:ro,z
       - connector-secrets:/etc/pawl/secrets:ro
     depends_on:
       connector-setup: { condition: service_completed_successfully }

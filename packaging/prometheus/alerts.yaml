@@ -316,3 +316,26 @@ groups:
         annotations:
           summary: Records of topic {{ $labels.topic }} were deleted before the bridge read them
           runbook: docs/operating/alerts.md#pawlkafkarecordslost
+      - alert: PawlHooksNotReady
+        expr: |
+          pawl_hooks_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: pawl hooks at {{ $labels.instance }} cannot deliver webhooks
+          runbook: docs/operating/alerts.md#pawlhooksnotready
+      - alert: PawlWebhooksRejected
+        expr: |
+          sum by (cluster, path) (increase(pawl_hooks_requests_total{outcome="rejected"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Verified webhooks to {{ $labels.path }} were rejected
+          runbook: docs/operating/alerts.md#pawlwebhooksrejected
+      - alert: PawlDatabaseDown
+        expr: |
+          pawl_sql_database_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: pawl sql at {{ $labels.instance }} cannot reach {{ $labels.resource }}
+          runbook: docs/operating/alerts.md#pawldatabasedown

@@ -339,3 +339,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlShareExceeded", resource="reads"}', value: 1}
           - {labels: '{alertname="PawlShareExceeded", resource="body_bytes"}', value: 1}
+
+  - name: a listener and a database fail, and others only briefly
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x30}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x30}
+      - {series: 'pawl_hooks_ready{instance="bad"}', values: 0x30}
+      - {series: 'pawl_hooks_ready{instance="good"}', values: 1x22 0x8}
+      - {series: 'pawl_hooks_requests_total{path="/a", outcome="rejected"}', values: 0x20 1x10}
+      - {series: 'pawl_hooks_requests_total{path="/b", outcome="unverified"}', values: 0+1x30}
+      - {series: 'pawl_sql_database_up{resource="bad"}', values: 0x30}
+      - {series: 'pawl_sql_database_up{resource="good"}', values: 1x22 0x8}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlHooksNotReady", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlWebhooksRejected", path="/a"}', value: 1}
+          - {labels: '{alertname="PawlDatabaseDown", resource="bad"}', value: 1}

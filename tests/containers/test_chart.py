@@ -1,13 +1,16 @@
 """The chart's templates and schema, as Helm renders them."""
 import os
+import pathlib
 import re
 import subprocess
 
 import pytest
 import yaml
 
-from cluster import ROOT
+import web
+from cluster import ROOT, wait_until
 from images import cluster_tool, run, tool
+from services import PERMISSIONS, chart_values
 
 CHART = os.path.join(ROOT, 'packaging', 'helm', 'pawl')
 ALL_VALUES = os.path.join(ROOT, 'tests', 'containers', 'all-values.yaml')
@@ -41,6 +44,13 @@ def test_the_packaged_chart_passes_lint_and_contains_the_alerts(tmp_path):
     ('backup.keep=0', 'keep'),
     ('traces.enabled=true', 'endpoint'),
     ('kafka.enabled=true', 'mapping'),
+    ('sso.enabled=true,sso.rules.issuers=x', 'keySecret'),
+    ('sso.enabled=true,sso.keySecret=x', 'rules'),
+    ('hooks.enabled=true', 'config'),
+    ('hooks.ingress.enabled=true', 'host'),
+    ('sql[0].namespace=a,sql[0].credential.key=a', 'resourceFile'),
+    (','.join(f'sql[{i}].{key}=a' for i in (0, 1)
+              for key in ('namespace', 'credential.key', 'resourceFile.sql')), 'twice'),
     ('connectors[0].namespace=shop', 'credential'),
     ('connectors[0].namespace=a,connectors[0].credential.key=a,'
      'connectors[1].namespace=a,connectors[1].credential.key=b', 'twice')])
@@ -80,6 +90,88 @@ def test_a_connector_gets_its_resource_file():
     assert 'url: smtps://a.example' in objects['ConfigMap']['data'][name]
     assert mounts['/etc/pawl/resource-secrets']['secret']['secretName'] == 'smtp'
     assert pod != rendered('smtps://b.example')['Deployment']['spec']['template']
+
+
+def test_values_of_an_earlier_chart_are_enough():
+    """helm upgrade --reuse-values does not add the defaults of a newer chart."""
+    assert render('--values', ALL_VALUES) == render(
+        '--values', ALL_VALUES, '--set=sso=null,hooks=null,sql=null,networkPolicy.hookClients=null')
+
+
+def test_only_the_public_port_of_hooks_is_exposed(tmp_path):
+    objects = render('--values', ALL_VALUES, '--values', chart_values(tmp_path / 'values'))
+
+    def sources(name):
+        rules = objects['NetworkPolicy', f'pawl-{name}']['spec']['ingress']
+        return sorted((rule['ports'][0]['port'], [*source['podSelector']['matchLabels'].values()])
+                      for rule in rules for source in rule.get('from', [{'podSelector': {
+                          'matchLabels': {}}}]))
+
+    assert sources('hooks') == [(4785, []), (4786, ['prometheus'])]
+    assert sources('sso') == [(4784, ['gateway', 'pawl', 'pawl']), (4784, ['prometheus'])]
+    assert sources('sql-shop') == [(4788, ['prometheus'])]
+    [rule] = objects['Ingress', 'pawl-hooks']['spec']['rules']
+    backend = rule['http']['paths'][0]['backend']['service']
+    ports = {port['name']: port['port']
+             for port in objects['Service', backend['name']]['spec']['ports']}
+    assert (ports[backend['port']['name']], ports['http']) == (4785, 4786)
+    for name in ('sso', 'hooks', 'sql-shop'):
+        [endpoint] = objects['ServiceMonitor', f'pawl-{name}']['spec']['endpoints']
+        assert endpoint['relabelings'][0]['replacement'] == f'pawl-{name.split("-")[0]}'
+
+
+def spawn_pod(test, objects, name, secrets):
+    """Runs a pod's program without a container, with the image's variables on free ports.
+
+    Returns its directory /etc/pawl, and the address of each port."""
+    pod = objects['Deployment', f'pawl-{name}']['spec']['template']['spec']
+    [container], root = pod['containers'], pathlib.Path(test.path(name))
+    volumes = {volume['name']: volume for volume in pod['volumes']}
+    for mount in container['volumeMounts']:
+        volume, files = volumes[mount['name']], {}
+        for source in volume.get('projected', {'sources': [volume]})['sources']:
+            if 'configMap' in source:
+                files |= objects['ConfigMap', source['configMap']['name']]['data']
+            elif items := source['secret'].get('items'):
+                files |= {item['path']: secrets[item['key']] for item in items}
+            else:
+                files |= secrets
+        for file, text in files.items():
+            path = root / mount['mountPath'].removeprefix('/etc/pawl/') / file
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text)
+            path.chmod(0o440)
+    addresses = {port['name']: test.unused_address() for port in container['ports']}
+    image = pathlib.Path(ROOT, 'Containerfile').read_text()
+    variables = {re.search(rf'(\w+)=0.0.0.0:{port["containerPort"]}', image)[1]:
+                 addresses[port['name']] for port in container['ports']}
+    variables |= {each['name']: each.get('value', '').replace('/etc/pawl', str(root))
+                  for each in container['env']}
+    if 'PAWL_GATEWAY_SSO' in variables:  # a name in Kubernetes
+        variables['PAWL_GATEWAY_SSO'] = test.unused_address()
+    program = test.spawn(name, [test.pawl_path, *container['command'][1:]],
+                         test.environment | variables)
+    wait_until(f'{name} to be live', lambda: not program.is_running() or test.pawl(
+        'health', f'http://{addresses["http"]}/livez').code == 0)
+    assert program.is_running() and 'variable' not in program.log(), program.log()
+    return root, addresses
+
+
+@pytest.mark.parametrize('component', ['sso', 'hooks', 'sql-shop', 'gateway'])
+def test_a_program_accepts_what_its_pod_gets(test, component):
+    test.cluster(1).form()
+    program, path = component.split('-')[0], pathlib.Path(test.path('credential'))
+    test.pawl_ok('auth', 'create', program, '--can', PERMISSIONS.get(program, 'read'), '--out',
+                 path, namespace='shop')
+    secrets = {f'{key}.key': key * 32 for key in ('sso', 'identity', 'cookie')}
+    secrets[f'{program}.pawl'] = path.read_text()
+    objects = render('--set=stats.enabled=false', '--values', chart_values(test.path('values')))
+    root, addresses = spawn_pod(test, objects, component, secrets)
+    assert (root / 'keys/identity.key').exists() == (program == 'sso')
+    metrics = web.request(f'http://{addresses["http"]}/metrics').text
+    alerts = pathlib.Path(ROOT, 'packaging', 'prometheus', 'alerts.yaml').read_text()
+    for name in re.findall(rf'\bpawl_{program}_(?!outbox)\w+', alerts):  # it has no outbox
+        assert name.removesuffix('_count').removesuffix('_bucket') in metrics
 
 
 def test_optional_values_reach_the_pods():

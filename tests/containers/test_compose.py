@@ -12,6 +12,7 @@ import images
 import web
 from cluster import wait_until
 from machine import Machine
+from services import FILES, SECRETS
 
 CONSOLE, PROMETHEUS, SHOP = (f'http://localhost:{port}' for port in (4780, 9090, 8080))
 NODES = ('n1', 'n2', 'n3')
@@ -59,7 +60,7 @@ def check_image(test, project):
     state = node.execute_ok('cat', '/proc/1/status').out
     assert re.search(r'Name:\tpawld\n.*Uid:\t10001\t.*CapEff:\t0+\n', state, re.S), state
     assert 'Read-only' in node.execute('touch', '/tmp/file').err
-    for program in ('connect', 'gateway', 'kafka', 'stats', 'traces'):
+    for program in ('connect', 'gateway', 'hooks', 'kafka', 'sql', 'sso', 'stats', 'traces'):
         assert 'not found' not in node.execute_ok('ldd', f'/usr/bin/pawl-{program}').out
     assert 'admin.pawl' not in project.containers['gateway'].execute_ok(
         'ls', '/etc/pawl/secrets').out
@@ -107,6 +108,23 @@ def kill_and_wipe(test, project, orders):
     project.up('shop')
 
 
+def add_programs(test, project):
+    project.down()
+    project.services = compose.read_services(
+        'connector', 'sso', 'hooks', 'sql', **SECRETS, SSO_FILE=str(FILES / 'sso.yaml'),
+        HOOKS_FILE=str(FILES / 'hooks.yaml'), RESOURCES_FILE=str(FILES / 'resources.yaml'))
+    project.up()
+    gateway, node = project.containers['gateway'], project.containers['n1']
+    assert 'identity' not in gateway.execute_ok('ls', '/etc/pawl/secrets').out
+    assert web.request(f'{CONSOLE}/v1/sso').json
+    wait_until('the listener', lambda: project.containers['hooks'].execute(
+        'pawl', 'health', 'hooks').code == 0)
+    wait_until('the connector', lambda: 'mail.office' in node.execute_ok(
+        'pawl', 'worker', 'ls', '-n', 'shop').out)
+    codes = project.down()
+    test.check('the added programs stop cleanly', set(codes.values()) == {0}, codes)
+
+
 def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
     services = compose.read_services()
     mounted = compose.build_images(test, services)
@@ -137,3 +155,4 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
             found = web.request(f'{CONSOLE}/v1/namespaces/shop/statistics', **browser).json
             return found['runs']['completed']
         wait_until('the statistics to count every order', lambda: completed() == len(orders.ids))
+        add_programs(test, project)

@@ -3,6 +3,7 @@ import pathlib
 import re
 
 import jsonschema
+import pytest
 import yaml
 
 from cluster import ROOT
@@ -16,8 +17,8 @@ def test_the_image_is_built_with_the_libraries_that_scripts_install_lists():
     def libraries(text):
         return set(re.findall(r'\b[\w-]+-dev\b', text))
 
-    listed = re.search(r'^packages=\((.*?)\)', read('scripts/install'), re.M | re.S)[1]
-    assert libraries(read('Containerfile')) == libraries(listed) - {'libcmocka-dev'}
+    listed = ' '.join(re.findall(r'^packages\+?=\((.*?)\)', read('scripts/install'), re.M | re.S))
+    assert libraries(read('Containerfile')) == libraries(listed) - {'libcmocka-dev', 'dpkg-dev'}
 
 
 def test_the_image_is_built_from_every_module():
@@ -38,13 +39,17 @@ def test_compose_mounts_existing_files_and_publishes_only_on_loopback():
             assert not source.startswith('.') or pathlib.Path(ROOT, source).is_file()
 
 
-def test_the_connector_of_compose_gets_its_resource_file():
+@pytest.mark.parametrize(('name', 'variable'), [
+    ('connector', 'PAWL_CONNECT_RESOURCES'), ('sso', 'PAWL_SSO_RULES'),
+    ('hooks', 'PAWL_HOOKS_FILE'), ('sql', 'PAWL_SQL_RESOURCES')])
+def test_a_program_that_is_added_to_compose_gets_its_file(name, variable):
     base, extra = (yaml.safe_load(read(path))
-                   for path in ('compose.yaml', 'packaging/compose/connector.yaml'))
-    connector = extra['services']['connector']
-    path = connector['environment']['PAWL_CONNECT_RESOURCES']
-    assert f'./resources.yaml:{path}:ro,z' in connector['volumes']
+                   for path in ('compose.yaml', f'packaging/compose/{name}.yaml'))
+    program = extra['services'][name]
+    path = program['environment'][variable]
+    assert program['volumes'].pop(0).endswith(f':-./{path.rpartition("/")[2]}}}:{path}:ro,z')
     for service in extra['services'].values():
+        assert all(port.startswith('127.0.0.1:') for port in service.get('ports', []))
         assert set(service['depends_on']) <= {*base['services'], *extra['services']}
-        assert {mount.partition(':')[0] for mount in service['volumes']} <= {
-            './resources.yaml', *base['volumes'], *extra['volumes']}
+        assert {mount.partition(':')[0] for mount in service.get('volumes', [])} <= {
+            *base['volumes'], *extra['volumes']}

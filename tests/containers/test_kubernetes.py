@@ -18,6 +18,7 @@ from cluster import ROOT, wait_until
 from control_plane import NODES, ApiError, ControlPlane, selects
 from kubelet import Kubelet
 from machine import ADDRESS, Machine
+from services import PERMISSIONS, chart_values
 from shop import Shop
 from stub import Stub
 
@@ -158,7 +159,8 @@ def check_monitors(test, release):
             assert '# TYPE pawl_' in web.request(url, tls=api.tls).text
             scraped.append(endpoint['relabelings'][0]['replacement'])
     test.check('every pod with metrics is scraped once', sorted(scraped) == [
-        *3 * ['pawl'], *2 * ['pawl-gateway'], 'pawl-kafka', 'pawl-stats', 'pawl-traces'], scraped)
+        *3 * ['pawl'], *2 * ['pawl-connect-web'], *2 * ['pawl-gateway'], 'pawl-kafka',
+        'pawl-stats', 'pawl-traces'], scraped)
     [ingress] = api.items('/apis/networking.k8s.io/v1/ingresses')
     backend = ingress['spec']['rules'][0]['http']['paths'][0]['backend']['service']
     [port] = api.call('GET', f'{SCOPE}/services/{backend["name"]}')['spec']['ports']
@@ -254,6 +256,25 @@ def back_up_and_restore(test, release):
                found['count'] == release.started, found)
 
 
+def add_services(test, release):
+    """Without a provider and a database, only pawl hooks becomes ready."""
+    for name, can in PERMISSIONS.items():
+        test.pawl_ok('auth', 'create', name, '--can', can, '--out', test.path(f'{name}.pawl'),
+                     namespace='shop')
+    release.shell(f'''
+        (cd {test.directory}
+         for key in sso identity; do head -c 32 /dev/urandom | base64 >$key.key; done
+         kubectl -n pawl create secret generic services \\
+             --from-file=sso.pawl,hooks.pawl,sql.pawl,sso.key,identity.key)
+        {UPGRADE.replace('--wait ', '')} --values {chart_values(test.path('services.json'))}
+        kubectl -n pawl rollout status deployment/pawl-hooks --timeout 5m
+        kubectl -n pawl rollout status deployment/pawl-gateway --timeout 5m''')
+    for component, program in (('sso', 'sso'), ('sql-shop', 'sql')):
+        wait_until(f'{component} to be live', lambda c=component, p=program: any(
+            pod.container and pod.container.execute('pawl', 'health', p, '--live').code == 0
+            for pod in release.kubelet.running(c).values()))
+
+
 def case_orders_finish_through_a_rolling_update_and_a_lost_volume(test):
     images.build(IMAGE, 'Containerfile')
     image = images.mount(test, IMAGE)
@@ -279,3 +300,4 @@ def case_orders_finish_through_a_rolling_update_and_a_lost_volume(test):
             found = test.pawl_ok('-o', 'json', 'wf', 'count', namespace='web').json
             test.check('a new installation continues with the data',
                        found['count'] == release.started, found)
+            add_services(test, release)

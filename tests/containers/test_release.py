@@ -173,7 +173,7 @@ def test_every_artifact(tmp_path):
 
     architecture = run('dpkg', '--print-architecture').strip()
     packages = [f'{name}_{VERSION}_{architecture}.deb'
-                for name in ('pawl', 'pawl-kafka', 'libpawl0', 'libpawl-dev')]
+                for name in ('pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev')]
     check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, IMAGE, *packages])
     check_offline_artifacts(output)
     for package in packages:

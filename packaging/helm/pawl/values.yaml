@@ -1,8 +1,8 @@
 # docs/operating/kubernetes.md describes the installation.
 #
-# Besides the values below, node, gateway, stats, traces, kafka, backup and each connector accept
-# env, resources, nodeSelector, tolerations, podAnnotations and priorityClassName. Any setting of a
-# program can be given in env, for example [{name: PAWLD_WORKER_LEASE, value: 30s}].
+# Besides the values below, every program and the backup accept env, resources, nodeSelector,
+# tolerations, podAnnotations and priorityClassName. Any setting of a program can be given in env,
+# for example [{name: PAWLD_WORKER_LEASE, value: 30s}].
 
 image:
   repository: localhost/pawl
@@ -74,6 +74,35 @@ kafka:
   secrets: '' # a Secret whose keys become files in /etc/pawl/files, also for AsyncAPI documents
   resources: { requests: { cpu: 50m, memory: 128Mi } }
 
+# In sso, hooks and sql, the keys of the Secret `secrets` become files in /etc/pawl/files.
+sso:
+  enabled: false
+  replicas: 2
+  credential: { key: sso.pawl } # needs issue, and the permissions and groups that it grants
+  keySecret: '' # a Secret with the keys sso.key and identity.key; gateways get only the first
+  rules: {} # the rules file of `pawl sso`
+  secrets: ''
+  serviceAccountToken: false # mounts the token with which Kubernetes serves its signing keys
+  resources: { requests: { cpu: 50m, memory: 64Mi } }
+
+hooks:
+  enabled: false
+  replicas: 2
+  credential: { key: hooks.pawl } # needs start and signal, or callback
+  config: {} # the file of `pawl hooks`
+  secrets: ''
+  # Exposes only the port for webhooks and callbacks. That port serves plain HTTP.
+  ingress: { enabled: false, host: '', className: '', tlsSecret: '', annotations: {} }
+  resources: { requests: { cpu: 50m, memory: 64Mi } }
+
+# One Deployment of `pawl sql serve` for each pawl namespace.
+sql: []
+# - namespace: shop
+#   credential: { key: sql-shop.pawl }      # needs serve:sql.*; for an outbox, start and signal
+#   replicas: 2
+#   resourceFile: { sql: { stock: { url: { file: /etc/pawl/files/stock-url } } } }
+#   secrets: shop-databases
+
 backup:
   enabled: false
   claim: '' # an existing PersistentVolumeClaim
@@ -89,6 +118,7 @@ networkPolicy:
   enabled: true
   clients: [] # the client port of the nodes; the chart's own pods are always admitted
   gatewayClients: []
+  hookClients: [] # the port for webhooks and callbacks
   monitoring: [] # the ports that serve metrics
 
 # These need the Prometheus operator.

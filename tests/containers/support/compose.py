@@ -16,9 +16,11 @@ KNOWN = {'build', 'cap_drop', 'command', 'depends_on', 'entrypoint', 'environmen
          'security_opt', 'stop_grace_period', 'volumes'}
 
 
-def read_services():
-    text = images.run(images.tool('docker-compose'), '--profile=*', 'config', '--format=json',
-                      cwd=ROOT)
+def read_services(*added, **variables):
+    """`added` names files in packaging/compose."""
+    files = ['--file=compose.yaml', *(f'--file=packaging/compose/{name}.yaml' for name in added)]
+    text = images.run(images.tool('docker-compose'), *files, '--profile=*', 'config',
+                      '--format=json', cwd=ROOT, env=os.environ | variables)
     services = json.loads(text.replace('$$', '$'))['services']
     for name, service in services.items():
         assert set(service) <= KNOWN, name

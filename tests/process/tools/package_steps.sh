@@ -75,8 +75,8 @@ step_install() {
     mock_systemd
     apt-get install -y -qq --no-install-recommends iproute2 ./pawl.deb ./libpawl*.deb
     if dpkg -s librdkafka1; then false; fi
-    apt-get install -y -qq --no-install-recommends ./pawl-kafka.deb
-    [[ -z $(dpkg --verify pawl pawl-kafka) ]]
+    apt-get install -y -qq --no-install-recommends ./pawl-kafka.deb ./pawl-sql.deb
+    [[ -z $(dpkg --verify pawl pawl-kafka pawl-sql) ]]
     expect_calls 'start pawld.service'
     grep -q '^==== react-dom .*(MIT)' /usr/share/pawl/console/third-party-licenses.txt
     grep -q 'Yann Collet' /usr/share/doc/pawl/copyright
@@ -89,7 +89,7 @@ step_install() {
 check_services() {
     (in_unit pawl-stats ExecCondition) >skipped || echo "exit $?" >>skipped
     grep -qz 'see /etc/pawl/stats.env.exit 1' skipped
-    for name in stats traces; do
+    for name in stats traces sso hooks sql; do
         sed -n 's/^#   \(pawl\|echo\)/\1/p' /etc/pawl/$name.env | bash -e
         [[ $(stat -c %a /etc/pawl/$name.env) == 600 ]]
     done
@@ -105,6 +105,15 @@ check_services() {
     echo "PAWL_CONNECTION=$(cat kafka.pawl)" >>/etc/pawl/kafka.env
     pawl kafka --help | sed -n 's/^  \(name:\|kafka:\|in:\)/\1/p' >/etc/pawl/kafka.yaml
     start pawl-kafka pawl health kafka --live
+
+    cp services/{sso,hooks,resources}.yaml /etc/pawl
+    echo WEBHOOK_SECRET=a-secret-of-the-test >>/etc/pawl/hooks.env
+    echo DATABASE_URL=postgresql://pawl@127.0.0.1:1/stock >>/etc/pawl/sql.env
+    start pawl-sso pawl health sso --live
+    start pawl-hooks pawl health hooks
+    start pawl-sql pawl health sql --live
+    if setpriv --reuid pawl-gateway --regid pawl-gateway --clear-groups \
+        cat /etc/pawl/sso-identity.key; then false; fi
 }
 
 step_use_remove_reinstall_purge() {
@@ -117,23 +126,24 @@ step_use_remove_reinstall_purge() {
     check_services
     stop_all
     setpriv --reuid pawl --regid pawl --clear-groups pawl offline check --data /var/lib/pawl
-    ln -s /usr/lib/systemd/system/pawl-{gateway,kafka}.service $wants
+    ln -s /usr/lib/systemd/system/pawl-{gateway,kafka,sso,hooks,sql}.service $wants
     ln -s /usr/lib/systemd/system/pawl-connect@.service $wants/pawl-connect@shop.service
     sha256sum /etc/pawl/* >settings
 
-    dpkg --remove pawl-kafka pawl
+    dpkg --remove pawl-kafka pawl-sql pawl
     [[ ! -e /usr/bin/pawld ]]
-    expect_calls 'stop pawl-kafka.service' \
-        "stop pawl-connect@*.service $(printf 'pawl-%s.service ' gateway stats traces)pawld.service"
-    dpkg --install pawl.deb pawl-kafka.deb
-    expect_calls 'start '{pawld,pawl-gateway,pawl-connect@shop,pawl-kafka}.service
+    local units
+    units=$(printf 'pawl-%s.service ' 'connect@*' gateway stats traces sso hooks)
+    expect_calls 'stop pawl-'{kafka,sql}.service "stop ${units}pawld.service"
+    dpkg --install pawl.deb pawl-kafka.deb pawl-sql.deb
+    expect_calls 'start '{pawld,pawl-{gateway,connect@shop,kafka,sso,hooks,sql}}.service
     sha256sum --check settings
     start pawld pawl health node
     pawl wf result first
     stop_all
 
-    rm /etc/pawl/kafka.yaml
-    dpkg --purge pawl-kafka pawl
+    rm /etc/pawl/{kafka,sso,hooks,resources}.yaml
+    dpkg --purge pawl-kafka pawl-sql pawl
     [[ ! -e /etc/pawl && -e /var/lib/pawl/identity.json ]]
     [[ -z $(find /etc/systemd -name 'pawl*') ]]
 }

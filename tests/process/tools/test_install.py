@@ -36,7 +36,7 @@ def run(*words, **named):
 
 def install(test):
     prefix = pathlib.Path(test.path('prefix'))
-    for component in ('node', 'kafka', 'settings'):
+    for component in ('node', 'kafka', 'sql', 'settings'):
         run('cmake', '--install', test.options.build, '--prefix', prefix, '--component', component)
     return prefix
 

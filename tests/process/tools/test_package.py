@@ -38,10 +38,12 @@ def _packages(test):
     _run(os.path.join(ROOT, 'scripts', 'package'), deadline_s=1800)
     packages = {os.path.basename(path).split('_')[0]: path
                 for path in glob.glob(os.path.join(BUILD, 'packages', '*.deb'))}
-    assert packages.keys() == {'pawl', 'pawl-kafka', 'libpawl0', 'libpawl-dev'}
+    assert packages.keys() == {'pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev'}
     test.note(_run('lintian', '--allow-root', '--fail-on', 'error', *packages.values()))
-    assert 'rdkafka' not in _run('dpkg-deb', '--field', packages['pawl'], 'Depends', 'Recommends')
-    assert 'librdkafka1' in _run('dpkg-deb', '--field', packages['pawl-kafka'], 'Depends')
+    needed = _run('dpkg-deb', '--field', packages['pawl'], 'Depends', 'Recommends')
+    for name, library in (('kafka', 'librdkafka1'), ('sql', 'libpq5'), ('sql', 'libmariadb3')):
+        assert library not in needed
+        assert library in _run('dpkg-deb', '--field', packages[f'pawl-{name}'], 'Depends')
     return packages
 
 
@@ -58,6 +60,7 @@ def case_fresh_root(test):
     for name, path in packages.items():
         shutil.copy(path, root / f'tmp/{name}.deb')
     shutil.copy(pathlib.Path(__file__).with_name('package_steps.sh'), root / 'tmp')
+    shutil.copytree(os.path.join(ROOT, 'tests', 'containers', 'services'), root / 'tmp/services')
 
     def step(name, *namespaces):
         test.note(_run(*_apart(*namespaces, f'--mount-proc={root}/proc', 'chroot', root, 'bash',

@@ -22,6 +22,77 @@ them, the component's values.
 {{ include "pawl.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* Takes a pawl namespace, which can have characters that a Kubernetes name cannot. */}}
+{{- define "pawl.namespaceName" -}}
+{{- $name := regexReplaceAll "[^a-z0-9]+" (lower .) "-" | trunc 14 | trimAll "-" }}
+{{- if ne $name . }}
+{{- $name = print (trunc 9 $name | trimAll "-") "-" (sha256sum . | trunc 4) }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{/*
+The enabled programs that read one configuration file and store nothing, as JSON by component.
+`file` is the key of the values that holds the file, and `variable` passes its path. After
+`helm upgrade --reuse-values`, the values that an earlier chart did not have are missing.
+*/}}
+{{- define "pawl.services" -}}
+{{- $all := dict }}
+{{- if .Values.kafka.enabled }}
+{{- $_ := set $all "kafka" (dict "program" "kafka" "port" 4783 "values" .Values.kafka
+  "file" "mapping" "variable" "PAWL_KAFKA_MAPPING" "env" dict) }}
+{{- end }}
+{{- if (.Values.sso).enabled }}
+{{- $_ := set $all "sso" (dict "program" "sso" "port" 4784 "values" .Values.sso
+  "file" "rules" "variable" "PAWL_SSO_RULES" "env" (dict "PAWL_SSO_KEY" "/etc/pawl/keys/sso.key"
+    "PAWL_SSO_IDENTITY_KEY" "/etc/pawl/keys/identity.key")) }}
+{{- end }}
+{{- if (.Values.hooks).enabled }}
+{{- $_ := set $all "hooks" (dict "program" "hooks" "port" 4786 "public" 4785 "values" .Values.hooks
+  "file" "config" "variable" "PAWL_HOOKS_FILE" "env" (dict "PAWL_HOOKS_ALLOW_PLAIN_HTTP" "true")) }}
+{{- end }}
+{{- range .Values.sql }}
+{{- $component := print "sql-" (include "pawl.namespaceName" .namespace) }}
+{{- if hasKey $all $component }}
+{{- fail (print "sql lists the namespace " .namespace " twice; set replicas instead") }}
+{{- end }}
+{{- $_ := set $all $component (dict "program" "sql" "verb" "serve" "port" 4788 "values" .
+  "file" "resourceFile" "variable" "PAWL_SQL_RESOURCES"
+  "env" (dict "PAWL_SQL_NAMESPACE" .namespace)) }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
+{{/* An Ingress for the component's Service. Takes its settings, the scheme and the port's name. */}}
+{{- define "pawl.ingress" -}}
+{{- $ingress := index . 2 }}{{ $scheme := index . 3 -}}
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  {{- include "pawl.metadata" . | nindent 2 }}
+  {{- $protocol := dict "nginx.ingress.kubernetes.io/backend-protocol" (upper $scheme) }}
+  annotations:
+    {{- merge (dict) ($ingress.annotations | default dict) $protocol | toYaml | nindent 4 }}
+spec:
+  {{- with $ingress.className }}
+  ingressClassName: {{ quote . }}
+  {{- end }}
+  {{- with $ingress.tlsSecret }}
+  tls:
+    - { hosts: [{{ quote $ingress.host }}], secretName: {{ quote . }} }
+  {{- end }}
+  rules:
+    - host: {{ quote $ingress.host }}
+      http:
+        paths:
+          - path: /
+            pathType: Prefix
+            backend:
+              service:
+                name: {{ include "pawl.name" (first .) }}-{{ index . 1 }}
+                port: { name: {{ last . }} }
+{{- end }}
+
 {{- define "pawl.release" -}}
 app.kubernetes.io/name: pawl
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -58,7 +129,7 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  automountServiceAccountToken: false
+  automountServiceAccountToken: {{ $values.serviceAccountToken | default false }}
   enableServiceLinks: false
   terminationGracePeriodSeconds: 40
   securityContext:
@@ -176,13 +247,9 @@ spec:
     - { name: http, port: {{ index . 2 }}, targetPort: http }
 {{- end }}
 
-{{/* The component of a pawl namespace, which can have characters that a Kubernetes name cannot. */}}
+{{/* The component of a pawl namespace's connector. */}}
 {{- define "pawl.connector" -}}
-{{- $name := regexReplaceAll "[^a-z0-9]+" (lower .) "-" | trunc 14 | trimAll "-" }}
-{{- if ne $name . }}
-{{- $name = print (trunc 9 $name | trimAll "-") "-" (sha256sum . | trunc 4) }}
-{{- end -}}
-connect-{{ $name }}
+connect-{{ include "pawl.namespaceName" . }}
 {{- end }}
 
 {{- define "pawl.disruptionBudget" -}}

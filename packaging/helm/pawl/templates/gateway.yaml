@@ -18,6 +18,10 @@
 {{- $keys = append $keys "stats.key" }}
 {{- $_ := set $env "PAWL_GATEWAY_STATS" (print $name "-stats:4781") }}
 {{- $_ := set $env "PAWL_GATEWAY_STATS_KEY" "/etc/pawl/secrets/stats.key" }}
+{{- end }}
+{{- if (.Values.sso).enabled }}
+{{- $_ := set $env "PAWL_GATEWAY_SSO" (print $name "-sso:4784") }}
+{{- $_ := set $env "PAWL_GATEWAY_SSO_KEY" "/etc/pawl/keys/sso.key" }}
 {{- end -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -48,7 +52,17 @@ spec:
             {{- if $gateway.tlsSecret }}
             - { name: tls, mountPath: /etc/pawl/tls, readOnly: true }
             {{- end }}
+            {{- if (.Values.sso).enabled }}
+            - { name: keys, mountPath: /etc/pawl/keys, readOnly: true }
+            {{- end }}
       volumes:
+        {{- if (.Values.sso).enabled }}
+        - name: keys # without the identity key
+          secret:
+            secretName: {{ quote .Values.sso.keySecret }}
+            defaultMode: 288
+            items: [{ key: sso.key, path: sso.key }]
+        {{- end }}
         - {{ include "pawl.secrets" (append $this $keys) | indent 10 | trim }}
         {{- with $gateway.tlsSecret }}
         - name: tls
@@ -70,29 +84,6 @@ spec:
 ---
 {{ include "pawl.disruptionBudget" $this }}
 {{- if $gateway.ingress.enabled }}
-{{- $ingress := $gateway.ingress }}
 ---
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata:
-  {{- include "pawl.metadata" $this | nindent 2 }}
-  {{- $protocol := dict "nginx.ingress.kubernetes.io/backend-protocol" (upper $scheme) }}
-  annotations:
-    {{- merge (dict) ($ingress.annotations | default dict) $protocol | toYaml | nindent 4 }}
-spec:
-  {{- with $ingress.className }}
-  ingressClassName: {{ quote . }}
-  {{- end }}
-  {{- with $ingress.tlsSecret }}
-  tls:
-    - { hosts: [{{ quote $ingress.host }}], secretName: {{ quote . }} }
-  {{- end }}
-  rules:
-    - host: {{ quote $ingress.host }}
-      http:
-        paths:
-          - path: /
-            pathType: Prefix
-            backend:
-              service: { name: {{ $name }}-gateway, port: { name: {{ $scheme }} } }
+{{ include "pawl.ingress" (list . "gateway" $gateway.ingress $scheme $scheme) }}
 {{- end }}

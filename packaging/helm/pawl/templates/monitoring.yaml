@@ -1,10 +1,12 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- $components := list "node" "gateway" "stats" "traces" "kafka" }}
+{{- $services := include "pawl.services" . | fromJson }}
+{{- $components := concat (list "node" "gateway" "stats" "traces") (keys $services | sortAlpha) }}
 {{- range .Values.connectors }}
 {{- $components = append $components (include "pawl.connector" .namespace) }}
 {{- end }}
 {{- range $component := $components }}
 {{- $values := get $.Values $component | default dict }}
+{{- $program := dig $component "program" $component $services }}
 {{- if dig "enabled" true $values }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -29,7 +31,7 @@ spec:
       # The alert rules and dashboards select by these labels.
       relabelings:
         - targetLabel: job
-          replacement: pawl{{ if ne $component "node" }}-{{ $component }}{{ end }}
+          replacement: pawl{{ if ne $component "node" }}-{{ $program }}{{ end }}
         - targetLabel: cluster
           replacement: {{ print $.Release.Namespace "/" (include "pawl.name" $) | quote }}
         - { targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }

@@ -12,8 +12,13 @@
                (list 4779 $policy.monitoring))
   "gateway" (list (list 4780 $policy.gatewayClients))
   "stats" (list (list 4781 $from.gateway) (list 4781 $policy.monitoring))
-  "traces" (list (list 4782 $policy.monitoring))
-  "kafka" (list (list 4783 $policy.monitoring)) }}
+  "traces" (list (list 4782 $policy.monitoring)) }}
+{{- range $component, $service := include "pawl.services" . | fromJson }}
+{{- $pairs := list (list .port $policy.monitoring) }}
+{{- if eq .program "sso" }}{{ $pairs = append $pairs (list .port $from.gateway) }}{{ end }}
+{{- with .public }}{{ $pairs = append $pairs (list . $policy.hookClients) }}{{ end }}
+{{- $_ := set $rules $component $pairs }}
+{{- end }}
 {{- range .Values.connectors }}
 {{- $_ := set $rules (include "pawl.connector" .namespace) (list (list 4787 $policy.monitoring)) }}
 {{- end }}

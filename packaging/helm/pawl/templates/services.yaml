@@ -1,0 +1,63 @@
+{{- range $component, $service := include "pawl.services" . | fromJson }}
+{{- $file := toYaml (get .values .file) }}
+{{- /* The annotation restarts the pods when the file changes. */}}
+{{- $checksum := dict (print "checksum/" .file) (sha256sum $file) }}
+{{- $values := merge (dict "podAnnotations" $checksum) .values }}
+{{- $this := list $ $component $values }}
+{{- $env := merge .env (dict "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
+  .variable (printf "/etc/pawl/%s/%s.yaml" .program .file)) }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "pawl.metadata" $this | nindent 2 }}
+data:
+  {{ .file }}.yaml: {{ quote $file }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "pawl.metadata" $this | nindent 2 }}
+spec:
+  replicas: {{ dig "replicas" 1 $values }}
+  selector:
+    matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
+  template:
+    {{- include "pawl.pod" $this | nindent 4 }}
+      containers:
+        - name: {{ .program }}
+          {{- include "pawl.container" (append $this $env) | nindent 10 }}
+          command: {{ list "pawl" .program .verb | compact | toJson }}
+          ports:
+            - { name: http, containerPort: {{ .port }} }
+            {{- with .public }}
+            - { name: public, containerPort: {{ . }} }
+            {{- end }}
+          {{- include "pawl.probes" (list "HTTP" "/readyz") | nindent 10 }}
+          volumeMounts:
+            - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
+            - { name: config, mountPath: /etc/pawl/{{ .program }}, readOnly: true }
+            {{- if $values.secrets }}
+            - { name: files, mountPath: /etc/pawl/files, readOnly: true }
+            {{- end }}
+            {{- if $values.keySecret }}
+            - { name: keys, mountPath: /etc/pawl/keys, readOnly: true }
+            {{- end }}
+      volumes:
+        - {{ include "pawl.secrets" (append $this list) | indent 10 | trim }}
+        - name: config
+          configMap: { name: {{ include "pawl.name" $ }}-{{ $component }} }
+        {{- range $name, $secret := dict "files" $values.secrets "keys" $values.keySecret }}
+        {{- if $secret }}
+        - name: {{ $name }}
+          secret: { secretName: {{ quote $secret }}, defaultMode: 288 }
+        {{- end }}
+        {{- end }}
+---
+{{ include "pawl.readerService" (list $ $component .port) }}
+    {{- with .public }}
+    - { name: public, port: {{ . }}, targetPort: public, appProtocol: http }
+    {{- end }}
+{{- if ($values.ingress).enabled }}
+---
+{{ include "pawl.ingress" (list $ $component $values.ingress "http" "public") }}
+{{- end }}
+{{- end }}

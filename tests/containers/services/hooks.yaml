@@ -1,0 +1,4 @@
+in:
+  - path: /payments
+    verify: { scheme: token, secret: { env: WEBHOOK_SECRET } }
+    event: { type: paid, data: '${ . }' }

@@ -1,0 +1,4 @@
+mail:
+  office: { url: 'smtps://127.0.0.1:1', from: shop@example.com }
+sql:
+  stock: { url: { env: DATABASE_URL } }
