@@ -219,8 +219,8 @@ def documents_of(source):
     """The examples, the definitions of the tests, and each example of the language's page."""
     for pattern in ("tests/workflow/*/*.yaml", "tests/process/*/*.yaml", "examples/*/*.yaml"):
         for path in sorted(source.glob(pattern)):
-            # Not scenarios, a Kafka mapping or an AsyncAPI document.
-            if not path.name.endswith((".test.yaml", "kafka.yaml", "warehouse.yaml")):
+            # Not scenarios, a Kafka mapping, an AsyncAPI document or the paths of webhooks.
+            if not path.name.endswith((".test.yaml", "kafka.yaml", "warehouse.yaml", "hooks.yaml")):
                 yield path.name, load(path.read_text())
     head = {"dsl": "1.0.3", "namespace": "test", "name": "example", "version": "1.0.0"}
     page = "".join(map(pathlib.Path.read_text, sorted(source.glob("docs/reference/language/*.md"))))
