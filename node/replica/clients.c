@@ -332,6 +332,15 @@ static void take_drain(struct partition *partition, const struct msg_request *re
     transfer_drain(partition, request, origin);
 }
 
+static bool may_only_work(const struct credential_row *by)
+{
+    const struct right *rights = by->rights.elements;
+    for (size_t i = 0; i < by->rights.count; i++)
+        if (rights[i].verb != VERB_WORK)
+            return false;
+    return by->rights.count > 0;
+}
+
 /* What a node answers by itself. A command is refused where it is decided, a read where it is
  * answered. */
 static bool is_refused(struct replica *replica, struct client_connection *connection,
@@ -344,7 +353,10 @@ static bool is_refused(struct replica *replica, struct client_connection *connec
     enum pawl_error error = PAWL_OK;
     if (rule->way != WAY_OF_NODE && rule->way != WAY_OF_CLUSTER)
         return false;
-    if (rule->verb != VERB_LOCAL)
+    if (request->kind == REQUEST_STATUS && may_only_work(by))
+        error = diag_fail(&diag, PAWL_E_FORBIDDEN,
+                          "a credential with only 'work' has no permission to read the status");
+    else if (rule->verb != VERB_LOCAL)
         error = caller_permit(by, (enum verb)rule->verb, none, none, &diag);
     else if (!connection->caller.is_local)
         error = rights_refuse(by->name, VERB_LOCAL, none, none, &diag);

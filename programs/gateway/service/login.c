@@ -43,7 +43,8 @@ void session_start(struct request *request, const uint8_t secret[KEY_BYTES], uin
 
 static void token_confirmed(struct request *request, struct pawl_answer *answer)
 {
-    if (request_relay_error(request, answer))
+    /* FORBIDDEN: the token is valid, but may not read the status. */
+    if (pawl_answer_error(answer) != PAWL_E_FORBIDDEN && request_relay_error(request, answer))
         return;
     session_start(request, caller_secret(&exchange_of(request)->use), UINT64_MAX, false);
     request_reply_bytes(request, NO_CONTENT, NULL, bytes_of(NULL, 0));

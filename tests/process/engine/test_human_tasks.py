@@ -69,7 +69,8 @@ def _deciding(office):
         office.fails('sam', line, 'no open task')
         office.fails('rex', line, 'excludes you')
         office.fails('ops', line, 'no permission to work')
-    for line in ('wf show one', 'wf history one', 'wf ls', 'def ls', 'events', 'wf why one'):
+    for line in ('wf show one', 'wf history one', 'wf ls', 'def ls', 'events', 'wf why one',
+                 'status'):
         office.fails('ada', line, 'no permission')
     for name, verb in (('ops', 'complete'), ('root', 'complete'), ('root', 'fail')):
         office.fails(name, f'step {verb} {task[:36]}/do/0/ask/0', 'only a candidate')
