@@ -261,23 +261,58 @@ static void test_the_next_signal_takes_over_those_of_a_compensated_run(void **st
     }
 }
 
-static void test_a_plain_start_does_not_take_over_signals(void **state)
+static void test_a_plain_start_moves_the_signals_of_a_failed_run(void **state)
 {
-    struct msg_start plain = {TARGET, .definition = BYTES_INITIAL("e")};
+    const struct msg_start plain = {TARGET, .definition = BYTES_INITIAL("e")};
     (void)state;
     deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN);
     assert_int_equal(deploy_as("e", "l: " LISTEN), PAWL_OK);
-    for (int is_queued = 0; is_queued < 2; is_queued++) {
-        give("a", "1");
-        pass(is_queued ? 0 : 60);
-        if (is_queued)
-            plain.on_conflict = ON_CONFLICT_QUEUE;
-        assert_int_equal(decide((struct command){.kind = CMD_START, .start = plain}), PAWL_OK);
-        pass(60);
-        assert_false(has_event(newest(), "event-received"));
-        assert_int_equal(send_as("e", "a", "2", 0), PAWL_OK);
-        assert_string_equal(query(REQUEST_RESULT, newest(), NULL), "[\"2\"]");
-    }
+    assert_int_equal(send_as("d", "a", "1", 100000), PAWL_OK);
+    const struct id128 failed = newest();
+    pass(60);
+    assert_int_equal(decide((struct command){.kind = CMD_START, .start = plain}), PAWL_OK);
+    pass(0);
+    assert_true(has_event(newest(), "event-consumed"));
+    assert_int_equal(control(CONTROL_DELETE, NULL), PAWL_OK);
+    const struct msg_control move = {TARGET, .run = failed, .act = CONTROL_MOVE,
+                                     .task = BYTES_INITIAL("l")};
+    assert_int_equal(decide((struct command){.kind = CMD_CONTROL, .control = move}), PAWL_OK);
+    pass(0);
+    assert_false(has_event(failed, "event-consumed"));
+}
+
+static void test_a_run_that_fails_ahead_of_a_queued_start_has_a_successor(void **state)
+{
+    const struct msg_start queued = {TARGET, .definition = BYTES_INITIAL("e"),
+                                     .on_conflict = ON_CONFLICT_QUEUE};
+    (void)state;
+    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN);
+    assert_int_equal(deploy_as("e", "p: " PAUSE), PAWL_OK);
+    give("a", "1");
+    const struct id128 first = newest();
+    assert_int_equal(decide((struct command){.kind = CMD_START, .start = queued}), PAWL_OK);
+    pass(600);
+    assert_true(has_event(first, "event-forwarded") && has_event(newest(), "workflow-faulted"));
+    assert_int_equal(control(CONTROL_MOVE, "l"), PAWL_OK);
+    pass(0);
+    assert_string_equal(query(REQUEST_RESULT, newest(), NULL), "[\"1\"]");
+}
+
+static void test_two_failing_successors_end(void **state)
+{
+    const struct msg_start queued = {TARGET, .definition = BYTES_INITIAL("d"),
+                                     .on_conflict = ON_CONFLICT_QUEUE};
+    (void)state;
+    deploy("p: " PAUSE ", f: " FAIL ", l: " LISTEN);
+    give("a", "1");
+    assert_int_equal(decide((struct command){.kind = CMD_START, .start = queued}), PAWL_OK);
+    pass(60);
+    give("a", "2"); /* to the queued start, which is ahead of the first successor */
+    pass(60);
+    const struct id128 successor = newest();
+    pass(600);
+    assert_true(has_event(successor, "event-dropped"));
+    assert_true(has_event(newest(), "workflow-faulted") && !has_event(newest(), "event-dropped"));
 }
 
 static void test_a_fork_copies_signals_with_start_as_plain_signals(void **state)
@@ -516,7 +551,9 @@ int main(void)
         CASE(test_a_failed_run_passes_on_all_signals_or_keeps_them),
         CASE(test_the_next_signal_takes_over_those_of_a_failed_run),
         CASE(test_the_next_signal_takes_over_those_of_a_compensated_run),
-        CASE(test_a_plain_start_does_not_take_over_signals),
+        CASE(test_a_plain_start_moves_the_signals_of_a_failed_run),
+        CASE(test_a_run_that_fails_ahead_of_a_queued_start_has_a_successor),
+        CASE(test_two_failing_successors_end),
         CASE(test_a_fork_copies_signals_with_start_as_plain_signals),
         CASE(test_a_failed_run_without_room_rejects_the_next_signal),
         CASE(test_a_signal_that_nothing_consumes_ends_the_runs),

@@ -14,8 +14,6 @@
 #include "workflow/run/state/succession.h"
 #include "workflow/run/state/value.h"
 
-static const struct journal_event nobody = {.kind = 0};
-
 enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
                           const struct journal_event *sent, bool *is_known_out)
 {
@@ -30,18 +28,6 @@ enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes e
     const bool is_full = run->row.arrivals.count >= ARRIVALS_MAX;
     const enum pawl_error error = wf_event_receive(decide, run, event, sent, is_known_out);
     return error == PAWL_E_LIMIT && is_full ? PAWL_E_QUOTA : error;
-}
-
-/* Gives a signal with start to a run that has not run its first task. The history record must be
- * that of the start, where a replay looks for the signal. */
-static enum pawl_error initial_give(struct decide *decide, struct run *run, struct bytes event,
-                                    const struct journal_event *sent)
-{
-    bool is_known;
-    TRY(wf_event_receive(decide, run, event, sent, &is_known));
-    struct pending_event *arrivals = run->row.arrivals.elements;
-    arrivals[run->row.arrivals.count - 1].mode = SIGNAL_INITIAL;
-    return PAWL_OK;
 }
 
 static struct command start_of(const struct decide *decide, struct bytes namespace_name)
@@ -90,18 +76,9 @@ static size_t starting_bytes(const struct run *run)
     return bytes;
 }
 
-/* Gives the new run the signals with start that the previous run of its ID kept when it failed. */
-static enum pawl_error kept_inherit(struct decide *decide, struct run *previous, struct run *run,
-                                    struct bytes event)
+/* Checks that the signals which a new run has from a failed one leave room for another. */
+static enum pawl_error room_check(struct decide *decide, const struct run *run, struct bytes event)
 {
-    const struct pending_event *arrivals = previous->row.arrivals.elements;
-    for (size_t i = 0; i < previous->row.arrivals.count; i++) {
-        struct bytes kept;
-        if (!wf_signal_is_kept(previous->row.status, &arrivals[i]))
-            continue;
-        TRY(wf_value_get(decide, previous, arrivals[i].value, &kept));
-        TRY(initial_give(decide, run, kept, &nobody));
-    }
     if (run->row.arrivals.count == 0 || (run->row.arrivals.count < ARRIVALS_MAX &&
                                          starting_bytes(run) + event.size <= STARTING_BYTES_MAX))
         return PAWL_OK;
@@ -112,17 +89,18 @@ static enum pawl_error kept_inherit(struct decide *decide, struct run *previous,
                      TEXT_OF(run->row.workflow_id), run->row.arrivals.count);
 }
 
-/* decide->command is the start. `previous` is the finished run that has the ID, or NULL. */
+/* decide->command is the start. `failed` is the failed run that has the ID, or none. */
 static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
-                                      const struct journal_event *sent, struct run *previous,
+                                      const struct journal_event *sent, struct id128 failed,
                                       struct run *run)
 {
     TRY(wf_run_new(decide, run));
     TRY(listen_check(decide, run));
     TRY(wf_run_enter(decide, run));
-    if (previous != NULL)
-        TRY(kept_inherit(decide, previous, run, event));
-    TRY(initial_give(decide, run, event, sent));
+    if (!id128_is_none(failed))
+        TRY(wf_initial_signals_inherit(decide, failed, run));
+    TRY(room_check(decide, run, event));
+    TRY(wf_initial_signal_give(decide, run, event, sent));
     TRY(wf_advance(decide, run));
     if (wf_has_fault(run))
         return wf_refuse_fault(decide, "the new run would fail before it consumes the signal");
@@ -188,11 +166,10 @@ enum pawl_error wf_signal_start(struct decide *decide, struct bytes namespace_na
         return open_run_signal(decide, event, sent, run_out, is_known_out);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
-    struct run previous;
-    if (error == PAWL_OK)
-        previous = *run_out;
+    if (error != PAWL_OK || run_out->row.status != RUN_FAULTED)
+        id = (struct id128){{0}};
     decide->command = &start;
-    error = new_run_signal(decide, event, sent, error == PAWL_OK ? &previous : NULL, run_out);
+    error = new_run_signal(decide, event, sent, id, run_out);
     decide->command = signal;
     return error;
 }
@@ -206,7 +183,7 @@ static enum pawl_error successor_start(struct decide *decide)
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     TRY(wf_run_succeed(decide, &run));
     for (size_t i = 0; i < succession->count; i++)
-        TRY(initial_give(decide, &run, succession->signals[i], &nobody));
+        TRY(wf_initial_signal_give(decide, &run, succession->signals[i], NULL));
     TRY(wf_advance(decide, &run));
     return wf_run_finish(decide, &run);
 }

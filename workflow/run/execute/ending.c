@@ -156,10 +156,11 @@ enum pawl_error wf_run_unwind(struct decide *decide, struct run *run)
 static enum pawl_error arrivals_drop(struct decide *decide, struct run *run, enum run_status status)
 {
     struct pending_event *arrivals = run->row.arrivals.elements;
+    const bool keeps_initial = status == RUN_FAULTED && id128_is_none(run->row.behind);
     size_t kept = 0;
     for (size_t i = 0; i < run->row.arrivals.count && !WF_MUTANT(EVENT_UNTOLD); i++) {
         struct bytes event;
-        if (wf_signal_is_kept(status, &arrivals[i])) {
+        if (keeps_initial && arrivals[i].mode == SIGNAL_INITIAL) {
             if (run->failed.count == 0)
                 arrivals[kept++] = arrivals[i];
             continue;
@@ -188,7 +189,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     if (status != RUN_FAULTED)
         run->failed = (struct list){NULL, 0};
     if (run->row.arrivals.count > 0 && (status == RUN_COMPLETED || status == RUN_FAULTED))
-        TRY(wf_successor_plan(decide, run));
+        TRY(wf_successor_plan(decide, run, status));
     TRY(arrivals_drop(decide, run, status));
     if (run->failed.count == 0 && (status != RUN_COMPLETED || run->row.parent.step == 0))
         TRY(wf_undos_drop(decide, run));

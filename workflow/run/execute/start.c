@@ -20,6 +20,7 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/id_queue.h"
+#include "workflow/run/execute/look.h"
 #include "workflow/run/state/value.h"
 
 static const struct msg_start *start_of(const struct decide *decide)
@@ -357,6 +358,39 @@ enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
+enum pawl_error wf_initial_signal_give(struct decide *decide, struct run *run, struct bytes event,
+                                       const struct journal_event *sent)
+{
+    static const struct journal_event nobody = {.kind = 0};
+    bool is_known;
+    TRY(wf_event_receive(decide, run, event, sent != NULL ? sent : &nobody, &is_known));
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    arrivals[run->row.arrivals.count - 1].mode = SIGNAL_INITIAL;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 failed_id,
+                                           struct run *run)
+{
+    struct run failed;
+    size_t kept = 0;
+    TRY(wf_run_load(decide, failed_id, &failed));
+    struct pending_event *arrivals = failed.row.arrivals.elements;
+    for (size_t i = 0; i < failed.row.arrivals.count; i++) {
+        struct bytes event;
+        if (arrivals[i].mode != SIGNAL_INITIAL) {
+            arrivals[kept++] = arrivals[i];
+            continue;
+        }
+        TRY(wf_value_get(decide, &failed, arrivals[i].value, &event));
+        TRY(wf_initial_signal_give(decide, run, event, NULL));
+    }
+    if (kept == failed.row.arrivals.count)
+        return PAWL_OK;
+    failed.row.arrivals.count = kept;
+    return wf_run_finish(decide, &failed);
+}
+
 enum pawl_error wf_run_new(struct decide *decide, struct run *run)
 {
     struct target target;
@@ -425,6 +459,8 @@ enum pawl_error wf_start(struct decide *decide)
     if (!target.is_queued)
         TRY(run_name(decide, &target, &run));
     TRY(wf_run_enter(decide, &run));
+    if (target.before_status == RUN_FAULTED)
+        TRY(wf_initial_signals_inherit(decide, target.before, &run));
     if (target.is_queued)
         TRY(wf_id_queue_append(decide, &run));
     TRY(wf_advance(decide, &run));

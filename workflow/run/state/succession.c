@@ -1,5 +1,6 @@
 #include "workflow/run/state/succession.h"
 
+#include "workflow/rows/find.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/state/value.h"
 
@@ -21,19 +22,35 @@ static enum pawl_error succession_add(struct decide *decide, struct run *run, st
     return wf_value_get(decide, run, run->row.input, &succession->start.input);
 }
 
-/* Signals that the run started with are no reason for a successor, or the runs would never end. */
-static bool needs_successor(const struct run *run)
+static bool has_signal(const struct run *run, enum signal_mode mode)
 {
     const struct pending_event *arrivals = run->row.arrivals.elements;
     for (size_t i = 0; i < run->row.arrivals.count; i++)
-        if (arrivals[i].mode == SIGNAL_STARTING)
-            return !WF_MUTANT(SIGNAL_NOT_FORWARDED);
+        if (arrivals[i].mode == mode)
+            return true;
     return false;
 }
 
-enum pawl_error wf_successor_plan(struct decide *decide, struct run *run)
+/* The signals that a run started with give it a successor only if it fails ahead of a queued start.
+ * A queued successor, which has signals, does not count: two would succeed each other forever. */
+static enum pawl_error need_find(struct decide *decide, const struct run *run,
+                                 enum run_status status, bool *is_needed_out)
 {
-    if (!needs_successor(run))
+    struct run_row behind;
+    *is_needed_out = has_signal(run, SIGNAL_STARTING) && !WF_MUTANT(SIGNAL_NOT_FORWARDED);
+    if (*is_needed_out || status != RUN_FAULTED || id128_is_none(run->row.behind) ||
+        !has_signal(run, SIGNAL_INITIAL))
+        return PAWL_OK;
+    TRY(find_run(&decide->changes, run->row.behind, &behind));
+    *is_needed_out = behind.arrivals.count == 0;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_successor_plan(struct decide *decide, struct run *run, enum run_status status)
+{
+    bool is_needed;
+    TRY(need_find(decide, run, status, &is_needed));
+    if (!is_needed)
         return PAWL_OK;
     struct pending_event *arrivals = run->row.arrivals.elements;
     struct bytes *signals = arena_array(decide->arena, run->row.arrivals.count, sizeof *signals);

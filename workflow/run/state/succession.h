@@ -2,8 +2,8 @@
  * run of its definition version and input, in the same decision.
  *
  * A run that has consumed none of the signals with start, and received none after its start, has no
- * successor, or the runs would never end. If it fails, it keeps them for a retry, or for the run
- * that the next signal starts.
+ * successor, or the runs would never end. If it fails, it keeps them for a retry, or for the next
+ * run of its ID. A queued start prevents both, so then it has a successor after all.
  */
 #ifndef PAWL_WORKFLOW_RUN_SUCCESSION_H
 #define PAWL_WORKFLOW_RUN_SUCCESSION_H
@@ -17,12 +17,8 @@ struct succession {
     size_t count;
 };
 
-static inline bool wf_signal_is_kept(enum run_status status, const struct pending_event *arrival)
-{
-    return status == RUN_FAULTED && arrival->mode == SIGNAL_INITIAL;
-}
-
 /* Moves the signals that the closing run passes on from its arrivals to decide->successions. */
-MUST_USE enum pawl_error wf_successor_plan(struct decide *decide, struct run *run);
+MUST_USE enum pawl_error wf_successor_plan(struct decide *decide, struct run *run,
+                                           enum run_status status);
 
 #endif
