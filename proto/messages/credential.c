@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "proto/messages/client_messages.h"
+#include "proto/messages/issued.h"
 
 static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, name, 1, FIELD_STRING),
@@ -66,4 +67,23 @@ struct id128 namespace_session(struct bytes namespace_name, struct id128 worker)
     (void)crypto_generichash(session.byte, sizeof session.byte, namespace_name.data,
                              namespace_name.size, worker.byte, sizeof worker.byte);
     return session;
+}
+
+struct bytes issued_key(struct arena *arena, enum issued_kind kind, struct bytes suffix)
+{
+    const size_t size = KEY_BYTES + 1 + suffix.size;
+    uint8_t *key = arena_room(arena, size);
+    if (key == NULL)
+        return bytes_of(NULL, 0);
+    memset(key, 0xff, KEY_BYTES);
+    key[KEY_BYTES] = (uint8_t)kind;
+    if (suffix.size > 0)
+        memcpy(key + KEY_BYTES + 1, suffix.data, suffix.size);
+    return bytes_of(key, size);
+}
+
+struct bytes issued_key_of(struct arena *arena, struct bytes public_key)
+{
+    const size_t size = public_key.size < KEY_HALF_BYTES ? public_key.size : KEY_HALF_BYTES;
+    return issued_key(arena, ISSUED_BY_KEY, bytes_of(public_key.data, size));
 }
