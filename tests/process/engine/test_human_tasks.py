@@ -70,11 +70,12 @@ def _deciding(office):
         office.fails('rex', line, 'excludes you')
         office.fails('ops', line, 'no permission to work')
     for line in ('wf show one', 'wf history one', 'wf ls', 'def ls', 'events', 'wf why one',
-                 'status'):
+                 'cluster status', 'node status'):
         office.fails('ada', line, 'no permission')
     for name, verb in (('ops', 'complete'), ('root', 'complete'), ('root', 'fail')):
         office.fails(name, f'step {verb} {task[:36]}/do/0/ask/0', 'only a candidate')
-    assert 'pawl.human' not in office.run('ops', 'worker ls').out + office.run('root', 'status').out
+    assert 'pawl.human' not in office.run('ops', 'worker ls').out + office.run(
+        'root', 'cluster status').out
     assert office.ok('ops', 'wf why one')['waits'][0]['because'] == 'human-task'
     assert [office.ok(name, 'task ls one')['tasks'] for name in ('sam', 'rex')] == [[], []]
     office.fails('ada', f'task complete {task} --data \'{{"ok": 1}}\'', 'still open')

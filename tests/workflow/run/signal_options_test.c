@@ -272,13 +272,13 @@ static void test_a_plain_start_moves_the_signals_of_a_failed_run(void **state)
     pass(60);
     assert_int_equal(decide((struct command){.kind = CMD_START, .start = plain}), PAWL_OK);
     pass(0);
-    assert_true(has_event(newest(), "event-consumed"));
+    assert_true(has_event(newest(), "event-taken"));
     assert_int_equal(control(CONTROL_DELETE, NULL), PAWL_OK);
     const struct msg_control move = {TARGET, .run = failed, .act = CONTROL_MOVE,
                                      .task = BYTES_INITIAL("l")};
     assert_int_equal(decide((struct command){.kind = CMD_CONTROL, .control = move}), PAWL_OK);
     pass(0);
-    assert_false(has_event(failed, "event-consumed"));
+    assert_false(has_event(failed, "event-taken"));
 }
 
 static void test_a_run_that_fails_ahead_of_a_queued_start_has_a_successor(void **state)

@@ -13,8 +13,9 @@ MUST_USE enum pawl_error wf_run_enter(struct decide *decide, struct run *run);
  * if it has one. No quota or policy rejects it. */
 MUST_USE enum pawl_error wf_run_succeed(struct decide *decide, struct run *run);
 
-/* Gives a signal with start to a run before its first task. The history record must be that of the start, where a replay looks for the signal. `sent` names
- * the sender; it is NULL for a signal that another run passes on. */
+/* Gives a signal with start to a run before its first task. The history record must be that of
+ * the start, where a replay looks for the signal. `sent` names the sender; it is NULL for a signal
+ * that another run passes on. */
 MUST_USE enum pawl_error wf_initial_signal_give(struct decide *decide, struct run *run,
                                                 struct bytes event,
                                                 const struct journal_event *sent);
