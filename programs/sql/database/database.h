@@ -22,6 +22,9 @@ enum parameter_type {
     PARAMETER_JSON,
     PARAMETER_TIMESTAMP, /* converted to UTC */
     PARAMETER_ARRAY,     /* a list as an array of PostgreSQL */
+    PARAMETER_BYTES_ARRAY,
+    PARAMETER_JSON_ARRAY,
+    PARAMETER_TIMESTAMP_ARRAY,
 };
 
 struct parameter {

@@ -62,10 +62,35 @@ static bool is_decimal(struct bytes text)
     return digits > 0;
 }
 
-static void element_append(struct bytes value, struct buffer *out)
+/* In an array, bytea is text. */
+static bool hex_append(struct bytes value, struct buffer *out)
+{
+    struct buffer bytes = {0};
+    const bool is_valid = bytes_append(value, &bytes);
+    buffer_append(out, "\\x", 2);
+    char *digits = (char *)buffer_extend(out, 2 * bytes.size + 1);
+    if (digits != NULL) {
+        if (bytes.size > 0)
+            sodium_bin2hex(digits, 2 * bytes.size + 1, bytes.data, bytes.size);
+        out->size--; /* the NUL */
+    }
+    out->is_failed |= bytes.is_failed;
+    buffer_done(&bytes);
+    return is_valid;
+}
+
+static bool element_append(struct bytes value, enum parameter_type type, struct buffer *out)
 {
     struct buffer text = {0};
-    text_append(value, &text);
+    bool is_valid = true;
+    if (type == PARAMETER_BYTES_ARRAY)
+        is_valid = hex_append(value, &text);
+    else if (type == PARAMETER_JSON_ARRAY)
+        json_write(value, JSON_COMPACT, &text);
+    else if (type == PARAMETER_TIMESTAMP_ARRAY)
+        timestamp_append(value, &text);
+    else
+        text_append(value, &text);
     buffer_append(out, "\"", 1);
     for (size_t i = 0; i < text.size; i++) {
         if (text.data[i] == '"' || text.data[i] == '\\')
@@ -75,25 +100,29 @@ static void element_append(struct bytes value, struct buffer *out)
     buffer_append(out, "\"", 1);
     out->is_failed |= text.is_failed;
     buffer_done(&text);
+    return is_valid;
 }
 
 /* The depth is at most VALUE_DEPTH_MAX. */
-static void array_append(struct bytes list, struct buffer *out) /* NOLINT(misc-no-recursion) */
+/* NOLINTNEXTLINE(misc-no-recursion) */
+static bool array_append(struct bytes list, enum parameter_type type, struct buffer *out)
 {
     struct bytes element;
     const char *separator = "";
+    bool is_valid = true;
     buffer_append(out, "{", 1);
     for (struct node_elements elements = node_elements_of(list);
-         node_element_next(&elements, &element); separator = ",") {
+         is_valid && node_element_next(&elements, &element); separator = ",") {
         buffer_append(out, separator, strlen(separator));
-        if (value_kind_of(element) == VALUE_ARRAY)
-            array_append(element, out);
+        if (value_kind_of(element) == VALUE_ARRAY && type != PARAMETER_JSON_ARRAY)
+            is_valid = array_append(element, type, out);
         else if (value_kind_of(element) == VALUE_NULL)
             buffer_append(out, "NULL", 4);
         else
-            element_append(element, out);
+            is_valid = element_append(element, type, out);
     }
     buffer_append(out, "}", 1);
+    return is_valid;
 }
 
 /* Returns NULL, or what the value should be. */
@@ -114,8 +143,10 @@ static const char *value_append(struct bytes value, enum parameter_type type, st
         timestamp_append(value, out);
         break;
     case PARAMETER_ARRAY:
-        array_append(value, out);
-        break;
+    case PARAMETER_BYTES_ARRAY:
+    case PARAMETER_JSON_ARRAY:
+    case PARAMETER_TIMESTAMP_ARRAY:
+        return array_append(value, type, out) ? NULL : "a list of strings in base64";
     case PARAMETER_AUTO:
     case PARAMETER_TEXT:
         text_append(value, out);

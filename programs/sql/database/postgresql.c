@@ -19,12 +19,16 @@ enum {
     OID_INT4 = 23,
     OID_TEXT = 25,
     OID_JSON = 114,
+    OID_JSON_ARRAY = 199,
     OID_FLOAT4 = 700,
     OID_FLOAT8 = 701,
+    OID_BYTEA_ARRAY = 1001,
     OID_VARCHAR = 1043,
     OID_TIMESTAMP = 1114,
+    OID_TIMESTAMP_ARRAY = 1115,
     OID_TIMESTAMPTZ = 1184,
     OID_JSONB = 3802,
+    OID_JSONB_ARRAY = 3807,
 };
 
 struct postgresql {
@@ -320,10 +324,14 @@ static enum parameter_type type_of(const struct parameter *parameter, Oid descri
         return PARAMETER_BYTES;
     if (described == OID_TIMESTAMP) /* PostgreSQL would ignore the offset */
         return PARAMETER_TIMESTAMP;
-    return value_kind_of(parameter->value) == VALUE_ARRAY && described != OID_TEXT &&
-                   described != OID_VARCHAR
-               ? PARAMETER_ARRAY
-               : PARAMETER_TEXT;
+    if (value_kind_of(parameter->value) != VALUE_ARRAY || described == OID_TEXT ||
+        described == OID_VARCHAR)
+        return PARAMETER_TEXT;
+    if (described == OID_JSON_ARRAY || described == OID_JSONB_ARRAY)
+        return PARAMETER_JSON_ARRAY;
+    if (described == OID_BYTEA_ARRAY)
+        return PARAMETER_BYTES_ARRAY;
+    return described == OID_TIMESTAMP_ARRAY ? PARAMETER_TIMESTAMP_ARRAY : PARAMETER_ARRAY;
 }
 
 /* The arrays that libpq takes. */
