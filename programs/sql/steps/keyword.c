@@ -6,13 +6,14 @@
 enum { WORD_BYTES = 24 };
 
 /* PostgreSQL itself rejects a COMMIT in a procedure here. In MariaDB, a procedure can commit, and
- * DDL always does. Functions and triggers cannot. */
+ * DDL always does. Functions and triggers cannot. MariaDB's DO ignores errors, even a deadlock that
+ * has rolled the transaction back. */
 static const char *const allowed[DIALECT_COUNT] = {
     [DIALECT_POSTGRESQL] =
         "select, insert, update, delete, merge, with, values, table, call, do, "
         "lock, notify, truncate, refresh, analyze, explain, show, create, alter, "
         "drop, comment, grant, revoke, set local, set constraints",
-    [DIALECT_MARIADB] = "select, insert, update, delete, replace, with, values, do, explain, show",
+    [DIALECT_MARIADB] = "select, insert, update, delete, replace, with, values, explain, show",
 };
 
 static const char *block_comment_skip(enum dialect dialect, const char *at)

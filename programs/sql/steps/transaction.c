@@ -116,12 +116,24 @@ static bool replay(struct transaction *transaction, struct buffer *result)
 
 /* ---- the barrier ---- */
 
+/* A fork appends "@NUMBER" to the visit, which is the last segment of the step's key. */
+static bool is_inherited(const char *key, size_t size)
+{
+    while (size > 0 && key[size - 1] != '/' && key[size - 1] != '@')
+        size--;
+    return size > 0 && key[size - 1] == '@';
+}
+
 static bool key_check(struct transaction *transaction)
 {
     const char *key = transaction->key;
     const size_t size = strlen(key), suffix = strlen(undo_suffix);
     if (size >= suffix && strcmp(key + size - suffix, undo_suffix) == 0)
-        return true;
+        return !transaction->has_barrier || !is_inherited(key, size - suffix) ||
+               failure_set(&transaction->failure, FAILURE_INVALID,
+                           "this run is a fork, so the barrier cannot tell whether the step "
+                           "committed in the original run; if it did, set 'barrier' to false in "
+                           "this compensation's input and retry it, and otherwise skip it");
     if (transaction->has_barrier)
         return failure_set(&transaction->failure, FAILURE_INVALID,
                            "'barrier' belongs in the arguments of a compensation");

@@ -120,6 +120,12 @@ def check_values(shop):
         assert shop.rows(('select to_jsonb($1::text[]) as a, $2::float8 as f, $3::timestamptz as t',
                           ['a"\\,', None, 'NULL'], 'NaN', 'infinity')) == [
             {'a': ['a"\\,', None, 'NULL'], 'f': 'NaN', 't': 'infinity'}]
+        assert shop.rows((
+            'select unnest($1::bytea[]) as b, unnest($2::jsonb[]) as j, unnest($3::timestamp[]) t',
+            [BLOB, '', None], ['1', [2], DOCUMENT], ['2026-03-01T02:00:00+02:00'])) == [
+                {'b': BLOB, 'j': '1', 't': '2026-03-01T00:00:00'}, {'b': '', 'j': [2], 't': None},
+                {'b': None, 'j': DOCUMENT, 't': None}]
+        shop.fails(sql_task(('select $1::bytea[]', ['?', ''])), 'validation', 'base64')
         shop.fails(sql_task(shop.take(1), shop.take(1, 'a\0b')), 'validation', 'statement 2: param')
     else:
         assert shop.rows(("select cast(? as unsigned) as u, x'00ff' as b", 2 ** 64 - 1)) == [
@@ -160,7 +166,8 @@ def check_errors(shop):
     for ending in ('commit', ' /* /* */ select */ END', '-- select\nRollback', ';commit',
                    'set autocommit = 1', 'select 1; commit', '/*!commit*/ select 1; select 1',
                    shop.pick('do $$ begin commit; end $$', 'create table t (n int)'),
-                   shop.pick("prepare transaction 'x'", 'call p()')):
+                   shop.pick("prepare transaction 'x'", 'call p()'),
+                   shop.pick('abort', 'do raise_45000()')):
         shop.fails(sql_task(shop.take(1), ending, shop.take(99)), 'configuration', 'statement 2')
     for task, why in ((sql_task(), 'at least one'),
                       (sql_task('select 1', readonly=1), "'readonly'"),
@@ -268,6 +275,27 @@ def check_barrier(shop):
         assert shop.stock() == before and count('skipped') == 1
 
 
+def check_fork(shop):
+    """A barrier does not skip the compensation of a step that committed in the original run."""
+    test, before = shop.test, shop.stock()
+    task = {**sql_task(shop.take(2)), 'metadata': {'pawl': {
+        'compensate': sql_task(shop.take(-2), barrier=True)}}}
+    definition = shop.deploy([{'a@1': task}, {'last': sql_task('select 1', readOnly=True)},
+                              {'stop': {'raise': {'error': {'type': 'runtime', 'status': 500}}}}])
+    for workflow in ('forked', 'plain'):
+        assert test.pawl('wf', 'start', definition, '--id', workflow, '--wait').code == 7
+    test.pawl_ok('wf', 'fork', 'forked', '--from', 'last')
+    assert shop.outcome('forked').code == 7
+    for workflow in ('forked', 'plain'):
+        test.pawl_ok('wf', 'cancel', workflow)
+    assert shop.outcome('plain').code == 7 and shop.outcome('forked').code == 8
+    assert 'this run is a fork' in test.pawl_ok('wf', 'why', 'forked').out
+    assert shop.stock() == {**before, 'a': before['a'] - 2}
+    test.pawl_ok('wf', 'set', 'forked', '--input', '{"barrier": false}')
+    test.pawl_ok('wf', 'retry', 'forked')
+    assert shop.outcome('forked').code == 7 and shop.stock() == before
+
+
 def check_old_keys(shop):
     guide = Path(ROOT, 'docs', 'guides', 'sql.md').read_text()
     shop.server.query("update pawl_steps set created_at = '2020-01-01' where result is not null")
@@ -295,5 +323,5 @@ def check_stop(shop):
 def case_steps_on_a_server(test, dialect):
     shop = Shop(test, dialect)
     for check in (check_results, check_values, check_errors, check_password, check_waiting,
-                  check_barrier, check_old_keys, check_stop):
+                  check_barrier, check_fork, check_old_keys, check_stop):
         check(shop)
