@@ -239,12 +239,12 @@ def test_retries_of_cluster_operations_on_another_gateway(test):
                is None)
     unstored = api.request('drainNode', node=follower.name, **keyed('without a leader'))
     assert unstored.json['drained'] and unstored.headers['Pawl-Replayable'] == 'false'
+    api.resumeNode(node=follower.name)  # now, so that the next leader never sees it drained
     for node in (leader, third):
         node.start()
     wait_until('a healthy cluster', lambda: api.getCluster()['failureTolerance'] == 1)
 
     # The leader is among the removed nodes, so it first transfers the leadership.
-    api.resumeNode(node=follower.name)
     removal = {'remove': [leader.name, third.name], 'voters': 1}
     interrupt('changeMembers', removal, 'c')
     members = api.changeMembers(respelled(removal), **keyed('"c"'))
