@@ -63,7 +63,7 @@ def test_more_people_sign_in_than_there_are_ordinary_credentials(test, count):
     test.pawl_ok('auth', 'create', 'later', '--can', 'read', '--out', test.path('later.pawl'))
 
     assert issuer.issue(names[1], 'work', ['/shop/eu, west']) == 'OK'
-    assert 'default/work; groups: /shop/eu, west' in test.pawl_ok('audit').out
+    assert f'  {names[1]}: default/work; groups: /shop/eu, west  ' in test.pawl_ok('audit').out
     assert 'blocked' in test.pawl_ok('auth', 'delete', names[0]).out
     assert 'BLOCKED' in test.pawl_ok('auth', 'issued', names[0]).out
 

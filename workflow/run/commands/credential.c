@@ -221,12 +221,6 @@ static struct bytes told(struct decide *decide, const struct msg_credential *cre
     }
     for (size_t i = 0; i < credential->groups.count; i++) {
         const struct bytes group = ((const struct bytes *)credential->groups.elements)[i];
-        const char *before = i == 0 ? "; groups: " : ",";
-        buffer_append(decide->scratch, before, strlen(before));
-        buffer_append(decide->scratch, group.data, group.size);
-    }
-    for (size_t i = 0; i < credential->groups.count; i++) {
-        const struct bytes group = ((const struct bytes *)credential->groups.elements)[i];
         const struct bytes before = bytes_string(i == 0 ? "; groups: " : ",");
         buffer_append(decide->scratch, before.data, before.size);
         buffer_append(decide->scratch, group.data, group.size);
