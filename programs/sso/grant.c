@@ -40,6 +40,15 @@ static enum pawl_error unverified_email_remove(struct bytes *claims, struct aren
     return claims->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+/* In a history, such a name would look like that of another person. */
+static bool has_invisible_bytes(struct bytes name)
+{
+    for (size_t i = 0; i < name.size; i++)
+        if (name.data[i] < ' ' || name.data[i] == 0x7f)
+            return true;
+    return name.data[name.size - 1] == ' ';
+}
+
 static enum pawl_error name_decide(const struct issuer *issuer, const struct grant_input *input,
                                    struct arena *arena, struct grant *grant, struct pawl_diag *diag)
 {
@@ -51,6 +60,10 @@ static enum pawl_error name_decide(const struct issuer *issuer, const struct gra
         return diag_fail(diag, PAWL_E_FORBIDDEN,
                          "the token's claims give an empty name, or one longer than %d bytes",
                          NAME_BYTES_MAX);
+    if (has_invisible_bytes(name))
+        return diag_fail(
+            diag, PAWL_E_FORBIDDEN,
+            "the token's claims give a name with a control character or a final space");
     grant->name = arena_string(arena, name);
     return grant->name != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }

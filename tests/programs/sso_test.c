@@ -147,6 +147,8 @@ static void test_a_name_needs_its_claim_and_an_address_needs_verification(void *
                                            "{'email': 'a@b', 'email_verified': false}",
                                            "{'email': 'a@b', 'email_verified': 'false'}",
                                            "{'email': '', 'email_verified': true}",
+                                           "{'email': 'a@b ', 'email_verified': true}",
+                                           "{'email': 'a\\n@b', 'email_verified': true}",
                                            "{'email': 'a\\u0000b', 'email_verified': true}"};
     (void)state;
     assert_int_equal(load(HEAD "  name: 'sso:${ .email // $claims.email }'\n" OPEN), PAWL_OK);
