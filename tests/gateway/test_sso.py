@@ -169,7 +169,21 @@ def test_identities_get_no_more_than_the_service_was_given(test):
     wait_until('the deletion to apply', lambda: whoami(gateway, token).status == 403)
     expect(whoami(gateway, provider.token('ann', groups=['finance'])), 403, 'blocked')
     test.pawl_ok('auth', 'unblock', 'sso:ann')
-    expect(whoami(gateway, provider.token('ann', groups=['finance'])), 200)
+    token = provider.token('ann', groups=['finance'])
+    expect(whoami(gateway, token), 200)
+
+    # A valid token is not rejected because the credential that it had is gone.
+    test.pawl_ok('auth', 'delete', 'sso:ann')
+    test.pawl_ok('auth', 'unblock', 'sso:ann')
+    outdated = expect(whoami(gateway, token), 503, 'must be verified again').json
+    assert (outdated['outcome'], outdated['retryable']) == ('none', True)
+    expect(whoami(gateway, token), 200)
+
+    # All tokens of a subject have the permissions of the one that was verified last.
+    wide, narrow = provider.token('till-2', groups=['finance']), provider.token('till-2')
+    assert 'shop/work' in whoami(gateway, wide).json['permissions']
+    for each in (narrow, wide):
+        assert 'shop/work' not in whoami(gateway, each).json['permissions']
 
     test.pawl_ok('auth', 'delete', 'sso')
     wait_until('pawl sso to be unready', lambda: get(sso.address, '/readyz')[0] == 503)
@@ -291,6 +305,11 @@ def test_people_log_in_and_are_named(test):
     actors = {event['event']: event.get('actor') for event in history}
     assert (actors['workflow-started'], actors['step-completed']) == ('sso:ann', 'sso:bob')
     assert re.search(r'issued a credential.*flow=login.*credential=sso:bob', sso.log())
+    test.pawl_ok('auth', 'delete', 'sso:bob')
+    expect(bob.whoami(), 401)
+    test.pawl_ok('auth', 'unblock', 'sso:bob')
+    assert Browser(gateway).log_in(provider, 'bob') == '/inbox'
+    expect(bob.whoami(), 200)
     assert provider.client_secret not in sso.log()
     assert (sso.stop(), gateway.stop()) == (0, 0)
 

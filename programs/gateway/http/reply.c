@@ -304,6 +304,15 @@ static const char *remedy_translate(struct request *request, enum pawl_error err
     return request->diag.text;
 }
 
+/* The cluster has rejected the credential of a remembered JWT, which can still be valid: the next
+ * request exchanges it again. */
+static bool is_jwt_outdated(const struct exchange *exchange, enum pawl_error error)
+{
+    return error == PAWL_E_UNAUTHENTICATED && exchange->jwt.decided != NULL &&
+           !exchange->jwt.has_waited && exchange->node_handle == NULL &&
+           !exchange->request.has_taken_effect;
+}
+
 bool request_relay_error(struct request *request, struct pawl_answer *answer)
 {
     struct problem problem = {.error = pawl_answer_error(answer)};
@@ -311,6 +320,9 @@ bool request_relay_error(struct request *request, struct pawl_answer *answer)
     if (problem.error == PAWL_OK)
         return false;
     problem.detail = remedy_translate(request, problem.error, pawl_answer_detail(answer));
+    if (is_jwt_outdated(exchange_of(request), problem.error))
+        problem = (struct problem){.error = PAWL_E_NOT_READY,
+                                   .detail = "the token must be verified again; retry"};
     if ((problem.error == PAWL_E_QUOTA || problem.error == PAWL_E_QUOTA_PAYLOAD) &&
         member_of(answer_value(answer), "quota").size > 0)
         quota_describe(request, answer_value(answer), &problem, &members);
