@@ -90,13 +90,15 @@ static void test_help_of_a_command_has_its_own_options(void **state)
         {"auth create", "(default: unlimited)", "1h"}, {"dev", "--nodes N ", "HOST:PORT,"},
         {"expr", "-c, --compact", "-c, --context"},
     };
-    char name[COMMAND_TEXT_BYTES];
+    char name[COMMAND_TEXT_BYTES], usage[COMMAND_TEXT_BYTES];
     size_t checked = 0;
     (void)state;
     for (const struct command *at = commands; at->noun != NULL; at++) {
         char *text = help_text(&(struct arguments){.command = at});
         assert_true(isupper((unsigned char)at->help[0]));
         assert_non_null(strstr(text, at->example));
+        assert_non_null(strstr(command_usage(at, usage), command_name(at, name)));
+        assert_non_null(strstr(usage, at->arguments));
         (void)assert_width(text, 100);
         for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
             if (strcmp(cases[i].name, command_name(at, name)) != 0)

@@ -165,7 +165,7 @@ const char *command_name(const struct command *command, char out[COMMAND_TEXT_BY
 const char *command_usage(const struct command *command, char out[COMMAND_TEXT_BYTES])
 {
     char name[COMMAND_TEXT_BYTES];
-    snprintf(out, COMMAND_TEXT_BYTES, "pawl %.32s%s%.56s", command_name(command, name),
+    snprintf(out, COMMAND_TEXT_BYTES, "pawl %.24s%s%.64s", command_name(command, name),
              command->arguments[0] != '\0' ? " " : "", command->arguments);
     return out;
 }
