@@ -559,9 +559,12 @@ static enum pawl_error nodes_begin(struct dev *dev, uint32_t node_count)
 
 static enum pawl_error run(struct dev *dev, uint32_t node_count)
 {
-    /* These settings are meant for one node or connector, as in a container image. */
+    const char *callback_url = getenv("PAWL_CONNECT_CALLBACK_URL");
+    /* The other settings are meant for one node or connector, as in a container image. */
     variables_remove("PAWLD");
     variables_remove("PAWL_CONNECT");
+    if (callback_url != NULL && setenv("PAWL_CONNECT_CALLBACK_URL", callback_url, 1) != 0)
+        return PAWL_E_NO_MEMORY;
     TRY(signals_take(dev));
     TRY(nodes_begin(dev, node_count));
     TRY(cluster_begin(dev));

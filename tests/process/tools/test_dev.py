@@ -95,8 +95,9 @@ def case_one_command(test):
 def case_a_first_call(test):
     """Of a service on this machine."""
     _begin(test)
-    shop = Stub({'/pet/7': lambda asked: (200, {}, {'name': 'Rex'})})
-    dev = Dev(test).ready()
+    shop = Stub({'/pet/7': lambda asked: (200, {}, {'name': 'Rex'}),
+                 '/jobs': lambda asked: (202, {}, '')})
+    dev = Dev(test, environment={'PAWL_CONNECT_CALLBACK_URL': 'https://hooks.example.com'}).ready()
     test.pawl_ok('def', 'deploy', test.write('pets.yaml', f'''
 document: {{ dsl: '1.0.3', namespace: default, name: pets, version: '1.0.0' }}
 do:
@@ -104,6 +105,18 @@ do:
 '''))
     outcome = test.pawl_ok('wf', 'start', 'pets', '-i', '{"id":7}', '--wait')
     test.check('call: http works', '{"name":"Rex"}' in outcome.out, outcome)
+    test.pawl_ok('def', 'deploy', test.write('job.yaml', f'''
+document: {{ dsl: '1.0.3', namespace: default, name: job, version: '1.0.0' }}
+use: {{ secrets: [ done ] }}
+do:
+  - job:
+      call: http
+      with: {{ method: post, endpoint: '{shop.at('/jobs')}', body: '${{ $secrets.done }}' }}
+      metadata: {{ pawl: {{ callback: {{ secret: done }} }} }}
+'''))
+    test.pawl_ok('wf', 'start', 'job')
+    sent = wait_until('a callback URL', lambda: shop.of('/jobs'))[0].body
+    test.check('it has the configured address', 'https://hooks.example.com/v1/' in sent, sent)
     dev.end()
 
 
