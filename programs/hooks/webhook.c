@@ -119,6 +119,7 @@ static enum pawl_error request_make(const char *namespace_name, const struct end
                                       identity_of(endpoint->scheme, post, buffer_bytes(&data))};
         uuid_derive(parts, sizeof parts / sizeof *parts, request->id);
         delivery_pack(endpoint, post, request->id, &delivery);
+        callback_tokens_mask(&delivery);
         const struct rule_input input = {.rules = endpoint->rules,
                                          .rule_count = endpoint->rule_count,
                                          .scope = {namespace_name, endpoint->path},

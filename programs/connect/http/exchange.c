@@ -13,6 +13,7 @@
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/text/callback_token.h"
 
 enum {
     CONNECT_MS = 10 * 1000,
@@ -431,6 +432,8 @@ static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char *
     const char *location = NULL;
     curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &answer->status);
     curl_easy_getinfo(curl, CURLINFO_REDIRECT_URL, &location);
+    if (answer->status < 400) /* this body can become base64; an error's text is masked later */
+        callback_tokens_mask(&exchange->body);
     answer->body = arena_copy(arena, buffer_bytes(&exchange->body));
     answer->uri = exchange->url.text;
     answer->retry_after_ms = retry_after(answer);

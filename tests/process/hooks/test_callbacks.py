@@ -1,21 +1,25 @@
 """Callback URLs, from the HTTP connector through a service and pawl hooks to the step."""
+import base64
 import json
 import pathlib
 import re
 import urllib.parse
 
-from cluster import ROOT, wait_until
+from cluster import ROOT, Node, wait_until
 from hooks import Hooks
 from stub import Stub
 
-HEAD = {'dsl': '1.0.3', 'namespace': 'default', 'version': '1.0.0'}
+HEAD = {'dsl': '1.0.3', 'namespace': 'default'}
 PUBLIC = 'https://hooks.example.com'
 HOOKS = '''namespace: other
 callbacks: true
 in:
   - path: /status
     verify: { scheme: token, secret: { env: SECRET } }
-    start: { definition: echo, workflowId: status }
+    start:
+      definition: echo
+      workflowId: status
+      input: [ '${ . }', '${ $delivery.headers["x-job"] }' ]
 '''
 ECHO = '''document: { dsl: '1.0.3', namespace: other, name: echo, version: '1.0.0' }
 do: [ { same: { set: '${ . }' } } ]
@@ -27,9 +31,9 @@ def scan(endpoint, body='${ $secrets.done }'):
             'metadata': {'pawl': {'callback': {'secret': 'done'}, 'record': ['arguments']}}}
 
 
-def definition(test, name, *tasks):
+def definition(test, name, *tasks, version='1.0.0'):
     functions = {'submit': {'call': 'http', 'with': scan('${ .at }')['with']}}
-    document = {'document': {**HEAD, 'name': name},
+    document = {'document': {**HEAD, 'name': name, 'version': version},
                 'use': {'secrets': ['done'], 'functions': functions},
                 'do': [{f'task{i}': task} for i, task in enumerate(tasks)]}
     return test.write(f'{name}.json', json.dumps(document))
@@ -95,6 +99,23 @@ class Rig:
             assert not any(url[-32:].encode() in content for url in self.urls), path
 
 
+def check_echoes_are_masked(test, rig):
+    """The service returns its URLs to another step, and sends them in a webhook."""
+    test.pawl_ok('def', 'deploy', definition(test, 'list', {
+        'call': 'http', 'with': {'method': 'get', 'endpoint': rig.stub.at('/jobs')}}))
+    listed = test.pawl_ok('wf', 'start', 'list', '--wait', '-o', 'json').json
+    assert listed == [url[:-32] + '*' * 32 for url in rig.urls]
+    test.pawl_ok('def', 'deploy', test.write('echo.yaml', ECHO))
+    headers = {'Authorization': 'Bearer s', 'X-Job': rig.urls[0]}
+    assert rig.hooks.post('/status', json.dumps(rig.urls), headers) == 200
+    status = test.pawl_ok('wf', 'result', 'status', '-o', 'json', namespace='other').json
+    assert status == [listed, listed[0]]
+    test.pawl_ok('def', 'deploy', definition(test, 'raw', {'call': 'http', 'with': {
+        'method': 'get', 'endpoint': rig.stub.at('/jobs'), 'output': 'raw'}}))
+    raw = test.pawl_ok('wf', 'start', 'raw', '--wait', '-o', 'json').json
+    assert json.loads(base64.b64decode(raw)) == listed
+
+
 def test_a_url_completes_only_its_step(test):
     rig = Rig(test)
     post, accept = rig.hooks.post, rig.stub.at('/accept')
@@ -125,13 +146,7 @@ def test_a_url_completes_only_its_step(test):
     assert post(first, '"other"') == 410 and post(first + '/fail') == 410
     rig.wait_detached('two')
 
-    test.pawl_ok('def', 'deploy', definition(test, 'list', {
-        'call': 'http', 'with': {'method': 'get', 'endpoint': rig.stub.at('/jobs')}}))
-    listed = test.pawl_ok('wf', 'start', 'list', '--wait', '-o', 'json').json
-    assert listed == [url[:-32] + '*' * 32 for url in rig.urls]
-    test.pawl_ok('def', 'deploy', test.write('echo.yaml', ECHO))
-    assert post('/status', json.dumps(rig.urls), {'Authorization': 'Bearer s'}) == 200
-    assert test.pawl_ok('wf', 'result', 'status', '-o', 'json', namespace='other').json == listed
+    check_echoes_are_masked(test, rig)
     echo = json.dumps({'clean': True, 'url': PUBLIC + second}).replace('/', '\\/')
     assert post(second, echo) == 200 and post(second, echo) == 200
     assert rig.result('two') == {'clean': True, 'url': PUBLIC + second[:-32] + '*' * 32}
@@ -193,6 +208,36 @@ def test_failures_retries_and_a_new_leader(test):
     test.spawn('unconfigured', test.words('connect', 'http', '--allow', 'private'))
     assert 'PAWL_CONNECT_CALLBACK_URL' in test.pawl('wf', 'start', 'failed', '--wait').err
     rig.check_no_token_is_kept()
+
+
+def test_a_url_outlives_a_migration_and_a_restore_but_not_the_cluster_key(test):
+    rig = Rig(test)
+    task, node = scan(rig.stub.at('/accept')), rig.cluster.nodes[0]
+    path = rig.start('moved', task)
+    rig.wait_detached('moved')
+    test.pawl_ok('def', 'deploy',
+                 definition(test, 'moved', task, {'set': {'got': '${ . }'}}, version='2.0.0'))
+    test.pawl_ok('wf', 'migrate', 'moved', '--to', '2.0.0')
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    assert rig.hooks.post(path, '1') == 200 and rig.result('moved') == {'got': 1}
+
+    def restore(old, name, *options):
+        """Returns the only node of the restored cluster, and a pawl hooks for it."""
+        old.kill()
+        ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
+        new = Node(test, name, test.path(name), *ports)
+        test.pawl_ok('backup', 'restore', test.path('backup'), *new.words()[1:], *options)
+        new.start()
+        wait_until('a leader', lambda: new.status()['role'] == 'leader')
+        rig.cluster.enter(new)
+        return new, Hooks(test, test.path('hooks.yaml'), environment={'SECRET': 's'}).start()
+
+    node, hooks = restore(node, 'same-key')
+    assert hooks.post(path, '2') == 200 and rig.result('moved') == {'got': 2}
+    node, hooks = restore(node, 'new-key', '--new-key')
+    assert hooks.post(path, '3') == 404
+    rig.wait_detached('moved')
+    assert len(rig.urls) == 1
 
 
 def test_lint_and_scenarios(test):

@@ -150,6 +150,19 @@ def test_a_redelivery_does_nothing_twice(test):
     assert started(test) == workflows
 
 
+def test_unsigned_headers_link_a_trace_but_repeat_nothing(test):
+    cluster(test)
+    start = {'definition': 'echo', 'workflowId': '${ $delivery.headers["x-name"] }'}
+    hooks = serve(test, [rule('/in', start=start)]).start()
+    traceparent = f'00-{"ab" * 16}-{"cd" * 8}-01'
+    for body, name, trace in (('1', 'linked', traceparent), ('1', 'repeated', traceparent),
+                              ('2', 'unlinked', 'malformed' * 50)):
+        assert hooks.post('/in', body, {**TOKEN, 'X-Name': name, 'Traceparent': trace}) == 200
+    lines = test.pawl_ok('-o', 'json', 'events', '--type', 'workflow-started').out.splitlines()
+    assert {event['workflowId']: event.get('traceparent') for event in map(json.loads, lines)
+            if 'event' in event} == {'linked': traceparent, 'unlinked': None}
+
+
 def test_only_an_acknowledged_delivery_gets_200(test):
     node = cluster(test)
     connection = test.path('hooks.pawl')
