@@ -12,7 +12,8 @@ const struct key_statements key_statements[DIALECT_COUNT] = {
                 "create index if not exists pawl_steps_created_at on pawl_steps (created_at);\n",
             .claim = "insert into pawl_steps (step_key) values ($1)",
             .bar = "insert into pawl_steps (step_key) values ($1) on conflict do nothing",
-            .store = "update pawl_steps set result = $1 where step_key = $2",
+            .store = "with stored as (update pawl_steps set result = $1 where step_key = $2 "
+                     "returning 1) select 1 / (count(*) = 1)::int as n from stored",
             .find = "select result from pawl_steps where step_key = $1",
         },
     [DIALECT_MARIADB] =

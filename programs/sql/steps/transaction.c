@@ -180,11 +180,24 @@ static bool result_commit(struct transaction *transaction, const struct buffer *
     struct keyed store;
     struct statement *statement =
         keyed_init(&store, sql_of(transaction)->store, bytes_string(transaction->key), stored);
-    struct batch batch = {.statements = &statement, .count = 1, .commits = true};
+    /* PostgreSQL gets the commit in the same round trip, so its statement checks the row count
+     * itself, with a division by zero. */
+    struct batch batch = {.statements = &statement,
+                          .count = 1,
+                          .commits = transaction->pool->dialect == DIALECT_POSTGRESQL};
     FAILPOINT("sql.before_commit");
     if (transaction->watch.is_cancelled(transaction->watch.user))
         return failure_set(failure, FAILURE_CANCELLED, "the step was cancelled");
-    if (connection_run(connection, &batch, failure)) {
+    const bool has_run = connection_run(connection, &batch, failure);
+    buffer_done(&statement->rows);
+    if (has_run ? statement->row_count != 1
+                : batch.completed == 0 && strcmp(failure->sqlstate, "22012") == 0)
+        return failure_set(failure, FAILURE_INVALID,
+                           "cannot store the result, because pawl_steps does not have exactly one "
+                           "row for the step; a statement must not change that table, or select "
+                           "another one through the search path");
+    if (has_run &&
+        (batch.commits || connection_run(connection, &(struct batch){.commits = true}, failure))) {
         FAILPOINT("sql.after_commit");
         return true;
     }

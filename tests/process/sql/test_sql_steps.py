@@ -162,6 +162,8 @@ def check_errors(shop):
         shop.server.query('create table late (n int unique deferrable initially deferred)')
         shop.fails(sql_task(shop.take(1), 'insert into late values (1), (1)'), 'validation',
                    'cannot commit')
+    shop.fails(sql_task(shop.take(1), 'delete from pawl_steps where result is null'),
+               'configuration', 'exactly one row for the step')
     shop.fails(sql_task(shop.take(1), readOnly=True), 'configuration', '25006')
     for ending in ('commit', ' /* /* */ select */ END', '-- select\nRollback', ';commit',
                    'set autocommit = 1', 'select 1; commit', '/*!commit*/ select 1; select 1',
