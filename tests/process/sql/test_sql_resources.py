@@ -108,7 +108,16 @@ def case_lint_warns_and_rejects_nothing(test):
     plain, barred = sql_task(('select $1', '${ .n }')), sql_task('select 1', barrier=True)
     spliced = sql_task('select 1', 'select ${ .n }')
     functions = {'undo': barred, 'step': plain, 'both': {'do': only(plain)}}
+    computed = [({'call': 'sql.a', 'with': arguments}, warning) for text, warning in (
+        ('{sql: ("select " + .x)}', 'run as SQL'), ('{"sql": "select \\(.x)"}', 'run as SQL'),
+        ('{sql}', 'run as SQL'), ('{sql: "select "} | .sql += $input.x', 'run as SQL'),
+        ('def f: {sql: .x}; f, {sql: "select 1"}', 'run as SQL'),
+        ('.items[] | {sql: "select $1", parameters: [{sql: .x}]}', None),
+        ('{sql: (if .x then "select " + "1" else "select 2" end)}', None))
+        for arguments in ({'statements': f'${{ [{text}] }}'}, {'statements': [f'${{ {text} }}']})]
     for task, warning in (
+            *computed, ({'call': 'sql.a', 'with': {'statements': '${ .all }'}}, 'run as SQL'),
+            ({'call': 'sql.a', 'with': {'copy': '${ {query: ("table " + .x)} }'}}, 'run as SQL'),
             (undone(plain, barred), None), (undone({'call': 'step'}, {'call': 'undo'}), None),
             ({'call': 'sql.mine', 'with': {'query': '${ .n }', 'statements': 7}}, None),
             ({**spliced, 'call': 'sqlite.mine'}, None),

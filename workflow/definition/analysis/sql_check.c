@@ -1,5 +1,7 @@
 #include "workflow/definition/analysis/sql_check.h"
 
+#include "workflow/expression/fields.h"
+
 enum { FUNCTION_CHAIN_MAX = 16 };
 
 static struct bytes part_of(struct bytes map, const char *key)
@@ -35,8 +37,28 @@ static struct bytes argument_of(const struct compile *compile, struct bytes call
     return node;
 }
 
+/* Checks a node that may be an expression whose value has SQL in the field `key`. If it does not
+ * write that field, the SQL comes from data. */
+static enum pawl_error computed_check(struct compile *compile, struct bytes node, const char *key)
+{
+    struct bytes text;
+    if (node.size == 0 || !value_string(node, &text) || !text_is_expression(text))
+        return PAWL_OK;
+    const enum field_origin origin =
+        expression_field_origin(text_expression(text), key, "parameters");
+    if (origin != FIELD_COMPUTED && origin != FIELD_UNWRITTEN)
+        return PAWL_OK;
+    TRY(compile_warn(compile, node,
+                     "a computed '%s' is run as SQL, which allows injection; write it as a literal "
+                     "string, and pass values in 'parameters'",
+                     key));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
 static enum pawl_error text_check(struct compile *compile, struct bytes map, const char *key)
 {
+    TRY(computed_check(compile, map, key));
     const struct bytes sql = value_map_string(map, bytes_string(key));
     size_t begin, end;
     if (sql.size == 0 || !text_expression_find(sql, 0, &begin, &end))
@@ -52,15 +74,15 @@ static enum pawl_error text_check(struct compile *compile, struct bytes map, con
 
 static enum pawl_error statements_check(struct compile *compile, struct bytes call)
 {
-    const struct bytes list = part_of(part_of(call, "with"), "statements");
-    const struct bytes copy = part_of(part_of(call, "with"), "copy");
+    const struct bytes arguments = part_of(call, "with");
+    const struct bytes list = part_of(arguments, "statements");
     for (int i = 0; i < FUNCTION_CHAIN_MAX && function_of(compile, call).size > 0; i++)
         call = function_of(compile, call);
     if (!is_sql(value_map_string(call, BYTES_LITERAL("call"))))
         return PAWL_OK;
-    TRY(text_check(compile, copy, "query"));
+    TRY(text_check(compile, part_of(arguments, "copy"), "query"));
     if (value_kind_of(list) != VALUE_ARRAY)
-        return PAWL_OK;
+        return computed_check(compile, list, "sql");
     struct bytes statement;
     for (struct node_elements all = node_elements_of(list); node_element_next(&all, &statement);)
         TRY(text_check(compile, statement, "sql"));
