@@ -34,6 +34,7 @@ struct target {
     struct id128 before;   /* the newest run of the id; none: there is none */
     bool is_queued;        /* the new run waits until that one has finished */
     uint8_t before_status; /* enum run_status */
+    bool may_inherit;      /* that one has failed, and still has signals */
     bool is_unnamed;       /* the request serves as workflow id, and nothing else names it */
     bool is_successor;     /* it replaces a run that has finished in this decision */
 };
@@ -276,7 +277,7 @@ static enum pawl_error target_find(struct decide *decide, struct target *target)
 
 static enum pawl_error before_find(struct decide *decide, struct target *target)
 {
-    struct ending before;
+    struct run_row before;
     struct id128 run;
     bool is_given = start_of(decide)->workflow_id.size > 0; /* else the request is a new one */
     enum pawl_error error = (is_given ? find_workflow : find_named)(
@@ -285,8 +286,9 @@ static enum pawl_error before_find(struct decide *decide, struct target *target)
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
-    TRY(find_ending(&decide->changes, run, &before));
+    TRY(find_run(&decide->changes, run, &before));
     target->before = run;
+    target->may_inherit = before.status == RUN_FAULTED && before.arrivals.count > 0;
     target->before_status = before.status;
     return PAWL_OK;
 }
@@ -459,7 +461,7 @@ enum pawl_error wf_start(struct decide *decide)
     if (!target.is_queued)
         TRY(run_name(decide, &target, &run));
     TRY(wf_run_enter(decide, &run));
-    if (target.before_status == RUN_FAULTED)
+    if (target.may_inherit)
         TRY(wf_initial_signals_inherit(decide, target.before, &run));
     if (target.is_queued)
         TRY(wf_id_queue_append(decide, &run));
