@@ -1,14 +1,21 @@
 #include "programs/sql/copy/copy.h"
 
+#include <sodium.h>
+
+#include "programs/sql/copy/insert.h"
 #include "programs/sql/copy/plan.h"
+#include "programs/sql/copy/scales.h"
 #include "programs/sql/database/load.h"
 #include "programs/sql/database/rows.h"
 #include "proto/base/failpoint.h"
 
+enum { KEY_CHARACTERS_MAX = 255 };
+
 /* Both servers must print and read values in the same way. The driver sets the other formats. */
 static const char formats_sql[] =
     "select set_config('intervalstyle', 'postgres', true) as intervalstyle, "
-    "set_config('lc_monetary', 'C', true) as lc_monetary";
+    "set_config('lc_monetary', 'C', true) as lc_monetary, "
+    "set_config('bytea_output', 'hex', true) as bytea_output";
 
 struct copy {
     struct plan plan;
@@ -19,8 +26,12 @@ struct copy {
 /* One attempt. */
 struct stream {
     const struct copy *copy;
-    struct load load;
+    enum dialect from, to;
+    struct load load; /* into PostgreSQL */
     struct writes writes;
+    struct insert insert; /* into MariaDB */
+    struct scales scales;
+    struct arena row; /* the current row, converted for the other dialect */
     size_t key_columns[KEY_COLUMNS_MAX];
     uint32_t rows;
     struct buffer last; /* the key of the last row that was loaded */
@@ -40,6 +51,27 @@ static bool columns_find(const char *const *columns, size_t count, const struct 
     return true;
 }
 
+static bool target_open(struct stream *stream, struct failure *failure)
+{
+    const struct plan *plan = &stream->copy->plan;
+    struct connection *target = stream->load.connection;
+    struct arena *arena = stream->copy->arena;
+    if (stream->to == DIALECT_MARIADB) {
+        stream->insert.writes = stream->writes;
+        return scales_read(&stream->scales, plan, target, arena, failure) &&
+               insert_begin(&stream->insert, arena);
+    }
+    struct statement formats = {.sql = formats_sql}, stage = {.sql = stream->writes.stage};
+    struct batch batch = {
+        .begins = true, .statements = (struct statement *const[]){&formats, &stage}, .count = 2};
+    stream->is_loading =
+        connection_run(target, &batch, failure) &&
+        (stream->scales.count == 0 || scales_read(&stream->scales, plan, target, arena, failure)) &&
+        load_begin(&stream->load, stream->writes.load, failure);
+    buffer_done(&formats.rows);
+    return stream->is_loading;
+}
+
 static bool stage_open(struct stream *stream, const struct cell *cells, size_t count,
                        struct failure *failure)
 {
@@ -52,16 +84,52 @@ static bool stage_open(struct stream *stream, const struct cell *cells, size_t c
         columns[i] = cells[i].name;
     if (!columns_find(columns, count, &plan->key, "key", stream->key_columns, failure) ||
         !columns_find(columns, count, &plan->upsert, "upsert", upserted, failure) ||
-        !plan_writes(plan, columns, count, stream->copy->arena, &stream->writes, failure))
+        !plan_writes(plan, stream->to, columns, count, stream->copy->arena, &stream->writes,
+                     failure))
         return false;
-    struct statement formats = {.sql = formats_sql}, stage = {.sql = stream->writes.stage};
-    struct batch batch = {
-        .begins = true, .statements = (struct statement *const[]){&formats, &stage}, .count = 2};
-    stream->is_loading = connection_run(stream->load.connection, &batch, failure) &&
-                         load_begin(&stream->load, stream->writes.load, failure);
-    stream->has_target_failed = !stream->is_loading;
-    buffer_done(&formats.rows);
-    return stream->is_loading;
+    if (stream->from == DIALECT_MARIADB || stream->to == DIALECT_MARIADB)
+        stream->scales = (struct scales){.dialect = stream->to, .columns = columns, .count = count};
+    stream->has_target_failed = !target_open(stream, failure);
+    return !stream->has_target_failed;
+}
+
+/* Converts between raw bytes and the text of bytea. `data` is NULL if there is no memory. */
+static struct bytes bytes_convert(struct bytes from, enum dialect to, struct arena *arena)
+{
+    size_t size = to == DIALECT_POSTGRESQL ? 2 + 2 * from.size : from.size / 2;
+    char *out = arena_alloc(arena, size + 1);
+    if (out != NULL && to == DIALECT_POSTGRESQL) {
+        out[0] = '\\', out[1] = 'x';
+        sodium_bin2hex(out + 2, size - 1, from.data, from.size);
+    } else if (out != NULL && sodium_hex2bin((uint8_t *)out, size, (const char *)from.data + 2,
+                                             from.size - 2, NULL, &size, NULL) != 0) {
+        out = NULL;
+    }
+    return bytes_of(out, size);
+}
+
+static bool row_write(struct stream *stream, const struct cell *cells, size_t count,
+                      struct failure *failure)
+{
+    if (!scales_check(&stream->scales, cells, failure))
+        return false;
+    if (stream->from != stream->to) {
+        arena_reset(&stream->row);
+        struct cell *converted = arena_array(&stream->row, count, sizeof *converted);
+        if (converted == NULL)
+            return failure_no_memory(failure);
+        for (size_t i = 0; i < count; i++) {
+            converted[i] = cells[i];
+            if (cells[i].kind != CELL_BYTES || cells[i].text.data == NULL)
+                continue;
+            converted[i].text = bytes_convert(cells[i].text, stream->to, &stream->row);
+            if (converted[i].text.data == NULL)
+                return failure_no_memory(failure);
+        }
+        cells = converted;
+    }
+    return stream->to == DIALECT_MARIADB ? insert_row(&stream->insert, cells, count)
+                                         : load_row(&stream->load, cells, count, failure);
 }
 
 /* ---- the source ---- */
@@ -87,16 +155,64 @@ static bool hidden_take(void *user, const struct cell *cells, size_t count, stru
     return number_of(cells[0].text) == 0 || null_fail(failure);
 }
 
+/* MariaDB may compare a number with a string as two floats. */
+static bool probe_take(void *self, const struct cell *cells, size_t count, struct failure *failure)
+{
+    const struct stream *stream = self;
+    for (size_t i = 0; i < count; i++) {
+        if (cells[i].is_unordered)
+            return failure_set(failure, FAILURE_INVALID,
+                               "column '%s' cannot be in the key, because batches could skip rows "
+                               "of a float, bit, enum, set, JSON or geometry column; cast it in "
+                               "the query",
+                               cells[i].name);
+        if (cells[i].kind == CELL_INTEGER || cells[i].is_decimal)
+            plan_bound_type_set(&stream->copy->plan, i, PARAMETER_DECIMAL);
+        else if (cells[i].kind == CELL_BYTES)
+            plan_bound_type_set(&stream->copy->plan, i, PARAMETER_BYTES);
+    }
+    return true;
+}
+
+/* MariaDB sorts by the first 1,024 bytes of a value, with up to 4 for a character. */
+static bool key_check(const struct stream *stream, const struct cell *cell, struct failure *failure)
+{
+    size_t characters = 0;
+    if (cell->text.data == NULL)
+        return null_fail(failure);
+    for (size_t i = 0; stream->from == DIALECT_MARIADB && i < cell->text.size; i++)
+        characters += cell->kind == CELL_BYTES || (cell->text.data[i] & 0xc0) != 0x80;
+    return characters <= KEY_CHARACTERS_MAX ||
+           failure_set(failure, FAILURE_DATA,
+                       "a value of '%s' is longer than %d characters, so the server may not sort "
+                       "it completely; choose another 'key'",
+                       cell->name, KEY_CHARACTERS_MAX);
+}
+
+static void key_pack(struct stream *stream, const struct cell *cells)
+{
+    const size_t count = stream->copy->plan.key.count;
+    buffer_reset(&stream->last);
+    pack_array(&stream->last, (uint32_t)count);
+    for (size_t i = 0; i < count; i++) {
+        const struct cell *cell = &cells[stream->key_columns[i]];
+        if (stream->from == DIALECT_MARIADB && cell->kind == CELL_BYTES)
+            base64_pack(cell->text, &stream->last);
+        else
+            pack_string(&stream->last, cell->text);
+    }
+}
+
 static bool row_take(void *self, const struct cell *cells, size_t count, struct failure *failure)
 {
     struct stream *stream = self;
     const struct plan *plan = &stream->copy->plan;
     const uint64_t rank = number_of(cells[--count].text);
-    if (!stream->is_loading && !stage_open(stream, cells, count, failure))
+    if (stream->rows == 0 && !stage_open(stream, cells, count, failure))
         return false;
     for (size_t i = 0; i < plan->key.count; i++)
-        if (cells[stream->key_columns[i]].text.data == NULL)
-            return null_fail(failure);
+        if (!key_check(stream, &cells[stream->key_columns[i]], failure))
+            return false;
     if (rank != stream->rows + 1)
         return failure_set(failure, FAILURE_DATA,
                            "the key is not unique, so batches could skip rows: two rows have the "
@@ -105,15 +221,28 @@ static bool row_take(void *self, const struct cell *cells, size_t count, struct 
     if (stream->rows == plan->rows_max) /* it belongs to the next batch */
         return true;
     stream->rows++;
-    buffer_reset(&stream->last);
-    pack_array(&stream->last, (uint32_t)plan->key.count);
-    for (size_t i = 0; i < plan->key.count; i++)
-        pack_string(&stream->last, cells[stream->key_columns[i]].text);
-    stream->has_target_failed = !load_row(&stream->load, cells, count, failure);
+    key_pack(stream, cells);
+    stream->has_target_failed = !row_write(stream, cells, count, failure);
     return !stream->has_target_failed;
 }
 
-static bool source_stream(struct stream *stream, struct watch watch, struct failure *failure)
+/* There is no commit, because the server may end the idle transaction while the target is busy. */
+static bool mariadb_read(struct stream *stream, struct connection *connection,
+                         struct failure *failure)
+{
+    struct statement probe = stream->copy->plan.probe, read = stream->copy->plan.read;
+    struct statement *const list[] = {&probe, &read};
+    struct batch first = {.begins = true, .is_read_only = true, .statements = list, .count = 1};
+    struct batch second = {.is_read_only = true, .statements = list + 1, .count = 1};
+    probe.row_take = probe_take;
+    read.row_take = row_take;
+    probe.user = read.user = stream;
+    return connection_run(connection, &first, failure) &&
+           (probe.returned == 0 || connection_run(connection, &second, failure));
+}
+
+static bool postgresql_read(struct stream *stream, struct connection *connection,
+                            struct failure *failure)
 {
     const struct copy *copy = stream->copy;
     struct statement formats = {.sql = formats_sql};
@@ -127,13 +256,22 @@ static bool source_stream(struct stream *stream, struct watch watch, struct fail
     if (hidden.sql != NULL)
         list[batch.count++] = &hidden;
     list[batch.count++] = &read;
+    const bool has_succeeded = connection_run(connection, &batch, failure);
+    buffer_done(&formats.rows);
+    return has_succeeded;
+}
+
+static bool source_stream(struct stream *stream, struct watch watch, struct failure *failure)
+{
+    const struct copy *copy = stream->copy;
     watch.is_extra = true; /* copies in opposite directions would wait for each other's pool */
     struct connection *connection = pool_borrow(copy->source, &watch, failure);
     if (connection == NULL)
         return false;
-    const bool has_succeeded = connection_run(connection, &batch, failure);
+    const bool has_succeeded = stream->from == DIALECT_MARIADB
+                                   ? mariadb_read(stream, connection, failure)
+                                   : postgresql_read(stream, connection, failure);
     pool_return(copy->source, connection);
-    buffer_done(&formats.rows);
     return has_succeeded;
 }
 
@@ -159,8 +297,10 @@ static bool stage_fill(struct stream *stream, struct transaction *transaction)
                : failure_prefix(failure, "cannot read from %s", stream->copy->source->name);
 }
 
-static bool stage_merge(const struct stream *stream, struct transaction *transaction)
+static bool stage_merge(struct stream *stream, struct transaction *transaction)
 {
+    if (stream->to == DIALECT_MARIADB)
+        return insert_flush(&stream->insert) || target_fail(stream->copy, &transaction->failure);
     struct statement merge = {.sql = stream->writes.merge};
     size_t completed;
     return transaction_execute(transaction, &merge, stream->rows > 0, &completed) ||
@@ -170,7 +310,11 @@ static bool stage_merge(const struct stream *stream, struct transaction *transac
 static bool copy_run(struct transaction *transaction, struct buffer *result)
 {
     const struct copy *copy = transaction->user;
-    struct stream stream = {.copy = copy, .load = {.connection = transaction->connection}};
+    struct stream stream = {.copy = copy,
+                            .from = copy->source->dialect,
+                            .to = transaction->pool->dialect,
+                            .load = {.connection = transaction->connection},
+                            .insert = {.transaction = transaction, .plan = &copy->plan}};
     size_t completed;
     /* A step that has committed returns its result, whatever has happened to the source since. */
     if (!transaction_execute(transaction, NULL, 0, &completed) ||
@@ -187,6 +331,8 @@ static bool copy_run(struct transaction *transaction, struct buffer *result)
         result->is_failed |= stream.last.is_failed;
     }
     buffer_done(&stream.last);
+    buffer_done(&stream.insert.values);
+    arena_done(&stream.row);
     return has_succeeded;
 }
 
@@ -210,12 +356,8 @@ bool copy_read(struct bytes arguments, pool_finder find, void *user, struct aren
         return failure_set(failure, FAILURE_INVALID,
                            "'from' names %s, which this connector does not serve",
                            copy->plan.source);
-    const struct pool *const pools[] = {copy->source, transaction->pool};
-    for (size_t i = 0; i < 2; i++)
-        if (pools[i]->dialect != DIALECT_POSTGRESQL)
-            return failure_set(failure, FAILURE_INVALID,
-                               "a copy needs PostgreSQL on both sides, but %s is MariaDB or MySQL",
-                               pools[i]->name);
+    if (!plan_reads(&copy->plan, copy->source->dialect, arena, failure))
+        return false;
     transaction->body = copy_run;
     transaction->user = copy;
     return true;

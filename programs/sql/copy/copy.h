@@ -4,6 +4,8 @@
  * 2. Only then does the transaction insert the step's key and merge the rows. No timeout of the
  *    server ends a COPY whose client is frozen, so that COPY must not block the next attempt.
  * 3. The checkpoint is the step's result, which commits with the rows.
+ *
+ * MariaDB has no COPY, so insert.h replaces the first two points if it is the target.
  */
 #ifndef PAWL_SQL_COPY_H
 #define PAWL_SQL_COPY_H

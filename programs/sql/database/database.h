@@ -38,9 +38,11 @@ struct statement {
     const char *sql; /* with the dialect's placeholders: $1 or ? */
     const struct parameter *parameters;
     size_t parameter_count;
-    /* Only in PostgreSQL, and optional: takes each row instead of `rows`, as the server's text. */
+    /* Optional: takes each row instead of `rows`, as the server's text. Bytes are in hex from
+     * PostgreSQL, and raw from MariaDB. */
     bool (*row_take)(void *user, const struct cell *cells, size_t count, struct failure *failure);
     void *user;
+    bool is_strict; /* only in MariaDB: ignores the session's sql_mode, and a warning is an error */
 
     /* The result. It starts zeroed, and the caller frees `rows`. */
     struct buffer rows; /* `returned` maps, from column names to values */

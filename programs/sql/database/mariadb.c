@@ -16,6 +16,7 @@ enum {
     CACHED_MAX = 32,
     CHARSET_BINARY = 63,
     CELL_BYTES_INLINE = 128,
+    MYSQL_DEPRECATED_SYNTAX = 1287,
     MYSQL_QUERY_TIMEOUT = 3024,
     MYSQL_LOCK_NOWAIT = 3572,
     MYSQL_CHECK_VIOLATED = 3819,
@@ -70,6 +71,7 @@ static const struct {
     {ER_COLUMNACCESS_DENIED_ERROR, FAILURE_AUTHORIZATION},
     {ER_NO_DEFAULT_FOR_FIELD, FAILURE_DATA},
     {WARN_DATA_TRUNCATED, FAILURE_DATA},
+    {ER_TRUNCATED_WRONG_VALUE_FOR_FIELD, FAILURE_DATA},
     {MYSQL_CHECK_VIOLATED, FAILURE_DATA},
 };
 
@@ -298,6 +300,18 @@ static enum cell_kind kind_of(const MYSQL_FIELD *field)
     }
 }
 
+static struct cell cell_of(const MYSQL_FIELD *field)
+{
+    const enum cell_kind kind = kind_of(field);
+    return (struct cell){.name = field->name,
+                         .kind = kind,
+                         .is_decimal = field->type == MYSQL_TYPE_NEWDECIMAL,
+                         .is_unordered = kind == CELL_FLOAT || kind == CELL_JSON ||
+                                         field->type == MYSQL_TYPE_BIT ||
+                                         field->type == MYSQL_TYPE_GEOMETRY ||
+                                         (field->flags & (ENUM_FLAG | SET_FLAG)) != 0};
+}
+
 /* Replaces a binary number by the shortest text that has its value. */
 static void number_format(enum enum_field_types type, struct column *column)
 {
@@ -341,6 +355,7 @@ static bool cell_read(MYSQL_STMT *prepared, unsigned index, enum enum_field_type
 static bool rows_fetch(struct mariadb *self, MYSQL_STMT *prepared, struct batch *batch,
                        struct column *columns, struct failure *failure)
 {
+    struct statement *statement = batch->statements[batch->completed];
     const unsigned count = mysql_stmt_field_count(prepared);
     const MYSQL_FIELD *fields = mariadb_stmt_fetch_fields(prepared);
     MYSQL_BIND *binds = arena_array(&self->connection.arena, count, sizeof *binds);
@@ -348,7 +363,7 @@ static bool rows_fetch(struct mariadb *self, MYSQL_STMT *prepared, struct batch 
     if (binds == NULL || cells == NULL)
         return failure_no_memory(failure);
     for (unsigned i = 0; i < count; i++) {
-        cells[i] = (struct cell){.name = fields[i].name, .kind = kind_of(&fields[i])};
+        cells[i] = cell_of(&fields[i]);
         binds[i] = (MYSQL_BIND){.buffer_type = cells[i].kind == CELL_FLOAT ? fields[i].type
                                                                            : MYSQL_TYPE_STRING,
                                 .buffer = columns[i].text,
@@ -363,8 +378,10 @@ static bool rows_fetch(struct mariadb *self, MYSQL_STMT *prepared, struct batch 
         for (unsigned i = 0; i < count && is_read; i++)
             is_read = cell_read(prepared, i, fields[i].type, &columns[i], &cells[i]) ||
                       failure_no_memory(failure);
-        if (is_read &&
-            row_append(batch, batch->statements[batch->completed], cells, count, failure))
+        statement->returned += statement->row_take != NULL;
+        if (is_read && (statement->row_take != NULL
+                            ? statement->row_take(statement->user, cells, count, failure)
+                            : row_append(batch, statement, cells, count, failure)))
             continue;
         connection_interrupt(&self->connection, FAILURE_TOO_LARGE); /* drops further rows */
         return false;
@@ -397,10 +414,38 @@ static bool prepared_execute(struct mariadb *self, MYSQL_STMT *prepared, struct 
     return has_succeeded;
 }
 
+static bool command_run(struct mariadb *self, const char *sql, struct failure *failure)
+{
+    return mysql_real_query(self->handle, sql, strlen(sql)) == 0 ||
+           mariadb_fail(self, NULL, failure);
+}
+
+/* Even in strict mode, the server only notes that it has rounded a decimal or cut off a time. */
+static bool warnings_check(struct mariadb *self, struct failure *failure)
+{
+    if (mysql_warning_count(self->handle) == 0)
+        return true;
+    if (!command_run(self, "show warnings", failure))
+        return false;
+    MYSQL_RES *warnings = mysql_store_result(self->handle);
+    if (warnings == NULL)
+        return mariadb_fail(self, NULL, failure);
+    bool is_exact = true;
+    for (MYSQL_ROW row; is_exact && (row = mysql_fetch_row(warnings)) != NULL;) {
+        const unsigned long number = strtoul(row[1], NULL, 10);
+        is_exact = number == MYSQL_DEPRECATED_SYNTAX || number == ER_BINLOG_UNSAFE_STATEMENT ||
+                   failure_set(failure, FAILURE_DATA, "a value would change: warning %lu: %s",
+                               number, row[2]);
+    }
+    mysql_free_result(warnings);
+    return is_exact;
+}
+
 static bool statement_run(struct mariadb *self, struct batch *batch, struct failure *failure)
 {
     const char *sql = batch->statements[batch->completed]->sql;
-    for (size_t i = 0; i < CACHED_MAX; i++)
+    const bool is_strict = batch->statements[batch->completed]->is_strict;
+    for (size_t i = 0; i < CACHED_MAX && !is_strict; i++)
         if (self->cache[i].sql != NULL && strcmp(self->cache[i].sql, sql) == 0)
             return prepared_execute(self, self->cache[i].prepared, batch, failure);
     struct cached fresh = {strdup(sql), mysql_stmt_init(self->handle)};
@@ -410,8 +455,9 @@ static bool statement_run(struct mariadb *self, struct batch *batch, struct fail
     else if (mysql_stmt_prepare(fresh.prepared, sql, strlen(sql)) != 0)
         has_succeeded = mariadb_fail(self, fresh.prepared, failure);
     else
-        has_succeeded = prepared_execute(self, fresh.prepared, batch, failure);
-    if (has_succeeded && mysql_stmt_field_count(fresh.prepared) == 0) {
+        has_succeeded = prepared_execute(self, fresh.prepared, batch, failure) &&
+                        (!is_strict || warnings_check(self, failure));
+    if (has_succeeded && !is_strict && mysql_stmt_field_count(fresh.prepared) == 0) {
         struct cached *slot = &self->cache[self->evicted++ % CACHED_MAX];
         cached_done(slot);
         *slot = fresh;
@@ -421,10 +467,21 @@ static bool statement_run(struct mariadb *self, struct batch *batch, struct fail
     return has_succeeded;
 }
 
-static bool command_run(struct mariadb *self, const char *sql, struct failure *failure)
+/* Other steps share the session, so its settings are restored. */
+static bool strict_run(struct mariadb *self, struct batch *batch, struct failure *failure)
 {
-    return mysql_real_query(self->handle, sql, strlen(sql)) == 0 ||
-           mariadb_fail(self, NULL, failure);
+    struct failure ignored;
+    if (!command_run(self,
+                     "set @pawl_mode = @@sql_mode, @pawl_notes = @@sql_notes, sql_notes = 1, "
+                     "sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'",
+                     failure))
+        return false;
+    const bool has_succeeded = statement_run(self, batch, failure);
+    if (command_run(self, "set sql_mode = @pawl_mode, sql_notes = @pawl_notes",
+                    has_succeeded ? failure : &ignored))
+        return has_succeeded;
+    self->connection.is_broken = true;
+    return false;
 }
 
 /* MySQL has no timeout for idle transactions alone, so it also closes idle connections. */
@@ -449,7 +506,8 @@ static bool mariadb_run(struct connection *connection, struct batch *batch, stru
     if (batch->begins && !command_run(self, begin, failure))
         return false;
     for (; batch->completed < batch->count; batch->completed++)
-        if (!statement_run(self, batch, failure))
+        if (batch->statements[batch->completed]->is_strict ? !strict_run(self, batch, failure)
+                                                           : !statement_run(self, batch, failure))
             return false;
     return !batch->commits || command_run(self, "commit", failure);
 }

@@ -178,7 +178,8 @@ static enum cell_kind kind_of(Oid type)
 static bool cell_read(const PGresult *result, int row, int column, bool is_raw, struct cell *cell)
 {
     char *text = PQgetvalue(result, row, column);
-    *cell = (struct cell){PQfname(result, column), kind_of(PQftype(result, column)), {0}};
+    *cell =
+        (struct cell){.name = PQfname(result, column), .kind = kind_of(PQftype(result, column))};
     if (PQgetisnull(result, row, column))
         return true;
     cell->text = bytes_of(text, (size_t)PQgetlength(result, row, column));

@@ -110,7 +110,7 @@ static bool json_pack(const struct cell *cell, struct buffer *out, struct failur
 
 /* ---- other cells ---- */
 
-static void base64_pack(struct bytes bytes, struct buffer *out)
+void base64_pack(struct bytes bytes, struct buffer *out)
 {
     const size_t size = sodium_base64_ENCODED_LEN(bytes.size, sodium_base64_VARIANT_ORIGINAL);
     pack_string_head(out, (uint32_t)size - 1);

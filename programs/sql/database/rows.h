@@ -19,10 +19,14 @@ struct cell {
     const char *name;
     enum cell_kind kind;
     struct bytes text; /* `data` is NULL for NULL */
+    /* Only from MariaDB. An unordered column does not compare with its text as it sorts. */
+    bool is_decimal, is_unordered;
 };
 
 /* Appends a row to the statement's result. Fails with FAILURE_TOO_LARGE at the batch's limit. */
 bool row_append(struct batch *batch, struct statement *statement, const struct cell *cells,
                 size_t count, struct failure *failure);
+
+void base64_pack(struct bytes bytes, struct buffer *out);
 
 #endif

@@ -27,8 +27,7 @@ class Copier(SqlService):
         test.cluster(1, worker_lease='5s').form()
         super().__init__(test, {
             'crm': {'url': self.source.url()},
-            'shipping': {'url': self.target.url(), 'connections': 1},
-            'maria': {'url': f'mariadb://shop@{test.unused_address()}/shop'}})
+            'shipping': {'url': self.target.url(), 'connections': 1}})
         self.target.create_schema()
         self.loop = self.deploy([
             {'batch': {'call': 'sql.shipping',
@@ -118,11 +117,8 @@ def check_errors(copier):
             ('configuration', "'rows' must be", one, ['a'], 't', {'rows': 0}),
             ('configuration', "'after' must be", one, ['a'], 't', {'after': [1, 2]}),
             ('configuration', "into: unknown key 'name'", one, ['a'], {'name': 't'}, {}),
-            ('configuration', 'sql.erp, which this', one, ['a'], 't', {'from': 'erp'}),
-            ('configuration', 'sql.maria is MariaDB', one, ['a'], 't', {'from': 'maria'})):
+            ('configuration', 'sql.erp, which this', one, ['a'], 't', {'from': 'erp'})):
         copier.fails(kind, text, query, key, into, **more)
-    assert 'sql.maria is MariaDB' in copier.error({'call': 'sql.maria', 'with': {
-        'copy': {'from': 'crm', 'query': one, 'key': ['a']}, 'into': {'table': 't'}}})['detail']
     assert copier.target.query('select * from t') == []
 
 

@@ -1,0 +1,185 @@
+"""A copy from MariaDB, to MariaDB, and both: values, keys, errors and a crash."""
+import json
+import re
+import signal
+from decimal import Decimal
+from pathlib import Path
+
+from databases import MariaDB, PostgreSQL, SqlService
+
+POSTGRESQL_COLUMNS = '''id bigint primary key, "Odd `""name?" text, amount numeric(30, 3),
+    ratio float8, small float4, raw bytea, doc json, at timestamptz, local timestamp, day date,
+    span time, ok bool, huge numeric(20), bits bigint'''
+MARIADB_COLUMNS = '''id bigint auto_increment primary key, `Odd ``"name?` longtext,
+    amount decimal(30, 3), ratio double, small float, raw longblob, doc json, at timestamp(6) null,
+    local datetime(6), day date, span time(6), ok bool, huge bigint unsigned, bits bit(12)'''
+VALUES = r"""(9223372036854775807, E'é😀\t\n\\N\n\\.\n''', 12345678901234567890.120,
+     0.1::float8 + 0.2, 1.2345678, '\x00ff5c0a', '{"b": 1.10, "a": 12345678901234567890123}',
+     '2026-03-01 10:00:00.000001+05:30', '1000-01-01 00:00:00.5', '2026-02-03', '23:59:59.25',
+     true, 18446744073709551615, 2049),
+    (-9223372036854775808, '', -0.001, 1e-300, 0, '', 'null', null, null, null, null, false, 0, 0),
+    (0, repeat('x', 1500000), null, null, null, decode(repeat('00ff', 40000), 'hex'),
+     null, null, null, null, null, null, null, null)"""
+
+
+class Copier(SqlService):
+    def __init__(self, test):
+        self.pg = PostgreSQL(test, '--timezone=Asia/Tokyo', '--bytea_output=escape')
+        self.maria = MariaDB(test, '--sql-mode=', '--default-time-zone=+09:00')
+        test.cluster(1, worker_lease='5s').form()
+        super().__init__(test, {'pg': {'url': self.pg.url()},
+                                'maria': {'url': self.maria.url(), 'connections': 1}})
+        self.pg.create_schema()
+        self.maria.create_schema()
+        self.loops = {target: self.deploy([
+            {'batch': {'call': f'sql.{target}',
+                       'with': {'copy': '${ $workflow.input.copy }', 'after': '${ .after }',
+                                'into': '${ $workflow.input.into }'},
+                       'export': {'as': '{ sizes: ($context.sizes + [.rows]) }'}}},
+            {'more': {'switch': [{'again': {'when': '.rows > 0', 'then': 'batch'}}]}},
+            {'report': {'set': {'sizes': '${ $context.sizes }'}}}]) for target in ('pg', 'maria')}
+        self.start()
+
+    def launch(self, route, query, key, table, rows=2, parameters=(), **into):
+        source, target = route.split('>')
+        self.count += 1
+        self.test.pawl_ok('wf', 'start', self.loops[target], '--id', f'w{self.count}', '-i',
+                          json.dumps({'copy': {'from': source, 'query': query, 'key': key.split(),
+                                               'rows': rows, 'parameters': parameters},
+                                      'into': {'table': table, **into}}))
+        return f'w{self.count}'
+
+    def sizes(self, workflow):
+        outcome = self.outcome(workflow)
+        assert outcome.code == 0, str(outcome)
+        return outcome.json['sizes']
+
+    def copy(self, *arguments, **named):
+        return self.sizes(self.launch(*arguments, **named))
+
+    def fails(self, kind, text, *arguments, **named):
+        outcome = self.outcome(self.launch(*arguments, **named))
+        assert outcome.code == 7 and outcome.json['type'].endswith(kind), str(outcome)
+        assert text in outcome.json['detail'], str(outcome)
+
+
+def check_memory(copier):
+    def peak_kb():
+        return int(re.search(r'VmHWM:\s*(\d+)',
+                             Path(f'/proc/{copier.program.pid}/status').read_text())[1])
+    copier.maria.query('create table wide (a int, b text) row_format = compressed')
+    before = peak_kb()
+    query = "select seq as a, repeat('x', 10000) as b from seq_1_to_3000"
+    assert copier.copy('maria>maria', query, 'a', 'wide', 3000) == [3000, 0]
+    is_instrumented = 'libasan' in Path(f'/proc/{copier.program.pid}/maps').read_text()
+    assert is_instrumented or peak_kb() - before < 15_000  # of 30 MB
+
+
+def check_values(copier):
+    """The rows travel in all three directions, and return unchanged."""
+    pg, maria = copier.pg, copier.maria
+    pg.script(f'create table kinds ({POSTGRESQL_COLUMNS});\ninsert into kinds values {VALUES};\n'
+              'create table back (like kinds including all)')
+    maria.script(f'create table kinds ({MARIADB_COLUMNS});\ncreate table `x``; --` like kinds')
+    for _ in ('inserts', 'updates'):
+        for route, source, target, more in (
+                ('pg>maria', 'kinds', 'kinds', {}),
+                ('maria>maria', 'kinds -- all\n;', 'x`; --', {'schema': 'shop'}),
+                ('maria>pg', '`x``; --`', 'back', {})):
+            assert copier.copy(route, f'select * from {source}', 'id', target, upsert=['id'],
+                               **more) == [2, 1, 0]
+        binary = 'select md5(record_send(t)), id from {} as t order by id'.format
+        assert pg.query(binary('back')) == pg.query(binary('kinds'))
+        assert maria.query('select hex(raw), unix_timestamp(at), ok, bits + 0 from kinds '
+                           'where id > 0') == [('00FF5C0A', Decimal('1772339400.000001'), 1, 2049)]
+        pg.query('update kinds set amount = amount + 1')
+    mode = copier.result({'call': 'sql.maria', 'with': {
+        'statements': [{'sql': 'select @@sql_mode as mode'}]}})
+    assert mode['results'][0]['rows'] == [{'mode': ''}]
+
+
+def check_keys(copier):
+    """Neighboring keys are equal as floats, or sort differently as text."""
+    maria = copier.maria
+    maria.script("""create table k (n int, i bigint unsigned, d decimal(30, 9), t datetime(6),
+            b varbinary(4), s varchar(9), e enum('z', 'a'), f float, u uuid);
+        insert into k select seq, 18446744073709551612 + seq, 1e18 div 1 + seq * 0.000000001,
+            '2026-01-01' + interval seq microsecond, unhex(concat('ff0', seq)),
+            elt(seq, 'a', 'B', 'c'), 'a', seq,
+            concat(seq, '0000000-0000-1000-8000-00000000000', 4 - seq) from seq_1_to_3;
+        create table k2 like k""")
+    for key in 'idtbsu':
+        assert copier.copy('maria>maria', 'select * from k', key, 'k2', 1) == [1, 1, 1, 0]
+    assert maria.query('select count(*), sum(n) from k2') == [(18, 36)]
+    copier.pg.query('create table triples (a int, b text, c int, primary key (a, b, c))')
+    triples = 'select x.n as a, y.s as b, z.n * 5 as c from k x, k y, k z where x.n < ?'
+    assert copier.copy('maria>pg', triples, 'a b c', 'triples', 4, [3]) == [4, 4, 4, 4, 2, 0]
+    assert copier.copy('maria>pg', triples, 'a b c', 'triples', 4, [0]) == [0]
+    maria.script('create table many (a bigint, b int, primary key (a, b));\n'
+                 'insert into many select seq div 100, seq from seq_1_to_5000;\n'
+                 'create table few like many')
+    before = maria.query("show global status like 'rows_read'")[0][1]
+    assert copier.copy('maria>maria', 'select * from many', 'a b', 'few', 500) == [500] * 10 + [0]
+    assert int(maria.query("show global status like 'rows_read'")[0][1]) - int(before) < 10_000
+    for key in 'ef':
+        copier.fails('configuration', 'cannot be in the key', 'maria>maria', 'select * from k',
+                     key, 'k2')
+    copier.pg.query('create table t (n int, s text)')
+    for rows in (1, 3):
+        for text, value, key in (('not unique', "elt(n, 'a', 'b', 'B')", 's'),
+                                 ('null in its key', 'nullif(s, "c")', 's'),
+                                 ('null in its key', 'nullif(s, "c")', 'n s'),
+                                 ('longer than 255', "concat(repeat('x', 255), n)", 's')):
+            copier.fails('validation', text, 'maria>pg', f'select n, {value} as s from k', key, 't',
+                         rows)
+
+
+def check_errors(copier):
+    """The server is not in strict mode, and a chunk precedes the row that fails."""
+    maria = copier.maria
+    maria.query('create table t (id varchar(9) primary key, u int unique, v varchar(2), '
+                'd decimal(5, 1), i tinyint, day date, at datetime(1))')
+    numbers = 'select n, n::text as id, n as u from generate_series(1, 3000) n'
+    for column, value in (('v', "'abc'"), ('v', "'ab '"), ('d', '1.25'), ('i', '128'), ('i', '1.5'),
+                          ('d', "'NaN'::float8"), ('day', "'2026-01-01 10:00'"),
+                          ('i', '1e-7::float8'), ('at', "'2026-01-01 10:00:00.25'::timestamptz")):
+        query = f'select id, u, case n when 3000 then {value} end as {column} from ({numbers}) x'
+        copier.fails('validation', "cannot write to 't'", 'pg>maria', query, 'u', 't', 3000)
+    copier.pg.query('create table r (u int, d numeric(5, 1), at timestamp(0))')
+    for column, value in (('d', '1.25'), ('at', "timestamp '2026-01-01 10:00:00.5'")):
+        copier.fails('validation', 'would round', 'maria>pg', f'select 1 as u, {value} as {column}',
+                     'u', 'r')
+    query = "select 1 as u, 1.200 as d, timestamp '2026-01-01 10:00:00.000' as at"
+    assert copier.copy('maria>pg', query, 'u', 'r') == [1, 0]
+    for values in ("('a', 1), ('A', 2)", "('a', 1), ('b', 1)"):
+        query = f'select * from (values {values}) as v (id, u)'
+        copier.fails('validation', 'not unique in the target', 'pg>maria', query, 'id', 't',
+                     upsert=['id'])
+        copier.fails('validation', 'Duplicate entry', 'pg>maria', query, 'id', 't')
+    for upsert in (['v'], ['id', 'u']):
+        copier.fails('configuration', 'no unique index', 'pg>maria',
+                     "select 'a' as id, 1 as u, 'b' as v", 'id', 't', upsert=upsert)
+    copier.fails('configuration', "doesn't exist", 'pg>maria', 'select 1 as u', 'u', 'absent')
+    copier.fails('configuration', 'cannot read from sql.maria', 'maria>pg', 'select 1 as u', 'z',
+                 't')
+    assert maria.query('select * from t') == []
+
+
+def check_crash(copier):
+    """The target has no unique key, so a repeated batch would show."""
+    copier.maria.query('create table numbers (a int)')
+    copier.test.failpoints.exit_at('sql.copy_loading')  # after the first chunk of a batch
+    workflow = copier.launch('maria>maria', 'select seq as a from seq_1_to_9000', 'a', 'numbers',
+                             5000)
+    assert copier.program.wait() == -signal.SIGKILL
+    copier.start()
+    assert copier.sizes(workflow) == [5000, 4000, 0]
+    assert copier.maria.query('select count(*), count(distinct a) from numbers') == [(9000, 9000)]
+
+
+def case_batches_are_copied_from_and_to_mariadb(test):
+    copier = Copier(test)
+    for check in (check_memory, check_values, check_keys, check_errors, check_crash):
+        check(copier)
+    copier.program.terminate()
+    assert copier.program.wait() == 0
