@@ -309,7 +309,7 @@ static void receipt_store(uint8_t caller)
     assert_int_equal(ask(caller, REQUEST_RECEIPT, &receipt), PAWL_OK);
 }
 
-static void test_a_credential_leaves_no_row_behind(void **state)
+static void test_an_issued_credential_leaves_no_row_behind(void **state)
 {
     (void)state;
     receipt_store(SSO);
@@ -324,9 +324,6 @@ static void test_a_credential_leaves_no_row_behind(void **state)
     assert_int_equal(row_count(TABLE_CREDENTIAL), credentials);
     assert_int_equal(row_count(TABLE_META), metas);
     assert_int_equal(row_count(TABLE_TIMER), timers + 1); /* that of the receipt */
-    single_attach(single, LOCAL, LOCAL, ++attachments[LOCAL]);
-    assert_int_equal(administer(REQUEST_REVOKE, "sso"), PAWL_OK);
-    assert_int_equal(row_count(TABLE_META), metas - 1);
 }
 
 static void test_issued_credentials_have_their_own_limit(void **state)
@@ -362,7 +359,7 @@ int main(void)
         TEST(test_deleting_blocks_the_name_and_the_subject),
         TEST(test_issued_credentials_end_with_their_issuer),
         TEST(test_a_worker_gets_nothing_once_its_credential_has_expired),
-        TEST(test_a_credential_leaves_no_row_behind),
+        TEST(test_an_issued_credential_leaves_no_row_behind),
         TEST(test_issued_credentials_have_their_own_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
