@@ -218,7 +218,7 @@ describe.each(Object.entries(STYLES))('definitions %s', (style, rewrite) => {
             checkEdit(source, graph, edit, after);
             source = after;
           } catch (error) {
-            const mayDecline = /\*box/.test(text) ? /anchor/ : /comments would be lost/;
+            const mayDecline = /: \*\w/.test(text) ? /anchor/ : /comments would be lost/;
             if (!(error instanceof EditError && mayDecline.test(error.message))) {
               throw new Error(`${stringifyJson(edit.action.changes)} on\n${source.text}`, {
                 cause: error,
