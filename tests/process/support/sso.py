@@ -89,9 +89,11 @@ class Provider:
                 provider.requests.append((self.path, authorization))
                 provider.is_answering.wait(DEADLINE_S)
                 status, value = provider.answer(self.path, query_of(f'?{form}'), authorization)
+                body = json.dumps(value).encode()
                 self.send_response(status)
+                self.send_header('Content-Length', str(len(body)))
                 self.end_headers()
-                self.wfile.write(json.dumps(value).encode())
+                self.wfile.write(body)
 
             do_GET = do_POST = answer  # noqa: N815
 
