@@ -26,7 +26,7 @@ static const char merge[] =
     "        if ($before | has($key)) and $before[$key] == $new[$key] then .\n"
     "        else .[$key] |= lay($before[$key]; $new[$key]) end)\n"
     "  else $new end;\n"
-    ". as [$old, $all] | reduce $all[] as $new ($old; lay($old; $new))";
+    ". as [$old, $all] | reduce ($all[] | select(. != $old)) as $new ($old; lay($old; $new))";
 
 struct fork_spec {
     bool is_competing;
