@@ -128,8 +128,13 @@ class Compose:
                     self._await(other, how['condition'])
                 self.start(name)
 
-        for name, service in self.services.items():
-            if profile in service.get('profiles', [profile]):
+        def awaits_health(name):
+            return any(how['condition'] == HEALTHY or awaits_health(other)
+                       for other, how in self.services[name].get('depends_on', {}).items())
+
+        # Compose starts them concurrently: a service may need any other to become healthy.
+        for name in sorted(self.services, key=awaits_health):
+            if profile in self.services[name].get('profiles', [profile]):
                 start(name)
         for name in list(self.containers):
             is_one_shot = self.services[name]['restart'] == 'no'
