@@ -103,7 +103,7 @@ check_services() {
     pawl health http://127.0.0.1:4780/third-party-licenses.txt
     pawl auth create kafka --can admin --out kafka.pawl
     echo "PAWL_CONNECTION=$(cat kafka.pawl)" >>/etc/pawl/kafka.env
-    pawl kafka --help | sed -n 's/^  \(name:\|kafka:\|in:\)/\1/p' >/etc/pawl/kafka.yaml
+    pawl kafka --help | sed -n '/^  name:/,/^$/s/^  //p' >/etc/pawl/kafka.yaml
     start pawl-kafka pawl health kafka --live
 
     cp services/{sso,hooks,resources}.yaml /etc/pawl
