@@ -1,4 +1,4 @@
-# Adds a worker for the namespace shop, which serves the databases in ./resources.yaml.
+# Adds a worker for the namespace shop, which serves the databases in ./sql.yaml.
 #
 #   docker compose -f compose.yaml -f packaging/compose/sql.yaml up --wait
 #
@@ -36,7 +36,7 @@ services:
       PAWL_SQL_RESOURCES: /etc/pawl/resources.yaml
       DATABASE_URL: ${DATABASE_URL:-}
     volumes:
-      - ${RESOURCES_FILE:-./resources.yaml}:/etc/pawl/resources.yaml:ro,z
+      - ${SQL_FILE:-./sql.yaml}:/etc/pawl/resources.yaml:ro,z
       - sql-secrets:/etc/pawl/secrets:ro
     healthcheck:
       { test: [CMD, pawl, health, sql, --live], interval: 2s, timeout: 5s, start_period: 2m }

@@ -112,7 +112,8 @@ def add_programs(test, project):
     project.down()
     project.services = compose.read_services(
         'connector', 'sso', 'hooks', 'sql', **SECRETS, SSO_FILE=str(FILES / 'sso.yaml'),
-        HOOKS_FILE=str(FILES / 'hooks.yaml'), RESOURCES_FILE=str(FILES / 'resources.yaml'))
+        HOOKS_FILE=str(FILES / 'hooks.yaml'), RESOURCES_FILE=str(FILES / 'mail.yaml'),
+        SQL_FILE=str(FILES / 'resources.yaml'))
     project.up()
     gateway, node = project.containers['gateway'], project.containers['n1']
     assert 'identity' not in gateway.execute_ok('ls', '/etc/pawl/secrets').out
