@@ -33,10 +33,10 @@ services:
     command: [pawl, sql, serve]
     environment:
       PAWL_CONNECTION: /etc/pawl/secrets/sql.pawl
-      PAWL_SQL_RESOURCES: /etc/pawl/resources.yaml
+      PAWL_SQL_RESOURCES: /etc/pawl/sql.yaml
       DATABASE_URL: ${DATABASE_URL:-}
     volumes:
-      - ${SQL_FILE:-./sql.yaml}:/etc/pawl/resources.yaml:ro,z
+      - ${SQL_FILE:-./sql.yaml}:/etc/pawl/sql.yaml:ro,z
       - sql-secrets:/etc/pawl/secrets:ro
     healthcheck:
       { test: [CMD, pawl, health, sql, --live], interval: 2s, timeout: 5s, start_period: 2m }
