@@ -107,6 +107,16 @@ $defs:
                 type: object
               priority: { $ref: '#/$defs/priority' }
               record: { $ref: '#/$defs/record' }
+              steps:
+                description: The JSON Schemas of step types, for lint, tests and generated types.
+                type: object
+                additionalProperties:
+                  type: object
+                  additionalProperties: false
+                  properties:
+                    input: { description: The schema of the arguments., type: [object, boolean] }
+                    output: { description: The schema of the result., type: [object, boolean] }
+              tool: { description: Offer the definition to AI agents as a tool., type: boolean }
               limits:
                 description: What limits the steps of a type, whoever calls it; by that type.
                 type: object

@@ -12,6 +12,7 @@
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/clauses/record.h"
+#include "workflow/definition/clauses/step_schemas.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/version.h"
@@ -123,6 +124,22 @@ static enum pawl_error onfault_read(struct compile *compile, struct bytes node)
     return PAWL_OK;
 }
 
+/* Keys that only tools read. An older node rejects them as unknown. */
+static enum pawl_error tool_keys_check(struct compile *compile, struct bytes pawl)
+{
+    enum { LEVEL_TOOL_KEYS = 10 };
+    struct bytes steps, tool;
+    bool is_tool;
+    if (node_get(pawl, "steps", &steps)) {
+        compile_need_level(compile, LEVEL_TOOL_KEYS);
+        CHECK(compile, compile_step_schemas(compile, steps));
+    }
+    if (!node_get(pawl, "tool", &tool))
+        return PAWL_OK;
+    compile_need_level(compile, LEVEL_TOOL_KEYS);
+    return node_want_bool(compile, tool, "'tool'", &is_tool);
+}
+
 static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
 {
     static const struct key_rule rules[] = {
@@ -133,6 +150,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"schedule", NULL},
         {"runBy", NULL},
         {"record", NULL},
+        {"steps", NULL},
+        {"tool", NULL},
         {"onCancel", "the command decides: wf cancel compensates, and wf terminate does not"},
         {NULL, NULL}};
     struct bytes pawl, part;
@@ -141,6 +160,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         return PAWL_OK;
     CHECK(compile, node_want_keys(compile, pawl, "document.metadata.pawl", rules));
     CHECK(compile, compile_record(compile, pawl, &compile->definition->records_arguments));
+    CHECK(compile, tool_keys_check(compile, pawl));
     if (node_get(pawl, "runBy", &part))
         CHECK(compile, runners_check(compile, part));
     if (node_get(pawl, "attributes", &part))

@@ -13,7 +13,8 @@ document:
                                         each: { running: 1 }, keys: { a: { weight: 2 } },
                                         breaker: { failures: 50%, least: 4, probes: 2, window: 9s,
                                                    wait: 5s, slow: 1s, errors: [timeout] } } },
-                      runBy: [ other ],
+                      runBy: [ other ], tool: true,
+                      steps: { stock.look: { input: true, output: true } },
                       schedule: { timeZone: UTC, overlap: skip, catchUp: PT1M, input: { a: 1 } } } }
 schedule: { every: PT1H }
 input: { from: '{ customer: .customer, items: .items }' }

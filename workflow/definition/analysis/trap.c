@@ -303,7 +303,8 @@ static enum pawl_error idle_find(struct compile *compile)
 /* ---- Options outside metadata.pawl. ---- */
 
 static const char *const document_options[] = {"attributes", "limits", "onFault",  "priority",
-                                               "record",     "runBy",  "schedule", NULL};
+                                               "record",     "runBy",  "schedule", "steps",
+                                               "tool",       NULL};
 static const char *const task_option_names[] = {
     "atMostOnce",  "callback", "collect", "compensate", "compensateOn",
     "concurrency", "failFast", "gather",  "keep",       "onFault",

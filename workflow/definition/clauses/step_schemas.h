@@ -1,0 +1,14 @@
+/* document.metadata.pawl.steps: the JSON Schemas of the arguments and the result of each step type.
+ * Lint, scenarios and generators read them. The engine does not. */
+#ifndef PAWL_WORKFLOW_DEFINITION_STEP_SCHEMAS_H
+#define PAWL_WORKFLOW_DEFINITION_STEP_SCHEMAS_H
+
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
+
+struct compile;
+
+/* Checks the value of `steps`. */
+MUST_USE enum pawl_error compile_step_schemas(struct compile *compile, struct bytes node);
+
+#endif
