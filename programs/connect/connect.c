@@ -10,6 +10,7 @@
 #include "programs/connect/http/kept.h"
 #include "programs/connect/mail/mail.h"
 #include "programs/connect/metrics.h"
+#include "programs/connect/model/model.h"
 #include "programs/connect/openapi/openapi.h"
 #include "programs/connect/process.h"
 #include "programs/connect/route/settings.h"
@@ -44,29 +45,41 @@ struct service {
     struct http_settings http;
     struct metrics metrics;
     struct mail_account accounts[RESOURCES_MAX]; /* in the order of the resources */
+    struct provider providers[RESOURCES_MAX];    /* the selected ones */
+    size_t provider_count;
     const char *types[CONNECTIONS + RESOURCES_MAX + 1];
 };
 
-static const struct mail_account *account_find(const struct service *service, const char *type)
+static const struct resource *resource_find(const struct service *service, const char *type)
 {
     for (size_t i = 0; i < service->resources.count; i++)
         if (strcmp(service->resources.at[i].type, type) == 0)
-            return &service->accounts[i];
+            return &service->resources.at[i];
+    return NULL;
+}
+
+static struct provider *provider_find(struct service *service, const char *type)
+{
+    for (size_t i = 0; i < service->provider_count; i++)
+        if (strcmp(service->providers[i].type, type) == 0)
+            return &service->providers[i];
     return NULL;
 }
 
 /* ---- a step ---- */
 
-static enum pawl_error call_run(const struct service *service, struct call *call,
-                                struct buffer *output)
+static enum pawl_error call_run(struct service *service, struct call *call, struct buffer *output)
 {
     struct pawl_diag diag = {.line = 0};
     size_t size;
     const void *input = pawl_task_input_msgpack(call->task, &size);
-    const struct mail_account *account = account_find(service, pawl_task_type(call->task));
-    if (account != NULL) { /* its arguments are workflow data, which must not name secrets */
+    const struct resource *resource = resource_find(service, pawl_task_type(call->task));
+    struct provider *provider = provider_find(service, pawl_task_type(call->task));
+    if (resource != NULL) { /* its arguments are workflow data, which must not name secrets */
         call->arguments = bytes_of(input, size);
-        return mail_run(call, account, output);
+        return provider != NULL
+                   ? model_run(call, provider, output)
+                   : mail_run(call, &service->accounts[resource - service->resources.at], output);
     }
     const char *url;
     TRY(callback_url_make(call, &url));
@@ -150,13 +163,15 @@ static enum exit_code types_check(const struct service *service, const struct ar
     for (size_t i = 0; i < arguments->word_count; i++) {
         char text[sizeof known + 200];
         if (connection_find(arguments->words[i]) != NULL ||
-            account_find(service, arguments->words[i]) != NULL ||
+            resource_find(service, arguments->words[i]) != NULL ||
             sql_has_type(&service->resources, arguments->words[i]))
             continue;
         snprintf(text, sizeof text, "there is no connector for '%.100s'; there are %s%s",
                  arguments->words[i], known,
                  strncmp(arguments->words[i], "mail", 4) == 0
                      ? ", and each mail.NAME in the file of --resources"
+                 : strncmp(arguments->words[i], "model", 5) == 0
+                     ? ", and each model.NAME in the file of --resources"
                  : strncmp(arguments->words[i], "sql", 3) == 0
                      ? ", and each sql.NAME in the file of --resources"
                      : "");
@@ -189,7 +204,11 @@ static enum pawl_error types_select(struct service *service, const struct argume
     for (size_t i = 0; i < resources->count; i++) {
         if (has_selection && !is_listed(arguments, resources->at[i].type))
             continue;
-        TRY(mail_account_read(&resources->document, &resources->at[i], &service->accounts[i]));
+        if (strncmp(resources->at[i].type, "model.", strlen("model.")) == 0)
+            TRY(provider_read(&resources->document, &resources->at[i],
+                              &service->providers[service->provider_count++]));
+        else
+            TRY(mail_account_read(&resources->document, &resources->at[i], &service->accounts[i]));
         *next++ = resources->at[i].type;
     }
     if (next > service->types || sql_is_selected(arguments, resources))
@@ -201,11 +220,11 @@ static enum pawl_error types_select(struct service *service, const struct argume
                          : "");
 }
 
-/* A connector that serves only resources does not need the secrets of the section `http`. */
+/* A connector that serves only mail does not need the secrets of the section `http`. */
 static enum pawl_error http_configure(struct service *service)
 {
     if (service->resources.document.root.size == 0 || service->types[0] == NULL ||
-        connection_find(service->types[0]) == NULL)
+        (connection_find(service->types[0]) == NULL && service->provider_count == 0))
         return PAWL_OK;
     service->connector.http = &service->http;
     return http_settings_read(&service->resources.document, &service->http);
@@ -229,6 +248,8 @@ static enum exit_code service_run(struct service *service, const struct argument
     enum pawl_error error =
         path != NULL ? resources_read(path, "mail", &service->arena, &service->resources, &diag)
                      : PAWL_OK;
+    if (error == PAWL_OK)
+        error = resources_add(&service->resources, "model");
     if (error == PAWL_OK && types_check(service, arguments) != EXIT_OK)
         return EXIT_USAGE;
     if (error == PAWL_OK)
@@ -252,6 +273,8 @@ static enum exit_code service_run(struct service *service, const struct argument
         return error_print(arguments, error, diag.text, NULL);
     metrics->serving = &serving;
     metrics->connector = connector;
+    metrics->providers = service->providers;
+    metrics->provider_count = service->provider_count;
     if (address != NULL)
         error = metrics_listen(metrics, address, &diag);
     const enum exit_code code = error == PAWL_OK ? serving_run(arguments, &serving)

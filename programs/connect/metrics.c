@@ -32,6 +32,20 @@ static void steps_write(const struct metrics *metrics, struct buffer *out)
                           (double)metrics->counters[i].duration_us / 1e6);
 }
 
+static void tokens_write(const struct metrics *metrics, struct buffer *out)
+{
+    const char *name = "pawl_connect_model_tokens_total";
+    if (metrics->provider_count > 0)
+        prometheus_family(out, name, "counter", "Tokens that models reported, by direction");
+    for (size_t i = 0; i < metrics->provider_count; i++) {
+        const struct provider *provider = &metrics->providers[i];
+        prometheus_sample(out, name, LABELS("type", provider->type, "direction", "input"),
+                          (double)provider->input_tokens);
+        prometheus_sample(out, name, LABELS("type", provider->type, "direction", "output"),
+                          (double)provider->output_tokens);
+    }
+}
+
 static void metrics_write(void *user, struct buffer *out)
 {
     static const char *const results[HTTP_RESULT_COUNT] = {"2xx", "3xx",    "4xx",
@@ -45,6 +59,7 @@ static void metrics_write(void *user, struct buffer *out)
     prometheus_single(out, "pawl_connect_concurrency", "gauge", "Maximum of steps in progress",
                       NULL, metrics->serving->concurrency);
     steps_write(metrics, out);
+    tokens_write(metrics, out);
     prometheus_family(out, name, "counter", "HTTP requests, by result");
     for (size_t i = 0; i < HTTP_RESULT_COUNT; i++)
         prometheus_sample(out, name, LABELS("result", results[i]),

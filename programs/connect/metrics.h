@@ -6,7 +6,7 @@
 
 #include "programs/common/exec/serving.h"
 #include "programs/common/monitor/monitor.h"
-#include "programs/connect/call/call.h"
+#include "programs/connect/model/provider.h"
 #include "proto/base/limits.h"
 
 enum step_outcome { STEP_COMPLETED, STEP_FAILED, STEP_INTERRUPTED, STEP_OUTCOME_COUNT };
@@ -20,6 +20,8 @@ struct type_counters {
 struct metrics {
     const struct serving *serving;
     const struct connector *connector;
+    const struct provider *providers;
+    size_t provider_count;
     struct type_counters counters[SESSION_TYPES_MAX]; /* in the order of serving->types */
     _Atomic uint32_t running_count;
     _Atomic enum pawl_error cluster_error; /* see struct serving */

@@ -81,7 +81,7 @@ ARROWS = {
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", ADMIN, AUTHORING], ["sodium", "zstd"]),
     "programs/connect": (["proto", "runtime", "client", SHELL, EXEC, "workflow/expression",
-                          RESOURCES, MONITOR],
+                          "workflow/schema", "workflow/time", RESOURCES, MONITOR],
                          ["curl", "resolv", "sodium"]),
     "programs/gateway": (["proto", "client", SHELL, EXEC, "workflow/regex", "workflow/definition",
                           ADMIN, AUTHORING, "workflow/time", "workflow/tasks",

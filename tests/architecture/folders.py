@@ -22,7 +22,7 @@ ORDER = {
     "node": "storage daemon offline .",
     "client": "core lib worker .",
     "programs/cli": "workflow definition admin .",
-    "programs/connect": "call route http openapi mail .",
+    "programs/connect": "call route http openapi mail model .",
     "programs/kafka": "config records .",
     "programs/sql": "database steps copy outbox .",
     "programs/gateway": "base openapi callers http routes workers authoring service .",

@@ -23,7 +23,7 @@ static enum pawl_error resource_add(struct resources *resources, const char *kin
                              "and '_'",
                              TEXT_OF(pair->key), RESOURCE_NAME_BYTES_MAX);
     if (resources->count == RESOURCES_MAX)
-        return document_fail(document, pair->key_node, "'%s' can have at most %d resources", kind,
+        return document_fail(document, pair->key_node, "one program can serve at most %d resources",
                              RESOURCES_MAX);
     char *type = arena_alloc(document->arena, TYPE_BYTES);
     if (type == NULL)
@@ -37,16 +37,23 @@ enum pawl_error resources_read(const char *path, const char *kind, struct arena 
                                struct resources *resources_out, struct pawl_diag *diag)
 {
     struct document *document = &resources_out->document;
-    struct node_pair pair;
     resources_out->count = 0;
     TRY(document_read(path, arena, document, diag));
-    TRY(document_keys(document, document->root, "the resource file", NAMES("http", "mail", "sql")));
+    TRY(document_keys(document, document->root, "the resource file",
+                      NAMES("http", "mail", "model", "sql")));
+    return resources_add(resources_out, kind);
+}
+
+enum pawl_error resources_add(struct resources *resources, const char *kind)
+{
+    const struct document *document = &resources->document;
+    struct node_pair pair;
     const struct bytes named = member_of(document->root, kind);
     if (named.size == 0)
         return PAWL_OK;
     if (value_kind_of(named) != VALUE_MAP)
         return document_fail(document, named, "'%s' must be a map from names to settings", kind);
     for (struct node_pairs pairs = node_pairs_of(named); node_pair_next(&pairs, &pair);)
-        TRY(resource_add(resources_out, kind, &pair));
+        TRY(resource_add(resources, kind, &pair));
     return PAWL_OK;
 }

@@ -26,5 +26,7 @@ struct resources {
 /* Reads the resources of one kind. Returns PAWL_E_INVALID with FILE:LINE:COLUMN in the message. */
 MUST_USE enum pawl_error resources_read(const char *path, const char *kind, struct arena *arena,
                                         struct resources *resources_out, struct pawl_diag *diag);
+/* Adds the resources of a further kind in the same file. */
+MUST_USE enum pawl_error resources_add(struct resources *resources, const char *kind);
 
 #endif

@@ -33,7 +33,8 @@ struct connector {
     _Atomic uint64_t http_results[HTTP_RESULT_COUNT];
     struct running_list running;
     pthread_mutex_t mutex;   /* over what follows */
-    struct client *clients;  /* that are free */
+    /* The free ones, by call->is_resource: a reused connection skips the address check. */
+    struct client *clients[2];
     struct kept *kept;       /* answers for other steps, the newest first */
     struct kept_lock *locks; /* cache entries that a call is fetching */
     pthread_cond_t unlocked;
@@ -54,6 +55,7 @@ struct call {
     struct bytes arguments; /* with their secrets */
     bool is_ended;          /* the task has been told already */
     bool is_sealed;         /* TLS alone, but to whom the operator has named */
+    bool is_resource;       /* the resource file names its address, which needs no --allow */
     bool has_effect;        /* an at-most-once step has had its effect: no failure may be retried */
     bool has_succeeded;     /* the service or program has: only the result can still fail */
     struct pawl_problem problem;

@@ -33,6 +33,35 @@ bool member_next(struct value_cursor *members, struct bytes *name_out, struct by
            element_next(members, value_out);
 }
 
+uint32_t element_count(struct bytes array)
+{
+    struct value_cursor cursor = value_cursor_of(array);
+    struct value_head head;
+    return value_kind_of(array) == VALUE_ARRAY && value_next(&cursor, &head) == PAWL_OK ? head.count
+                                                                                        : 0;
+}
+
+struct bytes map_overlay(struct arena *arena, struct bytes base, struct bytes over)
+{
+    struct buffer pairs = {0}, map = {0};
+    struct bytes name, value;
+    uint32_t count = 0;
+    for (int is_over = 0; is_over <= 1; is_over++)
+        for (struct value_cursor members = members_of(is_over ? over : base);
+             member_next(&members, &name, &value);) {
+            if (is_over ? value_kind_of(value) == VALUE_NULL : value_map_part(over, name).size > 0)
+                continue;
+            pack_string(&pairs, name);
+            pack_value(&pairs, value);
+            count++;
+        }
+    pack_map(&map, count);
+    buffer_append(&map, pairs.data, pairs.size);
+    map.is_failed |= pairs.is_failed || base.data == NULL;
+    buffer_done(&pairs);
+    return arena_take(arena, &map);
+}
+
 bool is_structured(struct bytes value)
 {
     const enum value_kind kind = value_kind_of(value);
@@ -54,4 +83,21 @@ struct bytes arena_take(struct arena *arena, struct buffer *buffer)
     const struct bytes taken = bytes_of(copy, copy != NULL ? buffer->size : 0);
     buffer_done(buffer);
     return taken;
+}
+
+struct bytes json_text_of(struct arena *arena, struct bytes value)
+{
+    struct buffer text = {0};
+    json_write(value, JSON_COMPACT, &text);
+    return arena_take(arena, &text);
+}
+
+enum pawl_error json_value_of(struct arena *arena, struct bytes text,
+                              const struct value_limits *limits, struct bytes *value_out,
+                              struct pawl_diag *diag)
+{
+    struct buffer value = {0};
+    const enum pawl_error error = json_read(text, limits, &value, diag);
+    *value_out = arena_take(arena, &value);
+    return error == PAWL_OK && value_out->data == NULL ? PAWL_E_NO_MEMORY : error;
 }

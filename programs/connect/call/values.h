@@ -12,6 +12,11 @@ struct value_cursor elements_of(struct bytes array);
 struct value_cursor members_of(struct bytes map);
 bool element_next(struct value_cursor *elements, struct bytes *value_out);
 bool member_next(struct value_cursor *members, struct bytes *name_out, struct bytes *value_out);
+/* Returns 0 for a value that is not an array. */
+uint32_t element_count(struct bytes array);
+/* Returns the members of `base` and `over` in the arena. A member of `over` replaces that of
+ * `base`, or removes it if it is null. `data` is NULL if that of `base` is, or without memory. */
+struct bytes map_overlay(struct arena *arena, struct bytes base, struct bytes over);
 
 /* Returns true for an array or a map. */
 bool is_structured(struct bytes value);
@@ -20,5 +25,11 @@ void value_text_append(struct bytes value, struct buffer *out);
 /* Moves the content of `buffer` into the arena, with a terminating NUL, and frees the buffer.
  * `data` is NULL if the buffer had failed or the arena is full. */
 struct bytes arena_take(struct arena *arena, struct buffer *buffer);
+/* Returns the JSON text of a value in the arena, like arena_take. */
+struct bytes json_text_of(struct arena *arena, struct bytes value);
+/* Parses JSON into the arena, with the errors of json_read. On an error, the value is empty. */
+MUST_USE enum pawl_error json_value_of(struct arena *arena, struct bytes text,
+                                       const struct value_limits *limits, struct bytes *value_out,
+                                       struct pawl_diag *diag);
 
 #endif

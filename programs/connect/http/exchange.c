@@ -63,12 +63,12 @@ static void client_free(struct client *client)
     free(client);
 }
 
-static struct client *client_take(struct connector *connector)
+static struct client *client_take(struct connector *connector, bool is_resource)
 {
     pthread_mutex_lock(&connector->mutex);
-    struct client *client = connector->clients;
+    struct client *client = connector->clients[is_resource];
     if (client != NULL)
-        connector->clients = client->next;
+        connector->clients[is_resource] = client->next;
     pthread_mutex_unlock(&connector->mutex);
     if (client != NULL || (client = calloc(1, sizeof *client)) == NULL)
         return client;
@@ -80,21 +80,19 @@ static struct client *client_take(struct connector *connector)
     return NULL;
 }
 
-static void client_give_back(struct connector *connector, struct client *client)
+static void client_give_back(struct connector *connector, bool is_resource, struct client *client)
 {
     pthread_mutex_lock(&connector->mutex);
-    client->next = connector->clients;
-    connector->clients = client;
+    client->next = connector->clients[is_resource];
+    connector->clients[is_resource] = client;
     pthread_mutex_unlock(&connector->mutex);
 }
 
 void exchange_end(struct connector *connector)
 {
-    while (connector->clients != NULL) {
-        struct client *client = connector->clients;
-        connector->clients = client->next;
-        client_free(client);
-    }
+    for (size_t i = 0; i < sizeof connector->clients / sizeof connector->clients[0]; i++)
+        for (struct client *client; (client = connector->clients[i]) != NULL; client_free(client))
+            connector->clients[i] = client->next;
     curl_global_cleanup();
 }
 
@@ -108,6 +106,7 @@ static curl_socket_t socket_open(void *user, curlsocktype purpose, struct curl_s
     const struct reach *reach = &exchange->call->connector->reach;
     const struct bytes host_name = bytes_string(exchange->url.host);
     if (exchange->route.proxy != NULL || /* the route has only checked targets */
+        exchange->call->is_resource ||
         (exchange->is_unsealed ? reach_names(reach, host_name, &address->addr)
                                : reach_has(reach, host_name, &address->addr))) {
         exchange->has_reached = true;
@@ -541,7 +540,7 @@ enum pawl_error exchange_run(struct call *call, const struct request *given, boo
                              struct answer *answer_out)
 {
     struct request request = *given;
-    struct client *client = client_take(call->connector);
+    struct client *client = client_take(call->connector, call->is_resource);
     char *location = NULL;
     if (client == NULL)
         return PAWL_E_NO_MEMORY;
@@ -557,7 +556,7 @@ enum pawl_error exchange_run(struct call *call, const struct request *given, boo
         if (error == PAWL_OK)
             error = ask_one(call, client, &request, answer_out, &location);
     }
-    client_give_back(call->connector, client);
+    client_give_back(call->connector, call->is_resource, client);
     return error;
 }
 

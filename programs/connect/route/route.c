@@ -144,6 +144,7 @@ enum pawl_error route_plan(struct call *call, const struct destination *destinat
     if (http_settings_is_proxied(settings, destination->ascii_host)) {
         TRY(proxy_take(call, &settings->proxy, route_out));
         plan.checks_addresses =
+            !call->is_resource &&
             !reach_has_name(&call->connector->reach, bytes_string(destination->host));
     }
     TRY(host != NULL && host->srv != NULL ? srv_targets_add(&plan, host->srv) : host_add(&plan));

@@ -1,0 +1,29 @@
+/* A `model` resource: its settings, and one request to its chat completions endpoint. */
+#ifndef PAWL_CONNECT_MODEL_PROVIDER_H
+#define PAWL_CONNECT_MODEL_PROVIDER_H
+
+#include "programs/common/resources/resources.h"
+#include "programs/common/resources/secret_source.h"
+#include "programs/connect/call/call.h"
+
+struct provider {
+    const char *type; /* "model.small" */
+    const char *url;  /* of chat completions; has no credentials */
+    const char *model;
+    bool has_key;
+    struct secret_source key;
+    struct bytes options; /* a map, or empty */
+    _Atomic uint64_t input_tokens, output_tokens;
+};
+
+/* Returns the first key of `options` that only the connector may set, or NULL. */
+const char *provider_reserved_option(struct bytes options);
+MUST_USE enum pawl_error provider_read(const struct document *document,
+                                       const struct resource *resource,
+                                       struct provider *provider_out);
+/* Posts `body` and returns the value of a successful response. Any other response fails the call
+ * with the provider's own message. */
+MUST_USE enum pawl_error provider_post(struct call *call, const struct provider *provider,
+                                       struct bytes body, struct bytes *response_out);
+
+#endif

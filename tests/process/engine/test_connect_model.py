@@ -1,0 +1,232 @@
+"""`call: model.NAME` against a scripted provider."""
+import json
+import threading
+import time
+import urllib.request
+from pathlib import Path
+
+import pytest
+
+from cluster import wait_until
+from connector import Shop, echo, http, only
+from model_provider import ModelProvider, completion, failure, text, tool_calls
+from tunnel_proxy import TunnelProxy
+
+KEY = 'sk-first/key'
+ASKED = [{'role': 'user', 'content': 'Wo ist "meine" Rechnung?\n🎉'}]
+QUEUE = {'type': 'object', 'required': ['queue'],
+         'properties': {'queue': {'enum': ['billing', 'other']}}}
+ORDER = {'name': 'order_get', 'description': 'Look up an order', 'parameters': {
+    '$schema': 'http://json-schema.org/draft-07/schema#', 'type': 'object', 'required': ['id'],
+    'properties': {'id': {'type': 'integer'}}}}
+
+
+def ask(name='small', **more):
+    return {'call': f'model.{name}', 'with': {'messages': ASKED, **more}}
+
+
+def retried(task):
+    return only({'try': only(task), 'catch': {'retry': {'limit': {'attempt': {'count': 1}}}}})
+
+
+def kind(error):
+    return error['type'].rpartition('/')[2]
+
+
+def start(test, *options, types=(), sections=None):
+    provider = ModelProvider()
+    test.defer(provider.stub.close)
+    test.write('key', KEY + '\n')
+    models = {'small': {'url': provider.url + '/', 'model': 'tiny', 'key': {'file': 'key'}},
+              'tuned': {'url': provider.url, 'model': 'big',
+                        'options': {'temperature': 0, 'seed': 1, 'max_completion_tokens': 9}},
+              'down': {'url': f'http://{test.unused_address()}/v1', 'model': 'none'}}
+    path = test.write('r.yaml', json.dumps({'model': models, **(sections or {})}))
+    return Shop(test, {}, '--resources', path, *options, types=types), provider
+
+
+def stop(shop):
+    shop.connector.terminate()
+    assert shop.connector.wait() == 0
+    assert KEY not in shop.connector.log()
+
+
+def tokens(address):
+    with urllib.request.urlopen(f'http://{address}/metrics') as response:
+        samples = dict(line.rsplit(' ', 1) for line in response.read().decode().splitlines())
+    return [int(samples[f'pawl_connect_model_tokens_total{{type="model.small",direction="{way}"}}'])
+            for way in ('input', 'output')]
+
+
+def case_answers_values_and_usage(test):
+    address = test.unused_address()
+    shop, provider = start(test, '--listen', address)
+    wait_until('the connector', lambda: 'serving' in shop.connector.log())
+    assert tokens(address) == [0, 0] and not provider.requests
+
+    message = {'role': 'assistant', 'content': '${ .x } Grüße', 'extra_content': {'sign': [1]}}
+    provider.script(completion(message))
+    assert shop.result(only(ask(tools=[], schema=None))) == {
+        'message': message, 'text': message['content'], 'toolCalls': [], 'finishReason': 'stop',
+        'usage': {'inputTokens': 10, 'outputTokens': 3, 'totalTokens': 13}}
+    assert provider.requests == [{'model': 'tiny', 'messages': ASKED, 'max_tokens': 4096}]
+    assert provider.stub.asked[0].headers['authorization'] == f'Bearer {KEY}'
+
+    provider.script(text([{'type': 'thinking', 'text': 'Hm'}, {'type': 'text', 'text': 'a'},
+                          {'type': 'text', 'text': 'b'}], None, usage=None))
+    result = shop.result(only(ask('tuned', options={'temperature': 0.5, 'seed': None})))
+    assert (result['text'], set(result['usage'].values())) == ('ab', {0})
+    assert provider.requests[-1] == {'model': 'big', 'messages': ASKED, 'temperature': 0.5,
+                                     'max_completion_tokens': 9}
+    assert 'authorization' not in provider.stub.asked[-1].headers
+
+    test.write('key', 'second')
+    provider.script(text('{"queue": "sales"}'), text('{"queue": "billing"}'))
+    result = shop.result(only(ask(schema=QUEUE)))
+    assert (result['value'], result['usage']['totalTokens']) == ({'queue': 'billing'}, 26)
+    first, second = provider.requests[-2:]
+    assert first['response_format'] == {'type': 'json_schema',
+                                        'json_schema': {'name': 'value', 'schema': QUEUE}}
+    *earlier, correction = second['messages']
+    assert earlier == [*ASKED, {'role': 'assistant', 'content': '{"queue": "sales"}'}]
+    assert correction['role'] == 'user' and 'invalid: /queue' in correction['content']
+    assert provider.stub.asked[-1].headers['authorization'] == 'Bearer second'
+
+    for answer, why in (('Billing, I think.', 'not JSON'), ('{}', 'queue'),
+                        ('[' * 99 + ']' * 99, 'not JSON')):
+        provider.script(text(answer), text(answer))
+        error = shop.error(only(ask(schema=QUEUE)))
+        assert kind(error) == 'validation' and why in error['detail'], error
+        assert answer in error['detail'] and not provider.replies
+    assert tokens(address) == [90, 27]
+    stop(shop)
+
+
+def case_tool_calls_are_checked(test):
+    shop, provider = start(test)
+    reply = tool_calls(('order_get', {'id': 3}), ('now', ''), ('order_get', '{"id": '),
+                       ('order_get', {'id': 'three'}), ('now', [1]), ('order_delete', {'id': 3}))
+    message = reply[2]['choices'][0]['message']
+    message['tool_calls'].append({'id': '', 'function': {'name': 'now', 'arguments': {'a': 1}}})
+    provider.script(reply)
+    wrapped = {'type': 'function', 'function': {'name': 'now'}}
+    result = shop.result(only(ask(tools=[ORDER, wrapped], schema=QUEUE)))
+    assert provider.requests[0]['tools'] == [{'type': 'function', 'function': ORDER}, wrapped]
+    assert result['message'] == message and 'value' not in result
+    calls = result['toolCalls']
+    assert [(one['id'], one['name']) for one in calls] == [
+        (one['id'], one['function']['name']) for one in message['tool_calls']]
+    assert [one.get('arguments') for one in calls] == [{'id': 3}, {}, *[None] * 4, {'a': 1}]
+    for one, why in zip(calls[2:6], ('not JSON', '/id', 'not a JSON object', 'no tool'),
+                        strict=True):
+        assert why in one['error'], one
+    stop(shop)
+
+
+def case_a_failure_is_never_data(test):
+    shop, provider = start(test)
+    for reply, expected, why, attempts in (
+            (text('{"queue": "billing"}', 'length'), 'runtime', 'truncated', 1),
+            (tool_calls(('order_get', {'id': 1}), finish_reason='length'), 'runtime', 'trunc', 1),
+            (text('So', 'content_filter'), 'runtime', 'content filter', 1),
+            (completion({'content': None, 'refusal': 'No.'}), 'runtime', 'answer: No.', 1),
+            (text(''), 'runtime', 'empty', 2), (text('So', 'abort'), 'communication', 'abort', 2),
+            (failure(401, f'bad key {KEY}'), 401, 'status 401: bad key ***', 1),
+            ((400, {}, [{'error': {'message': 'too long'}}]), 400, 'status 400: too long', 1),
+            ((404, {}, {'error': 'no such model'}), 404, '404: no such model', 1),
+            (failure(429, 'slow down'), 429, 'slow down', 2),
+            ((502, {}, f'<h1>Bad Gateway</h1>{KEY}'), 502, 'Bad Gateway</h1>***', 2),
+            ((307, {'Location': provider.stub.at('/other')}, ''), 307, '307', 1),
+            (failure(200, 'overloaded'), 'communication', 'overloaded', 2),
+            ((200, {}, '<html>'), 'communication', 'not JSON', 2),
+            ((200, {}, {'choices': []}), 'communication', 'not a chat completion', 2),
+            (completion({'tool_calls': [{}]}), 'communication', 'not a chat completion', 2)):
+        provider.stub.asked.clear()
+        provider.replies[:] = [reply, reply]
+        error = shop.error(retried(ask(schema=QUEUE, tools=[ORDER])))
+        assert expected == kind(error) or (kind(error), error['status']) == (
+            'communication', expected), error
+        assert why in error['detail'] and len(provider.requests) == attempts, error
+    assert kind(shop.error(only(ask('down')))) == 'communication'
+
+    provider.stub.asked.clear()
+    for arguments, why in (
+            ({'messages': []}, "'messages' must be"), ({'messages': 'Hi'}, "'messages' must be"),
+            ({'messages': ['Hi']}, 'messages[0]'), ({'secrets': []}, "argument 'secrets'"),
+            ({'schema': {'type': 'text'}}, 'JSON Schema'), ({'tools': {}}, 'must be a list'),
+            ({'tools': [{}]}, 'tools[0]'), ({'tools': [ORDER, ORDER]}, 'two tools'),
+            ({'tools': [{'name': 'a', 'inputSchema': {}}]}, "'inputSchema'"),
+            ({'tools': [{'name': 'a', 'parameters': 1}]}, "the tool 'a'"),
+            ({'options': 1}, 'must be a map'), ({'options': {'model': 'big'}}, "set 'model'")):
+        error = shop.error(retried(ask(**arguments)))
+        assert kind(error) == 'configuration' and why in error['detail'], error
+    Path(test.path('key')).unlink()
+    assert 'model.small has no key' in shop.error(only(ask()))['detail']
+    assert not provider.requests
+    stop(shop)
+
+
+def case_a_lost_or_late_response(test):
+    shop, provider = start(test)
+    provider.script(failure(429, 'later', {'Retry-After': '1'}), text('Hi'))
+    began = time.monotonic()
+    assert shop.result(retried(ask()))['text'] == 'Hi' and time.monotonic() - began >= 1
+    provider.stub.asked.clear()
+
+    answers, path, closed = provider.stub.answers, '/v1/chat/completions', threading.Event()
+    answers[path] = lambda asked, handler: None
+    once = {**ask(), 'metadata': {'pawl': {'atMostOnce': True}}}
+    assert kind(shop.error(retried(once))) == 'outcome-unknown' and len(provider.requests) == 1
+
+    answers[path] = lambda asked, handler: (handler.rfile.read(), closed.set())
+    test.pawl_ok('wf', 'start', shop.deploy(only(ask())), '--id', 'slow')
+    wait_until('the request', lambda: len(provider.requests) == 2)
+    test.pawl_ok('wf', 'cancel', 'slow')
+    wait_until('the connection to close', closed.is_set)
+    stop(shop)
+
+
+def case_a_resource_opens_its_address_to_no_other_step(test):
+    shop, provider = start(test, types=('http',))
+    provider.stub.answers['/admin'] = echo
+    provider.script(text('Hi'))
+    error = shop.error([{'first': ask()}, {'second': http('get', provider.stub.at('/admin'))}])
+    assert kind(error) == 'authorization' and error['instance'].endswith('second'), error
+    assert not provider.stub.of('/admin')
+
+    test.spawn('worker', test.words('run', '--type', 'model.train', '--', 'cat'))
+    assert shop.result(only({'call': 'model.train', 'with': {'any': 1}})) == {'any': 1}
+    selective = test.spawn('selective', test.words('connect', 'model.tuned', *shop.options))
+    wait_until('its types', lambda: 'serving model.tuned in' in selective.log())
+    stop(shop)
+
+
+def case_the_proxy_applies(test):
+    proxy = TunnelProxy(test)
+    shop, provider = start(test, sections={'http': {'proxy': {'url': proxy.url}}})
+    proxy.routes[f'127.0.0.1:{provider.stub.port}'] = ('127.0.0.1', provider.stub.port)
+    provider.script(text('Hi'))
+    assert shop.result(only(ask()))['text'] == 'Hi' and proxy.requested == list(proxy.routes)
+    stop(shop)
+
+
+VALID = 'url: "http://127.0.0.1/v1", model: m'
+
+
+@pytest.mark.quick
+def case_an_invalid_model_resource_is_rejected_with_its_position(test):
+    for settings, why in (
+            ('', "needs 'url'"), ('url: "http://127.0.0.1"', "needs 'model'"),
+            ('url: "127.0.0.1/v1", model: m', 'must be like'),
+            ('url: "http://", model: m', 'must be like'),
+            ('url: "http://127.0.0.1/v1?key=hidden", model: m', 'cannot have a login'),
+            ('url: "http://127.0.0.1/v1/chat/completions", model: m', 'base URL'),
+            (f'{VALID}, key: hidden', '{ env: NAME }'), (f'{VALID}, key: {{ env: NO }}', 'not set'),
+            (f'{VALID}, option: {{}}', "did you mean 'options'"), (f'{VALID}, options: 1', 'a map'),
+            (f'{VALID}, options: {{ stream: true }}', "cannot set 'stream'")):
+        outcome = test.pawl('connect', '--resources',
+                            test.write('r.yaml', f'model: {{ a: {{ {settings} }} }}'))
+        assert outcome.code == 2 and why in outcome.err and 'r.yaml:1:' in outcome.err, outcome
+        assert 'hidden' not in outcome.err
+    outcome = test.pawl('connect', 'model.b')
+    assert outcome.code == 2 and 'each model.NAME in the file' in outcome.err, outcome
