@@ -71,3 +71,56 @@ test('statistics lead to their workflows and download as CSV', async ({ page, cl
   }
   await expect(page.getByRole('link', { name: 'Started 5' })).toBeVisible();
 });
+
+const EXPENSE = `
+document: { dsl: '1.0.3', namespace: waiting, name: expense, version: '1.0.0' }
+do:
+  - check: { set: { ok: true } }
+  - cooling: { wait: PT0.3S }
+  - done: { set: { ok: true } }
+`;
+
+test.describe('in India', () => {
+  test.use({ timezoneId: 'Asia/Kolkata' });
+
+  test('waits, calendar periods and the largest values', async ({ page, cluster }) => {
+    const base = '/v1/namespaces/waiting';
+    await cluster.api('POST', `${base}/definitions`, EXPENSE);
+    for (const [customer, total] of [
+      ['often', 1],
+      ['often', 2],
+      ['large', 900],
+    ] as const)
+      await cluster.api('POST', `${base}/workflows`, {
+        definition: 'expense',
+        attributes: { customer, total },
+      });
+    await page.goto('/n/waiting/statistics?name=expense&tab=tasks');
+    await expect(task(page, 'cooling').locator('.diagram-badge')).toHaveText(/\ds|\dms/);
+    await expect(page.getByRole('row', { name: /^cooling/ })).toContainText('p95');
+
+    await page.getByRole('tab', { name: 'Attributes' }).click();
+    const first = page.getByRole('table').getByRole('row').nth(1);
+    await expect(first).toContainText('often');
+    await page.getByLabel('Largest by').selectOption('Sum of total');
+    await expect(first).toContainText('large');
+
+    await page.getByLabel('Period').selectOption('Custom range');
+    await page.getByLabel('First day').fill('2020-02-01');
+    await page.getByLabel('Last day').fill('2020-01-31');
+    await expect(page.getByText('The last day cannot be before the first.')).toBeVisible();
+    const day = (offset: number) => new Date(Date.now() + offset * 86_400_000).toISOString();
+    await page.getByLabel('Last day').fill(day(2).slice(0, 10));
+    await expect(page.getByText('The retention is shorter than this period')).toBeVisible();
+    await page.getByLabel('First day').fill(day(-40).slice(0, 10));
+    await page.getByLabel('Interval').selectOption('By month');
+    await page.getByRole('tab', { name: 'Trends' }).click();
+    await expect(page.getByRole('link', { name: 'Started 3' })).toHaveAttribute(
+      'href',
+      new RegExp(`${day(-41).slice(0, 10)}T18%3A30Z`),
+    );
+    await expect(page.getByRole('link', { name: /^\w{3} \d{4}: Completed \d, / })).toBeVisible();
+    await expect(page.getByText('(Asia/Kolkata)')).toBeVisible();
+    await expectAccessible(page);
+  });
+});

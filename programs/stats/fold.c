@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "programs/common/export/waits.h"
 #include "programs/stats/tasks.h"
 #include "proto/value/value_merge.h"
 
@@ -90,12 +91,13 @@ static enum pawl_error run_migrate(struct fold *fold, struct bytes version)
     if (version.size == 0 || bytes_equal(version, fold->tally.version))
         return PAWL_OK;
     TRY(fold_first_version_save(fold, fold->tally.version));
-    for (int sign = -1; sign <= 1; sign += 2) {
-        TRY(tally_run(&fold->tally, SLOT_STARTED, sign));
-        if (is_faulted(fold))
-            TRY(tally_run(&fold->tally, SLOT_FAULTED, sign));
-        fold->tally.version = version;
-    }
+    if (is_faulted(fold))
+        TRY(tally_run(&fold->tally, SLOT_FAULTED, -1));
+    TRY(tally_run(&fold->tally, SLOT_STARTED, -1));
+    fold->tally.version = version;
+    TRY(tally_run(&fold->tally, SLOT_STARTED, 1));
+    if (is_faulted(fold))
+        TRY(tally_run(&fold->tally, SLOT_FAULTED, 1));
     return run_save(fold, fold->state);
 }
 
@@ -256,9 +258,9 @@ enum { RULE_COUNT = sizeof rules / sizeof rules[0] };
 
 void fold_types(char text_out[FOLD_TYPES_BYTES])
 {
-    int size = 0;
+    int size = snprintf(text_out, FOLD_TYPES_BYTES, WAIT_EVENT_TYPES);
     for (size_t i = 0; i < RULE_COUNT; i++) {
-        size += snprintf(text_out + size, FOLD_TYPES_BYTES - size, "%s%s", i > 0 ? "," : "",
+        size += snprintf(text_out + size, FOLD_TYPES_BYTES - size, ",%s",
                          (const char *)rules[i].name.data);
         assert(size < FOLD_TYPES_BYTES);
     }
@@ -278,6 +280,7 @@ static enum pawl_error event_read(struct value_cursor *cursor, struct event *eve
                   {BYTES_INITIAL("type"), &event->type, true},
                   {BYTES_INITIAL("detail"), &event->detail, true},
                   {BYTES_INITIAL("version"), &event->version, true},
+                  {BYTES_INITIAL("due"), &event->due, true},
                   {BYTES_INITIAL("step"), &event->step, false},
                   {BYTES_INITIAL("attributes"), &event->attributes, false},
                   {BYTES_INITIAL("value"), &event->value, false}};
@@ -307,22 +310,24 @@ static enum pawl_error event_apply(struct fold *fold)
     const struct rule *rule = rules;
     while (rule < rules + RULE_COUNT && !bytes_equal(rule->name, event->name))
         rule++;
-    if (rule == rules + RULE_COUNT)
-        return PAWL_OK;
+    const bool has_rule = rule < rules + RULE_COUNT; /* else only waits depend on the event */
     if (!id128_parse(event->run, &fold->run) || !is_name(event->subject.namespace_name) ||
         !is_name(event->subject.definition))
         return PAWL_E_INVALID;
     fold->tally.subject = event->subject;
     fold->tally.started_ms = run_started_ms(fold->run);
+    fold->tally.hour_ms = hour_part_begin_ms(&fold->progress, fold->tally.started_ms);
     fold->tally.has_minutes = fold->tally.started_ms >= fold->progress.minutes_from_ms;
     if (fold->tally.started_ms < fold->progress.hours_from_ms)
         return PAWL_OK;
     key_of_run(&fold->run_key, fold->run);
     TRY(run_load(fold));
     /* Some operations leave a faulted run closed. Any other event shows that it runs again. */
-    if (is_faulted(fold) && rule->apply != on_operation)
+    if (is_faulted(fold) && !(has_rule && rule->apply == on_operation))
         TRY(run_reopen(fold));
-    return rule->apply(fold, rule->slot);
+    if (is_open(fold))
+        TRY(fold_waits(fold));
+    return has_rule ? rule->apply(fold, rule->slot) : PAWL_OK;
 }
 
 /* Pages */

@@ -14,7 +14,7 @@ struct fold_options {
     void *user;
 };
 
-enum { FOLD_TYPES_BYTES = 512 };
+enum { FOLD_TYPES_BYTES = 1024 };
 /* Writes the event types that a page needs to have, as pawl_events takes them. */
 void fold_types(char text_out[FOLD_TYPES_BYTES]);
 

@@ -2,30 +2,8 @@
 
 #include <stdlib.h>
 
-#include "programs/stats/sums.h"
-#include "proto/base/array.h"
-
-static void group_done(struct group *group)
-{
-    buffer_done(&group->label);
-    buffer_done(&group->sums);
-}
-
-static void groups_done(struct groups *groups)
-{
-    for (size_t i = 0; i < groups->count; i++)
-        group_done(&groups->at[i]);
-    free(groups->at);
-}
-
-enum pawl_error group_add(struct group *group, struct bytes sums)
-{
-    struct buffer merged = {0};
-    sums_merge(buffer_bytes(&group->sums), sums, &merged);
-    buffer_done(&group->sums);
-    group->sums = merged;
-    return merged.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
+/* Bounds the memory of a query. */
+enum { GATHERED_VALUES_MAX = 40000 };
 
 static enum pawl_error groups_add(struct groups *groups, struct bytes label, struct bytes sums)
 {
@@ -40,13 +18,52 @@ static enum pawl_error groups_add(struct groups *groups, struct bytes label, str
         else
             high = middle;
     }
-    if (!ARRAY_RESERVE(&groups->at, &groups->capacity, groups->count + 1))
-        return PAWL_E_NO_MEMORY;
-    struct group *group = &groups->at[low];
-    memmove(group + 1, group, (groups->count++ - low) * sizeof *group);
-    *group = (struct group){.label = {0}};
-    buffer_append(&group->label, label.data, label.size);
-    return group->label.is_failed ? PAWL_E_NO_MEMORY : group_add(group, sums);
+    return groups_insert(groups, low, label, sums);
+}
+
+static int label_compare(const void *left, const void *right)
+{
+    const struct group *a = left, *b = right;
+    return bytes_compare(buffer_bytes(&a->label), buffer_bytes(&b->label));
+}
+
+/* Leaves one group for each value, and at most half of the maximum. */
+static enum pawl_error values_compact(struct gathered *gathered)
+{
+    struct groups *values = &gathered->values;
+    enum pawl_error error = PAWL_OK;
+    size_t count = 0;
+    if (values->count > 0)
+        qsort(values->at, values->count, sizeof *values->at, label_compare);
+    for (size_t i = 0; i < values->count; i++) {
+        struct group *value = &values->at[i];
+        if (count == 0 || label_compare(&values->at[count - 1], value) != 0) {
+            values->at[count++] = *value;
+            continue;
+        }
+        if (error == PAWL_OK)
+            error = group_add(&values->at[count - 1], buffer_bytes(&value->sums));
+        group_done(value);
+    }
+    values->count = count;
+    TRY(error);
+    TRY(values_prune(values, GATHERED_VALUES_MAX / 2, &gathered->rest));
+    while (values->count > GATHERED_VALUES_MAX / 2)
+        group_done(&values->at[--values->count]);
+    return PAWL_OK;
+}
+
+static enum pawl_error value_gather(struct gathered *gathered, struct bytes value,
+                                    struct bytes sums)
+{
+    if (value.size == 0)
+        return group_add(&gathered->rest, sums);
+    if (value_kind_of(value) == VALUE_NULL) { /* any one value may have all these runs */
+        TRY(group_add_slot(&gathered->rest, SLOT_FLOOR, sums_get(sums, SLOT_STARTED)));
+        return group_add(&gathered->rest, sums);
+    }
+    TRY(groups_insert(&gathered->values, gathered->values.count, value, sums));
+    return gathered->values.count < GATHERED_VALUES_MAX ? PAWL_OK : values_compact(gathered);
 }
 
 struct scan {
@@ -55,6 +72,7 @@ struct scan {
     struct gathered *gathered;
     enum table table;
     uint64_t at_ms;
+    size_t interval;
 };
 
 /* `rest` is the key after its prefix. */
@@ -74,10 +92,9 @@ static enum pawl_error row_gather(const struct scan *scan, unsigned kind, struct
     if (kind == SUMS_OF_TASKS)
         return groups_add(&gathered->tasks, label, sums);
     if (kind != SUMS_OF_RUNS)
-        return groups_add(&gathered->values, bytes_of(cursor.at, cursor.end - cursor.at), sums);
+        return value_gather(gathered, bytes_of(cursor.at, cursor.end - cursor.at), sums);
     TRY(group_add(&gathered->total, sums));
-    TRY(group_add(&gathered->series[(scan->at_ms - selection->from_ms) / selection->interval_ms],
-                  sums));
+    TRY(group_add(&gathered->series[scan->interval], sums));
     return groups_add(&gathered->parts,
                       selection->subject.definition.size > 0 ? version.bytes : names_take(&rest),
                       sums);
@@ -88,40 +105,38 @@ static enum pawl_error kind_gather(const struct scan *scan, unsigned kind)
     struct key prefix;
     key_at_time(&prefix, scan->table, scan->at_ms);
     key_append_subject(&prefix, &scan->selection->subject, kind);
-    for (struct key next = prefix;;) {
-        struct bytes key, value;
-        TRY(scan->rows->seek(scan->rows->self, key_bytes(&next), &key, &value));
-        if (!bytes_have_prefix(key, key_bytes(&prefix)))
+    for (struct key at = prefix;;) {
+        struct bytes value;
+        TRY(rows_next(scan->rows, &prefix, &at, &value));
+        if (value.size == 0)
             return PAWL_OK;
-        if (key.size >= sizeof next.data)
-            return PAWL_E_CORRUPT;
-        TRY(row_gather(scan, kind, bytes_of(key.data + prefix.size, key.size - prefix.size),
-                       value));
-        next.size = 0;
-        key_append(&next, key);
-        key_append(&next, bytes_of("", 1));
+        TRY(row_gather(scan, kind, bytes_of(at.data + prefix.size, at.size - prefix.size), value));
     }
 }
 
 enum pawl_error gather(const struct rows *rows, const struct selection *selection, int attribute,
                        struct gathered *gathered)
 {
-    const bool is_by_minute = selection->interval_ms == MINUTE_MS;
-    const size_t count = (selection->until_ms - selection->from_ms) / selection->interval_ms;
-    struct scan scan = {rows, selection, gathered, is_by_minute ? TABLE_MINUTES : TABLE_HOURS,
-                        selection->from_ms};
-    *gathered = (struct gathered){.series = calloc(count + 1, sizeof(struct group))};
+    const struct periods *periods = &selection->periods;
+    const bool is_by_minute = periods->interval == INTERVAL_MINUTE;
+    struct scan scan = {
+        rows, selection, gathered, is_by_minute ? TABLE_MINUTES : TABLE_HOURS, periods->from_ms[0],
+        0};
+    *gathered = (struct gathered){.series = calloc(periods->count + 1, sizeof(struct group))};
     if (gathered->series == NULL)
         return PAWL_E_NO_MEMORY;
-    gathered->series_count = count;
-    for (; scan.at_ms < selection->until_ms; scan.at_ms += is_by_minute ? MINUTE_MS : HOUR_MS) {
+    gathered->series_count = periods->count;
+    while (scan.interval < periods->count) {
         TRY(kind_gather(&scan, SUMS_OF_RUNS));
         if (selection->subject.definition.size > 0)
             TRY(kind_gather(&scan, SUMS_OF_TASKS));
         if (attribute >= 0)
             TRY(kind_gather(&scan, SUMS_OF_ATTRIBUTE + attribute));
+        scan.at_ms = is_by_minute ? scan.at_ms + MINUTE_MS
+                                  : hour_part_end_ms(selection->progress, scan.at_ms);
+        scan.interval += scan.at_ms >= periods->from_ms[scan.interval + 1];
     }
-    return PAWL_OK;
+    return values_compact(gathered);
 }
 
 void gathered_done(struct gathered *gathered)
@@ -133,4 +148,5 @@ void gathered_done(struct gathered *gathered)
     groups_done(&gathered->parts);
     groups_done(&gathered->tasks);
     groups_done(&gathered->values);
+    group_done(&gathered->rest);
 }

@@ -3,19 +3,22 @@
  *
  *   key                                               value
  *   p                                                 struct progress
+ *   p s                                               since when hours are split at midnights
  *   r RUN                                             an open or faulted run
  *   r RUN STEP                                        since when an open step is queued or running,
  *                                                     and the version and task that it counts for
  *   r RUN STEP_REOPENED                               when the run was forked, or last reopened
+ *   r RUN STEP_WAITS                                  its open waits
  *   r RUN STEP_VERSIONS                               the first version of a migrated run
  *   r RUN STEP_VERSIONS hash(TASK)                    the version of a later compensation
  *   m MINUTE NAMESPACE KIND DEFINITION hash(LABEL)    LABEL and sums
  *   h HOUR NAMESPACE KIND DEFINITION hash(LABEL)      the same
  *   n NAMESPACE DEFINITION                            attribute names, each followed by a NUL
- *   v DAY NAMESPACE KIND DEFINITION                   hashes of an attribute's values on that day
+ *   v DAY NAMESPACE KIND DEFINITION                   only from release 0.2; it expires
  *
  * A run id begins with its start time. A label is a sequence of values: the version; then a task
- * and perhaps a switch case, or an attribute's value, where null stands for all beyond the cap.
+ * and perhaps a switch case, or an attribute's value. An attribute's row without a value has the
+ * rest of its values, and so has one with null from release 0.2.
  */
 #ifndef PAWL_STATS_LAYOUT_H
 #define PAWL_STATS_LAYOUT_H
@@ -27,10 +30,16 @@
 #define HOUR_MS   (60 * MINUTE_MS)
 #define DAY_MS    (24 * HOUR_MS)
 
-enum { ATTRIBUTE_VALUES_MAX = 100, ATTRIBUTE_VALUE_BYTES_MAX = 256, HASH_BYTES = 16 };
+enum {
+    ATTRIBUTE_VALUES_MAX = 100, /* in a report */
+    VALUE_ROWS_MAX = 400,       /* of an attribute, a version and a minute or an hour */
+    ATTRIBUTE_VALUE_BYTES_MAX = 256,
+    HASH_BYTES = 16,
+};
 
 /* No step has these numbers. */
 #define STEP_REOPENED 0
+#define STEP_WAITS    (UINT32_MAX - 1)
 #define STEP_VERSIONS UINT32_MAX
 
 enum table {
@@ -82,6 +91,10 @@ uint64_t run_started_ms(struct id128 run);
 /* Returns no bytes if there is no such row. */
 MUST_USE enum pawl_error rows_get(const struct rows *rows, const struct key *key,
                                   struct bytes *value_out);
+/* Returns the first row after `*at` that has the prefix, and stores its key in `*at`, which starts
+ * as the prefix. Returns no bytes after the last one. */
+MUST_USE enum pawl_error rows_next(const struct rows *rows, const struct key *prefix,
+                                   struct key *at, struct bytes *value_out);
 /* Splits the value of a row of sums. Returns PAWL_E_CORRUPT if it is malformed. */
 MUST_USE enum pawl_error sums_row_read(struct bytes value, struct bytes *label_out,
                                        struct bytes *sums_out);
@@ -96,7 +109,13 @@ struct progress {
     uint64_t minutes_from_ms; /* the same for the sums by minute */
     uint64_t gap_ms;          /* when the feed last reported deleted history */
     uint64_t rebuilt_ms;      /* when the feed last reported a restore */
+    uint64_t split_from_ms;   /* release 0.2 counted the runs that started earlier in whole hours */
 };
+
+/* An hour has two or three rows if a day starts within it in some time zone. These return the start
+ * and the end of the row that has `ms`. */
+uint64_t hour_part_begin_ms(const struct progress *progress, uint64_t ms);
+uint64_t hour_part_end_ms(const struct progress *progress, uint64_t ms);
 
 /* Returns PAWL_E_VERSION for the rows of a later release. */
 MUST_USE enum pawl_error progress_read(const struct rows *rows, struct progress *progress_out);

@@ -1,85 +1,19 @@
 #include "programs/stats/report.h"
 
-#include <stdlib.h>
-
 #include "programs/stats/gather.h"
 #include "programs/stats/sums.h"
 #include "workflow/time/time.h"
-#include "workflow/time/timestamp.h"
 
-enum { INTERVALS_MAX = 1500, COUNT_PAIRS = 6 };
+enum { COUNT_PAIRS = 6 };
 
 struct report {
     struct progress progress;
     struct selection selection;
     struct gathered gathered;
     struct bytes names; /* of the definition's attributes */
+    unsigned sort_slot; /* of the attribute's values */
     struct buffer *out;
 };
-
-/* The query */
-
-static enum pawl_error time_read(struct bytes query, const char *name, uint64_t *ms,
-                                 struct pawl_diag *diag)
-{
-    const struct bytes text = value_map_string(query, bytes_string(name));
-    int64_t us = 0;
-    const char *problem = text.size > 0 ? timestamp_parse(text, &us) : NULL;
-    if (problem != NULL)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "'%s' must be a timestamp such as 2026-12-31T23:59:00Z; in a URL, write "
-                         "+ as %%2B",
-                         name);
-    if (text.size > 0)
-        *ms = us > 0 ? (uint64_t)us / 1000 : 0;
-    return PAWL_OK;
-}
-
-static enum pawl_error interval_choose(struct report *report, struct bytes name,
-                                       struct pawl_diag *diag)
-{
-    struct selection *selection = &report->selection;
-    const uint64_t span_ms = selection->until_ms - selection->from_ms;
-    const bool has_minutes = selection->from_ms >= report->progress.minutes_from_ms;
-    if (name.size == 0)
-        selection->interval_ms = span_ms <= 3 * HOUR_MS && has_minutes ? MINUTE_MS
-                                 : span_ms <= 8 * DAY_MS               ? HOUR_MS
-                                                                       : DAY_MS;
-    else
-        selection->interval_ms = bytes_equal(name, BYTES_LITERAL("minute")) ? MINUTE_MS
-                                 : bytes_equal(name, BYTES_LITERAL("hour")) ? HOUR_MS
-                                                                            : DAY_MS;
-    if (selection->interval_ms == MINUTE_MS && !has_minutes)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "sums by minute are kept for two days; use a later 'from' or the "
-                         "interval 'hour'");
-    return PAWL_OK;
-}
-
-static enum pawl_error range_read(struct report *report, struct bytes query, uint64_t now_ms,
-                                  struct pawl_diag *diag)
-{
-    struct selection *selection = &report->selection;
-    const uint64_t kept_from_ms = report->progress.hours_from_ms;
-    selection->until_ms = now_ms;
-    TRY(time_read(query, "until", &selection->until_ms, diag));
-    selection->from_ms = selection->until_ms > DAY_MS ? selection->until_ms - DAY_MS : 0;
-    TRY(time_read(query, "from", &selection->from_ms, diag));
-    if (selection->from_ms >= selection->until_ms)
-        return diag_fail(diag, PAWL_E_INVALID, "'from' must be before 'until' (default: now)");
-    selection->from_ms = selection->from_ms > kept_from_ms ? selection->from_ms : kept_from_ms;
-    selection->until_ms = selection->until_ms > kept_from_ms ? selection->until_ms : kept_from_ms;
-    TRY(interval_choose(report, value_map_string(query, BYTES_LITERAL("interval")), diag));
-    const uint64_t interval_ms = selection->interval_ms;
-    selection->from_ms = selection->from_ms / interval_ms * interval_ms;
-    selection->until_ms = (selection->until_ms + interval_ms - 1) / interval_ms * interval_ms;
-    if ((selection->until_ms - selection->from_ms) / interval_ms > INTERVALS_MAX)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "the range has more than %d intervals; shorten it, or choose a longer "
-                         "interval",
-                         INTERVALS_MAX);
-    return PAWL_OK;
-}
 
 /* Returns -1 if the definition has no such attribute. */
 static int attribute_find(struct bytes names, struct bytes wanted)
@@ -155,12 +89,11 @@ static void time_ms_pack(struct buffer *out, const char *key, uint64_t ms)
 
 static void series_pack(const struct report *report)
 {
-    const struct selection *selection = &report->selection;
     pack_text(report->out, "series");
     pack_array(report->out, (uint32_t)report->gathered.series_count);
     for (size_t i = 0; i < report->gathered.series_count; i++) {
         pack_map(report->out, 2);
-        time_ms_pack(report->out, "from", selection->from_ms + i * selection->interval_ms);
+        time_ms_pack(report->out, "from", report->selection.periods.from_ms[i]);
         pack_text(report->out, "runs");
         runs_pack(report->out, &report->gathered.series[i]);
     }
@@ -204,7 +137,7 @@ static size_t branch_count(const struct groups *tasks, size_t task)
 
 static void task_pack(struct buffer *out, const struct group *task, size_t branches)
 {
-    pack_map(out, 8);
+    pack_map(out, 9);
     pack_text(out, "version");
     pack_value(out, label_part(task, 0));
     pack_text(out, "task");
@@ -216,6 +149,8 @@ static void task_pack(struct buffer *out, const struct group *task, size_t branc
     histogram_pack_summary(buffer_bytes(&task->sums), SLOT_QUEUE_TIME, out);
     pack_text(out, "workTime");
     histogram_pack_summary(buffer_bytes(&task->sums), SLOT_WORK_TIME, out);
+    pack_text(out, "waitTime");
+    histogram_pack_summary(buffer_bytes(&task->sums), SLOT_WAIT_TIME, out);
     pack_text(out, "branches");
     pack_array(out, (uint32_t)branches);
     for (const struct group *branch = task + 1; branch <= task + branches; branch++) {
@@ -240,43 +175,32 @@ static void tasks_pack(const struct report *report)
 
 /* Attributes */
 
-static bool is_other(const struct group *group)
-{
-    return value_kind_of(buffer_bytes(&group->label)) == VALUE_NULL;
-}
-
-/* The most frequent value first, and the group of the other values last. */
-static int value_compare(const void *left, const void *right)
-{
-    const struct group *a = left, *b = right;
-    const uint64_t a_count = count_of(a, SLOT_STARTED), b_count = count_of(b, SLOT_STARTED);
-    if (is_other(a) != is_other(b))
-        return is_other(a) ? 1 : -1;
-    if (a_count != b_count)
-        return a_count > b_count ? -1 : 1;
-    return bytes_compare(buffer_bytes(&a->label), buffer_bytes(&b->label));
-}
-
 static enum pawl_error values_pack(struct report *report)
 {
     const struct groups *values = &report->gathered.values;
+    struct group *rest = &report->gathered.rest;
+    struct buffer *out = report->out;
     const size_t count =
-        values->count <= ATTRIBUTE_VALUES_MAX ? values->count : ATTRIBUTE_VALUES_MAX + 1;
-    if (count > 0)
-        qsort(values->at, values->count, sizeof *values->at, value_compare);
+        values->count < ATTRIBUTE_VALUES_MAX ? values->count : ATTRIBUTE_VALUES_MAX;
+    const uint64_t floor = count_of(rest, SLOT_FLOOR);
+    values_sort(values->at, values->count, report->sort_slot);
     for (size_t i = count; i < values->count; i++)
-        TRY(group_add(&values->at[ATTRIBUTE_VALUES_MAX], buffer_bytes(&values->at[i].sums)));
-    pack_text(report->out, "groups");
-    pack_array(report->out, (uint32_t)count);
-    for (size_t i = 0; i < count; i++) {
-        const bool has_value = i < ATTRIBUTE_VALUES_MAX && !is_other(&values->at[i]);
-        pack_map(report->out, has_value + COUNT_PAIRS + 1);
-        if (has_value) {
-            pack_text(report->out, "value");
-            pack_value(report->out, label_part(&values->at[i], 0));
+        TRY(group_add(rest, buffer_bytes(&values->at[i].sums)));
+    const bool has_rest = count_of(rest, SLOT_STARTED) > 0;
+    pack_pair_unsigned(out, "maxUncounted", floor);
+    pack_text(out, "groups");
+    pack_array(out, (uint32_t)count + has_rest);
+    for (size_t i = 0; i < count + has_rest; i++) {
+        const struct group *group = i < count ? &values->at[i] : rest;
+        const uint64_t credit = count_of(group, SLOT_CREDIT);
+        pack_map(out, (i < count ? 2 : 0) + COUNT_PAIRS + 1);
+        if (i < count) {
+            pack_text(out, "value");
+            pack_value(out, label_part(group, 0));
+            pack_pair_unsigned(out, "maxUncounted", floor > credit ? floor - credit : 0);
         }
-        counts_pack(report->out, &values->at[i]);
-        attribute_sums_pack(report, &values->at[i]);
+        counts_pack(out, group);
+        attribute_sums_pack(report, group);
     }
     return PAWL_OK;
 }
@@ -300,7 +224,7 @@ static void freshness_pack(const struct report *report, const struct freshness *
     const uint64_t as_of_ms = freshness->caught_up_ms > progress->newest_ms
                                   ? freshness->caught_up_ms
                                   : progress->newest_ms;
-    const bool has_gap = report->selection.from_ms <= progress->gap_ms;
+    const bool has_gap = report->selection.periods.from_ms[0] <= progress->gap_ms;
     struct buffer *out = report->out;
     pack_text(out, "freshness");
     pack_map(out, 5);
@@ -324,10 +248,13 @@ static enum pawl_error gathered_pack(struct report *report, const struct freshne
     const struct selection *selection = &report->selection;
     const bool has_definition = selection->subject.definition.size > 0;
     struct buffer *out = report->out;
-    pack_map(out, has_definition ? 13 : 7);
-    time_ms_pack(out, "from", selection->from_ms);
-    time_ms_pack(out, "until", selection->until_ms);
-    pack_pair_unsigned(out, "intervalMs", selection->interval_ms);
+    const struct periods *periods = &selection->periods;
+    pack_map(out, has_definition ? 16 : 9);
+    time_ms_pack(out, "from", periods->from_ms[0]);
+    time_ms_pack(out, "until", periods->from_ms[periods->count]);
+    pack_pair_string(out, "timeZone", periods->zone_name);
+    pack_pair_string(out, "interval", bytes_string(periods->interval_name));
+    pack_pair_unsigned(out, "intervalMs", periods->interval_ms);
     freshness_pack(report, freshness);
     pack_text(out, "runs");
     runs_pack(out, &report->gathered.total);
@@ -347,23 +274,28 @@ static enum pawl_error gathered_pack(struct report *report, const struct freshne
 }
 
 enum pawl_error report_pack(const struct rows *rows, struct bytes query,
-                            const struct freshness *freshness, struct buffer *out,
-                            struct pawl_diag *diag)
+                            const struct freshness *freshness, const struct zones *zones,
+                            struct buffer *out, struct pawl_diag *diag)
 {
     const struct subject subject = {value_map_string(query, BYTES_LITERAL("namespace")),
                                     value_map_string(query, BYTES_LITERAL("definition"))};
     struct report report = {.selection.subject = subject,
                             .selection.version = value_map_string(query, BYTES_LITERAL("version")),
+                            .selection.progress = &report.progress,
                             .out = out};
     struct key key;
     if (subject.namespace_name.size > NAME_BYTES_MAX || subject.definition.size > NAME_BYTES_MAX)
         return diag_fail(diag, PAWL_E_INVALID, "a name has more than %d bytes", NAME_BYTES_MAX);
     TRY(progress_read(rows, &report.progress));
-    TRY(range_read(&report, query, freshness->now_ms, diag));
+    TRY(periods_read(&report.selection.periods, query, &report.progress, zones, freshness->now_ms,
+                     diag));
     key_of_names(&key, &subject);
     TRY(rows_get(rows, &key, &report.names));
     const int attribute =
         attribute_find(report.names, value_map_string(query, BYTES_LITERAL("attribute")));
+    const int summed =
+        attribute_find(report.names, value_map_string(query, BYTES_LITERAL("sortBy")));
+    report.sort_slot = summed >= 0 ? SLOT_STARTED_SUMS + (unsigned)summed : SLOT_STARTED;
     enum pawl_error error = gather(rows, &report.selection, attribute, &report.gathered);
     if (error == PAWL_OK)
         error = gathered_pack(&report, freshness);

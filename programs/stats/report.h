@@ -3,6 +3,7 @@
 #define PAWL_STATS_REPORT_H
 
 #include "programs/stats/layout.h"
+#include "proto/base/zones.h"
 
 struct freshness {
     uint64_t now_ms;
@@ -10,10 +11,10 @@ struct freshness {
     struct pawl_diag problem; /* why the reader makes no progress; its text may be "" */
 };
 
-/* `query` is a map of strings: namespace, and optionally definition, version, attribute, from,
- * until and interval. Returns PAWL_E_INVALID with the reason for a wrong one. */
+/* `query` is a map of strings: namespace, and optionally definition, version, attribute, sortBy,
+ * from, until, interval and timeZone. Returns PAWL_E_INVALID with the reason for a wrong one. */
 MUST_USE enum pawl_error report_pack(const struct rows *rows, struct bytes query,
-                                     const struct freshness *freshness, struct buffer *out,
-                                     struct pawl_diag *diag);
+                                     const struct freshness *freshness, const struct zones *zones,
+                                     struct buffer *out, struct pawl_diag *diag);
 
 #endif

@@ -2,6 +2,7 @@
  * token never reaches the reader. */
 #include "programs/stats/reader.h"
 #include "runtime/clock.h"
+#include "runtime/zones.h"
 
 static enum pawl_error query_answer(void *user, struct bytes query, struct buffer *reply,
                                     struct pawl_diag *diag)
@@ -16,7 +17,7 @@ static enum pawl_error query_answer(void *user, struct bytes query, struct buffe
     pack_text(reply, "report");
     enum pawl_error error = transaction_begin(&transaction, &reader->store, false);
     if (error == PAWL_OK)
-        error = report_pack(&transaction.rows, query, &freshness, reply, diag);
+        error = report_pack(&transaction.rows, query, &freshness, zones_installed(), reply, diag);
     return transaction_end(&transaction, error, diag);
 }
 

@@ -77,6 +77,15 @@ double sums_get(struct bytes sums, unsigned slot)
     return index < entry_count(sums) && slot_at(sums, index) == slot ? value_at(sums, index) : 0;
 }
 
+uint64_t sums_used(struct bytes sums, unsigned first)
+{
+    uint64_t used = 0;
+    for (size_t i = entry_find(sums, first); i < entry_count(sums) && slot_at(sums, i) < first + 64;
+         i++)
+        used |= UINT64_C(1) << (slot_at(sums, i) - first);
+    return used;
+}
+
 static unsigned bucket_of(uint64_t ms)
 {
     if (ms < OCTAVE_BUCKETS)
@@ -92,11 +101,11 @@ static uint64_t bucket_begin_ms(unsigned bucket)
     return (uint64_t)(OCTAVE_BUCKETS + bucket % OCTAVE_BUCKETS) << (bucket / OCTAVE_BUCKETS - 1);
 }
 
-void sums_append_sample(struct buffer *sums, enum slot histogram, uint64_t ms)
+void sums_append_sample(struct buffer *sums, enum slot histogram, uint64_t ms, int sign)
 {
     ms = ms < SAMPLE_MS_MAX ? ms : SAMPLE_MS_MAX;
-    sums_append(sums, histogram, (double)ms);
-    sums_append(sums, histogram + 1 + bucket_of(ms), 1);
+    sums_append(sums, histogram, sign * (double)ms);
+    sums_append(sums, histogram + 1 + bucket_of(ms), sign);
 }
 
 static struct bytes buckets_of(struct bytes sums, enum slot histogram)

@@ -21,19 +21,26 @@ enum slot {
     SLOT_COUNT = 8,
     SLOT_FAILURES = 9,
     SLOT_COMPENSATIONS = 10,
+    SLOT_FLOOR = 16, /* see values.h */
+    SLOT_CREDIT = 17,
+    SLOT_VALUE_ROWS = 18,   /* of the rest: how many values have a row next to it */
     SLOT_STARTED_SUMS = 64, /* one for each attribute name */
     SLOT_COMPLETED_SUMS = SLOT_STARTED_SUMS + ATTRIBUTE_NAMES_MAX,
     SLOT_DURATION = 1 * HISTOGRAM_SLOTS,
     SLOT_QUEUE_TIME = 2 * HISTOGRAM_SLOTS,
     SLOT_WORK_TIME = 3 * HISTOGRAM_SLOTS,
+    SLOT_WAIT_TIME = 4 * HISTOGRAM_SLOTS,
 };
 
 /* The slot must be above all that `sums` has. */
 void sums_append(struct buffer *sums, unsigned slot, double value);
-void sums_append_sample(struct buffer *sums, enum slot histogram, uint64_t ms);
+/* Adds the sample, or removes it if `sign` is -1. */
+void sums_append_sample(struct buffer *sums, enum slot histogram, uint64_t ms, int sign);
 /* Appends a + b. */
 void sums_merge(struct bytes a, struct bytes b, struct buffer *out);
 double sums_get(struct bytes sums, unsigned slot);
+/* Returns a bit for each of the 64 slots from `first` on that is not zero. */
+uint64_t sums_used(struct bytes sums, unsigned first);
 
 /* Packs {count, meanMs, p50Ms, p90Ms, p95Ms, p99Ms}, or null if there are no samples. */
 void histogram_pack_summary(struct bytes sums, enum slot histogram, struct buffer *out);

@@ -12,6 +12,7 @@ struct tally {
     struct bytes version;
     struct bytes attributes; /* a map, or no bytes */
     uint64_t started_ms;
+    uint64_t hour_ms; /* the start of its row in TABLE_HOURS */
     bool has_minutes; /* the run is recent enough for the sums by minute */
     struct buffer label, delta, row;
 };
@@ -27,6 +28,6 @@ MUST_USE enum pawl_error tally_duration(struct tally *tally, uint64_t ms);
 MUST_USE enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes branch,
                                     enum slot slot, int sign);
 MUST_USE enum pawl_error tally_task_time(struct tally *tally, struct bytes task,
-                                         enum slot histogram, uint64_t ms);
+                                         enum slot histogram, uint64_t ms, int sign);
 
 #endif

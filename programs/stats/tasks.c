@@ -1,5 +1,7 @@
 #include "programs/stats/tasks.h"
 
+#include "programs/common/export/waits.h"
+
 /* Like rows_get, but the value stays valid while rows change, until the next call. */
 static enum pawl_error row_copy(struct fold *fold, const struct key *key, struct bytes *value_out)
 {
@@ -97,6 +99,53 @@ enum pawl_error fold_on_compensated(struct fold *fold, enum slot slot)
     return fold_on_task(fold, slot);
 }
 
+/* A listen has one sample, which grows with each event that it waits for. */
+static enum pawl_error period_count(void *user, const struct wait_period *period)
+{
+    struct fold *fold = user;
+    struct tally *tally = &fold->tally;
+    const struct bytes version = tally->version;
+    if (period->kind == WAIT_RETRY && period->step != 0) /* of a compensation */
+        return PAWL_OK;
+    tally->version = period->version;
+    if (period->is_further)
+        TRY(tally_task_time(tally, period->task, SLOT_WAIT_TIME, period->earlier_ms, -1));
+    TRY(tally_task_time(tally, period->task, SLOT_WAIT_TIME,
+                        period->earlier_ms + period->end_ms - period->start_ms, 1));
+    tally->version = version;
+    return PAWL_OK;
+}
+
+enum pawl_error fold_waits(struct fold *fold)
+{
+    const struct event *from = &fold->event;
+    struct key key;
+    struct bytes open;
+    int64_t step = 0;
+    run_part_key(fold, STEP_WAITS, &key);
+    TRY(row_copy(fold, &key, &open));
+    if (open.size == 0 && from->step.size > 0 && from->due.size == 0 && !wait_is_human(from->type))
+        return PAWL_OK; /* the plain step */
+    (void)value_integer(from->step, &step);
+    struct wait_event event = {from->name,
+                               from->task,
+                               from->type,
+                               from->detail,
+                               from->due,
+                               .step = (uint32_t)step,
+                               .version = fold->tally.version,
+                               .on_period = period_count,
+                               .user = fold};
+    TRY(event_time(from, &event.now_ms));
+    TRY(reopening_get(fold, &event.reopened_ms));
+    TRY(waits_apply(open, &event, &fold->written));
+    if (bytes_equal(open, buffer_bytes(&fold->written)))
+        return PAWL_OK;
+    if (fold->written.size == 0)
+        return fold->rows->remove(fold->rows->self, key_bytes(&key));
+    return fold->rows->put(fold->rows->self, key_bytes(&key), buffer_bytes(&fold->written));
+}
+
 /* An open step. */
 struct step {
     struct key key;
@@ -180,10 +229,10 @@ static enum pawl_error step_advance(struct fold *fold, struct step *step, enum s
     uint64_t ms;
     if (step->since_ms == 0)
         return PAWL_OK;
-    if (slot >= SLOT_DURATION) {
+    if (slot >= SLOT_DURATION && !wait_is_human(fold->event.type)) {
         fold->tally.version = step->version;
         TRY(elapsed_since(fold, step->since_ms, &ms));
-        TRY(tally_task_time(&fold->tally, step->task, slot, ms));
+        TRY(tally_task_time(&fold->tally, step->task, slot, ms, 1));
     }
     TRY(event_time(&fold->event, &step->since_ms));
     return is_finished ? fold->rows->remove(fold->rows->self, key_bytes(&step->key))
@@ -191,14 +240,19 @@ static enum pawl_error step_advance(struct fold *fold, struct step *step, enum s
 }
 
 /* A reopened run and a fork queue their unfinished steps without scheduling them again. */
+static enum pawl_error step_resume(struct fold *fold, struct step *step)
+{
+    if (step->is_stored)
+        return PAWL_OK;
+    TRY(reopening_get(fold, &step->since_ms));
+    return step->since_ms != 0 ? fold_on_task(fold, SLOT_COUNT) : PAWL_OK;
+}
+
 enum pawl_error fold_on_step_dispatched(struct fold *fold, enum slot slot)
 {
     struct step step;
     TRY(step_load(fold, &step));
-    if (!step.is_stored)
-        TRY(reopening_get(fold, &step.since_ms));
-    if (!step.is_stored && step.since_ms != 0)
-        TRY(fold_on_task(fold, SLOT_COUNT));
+    TRY(step_resume(fold, &step));
     TRY(step_follow(fold, &step));
     return step_advance(fold, &step, slot, false);
 }
@@ -214,6 +268,8 @@ enum pawl_error fold_on_step_completed(struct fold *fold, enum slot slot)
 {
     struct step step;
     TRY(step_load(fold, &step));
+    if (wait_is_human(fold->event.type)) /* it is never dispatched */
+        TRY(step_resume(fold, &step));
     return step_advance(fold, &step, slot, true);
 }
 

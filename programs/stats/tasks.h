@@ -17,7 +17,7 @@ enum run_state {
 };
 
 struct event {
-    struct bytes name, time, run, task, type, detail, version, attributes, value, step;
+    struct bytes name, time, run, task, type, detail, version, attributes, value, step, due;
     struct subject subject;
 };
 
@@ -68,6 +68,9 @@ static inline bool is_open(const struct fold *fold)
 MUST_USE enum pawl_error fold_reopening_save(struct fold *fold);
 /* Records the version that the run leaves, unless it has left another before. */
 MUST_USE enum pawl_error fold_first_version_save(struct fold *fold, struct bytes version);
+
+/* Follows the waits of an open run. It gets every event before that event's rule. */
+MUST_USE enum pawl_error fold_waits(struct fold *fold);
 
 /* The rules for events of tasks and steps. */
 MUST_USE enum pawl_error fold_on_task(struct fold *fold, enum slot slot);

@@ -102,7 +102,8 @@ ARROWS = {
     "programs/sso": (["proto", "runtime", "client", SHELL, EXEC, "workflow/definition",
                       "workflow/expression", MONITOR, RESOURCES, RULES],
                      ["cjose", "curl", "openssl", "sodium"]),  # the headers of cjose need OpenSSL
-    "programs/stats": (["proto", "client", SHELL, ADMIN, "workflow/time", EXPORT, MONITOR],
+    "programs/stats": (["proto", "runtime", "client", SHELL, ADMIN, "workflow/time", EXPORT,
+                        MONITOR],
                        ["lmdb", "sodium"]),
 }
 

@@ -14,6 +14,7 @@ from contract import DOCUMENT_PATH, Document
 LOCAL = 'uses only local files or processes'
 # Each command's operations, or the reason why it has none.
 COMMANDS = {
+    'def stats': ['getDefinitionStatistics'],
     'def deploy': ['deployDefinition'], 'def ls': ['listDefinitions'],
     'def delete': ['deleteDefinitionVersion'],
     'def show': ['getDefinition', 'getDefinitionVersion'], 'def lint': ['lintDefinition'],

@@ -150,7 +150,7 @@ def test_access_and_configuration(test):
     reader.start()
     assert current(api, 'quick')['runs']['completed'] == 1
     api.getDefinitionStatistics(name='quik', status=404)
-    for wrong in ({'from': 'yesterday'}, {'from': '2999-01-01T00:00:00Z'}, {'interval': 'week'}):
+    for wrong in ({'from': 'yesterday'}, {'from': '2999-01-01T00:00:00Z'}, {'interval': 'year'}):
         api.getNamespaceStatistics(status=400, **wrong)
 
     other = token_of(test, 'other', 'read', 'other')

@@ -62,7 +62,8 @@ static void test_a_retried_run_has_one_outcome(void **state)
     event(0, 9, "workflow-completed", V2 SWISS);
     fold_and_ask();
     EXPECT("groups",
-           "[{\"value\":\"CH\",\"started\":1,\"completed\":1,\"faulted\":0,\"cancelled\":0,"
+           "[{\"value\":\"CH\",\"maxUncounted\":0,\"started\":1,\"completed\":1,\"faulted\":0,"
+           "\"cancelled\":0,"
            "\"terminated\":0,\"open\":0,\"sums\":[{\"attribute\":\"total\",\"started\":12.5,"
            "\"completed\":12.5}]}]");
 }
@@ -111,22 +112,6 @@ static void test_a_run_counts_for_its_latest_attributes(void **state)
     EXPECT("tasks.0.count", "3");
 }
 
-static void test_attribute_values_are_capped(void **state)
-{
-    char members[128];
-    (void)state;
-    for (unsigned i = 0; i < 2 * (ATTRIBUTE_VALUES_MAX + 5); i++) {
-        const unsigned run = i % (ATTRIBUTE_VALUES_MAX + 5);
-        snprintf(members, sizeof members, V1 ",\"attributes\":{\"country\":\"c%03u\"}", run);
-        event(run, i, run == i ? "workflow-started" : "workflow-completed", members);
-    }
-    fold_and_ask();
-    EXPECT("groups.99.value", "\"c099\"");
-    EXPECT("groups.100", "{\"started\":5,\"completed\":5,\"faulted\":0,\"cancelled\":0,"
-                         "\"terminated\":0,\"open\":0,\"sums\":[]}");
-    assert_int_equal(rows_in(TABLE_HOURS), 1 + ATTRIBUTE_VALUES_MAX + 1);
-}
-
 static void test_the_retention_deletes_sums_and_runs(void **state)
 {
     (void)state;
@@ -172,7 +157,7 @@ static void test_percentiles_are_within_their_bound(void **state)
         int64_t median = -1;
         buffer_reset(&sums);
         buffer_reset(&report);
-        sums_append_sample(&sums, SLOT_WORK_TIME, ms);
+        sums_append_sample(&sums, SLOT_WORK_TIME, ms, 1);
         histogram_pack_summary(buffer_bytes(&sums), SLOT_WORK_TIME, &report);
         assert_true(value_integer(part_at("p50Ms"), &median));
         assert_in_range(median, ms - ms * 32 / 1000, ms + ms * 32 / 1000);
@@ -380,28 +365,6 @@ static void test_a_value_has_up_to_256_bytes_and_numbers_add_up(void **state)
     EXPECT("maxGroups", "100");
 }
 
-static void test_the_cap_on_values_is_for_each_day(void **state)
-{
-    char text[16];
-    (void)state;
-    for (unsigned i = 0; i < 100; i++) {
-        snprintf(text, sizeof text, "%u", i);
-        country_start(i, text);
-    }
-    for (unsigned i = 0; i < 3; i++) {
-        country_start(DAY_MS - 1 - i, "\"late\"");
-        country_start(DAY_MS + i, "\"late\"");
-    }
-    freshness.now_ms = EPOCH_MS + 2 * DAY_MS;
-    fold_and_ask();
-    EXPECT("groups.0.value", "\"late\"");
-    EXPECT("groups.0.started", "3");
-    EXPECT("groups.99.value", "98");
-    EXPECT("groups.100.value", "null");
-    EXPECT("groups.100.started", "4");
-    EXPECT("groups.101", "null");
-}
-
 static void test_a_definition_has_64_attribute_names(void **state)
 {
     char members[128];
@@ -456,7 +419,6 @@ int main(void)
         cmocka_unit_test_teardown(test_a_retried_run_has_one_outcome, teardown),
         cmocka_unit_test_teardown(test_forks_and_compensated_children, teardown),
         cmocka_unit_test_teardown(test_a_run_counts_for_its_latest_attributes, teardown),
-        cmocka_unit_test_teardown(test_attribute_values_are_capped, teardown),
         cmocka_unit_test_teardown(test_the_retention_deletes_sums_and_runs, teardown),
         cmocka_unit_test_teardown(test_gaps_lag_and_wrong_input, teardown),
         cmocka_unit_test_teardown(test_percentiles_are_within_their_bound, teardown),
@@ -471,7 +433,6 @@ int main(void)
                                   teardown),
         cmocka_unit_test_teardown(test_only_a_fork_has_no_duration, teardown),
         cmocka_unit_test_teardown(test_a_value_has_up_to_256_bytes_and_numbers_add_up, teardown),
-        cmocka_unit_test_teardown(test_the_cap_on_values_is_for_each_day, teardown),
         cmocka_unit_test_teardown(test_a_definition_has_64_attribute_names, teardown),
         cmocka_unit_test_teardown(test_nothing_is_deleted_early, teardown),
     };

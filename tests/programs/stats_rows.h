@@ -13,7 +13,9 @@
 #include "programs/stats/report.h"
 #include "programs/stats/sums.h"
 #include "proto/text/json.h"
+#include "runtime/zones.h"
 #include "workflow/time/time.h"
+#include "workflow/time/zone.h"
 
 #define EPOCH_MS (20000 * DAY_MS)
 
@@ -29,10 +31,15 @@ static struct freshness freshness = {.now_ms = EPOCH_MS + HOUR_MS};
 
 static size_t row_find(struct bytes key)
 {
-    size_t i = 0;
-    while (i < row_count && bytes_compare(buffer_bytes(&table[i].key), key) < 0)
-        i++;
-    return i;
+    size_t low = 0, high = row_count;
+    while (low < high) {
+        const size_t middle = (low + high) / 2;
+        if (bytes_compare(buffer_bytes(&table[middle].key), key) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
 }
 
 static enum pawl_error row_seek(void *self, struct bytes key, struct bytes *key_out,
@@ -59,8 +66,13 @@ static enum pawl_error row_remove(void *self, struct bytes key)
 
 static enum pawl_error row_put(void *self, struct bytes key, struct bytes value)
 {
-    TRY(row_remove(self, key));
     const size_t i = row_find(key);
+    (void)self;
+    if (i < row_count && bytes_equal(buffer_bytes(&table[i].key), key)) {
+        buffer_reset(&table[i].value);
+        buffer_append(&table[i].value, value.data, value.size);
+        return PAWL_OK;
+    }
     assert_true(row_count < ROWS_MAX);
     memmove(&table[i + 1], &table[i], (row_count++ - i) * sizeof *table);
     table[i] = (struct row){.key = {0}};
@@ -147,7 +159,7 @@ static enum pawl_error ask(const char *members)
     parse(json, &query);
     buffer_reset(&report);
     const enum pawl_error error =
-        report_pack(&rows, buffer_bytes(&query), &freshness, &report, NULL);
+        report_pack(&rows, buffer_bytes(&query), &freshness, zones_installed(), &report, NULL);
     buffer_done(&query);
     if (error == PAWL_OK)
         assert_int_equal(value_check(buffer_bytes(&report), NULL, NULL), PAWL_OK);

@@ -10,6 +10,7 @@ import {
   formatShare,
   linkTo,
   OPEN,
+  STOPPED,
   successRate,
   type Counts,
   type Report,
@@ -99,21 +100,26 @@ export function countColumns<Row>(
   countsOf: (row: Row) => Counts,
   searchOf: (row: Row) => [Scope, ...string[]] | undefined,
 ): Column<Row>[] {
-  const column = (header: string, key: keyof Counts, ...conditions: string[]): Column<Row> => ({
+  const column = (
+    header: string,
+    of: (counts: Counts) => number,
+    ...conditions: string[]
+  ): Column<Row> => ({
     header,
     right: true,
     cell: (row) => {
-      const [count, search] = [countsOf(row)[key], searchOf(row)];
+      const [count, search] = [of(countsOf(row)), searchOf(row)];
       if (!count) return <span className="muted">0</span>;
       if (!search) return formatNumber(count);
       return <Link to={linkTo(...search, ...conditions)}>{formatNumber(count)}</Link>;
     },
   });
   return [
-    column('Started', 'started'),
-    column('Completed', 'completed', COMPLETED),
-    column('Failed', 'faulted', FAILED),
-    column('Open', 'open', OPEN),
+    column('Started', ({ started }) => started),
+    column('Completed', ({ completed }) => completed, COMPLETED),
+    column('Failed', ({ faulted }) => faulted, FAILED),
+    column('Stopped', ({ cancelled, terminated }) => cancelled + terminated, STOPPED),
+    column('Open', ({ open }) => open, OPEN),
     { header: 'Success', right: true, cell: (row) => formatShare(successRate(countsOf(row))) },
   ];
 }

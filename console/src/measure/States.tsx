@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 import { ApiError } from '../api/client';
 import { capitalize, formatDuration } from '../lib/format';
 import { Card, CodeBlock, Empty, ErrorState, Loaded, Notice, Time } from '../ui';
+import type { Range } from './periods';
 import type { Report } from './statistics';
 
 const BEHIND_MS = 30_000;
@@ -47,12 +48,21 @@ function Freshness({
 }
 
 interface ReportedProps<R> {
-  query: { data: R | undefined; error: unknown };
+  query: { data: R | undefined; error: unknown; isPlaceholderData: boolean };
+  range: Range | undefined;
   children: (report: R) => ReactNode;
 }
 
 /** Renders a report that has workflows, or the reason why there is none. */
-export function Reported<R extends Report>({ query, children }: ReportedProps<R>) {
+export function Reported<R extends Report>({ query, range, children }: ReportedProps<R>) {
+  if (!range)
+    return (
+      <Card>
+        <Empty icon="chart" title="Choose the first and the last day">
+          The last day cannot be before the first.
+        </Empty>
+      </Card>
+    );
   const code = query.error instanceof ApiError ? query.error.code : undefined;
   if (code === 'UNSUPPORTED' || (code === 'NOT_READY' && !query.data))
     return (
@@ -75,6 +85,12 @@ export function Reported<R extends Report>({ query, children }: ReportedProps<R>
             </Notice>
           ) : (
             <Freshness {...report.freshness} from={report.from} />
+          )}
+          {!query.isPlaceholderData && +new Date(report.from) > +range.from && (
+            <Notice tone="warning" title="The retention is shorter than this period">
+              The statistics have no workflows that started before{' '}
+              {new Date(report.from).toLocaleString()}.
+            </Notice>
           )}
           {report.runs.started > 0 ? (
             children(report)

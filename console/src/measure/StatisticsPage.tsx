@@ -1,4 +1,4 @@
-import { useEffect, type ReactNode } from 'react';
+import { useEffect } from 'react';
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../api/client';
 import { useVersions } from '../api/definitions';
@@ -9,19 +9,28 @@ import { Page, Table, Tabs } from '../ui';
 import { Attributes } from './Attributes';
 import { Choice, countColumns, Figure, type FigureData } from './Figure';
 import './measure.css';
+import { usePeriod } from './PeriodChoice';
+import { formatRange } from './periods';
 import { Reported } from './States';
-import { formatMs, RANGES, runCells, useNamespaceStatistics, useStatistics } from './statistics';
+import {
+  formatMs,
+  runCells,
+  useNamespaceStatistics,
+  useStatistics,
+  type Report,
+} from './statistics';
 import { Tasks } from './Tasks';
 import { Distribution, Percentiles, Success, Totals, Volume } from './Trends';
 import { Versions } from './Versions';
 
-const DESCRIPTION =
-  'Workflows count in the period in which they started, with their current status.';
+type Period = ReturnType<typeof usePeriod>;
 
-interface Period {
-  id: string;
-  ms: number;
-  choice: ReactNode;
+/** States the range of the report, which the retention can make shorter than the period. */
+function describe(report: Report | undefined, { range }: Period): string {
+  if (!report || !range || report.from === report.until)
+    return 'Workflows count in the period in which they started, with their current status.';
+  const text = formatRange(new Date(report.from), new Date(report.until));
+  return `Workflows that started ${text} (${report.timeZone ?? 'UTC'})`;
 }
 
 function Definitions({
@@ -31,7 +40,7 @@ function Definitions({
   type Row = Schemas['DefinitionRuns'];
   const rows = [...data.report.definitions].sort((a, b) => b.runs.started - a.runs.started);
   const link = (name: string) =>
-    pageLink(data.scope.namespace, 'statistics', { name, range: period.id });
+    pageLink(data.scope.namespace, 'statistics', { name, ...period.parameters });
   return (
     <Figure
       {...data}
@@ -62,10 +71,10 @@ function Definitions({
 
 function NamespaceStatistics({ period }: { period: Period }) {
   const namespace = useNamespace();
-  const query = useNamespaceStatistics(namespace, period.ms);
+  const query = useNamespaceStatistics(namespace, period.period);
   return (
-    <Page title="Statistics" description={DESCRIPTION} actions={period.choice}>
-      <Reported query={query}>
+    <Page title="Statistics" description={describe(query.data, period)} actions={period.choice}>
+      <Reported query={query} range={period.range}>
         {(report) => {
           const data = { report, scope: { namespace, from: report.from, until: report.until } };
           return (
@@ -93,15 +102,17 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
   const [wantedTab, setTab] = useSearchParam('tab', 'trends');
   const [wantedVersion, setVersion] = useSearchParam('version');
   const [attribute, setAttribute] = useSearchParam('by');
+  const [sortBy, setSortBy] = useSearchParam('sum');
   const tab = TABS.some(({ id }) => id === wantedTab) ? wantedTab : 'trends';
   const version = (tab !== 'versions' && wantedVersion) || undefined;
   const deployed = useVersions(namespace, name).data?.map((each) => each.version) ?? [];
   const query = useStatistics({
     namespace,
     name,
-    rangeMs: period.ms,
+    period: period.period,
     version,
     attribute: (tab === 'attributes' && attribute) || undefined,
+    sortBy: (tab === 'attributes' && sortBy) || undefined,
   });
   const attributes = query.data?.attributes ?? [];
   const fallback = tab === 'attributes' && !attributes.includes(attribute) && attributes[0];
@@ -112,7 +123,7 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
   return (
     <Page
       title={`Statistics of ${name}`}
-      description={DESCRIPTION}
+      description={describe(query.data, period)}
       actions={
         <>
           <Link className="button" to={definitionLink(namespace, name, version)}>
@@ -130,7 +141,7 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
         </>
       }
     >
-      <Reported query={query}>
+      <Reported query={query} range={period.range}>
         {(report) => {
           const { from, until, versions } = report;
           const data = { report, scope: { namespace, name, version: report.version, from, until } };
@@ -150,7 +161,9 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
                 {tab === 'tasks' && busiest && (
                   <Tasks key={busiest.version} {...data} name={name} version={busiest.version} />
                 )}
-                {tab === 'attributes' && <Attributes {...data} onGroup={setAttribute} />}
+                {tab === 'attributes' && (
+                  <Attributes {...data} onGroup={setAttribute} onSort={setSortBy} />
+                )}
                 {tab === 'versions' && <Versions {...data} />}
               </Tabs>
             </>
@@ -163,10 +176,7 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
 
 export default function StatisticsPage() {
   const [name] = useSearchParam('name');
-  const [wanted, setRange] = useSearchParam('range', '1h');
-  const { id, ms } = RANGES.find(({ id }) => id === wanted) ?? { id: '1h', ms: 3_600_000 };
-  const choice = <Choice label="Period" value={id} options={RANGES} onChange={setRange} />;
-  const period = { id, ms, choice };
+  const period = usePeriod();
   if (!name) return <NamespaceStatistics period={period} />;
   return <DefinitionStatistics key={name} name={name} period={period} />;
 }

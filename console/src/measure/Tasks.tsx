@@ -13,6 +13,7 @@ import {
   formatShare,
   linkTo,
   tasksOf,
+  type Durations,
   type Statistics,
 } from './statistics';
 
@@ -25,12 +26,21 @@ interface Measure {
   format: (value: number) => string;
 }
 
+/** The mean time of one execution, whether it was queued, at work or waiting. */
+function meanMs({ queueTime, workTime, waitTime }: Task) {
+  const means = [queueTime, workTime, waitTime].flatMap((each) => each?.meanMs ?? []);
+  return means.length > 0 ? means.reduce((a, b) => a + b) : undefined;
+}
+
 const COUNT: Measure = { id: 'count', label: 'Count', of: (t) => t.count, format: formatNumber };
+const TIME: Measure = { id: 'time', label: 'Mean time', of: meanMs, format: formatDuration };
 const MEASURES: Measure[] = [
+  TIME,
   COUNT,
   { id: 'failures', label: 'Failures', of: (t) => t.failures, format: formatNumber },
   { id: 'queue', label: 'Mean queue time', of: (t) => t.queueTime?.meanMs, format: formatDuration },
   { id: 'work', label: 'Mean work time', of: (t) => t.workTime?.meanMs, format: formatDuration },
+  { id: 'wait', label: 'Mean wait time', of: (t) => t.waitTime?.meanMs, format: formatDuration },
 ];
 
 function overlayOf(tasks: Task[], measure: Measure): Overlay {
@@ -50,13 +60,21 @@ function overlayOf(tasks: Task[], measure: Measure): Overlay {
   return { heat: Object.fromEntries(heat), shares: Object.fromEntries(shares) };
 }
 
-const times = (durations: Task['workTime']) =>
-  durations ? `${formatMs(durations.p50Ms)} / ${formatMs(durations.p95Ms)}` : '–';
+const times = (durations: Durations | undefined, isPartial = false) =>
+  durations ? (
+    <span className="measure-times">
+      {formatMs(durations.p50Ms)}{' '}
+      <span className="muted small">p95 {formatMs(durations.p95Ms)}</span>
+      {isPartial && <span className="muted small">{formatNumber(durations.count)} ended</span>}
+    </span>
+  ) : (
+    <span className="muted">–</span>
+  );
 
 const quiet = (count: number) => (count ? formatNumber(count) : <span className="muted">0</span>);
 
 const taskRows = (tasks: Task[]) =>
-  tasks.map(({ version, task, count, failures, compensations, queueTime, workTime }) => ({
+  tasks.map(({ version, task, count, failures, compensations, queueTime, workTime, waitTime }) => ({
     version,
     task,
     count,
@@ -64,6 +82,7 @@ const taskRows = (tasks: Task[]) =>
     compensations,
     ...durationCells('queue', queueTime),
     ...durationCells('work', workTime),
+    ...durationCells('wait', waitTime),
   }));
 
 function Branches({ tasks, ...data }: FigureData & { tasks: Task[] }) {
@@ -94,10 +113,11 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
   const { report, name, version } = props;
   const data = { report, scope: { ...props.scope, version } };
   const definition = useDefinition(data.scope.namespace, name, version);
-  const [measureId, setMeasure] = useSearchParam('heat', COUNT.id);
+  const [measureId, setMeasure] = useSearchParam('heat');
   const [selected, setSelected] = useState<string | null>(null);
-  const measure = MEASURES.find(({ id }) => id === measureId) ?? COUNT;
   const tasks = useMemo(() => tasksOf(report, version), [report, version]);
+  const hasTimes = tasks.some((task) => meanMs(task) !== undefined);
+  const measure = MEASURES.find(({ id }) => id === measureId) ?? (hasTimes ? TIME : COUNT);
   const overlay = useMemo(() => overlayOf(tasks, measure), [tasks, measure]);
   const columns: Column<Task>[] = [
     {
@@ -117,8 +137,13 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
     { header: 'Count', right: true, cell: ({ count }) => quiet(count) },
     { header: 'Failures', right: true, cell: ({ failures }) => quiet(failures) },
     { header: 'Compensated', right: true, cell: ({ compensations }) => quiet(compensations) },
-    { header: 'Queue p50 / p95', right: true, cell: ({ queueTime }) => times(queueTime) },
-    { header: 'Work p50 / p95', right: true, cell: ({ workTime }) => times(workTime) },
+    { header: 'Queue', right: true, cell: ({ queueTime }) => times(queueTime) },
+    { header: 'Work', right: true, cell: ({ workTime }) => times(workTime) },
+    {
+      header: 'Wait',
+      right: true,
+      cell: ({ waitTime, count }) => times(waitTime, count > (waitTime?.count ?? 0)),
+    },
   ];
   return (
     <div className="measure-tasks">
@@ -164,6 +189,10 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
             columns={columns}
             empty={<Empty title="No task of this version ran in this period" />}
           />
+          <p className="muted small measure-note">
+            Times are medians. Wait is the time for a timer, a retry, an event or a person, and
+            counts once it has ended.
+          </p>
         </Figure>
         <Branches {...data} tasks={tasks} />
       </div>

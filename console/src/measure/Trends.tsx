@@ -25,11 +25,13 @@ const DAY_MS = 86_400_000;
 function timeLabel(time: string, intervalMs: number): string {
   const day = { month: 'short', day: 'numeric' } as const;
   const clock = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const;
-  const options =
-    intervalMs >= DAY_MS
-      ? { ...day, timeZone: 'UTC' }
-      : { ...(intervalMs > 60_000 && day), ...clock };
-  return new Date(time).toLocaleString('en-US', options);
+  // A day's start can be rounded down to a whole hour in UTC.
+  const date = new Date(Date.parse(time) + (intervalMs >= DAY_MS ? DAY_MS / 24 : 0));
+  if (intervalMs > 7 * DAY_MS)
+    return date.toLocaleString('en-US', { month: 'short', year: 'numeric' });
+  if (intervalMs > DAY_MS) return `Week from ${date.toLocaleString('en-US', day)}`;
+  const options = intervalMs === DAY_MS ? day : { ...(intervalMs > 60_000 && day), ...clock };
+  return date.toLocaleString('en-US', options);
 }
 
 function overTime(

@@ -26,9 +26,10 @@ function metricsOf({ version, runs }: Version, report: Statistics): Map<string, 
     ['Success rate', 'share', successRate(runs), true],
     ['Median duration', 'ms', runs.duration?.p50Ms],
     ['95th percentile duration', 'ms', runs.duration?.p95Ms],
-    ...tasks.flatMap(({ task, count, failures, workTime }): Metric[] => {
+    ...tasks.flatMap(({ task, count, failures, workTime, waitTime }): Metric[] => {
       const name = taskName(task);
       const label = names.indexOf(name) === names.lastIndexOf(name) ? name : task;
+      if (waitTime) return [[`${label}: mean wait time`, 'ms', waitTime.meanMs]];
       if (!workTime || !count) return [];
       return [
         [`${label}: mean work time`, 'ms', workTime.meanMs],

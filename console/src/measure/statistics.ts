@@ -1,11 +1,12 @@
 /** Reading the statistics, and what several figures derive from them. */
 
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { api, type Schemas } from '../api/client';
+import { api, ApiError, type Schemas } from '../api/client';
 import { refetchInterval } from '../api/queries';
 import { formatDuration, formatNumber } from '../lib/format';
 import { literal } from '../pages/search/completion';
 import { searchLink } from '../shell/links';
+import { rangeOf, zoneName, zoneOffset, type Period } from './periods';
 
 export type Runs = Schemas['RunStatistics'];
 export type Counts = Omit<Runs, 'duration'>;
@@ -14,56 +15,61 @@ export type Statistics = Schemas['DefinitionStatistics'];
 export type Report = Omit<Schemas['NamespaceStatistics'], 'definitions'>;
 
 const POLL_MS = 5000;
-const HOUR_MS = 3_600_000;
 
-export const RANGES = [
-  { id: '15m', label: 'Last 15 minutes', ms: HOUR_MS / 4 },
-  { id: '1h', label: 'Last hour', ms: HOUR_MS },
-  { id: '24h', label: 'Last 24 hours', ms: 24 * HOUR_MS },
-  { id: '7d', label: 'Last 7 days', ms: 7 * 24 * HOUR_MS },
-  { id: '30d', label: 'Last 30 days', ms: 30 * 24 * HOUR_MS },
-  { id: '90d', label: 'Last 90 days', ms: 90 * 24 * HOUR_MS },
-];
+interface RangeQuery {
+  from: string;
+  until?: string;
+  interval?: Period['interval'];
+  timeZone: string;
+}
 
 function useReport<T>(
   key: unknown[],
-  rangeMs: number,
-  read: (from: string, signal: AbortSignal) => Promise<T>,
+  period: Period,
+  read: (range: RangeQuery, signal: AbortSignal) => Promise<T>,
 ) {
   return useQuery({
-    queryKey: ['api', 'statistics', rangeMs, ...key],
-    queryFn: ({ signal }) => read(new Date(Date.now() - rangeMs).toISOString(), signal),
+    queryKey: ['api', 'statistics', period, ...key],
+    enabled: rangeOf(period, new Date()) !== undefined,
+    queryFn: async ({ signal }) => {
+      const { from, until } = rangeOf(period, new Date()) ?? { from: new Date() };
+      const { interval } = period;
+      const range = { from: from.toISOString(), until: until?.toISOString(), interval };
+      try {
+        return await read({ ...range, timeZone: zoneName() }, signal);
+      } catch (error) {
+        // The reader may not know the name.
+        if (!(error instanceof ApiError) || error.status !== 400) throw error;
+        return read({ ...range, timeZone: zoneOffset(from) }, signal);
+      }
+    },
     refetchInterval: refetchInterval(POLL_MS),
     placeholderData: keepPreviousData,
   });
 }
 
-export function useNamespaceStatistics(namespace: string, rangeMs: number) {
-  return useReport([namespace], rangeMs, (from, signal) =>
-    api.get('/v1/namespaces/{namespace}/statistics', {
-      path: { namespace },
-      query: { from },
-      signal,
-    }),
+export function useNamespaceStatistics(namespace: string, period: Period) {
+  return useReport([namespace], period, (query, signal) =>
+    api.get('/v1/namespaces/{namespace}/statistics', { path: { namespace }, query, signal }),
   );
 }
 
 export interface Selection {
   namespace: string;
   name: string;
-  rangeMs: number;
+  period: Period;
   version?: string;
   attribute?: string;
+  sortBy?: string;
 }
 
-/** The result names its version and attribute, because it stays while another selection loads. */
-export function useStatistics({ namespace, name, rangeMs, version, attribute }: Selection) {
-  return useReport([namespace, name, version, attribute], rangeMs, async (from, signal) => ({
-    version,
-    attribute,
+/** The result names its selection, because it stays while another one loads. */
+export function useStatistics({ namespace, name, period, ...selection }: Selection) {
+  return useReport([namespace, name, selection], period, async (range, signal) => ({
+    ...selection,
     ...(await api.get('/v1/namespaces/{namespace}/statistics/{name}', {
       path: { namespace, name },
-      query: { from, version, attribute },
+      query: { ...range, ...selection },
       signal,
     })),
   }));
@@ -117,7 +123,7 @@ export function countCells(counts: Counts) {
   return { started, completed, failed: faulted, cancelled, terminated, open, success_rate: rate };
 }
 
-export function durationCells(name: string, durations: Durations) {
+export function durationCells(name: string, durations: Durations | undefined) {
   return {
     [`${name}_mean_ms`]: durations?.meanMs,
     [`${name}_p50_ms`]: durations?.p50Ms,

@@ -24,9 +24,18 @@ paths:
           name: interval
           in: query
           description: >-
-            The step of `series`, in UTC. The range is widened to whole intervals, at most 1,500.
-            The default is `minute` for up to 3 hours, `hour` for up to 8 days, and otherwise `day`.
-          schema: {type: string, enum: [minute, hour, day]}
+            The step of `series`; at most 1,500 fit the range. Weeks start on Monday. The range is
+            widened to whole minutes, hours or days, so its first and last week or month can be
+            partial. The default is `minute` for up to 3 hours, `hour` for up to 8 days, and
+            otherwise `day`.
+          schema: {type: string, enum: [minute, hour, day, week, month]}
+        - &zone
+          name: timeZone
+          in: query
+          description: >-
+            The time zone of days, weeks and months: a name such as `Europe/Zurich`, or an offset
+            such as `-05:00` (default: UTC).
+          schema: {type: string, maxLength: 64}
       responses:
         '200':
           description: The statistics.
@@ -52,6 +61,13 @@ paths:
         - name: attribute
           in: query
           description: The attribute whose values form `groups`.
+          schema: {type: string, maxLength: 64}
+        - *zone
+        - name: sortBy
+          in: query
+          description: >-
+            A numeric attribute. `groups` then has the values with the largest sums of it, not those
+            with the most runs.
           schema: {type: string, maxLength: 64}
       responses:
         '200':
@@ -150,6 +166,7 @@ components:
         compensations: {type: integer, format: int64, description: Completed compensations.}
         queueTime: {$ref: '#/components/schemas/DurationSummary'}
         workTime: {$ref: '#/components/schemas/DurationSummary'}
+        waitTime: {$ref: '#/components/schemas/DurationSummary'}
         branches: {type: array, items: {$ref: '#/components/schemas/BranchStatistics'}}
     AttributeSum:
       type: object
@@ -164,6 +181,12 @@ components:
       required: [started, completed, faulted, cancelled, terminated, open, sums]
       properties:
         value: {description: Absent in the group of all values beyond `maxGroups`.}
+        maxUncounted:
+          type: integer
+          format: int64
+          description: >-
+            Up to this many further runs with the value are in the group of all others. 0: the
+            counts and sums are exact.
         started: *count
         completed: *count
         faulted: *count
@@ -181,7 +204,9 @@ components:
             format: date-time
             description: The start of the covered range. The reader's retention can shorten it.
           until: *time
-          intervalMs: *count
+          timeZone: {type: string}
+          interval: {type: string, description: The name of the step of `series`.}
+          intervalMs: {type: integer, format: int64, description: The usual length of that step.}
           freshness: {$ref: '#/components/schemas/StatisticsFreshness'}
           runs: *runs
           series: {type: array, items: {$ref: '#/components/schemas/IntervalStatistics'}}
@@ -190,6 +215,8 @@ components:
         <<: &example
           from: '2026-12-01T09:00:00.000Z'
           until: '2026-12-01T10:00:00.000Z'
+          timeZone: UTC
+          interval: hour
           intervalMs: 3600000
           freshness: {asOf: '2026-12-01T10:04:59.800Z', lagMs: 200, incompleteBefore: null,
                       rebuiltAt: null, problem: null}
@@ -213,10 +240,16 @@ components:
         sums: *sums
         maxGroups:
           type: integer
-          description: The number of values of an attribute that are counted separately each day.
+          description: The most values that `groups` lists.
+        maxUncounted:
+          type: integer
+          format: int64
+          description: >-
+            The reader has merged small values, and up to this many runs of any one value are in the
+            group of all others. 0: the ranking and all groups are exact.
         groups:
           type: array
-          description: The most frequent values of `attribute`, then the group of all others.
+          description: The largest values of `attribute`, then the group of all others.
           items: {$ref: '#/components/schemas/AttributeGroup'}
       example:
         <<: *example
@@ -224,10 +257,11 @@ components:
         durationHistogram: []
         tasks:
           - {version: 1.0.0, task: /do/0/charge, count: 1, failures: 0, compensations: 0,
-             queueTime: null, workTime: null, branches: []}
+             queueTime: null, workTime: null, waitTime: null, branches: []}
         attributes: [country, total]
         sums: &total [{attribute: total, started: 120, completed: 0}]
         maxGroups: 100
+        maxUncounted: 0
         groups:
           - {value: CH, started: 1, completed: 0, faulted: 0, cancelled: 0, terminated: 0, open: 1,
-             sums: *total}
+             maxUncounted: 0, sums: *total}

@@ -41,7 +41,8 @@ static void request_ended(struct request *request)
 
 static void content_pack(struct request *request, struct buffer *out)
 {
-    static const char *const parameters[] = {"version", "attribute", "from", "until", "interval"};
+    static const char *const parameters[] = {"version",  "attribute", "from",  "until",
+                                             "interval", "timeZone",  "sortBy"};
     enum { PARAMETER_COUNT = sizeof parameters / sizeof parameters[0] };
     pack_map(out, 3 + PARAMETER_COUNT);
     pack_pair_string(out, "cluster", channel_cluster_key(request->gateway->config->cluster));

@@ -24,6 +24,7 @@ ASKING = {
     'node resume': ('n1', 'admin'), 'node compact': ('n1', 'admin'), 'node status': ('', 'known'),
     'backup create': ('{directory}/stolen', 'admin'), 'def deploy': (HOLD, 'deploy'),
     'def delete': ('hold@1.0.0', 'deploy'),
+    'def stats': ('hold', 'read'),
     'def ls': ('', 'read'), 'def show': ('hold', 'read'), 'wf start': ('hold', 'start'),
     'wf show': ('kept', 'read'), 'wf result': ('kept --timeout 5s', 'read'), 'wf ls': ('', 'read'),
     'wf history': ('kept', 'read'), 'wf why': ('kept', 'read'),

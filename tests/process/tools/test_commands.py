@@ -222,6 +222,7 @@ def _gateway(story, test, token):
     story.tell(['gateway'])
     story.tell(['sso'])  # tests/gateway runs it
     story.tell(['stats'])
+    story.tell(['def', 'stats'])  # tests/gateway runs it
     story.tell(['hooks'])  # tests/process/hooks runs it
     story.tell(['traces'])  # tests/process/observability runs it
     mapping = test.write('kafka.yaml', 'name: shop\nkafka: { bootstrap.servers: localhost }\n'
