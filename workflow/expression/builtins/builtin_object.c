@@ -252,6 +252,8 @@ static bool place(struct work *work, struct datum input, struct datum key, bool 
         return false;
     if (places.kind != DATUM_ARRAY && places.kind != DATUM_NULL)
         return work_fail(work, "Cannot index %t with number", &places);
+    if (places.kind == DATUM_ARRAY && !datum_open(work, places, &places))
+        return false;
     const bool is_found = places.kind == DATUM_ARRAY && places.size > 0;
     *output_out = is_found ? places.items->at[is_last ? places.size - 1 : 0] : datum_null();
     return true;
