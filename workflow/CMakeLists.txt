@@ -9,6 +9,7 @@ add_subdirectory(filter)
 add_subdirectory(dispatch)
 add_subdirectory(run)
 add_subdirectory(tasks)
+add_subdirectory(shape)
 add_subdirectory(query)
 
 pawl_room(workflow

@@ -2,7 +2,7 @@
 document: { dsl: '1.0.3', namespace: patterns, name: debounce, version: '1.0.0' }
 do:
   - changes:
-      listen: { to: { any: [ { with: { type: customer.changed } } ] } }
+      listen: { to: { any: [ { with: { type: customer.changed }, correlate: {} } ] } }
       metadata: { pawl: { gather: { quiet: PT2S, max: PT5S, count: 100 } } }
       timeout: { after: P1D }
   - push:

@@ -10,7 +10,7 @@ do:
   - serve:
       try:
         - next:
-            listen: { to: { one: { with: { type: deposited } } } }
+            listen: { to: { one: { with: { type: deposited }, correlate: {} } } }
             timeout: { after: P1D }
             export: { as: '{ balance: ($context.balance + .[0].amount) }' }
             then: next

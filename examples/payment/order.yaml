@@ -8,7 +8,7 @@ do:
   - payment:
       try:
         - paid:
-            listen: { to: { one: { with: { type: paid } } } }
+            listen: { to: { one: { with: { type: paid }, correlate: {} } } }
             timeout: { after: P3D }
         - compare:
             set:

@@ -25,7 +25,7 @@ do:
             if: $workflow.input.total > 1000
             do:
               - approval:
-                  listen: { to: { one: { with: { type: order.approval } } } }
+                  listen: { to: { one: { with: { type: order.approval }, correlate: {} } } }
                   metadata: { pawl: { since: run } }
                   timeout: { after: P7D }
               - reject:

@@ -14,7 +14,7 @@ do:
         errors: { with: { type: communication } }
         retry: { delay: PT1S, limit: { attempt: { count: 3 } } }
   - approval:
-      listen: { to: { one: { with: { type: approved } } } }
+      listen: { to: { one: { with: { type: approved }, correlate: {} } } }
       metadata: { pawl: { since: run } }
       output: { as: $input }
       timeout: { after: P2D }

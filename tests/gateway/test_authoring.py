@@ -14,6 +14,7 @@ ORDER = ORDER_FILE.read_text()
 TRY = '/do/0/order/try'
 ROUTES = {
     'lint': {'source': ORDER},
+    'shapes': {'source': ORDER},
     'test': {'source': ORDER},
     'diff': {'from': ORDER, 'to': ORDER},
     'graph': {'source': ORDER},
@@ -50,6 +51,46 @@ def check_lint(gateway):
     assert (result['valid'], result['findings'][0]['severity']) == (True, 'warning')
     for source in ('', '{', '[' * 5000, '#' * 300_000):
         assert not ask(gateway, 'lint', {'source': source})['valid']
+
+
+EXPENSE = definition("""
+- lookup:
+    call: http
+    with: {method: get, endpoint: 'https://example.com/managers'}
+    timeout: {after: PT1M}
+- large: {if: .amount > 500, set: {lines: [{sku: a}]}}
+- each: {for: {in: '[{sku: 1}]', each: line}, do: [inner: {wait: PT1S}]}
+input:
+  schema:
+    document: {type: object, required: [amount], properties: {amount: {type: number, title: Sum}}}
+""")
+
+
+def check_data_flow(gateway):
+    result = ask(gateway, 'lint', {'source': EXPENSE})
+    [finding] = result['findings']
+    assert result['valid']
+    assert finding['severity'] == 'warning'
+    assert (finding['code'], finding['line']) == ('replaced-data', 8)
+
+    shapes = ask(gateway, 'shapes', {'source': EXPENSE})
+
+    def shape(reference, *fields):
+        schema = shapes['$defs'][reference['$ref'].removeprefix('#/$defs/')]
+        return shape(schema['properties'][fields[0]], *fields[1:]) if fields else schema
+
+    tasks = {task['task']: task for task in shapes['tasks']}
+    assert list(tasks) == ['/do/0/lookup', '/do/1/large', '/do/2/each', '/do/2/each/do/0/inner']
+    amount = {'type': 'number', 'title': 'Sum', 'x-origin': ''}
+    assert shape(shapes['workflowInput'], 'amount') == amount
+    large = tasks['/do/1/large']
+    assert shape(large['before']['.']) == {'x-origin': '/do/0/lookup'}
+    assert shape(large['before']['$workflow.input'], 'amount') == amount
+    assert shape(large['export']['$output'], 'lines')['type'] == 'array'
+    assert shape(tasks['/do/2/each/do/0/inner']['body']['$line'], 'sku')['type'] == 'number'
+    for source in ('', '{', definition('- a: {cal: x}')):
+        invalid = ask(gateway, 'shapes', {'source': source})
+        assert invalid == {'valid': False, 'tasks': [], '$defs': {}}
 
 
 def check_scenario(gateway):
@@ -175,6 +216,7 @@ def check_credentials(test, gateway):
 def case_authoring_routes(test):
     gateway = start_gateway(test)
     check_lint(gateway)
+    check_data_flow(gateway)
     check_scenario(gateway)
     check_scenario_files(gateway)
     check_analysis(test, gateway)

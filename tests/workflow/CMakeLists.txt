@@ -11,6 +11,10 @@ pawl_test(workflow_definition_test SOURCES definition/definition_test.c ROOMS wo
   support_workflow)
 pawl_test(workflow_lint_test SOURCES definition/lint_test.c ROOMS workflow)
 pawl_test(workflow_dead_code_test SOURCES definition/dead_code_test.c ROOMS workflow)
+pawl_test(workflow_data_flow_test SOURCES shape/warnings_test.c ROOMS shape workflow)
+pawl_test(workflow_soundness_test SOURCES shape/soundness_test.c expression/programs.c
+  support/author.c ROOMS shape trial TIMEOUT 300)
+target_link_options(workflow_soundness_test PRIVATE -Wl,--wrap=wf_frame_push)
 pawl_test(workflow_trial_test SOURCES definition/trial_test.c ROOMS trial)
 pawl_test(workflow_chart_test SOURCES definition/chart_test.c ROOMS workflow)
 pawl_test(workflow_difference_test SOURCES definition/difference_test.c ROOMS workflow LIBRARIES

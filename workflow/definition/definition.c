@@ -24,6 +24,7 @@ struct reading {
     size_t begin, end;                /* of them, in the value */
     struct pawl_diag *diag;
     bool (*zone_exists)(struct bytes name);
+    enum pawl_error (*check)(struct compile *compile); /* only with `findings` */
 };
 
 static bool text_occurs(struct bytes value, struct bytes text)
@@ -70,7 +71,9 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
         .zone_exists = reading->zone_exists,
         .fetched = bytes_of(definition->value.data + reading->begin, reading->end - reading->begin),
     };
-    return compile_document(compile);
+    TRY(compile_document(compile));
+    return reading->check != NULL && reading->findings->error_count == 0 ? reading->check(compile)
+                                                                         : PAWL_OK;
 }
 
 static enum pawl_error definition_make(struct bytes value, const struct reading *reading,
@@ -144,7 +147,8 @@ enum pawl_error definition_lint(struct definition_text text, const struct task_k
                               .diag = &diag,
                               .findings = &findings,
                               .functions = text.functions,
-                              .zone_exists = text.zone_exists};
+                              .zone_exists = text.zone_exists,
+                              .check = text.check};
     struct definition *definition = NULL;
     const enum pawl_error error = text_read(text.source, &reading, &definition);
     if (error != PAWL_OK && diag.text[0] != '\0') /* what does not come from a part of it */

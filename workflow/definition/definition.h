@@ -13,6 +13,7 @@
 #include "proto/base/arena.h"
 #include "proto/value/value.h"
 
+struct compile;
 struct definition;
 struct findings;
 struct task_kind;
@@ -33,6 +34,7 @@ MUST_USE enum pawl_error definition_read(struct bytes source, const struct task_
 struct definition_text {
     struct bytes source, functions;
     bool (*zone_exists)(struct bytes name); /* checks the time zone of a schedule; may be NULL */
+    enum pawl_error (*check)(struct compile *compile); /* adds warnings if all is valid; optional */
 };
 /* Everything that is wrong with a text, and what is allowed and probably not meant, in the order of
  * the places; findings_out lives in arena, and names what else is wanted from elsewhere. What is no

@@ -1,9 +1,6 @@
 #include "workflow/expression/truth.h"
 
-#include <stdio.h>
-
 #include "proto/base/limits.h"
-#include "proto/base/utf8.h"
 #include "workflow/expression/expression.h"
 #include "workflow/expression/syntax/compile.h"
 
@@ -57,49 +54,4 @@ bool expression_is_empty_list(struct bytes text)
         if (text.data[i] > ' ' && text.data[i] != (uint8_t)*expected++)
             return false;
     return *expected == '\0';
-}
-
-struct field_search {
-    bool (*is_wanted)(const void *user, struct bytes name);
-    const void *user;
-    struct bytes found;
-};
-
-static bool field_find(const struct node *node, struct field_search *search)
-{
-    if (node->kind == NODE_PIPE)
-        return field_find(node->child[0], search);
-    if (node->kind == NODE_INDEX && !node->is_optional) {
-        const struct node *key = node->child[0], *target = node->child[1];
-        if (target->kind != NODE_IDENTITY)
-            return field_find(target, search);
-        if (key->kind != NODE_CONSTANT || key->constant.kind != DATUM_STRING)
-            return false;
-        search->found = datum_bytes(key->constant);
-        return search->is_wanted(search->user, search->found);
-    }
-    if (node->kind == NODE_OPERATE || node->kind == NODE_AND || node->kind == NODE_OR)
-        return field_find(node->child[0], search) || field_find(node->child[1], search);
-    return false;
-}
-
-bool expression_field_find(struct bytes text,
-                           bool (*is_wanted)(const void *user, struct bytes name), const void *user,
-                           char name_out[FIELD_NAME_BYTES])
-{
-    static const char *const variables[] = {"context", "input", "runtime", "task", "workflow"};
-    const struct expression_names names = {variables, sizeof variables / sizeof *variables};
-    struct field_search search = {.is_wanted = is_wanted, .user = user};
-    struct arena arena = {0};
-    struct pawl_diag ignored;
-    const struct expression *expression;
-    const bool is_found =
-        expression_compile(text, &names, &arena, &expression, &ignored) == PAWL_OK &&
-        field_find(expression->root, &search);
-    if (is_found) {
-        const struct bytes name = utf8_cut(search.found, FIELD_NAME_BYTES - 1);
-        snprintf(name_out, FIELD_NAME_BYTES, "%.*s", (int)name.size, (const char *)name.data);
-    }
-    arena_done(&arena);
-    return is_found;
 }

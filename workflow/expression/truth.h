@@ -17,12 +17,4 @@ enum truth expression_truth(struct bytes text);
 /* Returns true for the program `[]`, whatever its spacing. */
 bool expression_is_empty_list(struct bytes text);
 
-enum { FIELD_NAME_BYTES = 65 };
-
-/* Finds a field that a condition reads from its input without a fallback, and for which `is_wanted`
- * returns true. A long name is cut. */
-bool expression_field_find(struct bytes text,
-                           bool (*is_wanted)(const void *user, struct bytes name), const void *user,
-                           char name_out[FIELD_NAME_BYTES]);
-
 #endif

@@ -13,11 +13,7 @@
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
-
-struct emit_spec {
-    const struct template *with;
-    struct duration keep; /* for whoever comes to listen later */
-};
+#include "workflow/tasks/specs.h"
 
 static enum pawl_error literals_check(struct compile *compile, struct bytes with)
 {

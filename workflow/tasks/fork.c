@@ -15,6 +15,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/reply.h"
 #include "workflow/run/state/value.h"
+#include "workflow/tasks/specs.h"
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
  * another one may count on it. */
@@ -27,12 +28,6 @@ static const char merge[] =
     "        else .[$key] |= lay($before[$key]; $new[$key]) end)\n"
     "  else $new end;\n"
     ". as [$old, $all] | reduce ($all[] | select(. != $old)) as $new ($old; lay($old; $new))";
-
-struct fork_spec {
-    bool is_competing;
-    uint32_t count;         /* of branches */
-    struct template merged; /* with `merge` */
-};
 
 static enum pawl_error merge_read(struct compile *compile, struct template *merged)
 {

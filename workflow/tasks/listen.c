@@ -23,16 +23,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/foreach.h"
 #include "workflow/tasks/gather.h"
-
-struct listen_spec {
-    struct foreach_spec each;
-    enum event_strategy to, until; /* until: of events that end the task, if there are any */
-    uint32_t count;                /* filters of `to`; those of `until` are behind them */
-    bool has_condition;            /* `until` is one: */
-    const struct expression *condition;
-    enum event_reading read;
-    struct gather_spec gather;
-};
+#include "workflow/tasks/specs.h"
 
 /* ---- reading ---- */
 

@@ -13,13 +13,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/kinds.h"
-
-struct subflow {
-    struct child_name child;
-    const struct template *input; /* NULL: the task's own */
-    bool is_awaited;
-    bool is_output_dropped;
-};
+#include "workflow/tasks/specs.h"
 
 static enum pawl_error version_read(struct compile *compile, struct bytes node,
                                     struct bytes *version_out)

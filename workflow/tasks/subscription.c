@@ -20,15 +20,7 @@
 #include "workflow/run/state/visit.h"
 #include "workflow/tasks/foreach.h"
 #include "workflow/tasks/kinds.h"
-
-struct subscription {
-    struct foreach_spec each;
-    const struct expression *filter;    /* NULL: all count */
-    const struct expression *condition; /* NULL: it ends by the amount */
-    bool is_until;                      /* the condition; else it is `while` */
-    int64_t amount;
-    struct duration lifetime;
-};
+#include "workflow/tasks/specs.h"
 
 /* ---- the step ---- */
 

@@ -2,18 +2,7 @@
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
-
-struct switch_case {
-    struct bytes name;
-    const struct expression *when; /* NULL: default */
-    bool is_default;
-    struct flow flow;
-};
-
-struct switch_spec {
-    size_t count;
-    struct switch_case cases[];
-};
+#include "workflow/tasks/specs.h"
 
 static enum pawl_error case_read(struct compile *compile, struct bytes node,
                                  struct switch_case *out)

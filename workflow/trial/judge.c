@@ -3,8 +3,10 @@
 #include <stdio.h>
 
 #include "proto/text/json.h"
+#include "workflow/definition/clauses/step_schemas.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/problem.h"
+#include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 
 enum { SHOWN_BYTES = 120 };
@@ -266,12 +268,65 @@ static enum pawl_error took_judge(const struct compile *compile, struct bytes no
     return fail(compile, node, "the duration", came, shown(node).text);
 }
 
+/* ---- the schemas of step types ---- */
+
+/* Notes a mismatch, unless one of the findings from `first` on already has the same text. */
+static enum pawl_error schema_judge(const struct compile *compile, size_t first, struct bytes node,
+                                    const struct played_step *step, const char *part,
+                                    struct bytes value)
+{
+    const struct bytes declared =
+        value_map_part(step_schemas_of(definition_value(step->definition)), step->type);
+    struct findings *findings = compile->findings;
+    struct arena work = {.limit = HEAVY_ARENA_MAX};
+    uint64_t fuel = HEAVY_FUEL;
+    struct pawl_diag diag = {.text = "it is too large to check"};
+    struct bytes schema;
+    if (!node_get(declared, part, &schema))
+        return PAWL_OK;
+    const enum pawl_error error =
+        schema_hold(schema, value, &(struct schema_means){.arena = &work, .fuel = &fuel}, &diag);
+    arena_done(&work);
+    if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
+        return error;
+    (void)compile_fail(compile, node, PAWL_E_INVALID,
+                       "the %s of '%.*s' does not match its schema in metadata.pawl.steps: %s",
+                       part, TEXT_OF(step->type), diag.text);
+    for (size_t i = first; i + 1 < findings->count; i++) {
+        if (strcmp(findings->finding[i].diag.text,
+                   findings->finding[findings->count - 1].diag.text) == 0) {
+            findings->count--;
+            findings->error_count--;
+            break;
+        }
+    }
+    return PAWL_OK;
+}
+
+/* A response that the scenario does not specify, such as that of a compensation, is not checked. */
+static enum pawl_error steps_judge(const struct compile *compile, const struct scenario *scenario,
+                                   const struct played *played)
+{
+    enum { MISMATCHES_MAX = 20 };
+    const size_t first = compile->findings->count;
+    for (size_t i = 0; i < played->step_count; i++) {
+        const struct played_step *step = &played->steps[i];
+        if (step->definition == NULL || compile->findings->count - first >= MISMATCHES_MAX)
+            continue;
+        TRY(schema_judge(compile, first, scenario->node, step, "input", step->arguments));
+        if (step->answer != NULL && step->answer->node.size > 0)
+            TRY(schema_judge(compile, first, step->answer->node, step, "output", step->result));
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error scenario_judge(const struct scenarios *scenarios, size_t number,
                                const struct played *played)
 {
     const struct definition *definition = scenarios->staged[0].definition;
     const struct compile *compile = scenarios->reading;
     const struct scenario *scenario = &scenarios->scenario[number];
+    TRY(steps_judge(compile, scenario, played));
     TRY(end_judge(compile, scenario, played, definition));
     if (played->end == PLAYED_UNANSWERED) /* the rest follows from that */
         return PAWL_OK;

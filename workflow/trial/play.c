@@ -25,6 +25,7 @@ struct call {
     const struct answer *answer;
     uint64_t due_us; /* UINT64_MAX: never */
     bool is_over;
+    size_t played_step; /* its index in played->steps */
 };
 
 /* A step of the journal. */
@@ -144,6 +145,24 @@ static void unanswered(struct play *play, const struct asked *asked)
     play->has_ended = true;
 }
 
+static enum pawl_error definition_find(struct play *play, struct id128 run,
+                                       const struct definition **definition_out)
+{
+    const struct view view = shelf_view(&play->rows);
+    const struct changes rows = {.view = &view, .arena = &play->work};
+    struct run_row row;
+    TRY(find_run(&rows, run, &row));
+    *definition_out = NULL;
+    for (size_t i = 0; i < play->scenarios->staged_count; i++) {
+        const struct definition *staged = play->scenarios->staged[i].definition;
+        if (bytes_equal(definition_namespace(staged), row.namespace_name) &&
+            bytes_equal(definition_name(staged), row.definition) &&
+            bytes_equal(definition_version(staged), row.version))
+            *definition_out = staged;
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error dispatch_note(struct play *play, const struct msg_handout *handout,
                                      const struct asked *asked)
 {
@@ -156,7 +175,7 @@ static enum pawl_error dispatch_note(struct play *play, const struct msg_handout
                              .type = asked->type,
                              .arguments = asked->arguments,
                              .is_compensation = asked->is_undo};
-    return PAWL_OK;
+    return definition_find(play, handout->run, &played->steps[played->step_count - 1].definition);
 }
 
 static enum pawl_error call_add(struct play *play, const struct decision_handout *given)
@@ -167,7 +186,9 @@ static enum pawl_error call_add(struct play *play, const struct decision_handout
     if (!ARENA_RESERVE(play->arena, &play->calls, &play->call_capacity, play->call_count + 1))
         return PAWL_E_NO_MEMORY;
     struct call *call = &play->calls[play->call_count];
-    *call = (struct call){.session = given->session, .handout = given->handout};
+    *call = (struct call){.session = given->session,
+                          .handout = given->handout,
+                          .played_step = play->played->step_count};
     call->handout.type = arena_copy(play->arena, given->handout.type);
     call->handout.input = arena_copy(play->arena, given->handout.input);
     call->handout.idempotency_key = arena_copy(play->arena, given->handout.idempotency_key);
@@ -415,9 +436,12 @@ static enum pawl_error call_answer(struct play *play, struct call *call)
                             .fence = call->handout.fence,
                             .outcome = answer->is_failure ? REPORT_FAILED : REPORT_COMPLETED,
                             .fault = answer->fault};
-    if (!answer->is_failure)
+    if (!answer->is_failure) {
         TRY(answer_output(answer, call->handout.input, play->scenarios->zones, play->arena,
                           &command.report.output, play->diag));
+        play->played->steps[call->played_step].answer = answer;
+        play->played->steps[call->played_step].result = command.report.output;
+    }
     if (answer->is_failure || !call->handout.has_callback)
         return decide(play, &command);
     char name[CALLBACK_NAME_BYTES]; /* the output is that of the callback */

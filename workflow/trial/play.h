@@ -27,6 +27,9 @@ struct played_step {
     struct bytes task; /* empty: a step of a child workflow */
     struct bytes type, arguments;
     bool is_compensation;
+    const struct definition *definition; /* of its run; NULL: a stand-in for a child */
+    const struct answer *answer;         /* the mock that gave `result`; NULL: none did */
+    struct bytes result;
 };
 
 /* In the arena. */

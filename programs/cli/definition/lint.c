@@ -23,12 +23,14 @@ static void finding_print(const char *path, const struct finding *finding)
         fprintf(stderr, ":%d:%d", diag->line, diag->column);
     fprintf(stderr, ": %s: ", severity(finding));
     text_print(stderr, bytes_string(diag->text));
+    if (finding->code != NULL)
+        fprintf(stderr, " [%s]", finding->code);
     fputc('\n', stderr);
 }
 
 static void finding_pack(const char *path, const struct finding *finding, struct buffer *out)
 {
-    pack_map(out, finding->diag.line > 0 ? 5 : 3);
+    pack_map(out, (finding->diag.line > 0 ? 5U : 3U) + (finding->code != NULL));
     pack_pair_string(out, "file", bytes_string(path));
     if (finding->diag.line > 0) {
         pack_text(out, "line");
@@ -38,6 +40,8 @@ static void finding_pack(const char *path, const struct finding *finding, struct
     }
     pack_pair_string(out, "severity", bytes_string(severity(finding)));
     pack_pair_string(out, "text", bytes_string(finding->diag.text));
+    if (finding->code != NULL)
+        pack_pair_string(out, "code", bytes_string(finding->code));
 }
 
 /* What is found in a file; one that cannot be read is an error, too. */

@@ -11,4 +11,4 @@ const size_t definition_schema_size = sizeof definition_schema;\n" @ONLY)
 
 pawl_room(authoring
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/definition_schema.c
-  ROOMS trial tasks definition expression time runtime proto)
+  ROOMS trial shape tasks definition expression time runtime proto)

@@ -8,6 +8,7 @@
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/zones.h"
+#include "workflow/shape/warnings.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/time/tzif.h"
 #include "workflow/trial/judge.h"
@@ -38,8 +39,8 @@ static bool zone_exists(struct bytes name)
 enum pawl_error authoring_lint(struct bytes source, struct bytes functions, struct arena *arena,
                                struct findings *findings_out, struct definition **definition_out)
 {
-    return definition_lint((struct definition_text){source, functions, zone_exists}, task_kinds,
-                           arena, findings_out, definition_out);
+    const struct definition_text text = {source, functions, zone_exists, data_flow_check};
+    return definition_lint(text, task_kinds, arena, findings_out, definition_out);
 }
 
 enum pawl_error authoring_schema(struct buffer *value_out, struct pawl_diag *diag)

@@ -26,6 +26,24 @@ paths:
             application/json:
               schema: { $ref: '#/components/schemas/LintResult' }
         default: { $ref: '#/components/responses/Problem' }
+  /v1/authoring/shapes:
+    post:
+      operationId: inferShapes
+      tags: [authoring]
+      summary: Infer the shape of the data at every task
+      description: An invalid definition is not a failed request.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/SourceRequest' }
+      responses:
+        '200':
+          description: The data that the expressions of each task can read.
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DefinitionShapes' }
+        default: { $ref: '#/components/responses/Problem' }
   /v1/authoring/test:
     post:
       operationId: testDefinition
@@ -129,6 +147,9 @@ components:
       properties:
         severity: { type: string, enum: [error, warning] }
         message: { type: string }
+        code:
+          type: string
+          description: The rule of a warning about the flow of data, such as `no-such-field`.
         line: { type: integer, description: Starts at 1. Absent if the finding has no position. }
         column: { type: integer, description: Starts at 1 and counts Unicode code points. }
     LintResult:
@@ -138,6 +159,48 @@ components:
         valid: { type: boolean, description: True if no finding is an error. }
         findings: { type: array, items: { $ref: '#/components/schemas/Finding' } }
       example: { valid: true, findings: [] }
+    DefinitionShapes:
+      type: object
+      required: [valid, tasks, $defs]
+      properties:
+        valid: { type: boolean, description: 'If false, there are no shapes.' }
+        workflowInput: { $ref: '#/components/schemas/Shape' }
+        workflowOutput: { $ref: '#/components/schemas/Shape' }
+        tasks:
+          type: array
+          items: { $ref: '#/components/schemas/TaskShapes' }
+          description: The tasks that a run can reach, without those of functions and extensions.
+        $defs:
+          type: object
+          additionalProperties: { $ref: '#/components/schemas/Shape' }
+          description: >-
+            The shapes, by name. Each can have `type` (absent if unknown), `properties`, `required`,
+            `additionalProperties`, `items`, `prefixItems`, `enum`, `title`, `description`, `format`
+            and `x-origin`: the path of the task that made the value, which is empty for the start.
+      example: { valid: false, tasks: [], $defs: {} }
+    Shape:
+      type: object
+      additionalProperties: true
+      description: A JSON Schema. All but the members of `$defs` are references into `$defs`.
+    TaskShapes:
+      type: object
+      description: >-
+        `before` is the scope of `if` and `input.from`, `body` that of the task's own expressions,
+        and `output` and `export` are those of `output.as` and `export.as`.
+      required: [task, name, before, body, output, export]
+      properties:
+        task: { type: string, description: The task's path. }
+        name: { type: string }
+        before: { $ref: '#/components/schemas/ShapeScope' }
+        body: { $ref: '#/components/schemas/ShapeScope' }
+        output: { $ref: '#/components/schemas/ShapeScope' }
+        export: { $ref: '#/components/schemas/ShapeScope' }
+    ShapeScope:
+      type: object
+      additionalProperties: { $ref: '#/components/schemas/Shape' }
+      description: >-
+        Shapes by the jq text that reads them: `.`, `$input`, `$output`, `$context`,
+        `$workflow.input`, and the variables of enclosing tasks.
     TestRequest:
       type: object
       additionalProperties: false

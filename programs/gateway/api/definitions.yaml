@@ -146,6 +146,7 @@ components:
       properties:
         severity: {type: string, enum: [error, warning]}
         <<: *finding
+        code: {type: string, description: The rule of a warning about the flow of data.}
     DefinitionSummary:
       type: object
       required: [namespace, name, version, deployedAt]

@@ -24,6 +24,7 @@ static const struct {
     {"lintDefinition", job_lint},         {"testDefinition", job_test},
     {"diffDefinitions", job_diff},        {"graphDefinition", job_graph},
     {"evaluateExpression", job_evaluate}, {"getDefinitionSchema", job_schema},
+    {"inferShapes", job_shapes},
 };
 
 bool authoring_is_child(int argc, char **argv)

@@ -45,7 +45,9 @@ void job_pack_finding(struct job *job, const struct finding *finding)
 {
     struct buffer *out = &job->response;
     const bool has_position = finding->diag.line > 0;
-    pack_map(out, has_position ? 4 : 2);
+    pack_map(out, (has_position ? 4U : 2U) + (finding->code != NULL));
+    if (finding->code != NULL)
+        pack_pair_string(out, "code", bytes_string(finding->code));
     pack_pair_string(out, "severity",
                      bytes_string(finding->error == PAWL_OK ? "warning" : "error"));
     pack_pair_string(out, "message", bytes_string(finding->diag.text));

@@ -5,6 +5,7 @@
 #include "workflow/definition/analysis/chart.h"
 #include "workflow/definition/analysis/difference.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/shape/flow.h"
 
 enum { OUTPUTS_MAX = 1000 };
 
@@ -26,6 +27,21 @@ enum pawl_error job_lint(struct job *job)
     job_pack_findings(job, findings.finding, findings.count);
     definition_free(definition);
     return PAWL_OK;
+}
+
+enum pawl_error job_shapes(struct job *job)
+{
+    struct findings findings;
+    struct definition *definition = NULL;
+    const struct data_flow *flow = NULL;
+    TRY(authoring_lint(body_text(job, "source"), bytes_of(NULL, 0), &job->arena, &findings,
+                       &definition));
+    enum pawl_error error =
+        definition != NULL ? data_flow_infer(definition, &job->arena, &flow) : PAWL_OK;
+    if (error == PAWL_OK)
+        error = data_flow_pack(flow, &job->arena, &job->response);
+    definition_free(definition);
+    return error;
 }
 
 static void blockers_pack(struct bytes refusals, struct buffer *out)

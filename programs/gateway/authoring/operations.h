@@ -6,6 +6,7 @@
 #include "programs/gateway/authoring/job.h"
 
 MUST_USE enum pawl_error job_lint(struct job *job);
+MUST_USE enum pawl_error job_shapes(struct job *job);
 MUST_USE enum pawl_error job_diff(struct job *job);
 MUST_USE enum pawl_error job_graph(struct job *job);
 MUST_USE enum pawl_error job_evaluate(struct job *job);

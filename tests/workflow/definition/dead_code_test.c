@@ -120,41 +120,6 @@ static void test_tasks_after_one_that_never_continues(void **state)
     rows_check(rows, sizeof rows / sizeof *rows);
 }
 
-#define INPUT            "input: { schema: { document: { properties: { amount: {} } } } }\n"
-#define GET              "call: http, with: { method: get, endpoint: 'https://a.example' }"
-#define HEAR             "listen: { to: { one: { with: { type: t } } } }"
-#define THEN_IF(a, test) "do: [ { a: { " a " } }, { b: { wait: PT1S, if: '" test "' } } ]"
-
-#define CHOICE(more) "{ s: { switch: [ { x: { when: .amount > 5, then: end } } ]" more " } }"
-
-static void test_fields_that_the_data_no_longer_has(void **state)
-{
-    static const char null[] = "'.amount' is always null here, because 'a' replaces the data";
-    static const struct row rows[] = {
-        {INPUT THEN_IF(GET, ".amount > 500"), "write '$workflow.input.amount'"},
-        {INPUT THEN_IF(GET, "$workflow.input.amount > 500"), NULL},
-        {INPUT THEN_IF(GET, ".rate > 1"), NULL},
-        {INPUT THEN_IF(GET ", output: { as: . }", ".amount > 500"), NULL},
-        {INPUT THEN_IF(GET ", output: { schema: { document: {} } }", ".amount > 500"), NULL},
-        {INPUT THEN_IF("call: echo", ".amount > 500"), NULL},
-        {THEN_IF(GET, ".amount > 500"), NULL},
-        {THEN_IF(HEAR, "${ .approved }"), "write '.[0].approved'"},
-        {THEN_IF(HEAR, ".[0].approved"), NULL},
-        {THEN_IF("set: { n: 1 }", ".n > 0 and .amount.net > $context.x"), null},
-        {THEN_IF("set: { n: 1 }", ".amount | not"), null},
-        {THEN_IF("set: { n: 1 }", ".n | .amount"), NULL},
-        {THEN_IF("set: { n: 1 }", "(.amount // .n) > 0 or .amount?"), NULL},
-        {THEN_IF("set: '${ . + { n: 1 } }'", ".amount"), NULL},
-        {THEN_IF("set: { n: 1 }, if: .x", ".amount"), NULL},
-        {"do: [ { a: { set: { n: 1 } } }, " WAIT ", " CHOICE("") " ]", null},
-        {"do: [ { a: { set: { n: 1 } } }, " CHOICE(", input: { from: $context }") " ]", NULL},
-        {"do: [ " CHOICE("") ", { a: { set: { n: 1 }, then: s } } ]", NULL},
-        {"do: [ { a: { set: { n: 1 } } }, " CHOICE("") ", { c: { call: x, then: s } } ]", NULL},
-    };
-    (void)state;
-    rows_check(rows, sizeof rows / sizeof *rows);
-}
-
 static void test_functions_that_nothing_calls(void **state)
 {
     static const struct row rows[] = {
@@ -303,7 +268,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_constant_conditions),
         cmocka_unit_test(test_tasks_after_one_that_never_continues),
-        cmocka_unit_test(test_fields_that_the_data_no_longer_has),
         cmocka_unit_test(test_functions_that_nothing_calls),
         cmocka_unit_test(test_arguments_that_the_connector_rejects),
         cmocka_unit_test(test_calls_that_no_connector_serves),

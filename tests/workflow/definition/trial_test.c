@@ -370,6 +370,45 @@ static void test_declared_limits_hold_nothing_back(void **state)
     CHECK_ALL(examples);
 }
 
+#define DECLARED(name)                                                                             \
+    "document: { dsl: '1.0.3', namespace: shop, name: d, version: '1.0.0', metadata: { pawl: {\n"  \
+    "  steps: { " name ": { input: { properties: { amount: { type: number } } },\n"                \
+    "                       output: { required: [id], type: object } } } } } }\n"
+
+static void test_mocks_and_arguments_match_the_schemas_of_steps(void **state)
+{
+    static const char charge[] =
+        DECLARED("charge") "do:\n"
+                           "- each: { for: { in: .ns }, do: [ { a: { call: charge, with: { amount: "
+                           "'${ $item }' } } } ] }\n";
+    static const char refund[] =
+        DECLARED("refund") "do:\n"
+                           "- a: { call: x, metadata: { pawl: { compensate: { call: refund, with: "
+                           "{ amount: '${ .amount }' } } } } }\n"
+                           "- b: { call: pawl.compensate }\n";
+    static const struct example examples[] = {
+        {charge,
+         FILE "steps: { a: { output: { id: 1 } } }\nscenarios: { s: { input: { ns: [1] } } }\n",
+         {NULL}},
+        {charge,
+         FILE "steps: { a: { output: { Id: 1 } } }\nscenarios: { s: { input: { ns: [1, 2] } } }\n",
+         {"2: the output of 'charge' does not match its schema"}},
+        {charge,
+         FILE "steps: { a: { output: { id: 1 } } }\nscenarios: { s: { input: { ns: [1, x] } } }\n",
+         {"3: the input of 'charge' does not match its schema"}},
+        {charge,
+         FILE "steps: { a: { error: runtime } }\nscenarios: { s: { input: { ns: [1] }, expect: { "
+              "error: runtime } } }\n",
+         {NULL}},
+        {refund, FILE "steps: { x: {} }\nscenarios: { s: { input: { amount: 1 } } }\n", {NULL}},
+        {refund,
+         FILE "steps: { x: {} }\nscenarios: { s: { input: { amount: x } } }\n",
+         {"3: the input of 'refund' does not match its schema"}},
+    };
+    (void)state;
+    CHECK_ALL(examples);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -382,6 +421,7 @@ int main(void)
         cmocka_unit_test(test_committed_steps_are_not_compensated),
         cmocka_unit_test(test_what_does_not_come_true_is_told_where_it_was_expected),
         cmocka_unit_test(test_workflow_that_does_not_end_is_told),
+        cmocka_unit_test(test_mocks_and_arguments_match_the_schemas_of_steps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,5 @@
 #include "workflow/definition/analysis/dead_code.h"
 
-#include "workflow/definition/analysis/lost_field.h"
 #include "workflow/expression/truth.h"
 
 static struct bytes part_of(struct bytes map, const char *key)
@@ -341,6 +340,5 @@ enum pawl_error dead_code_find(struct compile *compile)
         TRY(wait_check(compile, compile->tasks[i]));
     }
     TRY(blocked_find(compile));
-    TRY(lost_fields_find(compile));
     return functions_check(compile);
 }

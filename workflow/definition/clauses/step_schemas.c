@@ -22,3 +22,11 @@ enum pawl_error compile_step_schemas(struct compile *compile, struct bytes node)
         CHECK(compile, step_check(compile, pair.value));
     return PAWL_OK;
 }
+
+struct bytes step_schemas_of(struct bytes document)
+{
+    static const char *const keys[] = {"document", "metadata", "pawl", "steps"};
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
+        document = value_map_part(document, bytes_string(keys[i]));
+    return document;
+}

@@ -10,5 +10,7 @@ struct compile;
 
 /* Checks the value of `steps`. */
 MUST_USE enum pawl_error compile_step_schemas(struct compile *compile, struct bytes node);
+/* Returns the value of `steps` in a document, or an empty view. */
+struct bytes step_schemas_of(struct bytes document);
 
 #endif

@@ -16,6 +16,13 @@
 
 struct open_function;
 
+/* Where an expression stands. A function's expressions have one site for each call. */
+struct expression_site {
+    const struct expression *expression;
+    struct bytes node;
+    const struct task *task; /* NULL: outside of tasks */
+};
+
 struct compile {
     struct definition *definition;
     struct arena *arena; /* the definition's */
@@ -42,6 +49,8 @@ struct compile {
     struct pending_flow *flows; /* of the list being read, newest first */
     struct definition_warning *warnings;
     size_t warning_count, warning_capacity;
+    struct expression_site *sites; /* only for a linter, in the arena of its findings */
+    size_t site_count, site_capacity;
 };
 
 /* Returns the innermost `for` with `concurrency` around the task, or NULL. */
@@ -52,6 +61,12 @@ static inline const struct task *compile_concurrent_loop(const struct compile *c
         if (compile->tasks[i]->concurrency > 0)
             return compile->tasks[i];
     return NULL;
+}
+/* Marks the warning that a linter has just noted as pedantic, and names its rule. */
+static inline void compile_mark_code(struct compile *compile, const char *code)
+{
+    compile_mark_pedantic(compile);
+    compile->findings->finding[compile->findings->count - 1].code = code;
 }
 /* Checks a JSON Schema. */
 MUST_USE enum pawl_error compile_schema(struct compile *compile, struct bytes schema);

@@ -6,6 +6,7 @@
  */
 #include "workflow/definition/read/template.h"
 
+#include "proto/base/array.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
 #include "workflow/expression/patterns.h"
@@ -75,6 +76,19 @@ static enum pawl_error patterns_check(struct compile *compile, struct bytes node
     return PAWL_OK;
 }
 
+static enum pawl_error site_note(struct compile *compile, struct bytes node,
+                                 const struct expression *expression)
+{
+    if (compile->findings == NULL)
+        return PAWL_OK;
+    if (!ARENA_RESERVE(compile->findings->arena, &compile->sites, &compile->site_capacity,
+                       compile->site_count + 1))
+        return PAWL_E_NO_MEMORY;
+    compile->sites[compile->site_count++] =
+        (struct expression_site){expression, node, compile->task};
+    return PAWL_OK;
+}
+
 static enum pawl_error expression_read(struct compile *compile, struct bytes node,
                                        struct bytes text, enum expression_place place,
                                        const struct expression **expression_out)
@@ -107,6 +121,7 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
                                 "there is no time zone '%.*s'; write an IANA name such as "
                                 "Europe/Berlin, or an offset such as +02:00",
                                 TEXT_OF(zone));
+        TRY(site_note(compile, node, *expression_out));
         return patterns_check(compile, node, *expression_out);
     }
     if (error == PAWL_E_NO_MEMORY)

@@ -1,0 +1,362 @@
+/* The warnings about the flow of data, and the schemas that tools get. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "proto/text/json.h"
+#include "workflow/definition/definition.h"
+#include "workflow/definition/read/finding.h"
+#include "workflow/shape/flow.h"
+#include "workflow/shape/warnings.h"
+#include "workflow/tasks/kinds.h"
+
+/* clang-format off */
+#define HEAD                                                                                       \
+    "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0', metadata: { pawl: {"       \
+    " steps: { pay: { input: { type: object, required: [amount], properties: { amount: { type:"    \
+    " number }, note: { type: string }, lines: { type: array, items: { type: object,"              \
+    " additionalProperties: false, properties: { sku: {} } } } } },"                               \
+    " output: { type: object, required: [receipt], properties: { receipt: { type: string } } } }," \
+    " ping: { output: { type: 'null' } } } } } }\n"
+#define INPUT                                                                                      \
+    "input: { schema: { document: { type: object, required: [amount], properties: { amount: {"     \
+    " type: number }, lines: { type: array, items: { type: object, properties: { sku: { type:"     \
+    " string } } } } } } } }\n"
+#define GET  "call: http, with: { method: get, endpoint: 'https://a.example' }"
+#define HEAR "listen: { to: { one: { with: { type: t }, correlate: {} } } }"
+#define ASK                                                                                        \
+    "call: pawl.human, with: { title: t, groups: [g], form: { type: object, properties: {"         \
+    " approved: { type: boolean } }, if: { required: [a] }, then: { required: [b] } } }"
+#define PAY               "call: pay, with: { amount: 1 }"
+#define TASKS(a, b)       INPUT "do: [ { a: { " a " } }, { b: { " b " } } ]"
+#define THEN_IF(a, test)  TASKS(a, "wait: PT1S, if: '" test "'")
+#define THEN_SET(a, text) TASKS(a, "set: '${ " text " }'")
+#define ONLY(a)           INPUT "do: [ { a: { " a " } } ]"
+#define SET(text)         "{ s: { set: '${ " text " }' } }"
+#define CHOICE(more)      "{ s: { switch: [ { x: { when: .amount > 5, then: end } } ]" more " } }"
+#define LISTEN(to)        ONLY("listen: { to: " to " }")
+#define MINE              "{ with: { type: t, subject: '${ $workflow.id }' } }"
+#define ANYONES           "{ with: { type: t } }"
+/* clang-format on */
+
+struct row {
+    const char *document;
+    const char *warning; /* the start of "CODE: TEXT" of the only one; NULL: there is none */
+};
+
+static struct definition *lint(struct bytes source, struct arena *arena, struct findings *found)
+{
+    struct definition *definition;
+    const struct definition_text text = {.source = source, .check = data_flow_check};
+    assert_int_equal(definition_lint(text, task_kinds, arena, found, &definition), PAWL_OK);
+    return definition;
+}
+
+static bool is_as_expected(const struct row *row)
+{
+    char text[3000];
+    struct arena arena = {0};
+    struct findings found;
+    size_t count = 0;
+    snprintf(text, sizeof text, HEAD "%s\n", row->document);
+    definition_free(lint(bytes_string(text), &arena, &found));
+    bool is_right = found.error_count == 0;
+    for (size_t i = 0; i < found.count; i++) {
+        const struct finding *finding = &found.finding[i];
+        if (finding->code == NULL || strcmp(finding->code, "unused-schema") == 0)
+            continue;
+        count++;
+        snprintf(text, sizeof text, "%s: %s", finding->code, finding->diag.text);
+        is_right &= row->warning != NULL &&
+                    strncmp(text, row->warning, strlen(row->warning)) == 0 &&
+                    finding->is_pedantic && finding->diag.line > 1;
+    }
+    is_right &= count == (row->warning != NULL);
+    if (!is_right)
+        print_error("%s\n", row->document);
+    for (size_t i = 0; i < found.count && !is_right; i++)
+        print_error("  %d: %s\n", found.finding[i].diag.line, found.finding[i].diag.text);
+    arena_done(&arena);
+    return is_right;
+}
+
+static void rows_check(const struct row *rows, size_t count)
+{
+    size_t failures = 0;
+    for (size_t i = 0; i < count; i++)
+        failures += !is_as_expected(&rows[i]);
+    assert_int_equal(failures, 0);
+}
+#define ROWS_CHECK(rows) rows_check(rows, sizeof(rows) / sizeof(rows)[0])
+
+static void test_replaced_data(void **state)
+{
+    static const struct row rows[] = {
+        {THEN_IF(GET, ".amount > 500"),
+         "replaced-data: '.amount' reads the result of 'a', which has replaced the data that had "
+         "this field; write '$workflow.input.amount', or declare the result in output.schema"},
+        {INPUT "do: [ { a: { call: x } }, { b: { " GET " } }, " CHOICE("") " ]",
+         "replaced-data: '.amount' reads the result of 'b'"},
+        {"do: [ { n: { set: { amount: 1 } } }, { a: { " GET " } }, " CHOICE("") " ]",
+         "replaced-data: '.amount' reads the result of 'a', which has replaced the data that had "
+         "this field; keep the data with 'output: { as: $input }' on 'a'"},
+        {THEN_IF(GET, "$workflow.input.amount > 500"), NULL},
+        {THEN_IF(GET, ".rate > 1"), NULL},
+        {THEN_SET(GET, ".amount"), NULL},
+        {THEN_IF(GET ", output: { as: $input }", ".amount > 500"), NULL},
+        {THEN_IF(GET ", output: { schema: { document: {} } }", ".amount > 500"), NULL},
+        {INPUT "do: [ " CHOICE("") ", { c: { call: x, then: s } } ]", NULL},
+        {"do: [ { a: { " GET " } }, " CHOICE("") " ]", NULL},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_missing_fields(void **state)
+{
+    static const char null[] = "no-such-field: '.amount' is always null, because the data from 'a' "
+                               "has no such field; write '$workflow.input.amount'";
+    static const struct row rows[] = {
+        {THEN_IF("set: { n: 1 }", ".n > 0 and .amount.net * 2 > .amount"), null},
+        {THEN_SET("set: { n: 1 }", "{ amount }"), null},
+        {TASKS("set: { n: 1 }",
+               "call: http, with: { method: get, endpoint: 'https://a/{amount}' }"),
+         null},
+        {THEN_SET("set: { total: 1 }", ".totl"),
+         "no-such-field: '.totl' is always null, because the data from 'a' has no such field; "
+         "write '.total'"},
+        {THEN_SET("set: { n: 1, m: 2 }", ".other"),
+         "no-such-field: '.other' is always null, because the data from 'a' has no such field; it "
+         "has n, m"},
+        {THEN_SET("set: { n: 1 }, export: { as: '{ kept: .n }' }", "$context.n"),
+         "no-such-field: '$context.n' is always null, because the $context from 'a' has no such "
+         "field; write '.n'"},
+        {THEN_SET("call: ping", ".amount"),
+         "no-such-field: '.amount' is always null, because the data from 'a' is null"},
+        {THEN_SET(PAY, ".reciept"),
+         "undeclared-field: '.reciept' is not declared for the data from 'a'; write '.receipt'"},
+        {THEN_SET(PAY, "$workflow.input.lines | map(.sk)"),
+         "undeclared-field: '.sk' is not declared for the workflow's input; write '.sku'"},
+        {THEN_SET(PAY, "$workflow.inptu"), "no-such-field: '$workflow.inptu' is always null"},
+        {THEN_SET("set: '${ .n = 1 | .m.k += 2 }'", ".m.k + .n + .amount"), NULL},
+        {THEN_SET("set: '${ {} | .n = 1 }'", ".amount"), null},
+        {THEN_SET("set: { n: 1 }", "(.amount // .n), .b?, (try .c), .d == null, .e[]?"), NULL},
+        {THEN_SET("set: { n: 1 }", "if has(\"amount\") then .amount else 0 end"), NULL},
+        {TASKS("set: { n: 1 }", "if: .m != null, set: '${ .m }'"), NULL},
+        {THEN_SET("set: '${ . + { n: 1 } }'", ".amount + .n"), NULL},
+        {THEN_SET("set: '${ { (.amount | tostring): 1 } }'", ".amount"), NULL},
+        {THEN_SET("set: { n: 1 }, if: .amount", ".amount + .n"), NULL},
+        {THEN_SET("set: { n: 1 }, output: { schema: { document: { properties: { m: {} } } } }",
+                  ".n"),
+         NULL},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_wrong_kinds(void **state)
+{
+    static const char list[] = "wrong-kind: '.approved' always fails, because the data from 'a' is "
+                               "an array; write '.[0].approved'";
+    static const struct row rows[] = {
+        {THEN_IF(HEAR, "${ .approved }"), list},
+        {THEN_IF(HEAR, ".approved // false"), list},
+        {THEN_IF(HEAR, ".[0].approved"), NULL},
+        {THEN_IF(HEAR, "if type == \"object\" then .approved else .[0] end"), NULL},
+        {THEN_IF(PAY, ".receipt > 5"),
+         "wrong-kind: '.receipt > 5' compares a string (the data from 'a') with a number"},
+        {THEN_SET(PAY, ".receipt + 5"),
+         "wrong-kind: '.receipt + 5' always fails: it combines a string"},
+        {THEN_SET(PAY, ".[0]"),
+         "wrong-kind: '.[0]' always fails: it indexes an object (the data from 'a')"},
+        {THEN_SET(PAY, ".receipt | map(.)"),
+         "wrong-kind: '.receipt | map(.)' always fails: it iterates"},
+        {TASKS(PAY, "for: { in: . }, do: []"),
+         "wrong-kind: 'for.in' must give an array, but gives an object"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_arguments(void **state)
+{
+    static const struct row rows[] = {
+        {ONLY("call: pay, with: { amount: '${ .amount }', note: x, own: 1 }"), NULL},
+        {ONLY("call: pay"), NULL},
+        {ONLY("call: pay, with: { note: x }"),
+         "bad-arguments: 'pay' requires the argument 'amount'"},
+        {ONLY("call: pay, with: { amount: 'EUR ${ .amount }' }"),
+         "bad-arguments: 'pay' takes a number as 'amount', but gets a string"},
+        {ONLY("call: pay, with: { amount: 1, nte: x }"),
+         "bad-arguments: 'pay' has no argument 'nte'; write 'note'"},
+        {ONLY("call: pay, with: { amount: 1, lines: [ { id: 1 } ] }"),
+         "bad-arguments: 'pay' has no argument 'lines[].id'; it has sku"},
+        {TASKS("set: { n: 1 }", "call: pay"),
+         "bad-arguments: 'pay' requires the argument 'amount'; add it to 'with'; without 'with', "
+         "it gets the data from 'a'"},
+        {TASKS("set: { n: 1 }", "call: pay, with: { amount: '${ .m }' }"), "no-such-field"},
+        {ONLY(PAY ", metadata: { pawl: { compensate: { call: pay, with: { amount: '${ "
+                  "$output.receipt }' } } } }"),
+         "bad-arguments: 'pay' takes a number"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_kinds_of_tasks(void **state)
+{
+    static const struct row rows[] = {
+        {THEN_IF(ASK, ".approved"), "no-such-field: '.approved' is always null, because the data "
+                                    "from 'a' has no such field; write '.value.approved'"},
+        {THEN_IF(ASK, ".value.aproved"), "undeclared-field: '.value.aproved'"},
+        {THEN_SET("call: sql.db, with: { statements: [ { sql: select 1 } ] }", ".rows"),
+         "undeclared-field: '.rows' is not declared for the data from 'a'; write "
+         "'.results[0].rows'"},
+        {THEN_SET("call: mail.m, with: { to: a, subject: b, text: c }", ".messageID"),
+         "undeclared-field"},
+        {THEN_SET("call: mail.m, with: { order: 1 }", ".id"), NULL},
+        {THEN_SET("call: model.m, with: { messages: [] }", ".txt"), "undeclared-field"},
+        {THEN_SET("emit: { event: { with: { type: t, data: { k: 1 } } } }", ".id + .k"),
+         "no-such-field: '.k' is always null, because the data from 'a' has no such field; write "
+         "'.data.k'"},
+        {THEN_SET("fork: { branches: [ { x: { set: { p: 1 } } }, { y: { " PAY " } } ] }",
+                  ".[0].receipt"),
+         "no-such-field: '.[0].receipt' is always null, because the data from 'x' has no such "
+         "field; write '.[1].receipt'"},
+        {ONLY("for: { in: .lines, each: line }, do: [ " SET("{ x: $line.id }") " ]"),
+         "undeclared-field: '$line.id'"},
+        {THEN_SET("for: { in: .lines }, metadata: { pawl: { concurrency: 2 } }, do: [ { p: { " PAY
+                  " } } ]",
+                  ".receipt"),
+         "wrong-kind: '.receipt' always fails, because the data from 'a' is an array; write "
+         "'.[0].receipt'"},
+        {THEN_SET("for: { in: .lines }, metadata: { pawl: { concurrency: 2 } }, do: [ { p: { " PAY
+                  ", export: { as: . } } } ]",
+                  "$context.receipt"),
+         "no-such-field: '$context.receipt' is always null, because the initial $context"},
+        {ONLY("try: [ { p: { " PAY ", export: { as: . } } } ], catch: { do: [ " SET(
+             "$context.receipt + $error.titel") " ] }"),
+         "undeclared-field: '$error.titel' is not declared for '$error'; write '$error.title'"},
+        {"do: [ { a: { set: { n: '${ $context.m + 1 }' }, export: { as: '{ m: .n }' } } }, { b: { "
+         "wait: PT1S, then: a } } ]",
+         NULL},
+        {"do: [ { a: { set: { x: '${ . }', y: '${ [., .] }' }, then: a } } ]", NULL},
+        {"use: { functions: { f: { set: '${ .gift }' } } }\n" TASKS("call: f, with: { n: 1 }",
+                                                                    "call: f, with: { gift: 1 }"),
+         NULL},
+        {"use: { functions: { f: { set: '${ .gfit }' } } }\n" ONLY("call: f, with: { gift: 1 }"),
+         "no-such-field"},
+        {"use: { extensions: [ { e: { extend: set, before: [ { x: { call: x, then: exit } } ] } } "
+         "] }\n" THEN_IF("set: { n: 1 }", ".m"),
+         NULL},
+        {"use: { extensions: [ { e: { extend: set, before: [ { x: { call: x } } ] } } ] "
+         "}\n" THEN_IF("set: { n: 1 }", ".m"),
+         "no-such-field"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_uncorrelated_listens(void **state)
+{
+    static const char warning[] = "uncorrelated-listen: one published event can complete 'a'";
+    static const struct row rows[] = {
+        {LISTEN("{ one: " ANYONES " }"), warning},
+        {LISTEN("{ one: { with: { type: t }, correlate: { k: { from: .id, expect: x } } } }"),
+         warning},
+        {LISTEN("{ one: { with: { type: t }, correlate: { k: { from: .id } } } }"), warning},
+        {LISTEN("{ any: [ " MINE ", " ANYONES " ] }"), warning},
+        {LISTEN("{ any: [ " MINE " ], until: { one: " ANYONES " } }"), warning},
+        {LISTEN("{ all: [ " MINE ", " ANYONES " ] }"), NULL},
+        {LISTEN("{ any: [ " ANYONES " ], until: 'length > 9' }"), NULL},
+        {LISTEN("{ one: " MINE " }"), NULL},
+        {LISTEN("{ one: { with: { type: t, data: '${ .id == $workflow.id }' } } }"), NULL},
+        {LISTEN("{ one: { with: { type: t }, correlate: { k: { from: .id, expect: '${ .amount }' } "
+                "} } }"),
+         NULL},
+        {ONLY(HEAR), NULL},
+        {TASKS("listen: { to: { one: " ANYONES " } }", "call: pawl.reply"), NULL},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void assert_json(struct buffer *value, const char *expected)
+{
+    struct buffer text = {0};
+    json_write(buffer_bytes(value), JSON_COMPACT, &text);
+    buffer_append(&text, "", 1);
+    assert_string_equal((const char *)text.data, expected);
+    buffer_done(&text);
+    buffer_done(value);
+}
+
+static void test_schemas_for_generators(void **state)
+{
+    static const char source[] = HEAD TASKS(PAY, "call: pay, with: { amount: 2, note: '${ .receipt "
+                                                 "}' }, output: { as: '[.receipt] | map(.)' }");
+    struct arena arena = {0};
+    struct findings found;
+    struct buffer output = {0}, arguments = {0}, unknown = {0};
+    const struct data_flow *flow;
+    struct definition *definition = lint(bytes_string(source), &arena, &found);
+    (void)state;
+    assert_string_equal(found.finding[0].diag.text, "no task calls the step type 'ping'");
+    assert_int_equal(data_flow_infer(definition, &arena, &flow), PAWL_OK);
+    data_flow_output_schema(flow, &output);
+    assert_json(&output, "{\"type\":\"array\",\"items\":{\"type\":\"string\"}}");
+    data_flow_arguments_schema(flow, BYTES_LITERAL("pay"), &arguments);
+    assert_json(&arguments, "{\"type\":\"object\",\"properties\":{\"amount\":{\"type\":\"number\"},"
+                            "\"note\":{\"type\":\"string\"}},\"required\":[\"amount\"],"
+                            "\"additionalProperties\":false}");
+    data_flow_arguments_schema(flow, BYTES_LITERAL("other"), &unknown);
+    assert_json(&unknown, "{}");
+    definition_free(definition);
+    arena_done(&arena);
+}
+
+/* Each task jumps back one, so every pass reaches only one more. */
+static void test_analysis_that_takes_too_long_rejects_nothing(void **state)
+{
+    static const char start[] = HEAD "do:\n- start: { wait: PT1S, then: t999 }\n";
+    struct arena arena = {0};
+    struct buffer source = {0};
+    struct findings found;
+    char line[200];
+    size_t count = 0;
+    (void)state;
+    buffer_append(&source, start, sizeof start - 1);
+    for (int i = 0; i < 1000; i++) {
+        const int size =
+            snprintf(line, sizeof line, "- t%d: { set: '${ . + { f%d: .x } }', then: t%d }\n", i, i,
+                     i > 0 ? i - 1 : 0);
+        buffer_append(&source, line, (size_t)size);
+    }
+    struct definition *definition = lint(buffer_bytes(&source), &arena, &found);
+    assert_non_null(definition);
+    for (size_t i = 0; i < found.count; i++)
+        if (found.finding[i].code != NULL && ++count > 0)
+            assert_string_equal(found.finding[i].code, "too-complex");
+    assert_int_equal(count, 1);
+    definition_free(definition);
+    buffer_done(&source);
+    arena_done(&arena);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_replaced_data),
+        cmocka_unit_test(test_missing_fields),
+        cmocka_unit_test(test_wrong_kinds),
+        cmocka_unit_test(test_arguments),
+        cmocka_unit_test(test_kinds_of_tasks),
+        cmocka_unit_test(test_uncorrelated_listens),
+        cmocka_unit_test(test_schemas_for_generators),
+        cmocka_unit_test(test_analysis_that_takes_too_long_rejects_nothing),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,58 @@
+#include "workflow/definition/analysis/uncorrelated.h"
+
+/* `correlate: {}` states that the filter is meant for signals or for broadcasts. */
+static bool matches_in_every_run(const struct event_filter *filter, struct bytes node)
+{
+    struct bytes correlate;
+    if (filter->of_run != NULL ||
+        (node_get(node, "correlate", &correlate) && node_pairs_of(correlate).left == 0))
+        return false;
+    for (size_t i = 0; i < filter->key_count; i++)
+        if (filter->keys[i].expected != NULL && filter->keys[i].expected->kind != TEMPLATE_VALUE)
+            return false;
+    return true;
+}
+
+/* Returns the filter of `one`, `any` or `all` by which every run continues, or an empty view.
+ * Advances `filters` past those of the strategy. */
+static struct bytes shared_filter_find(struct bytes strategy, const struct event_filter **filters)
+{
+    struct bytes node, list = {NULL, 0}, found = {NULL, 0};
+    if (node_get(strategy, "one", &node))
+        return matches_in_every_run((*filters)++, node) ? node : found;
+    const bool needs_all = !node_get(strategy, "any", &list) && node_get(strategy, "all", &list);
+    bool has_specific = false;
+    for (struct node_elements at = node_elements_of(list); node_element_next(&at, &node);) {
+        if (!matches_in_every_run((*filters)++, node))
+            has_specific = true;
+        else if (found.size == 0)
+            found = node;
+    }
+    return needs_all && has_specific ? bytes_of(NULL, 0) : found;
+}
+
+enum pawl_error uncorrelated_listens_find(struct compile *compile)
+{
+    if (compile->definition->has_reply) /* only a signal can be answered */
+        return PAWL_OK;
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        const struct event_filter *filters = task->filters;
+        struct bytes to, until;
+        if (task->filter_count == 0 ||
+            !node_get(value_map_part(task->source, BYTES_LITERAL("listen")), "to", &to))
+            continue;
+        struct bytes shared = shared_filter_find(to, &filters);
+        if (node_get(to, "until", &until))
+            shared = shared_filter_find(until, &filters);
+        if (shared.size == 0)
+            continue;
+        TRY(compile_warn(compile, shared,
+                         "one published event can complete '%.*s' in every waiting run; add "
+                         "\"correlate: { id: { from: .data.id, expect: '${ $workflow.workflowId }' "
+                         "} }\", or \"correlate: {}\" if it waits for a signal or a broadcast",
+                         TEXT_OF(task->name)));
+        compile_mark_code(compile, "uncorrelated-listen");
+    }
+    return PAWL_OK;
+}

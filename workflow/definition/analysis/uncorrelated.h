@@ -1,0 +1,10 @@
+/* The lint warning for a `listen` that one published event completes in every run. */
+#ifndef PAWL_WORKFLOW_DEFINITION_UNCORRELATED_H
+#define PAWL_WORKFLOW_DEFINITION_UNCORRELATED_H
+
+#include "workflow/definition/read/compile.h"
+
+/* Checks a document that was read without an error. */
+MUST_USE enum pawl_error uncorrelated_listens_find(struct compile *compile);
+
+#endif

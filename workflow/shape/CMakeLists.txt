@@ -1,0 +1,2 @@
+pawl_room(shape
+  ROOMS tasks definition expression proto)

@@ -1,0 +1,50 @@
+/* Infers the shape of an expression from those of its input and variables. It does not enter
+ * functions, so their results are unknown. */
+#ifndef PAWL_WORKFLOW_SHAPE_INFER_H
+#define PAWL_WORKFLOW_SHAPE_INFER_H
+
+#include "workflow/expression/expression.h"
+#include "workflow/shape/shape.h"
+
+enum { GUARDS_MAX = 16, ACCESS_PATH_BYTES = 120 };
+
+/* Something that an expression does with a value and probably should not. */
+struct misuse {
+    enum {
+        MISUSE_UNLISTED_FIELD, /* reads a field that `target` does not list */
+        MISUSE_INDEX,          /* indexes a value that is no object, or no array */
+        MISUSE_ITERATION,
+        MISUSE_OPERANDS, /* arithmetic that fails for `target` and `other` */
+        MISUSE_COMPARISON,
+    } kind;
+    const struct shape *input; /* `.` at this point of the expression */
+    const struct shape *target, *other;
+    struct bytes field;           /* empty: the key is not a literal string */
+    char path[ACCESS_PATH_BYTES]; /* the text that yields `target`; empty for `.` */
+};
+
+/* The fields that the expressions of a task test for. Reading them is no misuse. */
+struct guards {
+    struct bytes name[GUARDS_MAX];
+    uint32_t count;
+};
+
+struct inference {
+    struct shapes *shapes;
+    const struct shape *const *slots; /* of the variables that the expression uses */
+    uint32_t origin;                  /* of the values that it makes */
+    struct guards *guards;
+    void (*report)(void *user, const struct misuse *misuse); /* may be NULL */
+    void *user;
+};
+
+/* Returns the shape of what expression_evaluate returns: the first output, or null. */
+const struct shape *expression_infer(const struct inference *inference,
+                                     const struct expression *expression,
+                                     const struct shape *input);
+
+/* Appends `.name`, in quotes if jq needs them, or `[position]` to a path. */
+void access_path_add_field(char path[ACCESS_PATH_BYTES], struct bytes name);
+void access_path_add_position(char path[ACCESS_PATH_BYTES], int64_t position);
+
+#endif

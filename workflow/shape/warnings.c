@@ -1,0 +1,230 @@
+#include "workflow/shape/warnings.h"
+
+#include "workflow/definition/analysis/uncorrelated.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/shape/arguments.h"
+#include "workflow/shape/remedy.h"
+#include "workflow/shape/walk.h"
+
+enum { WARNINGS_MAX = 1000, REPLACEMENTS_MAX = 32 };
+
+struct warning {
+    const struct expression *expression;
+    struct bytes node, field;
+    const char *code;
+    struct pawl_diag diag;
+};
+
+struct linter {
+    struct compile *compile;
+    struct data_flow *flow;
+    struct warning **warnings;
+    size_t count;
+};
+
+static const struct task *origin_task(const struct data_flow *flow, const struct shape *shape)
+{
+    return flow->definition->tasks[shape->origin - 1];
+}
+
+/* Returns the step that replaced data which had the field, or NULL. */
+static const struct task *replacer_find(const struct data_flow *flow, const struct shape *result,
+                                        struct bytes field)
+{
+    for (int i = 0; i < REPLACEMENTS_MAX && result->is_step_result; i++) {
+        const struct task *step = origin_task(flow, result);
+        result = flow->tasks[step->index].entry.data;
+        if (shape_field_find(result, field) != NULL)
+            return step;
+    }
+    return NULL;
+}
+
+static const char *replacement_explain(const struct data_flow *flow, const struct scope *scope,
+                                       const struct misuse *misuse, const char *access,
+                                       struct pawl_diag *diag)
+{
+    const bool reads_data = misuse->path[0] == '\0' || strcmp(misuse->path, "$input") == 0;
+    const struct task *step = scope->is_condition && reads_data
+                                  ? replacer_find(flow, misuse->target, misuse->field)
+                                  : NULL;
+    if (step == NULL)
+        return NULL;
+    struct phrase remedy = remedy_find(flow, scope, misuse);
+    if (remedy.text[0] == '\0')
+        remedy = phrase_of("; keep the data with 'output: { as: $input }' on '%.*s'",
+                           TEXT_OF(step->name));
+    (void)diag_fail(diag, PAWL_E_INVALID,
+                    "'%s' reads the result of '%.*s', which has replaced the data that had this "
+                    "field%s, or declare the result in output.schema",
+                    access, TEXT_OF(origin_task(flow, misuse->target)->name), remedy.text);
+    return "replaced-data";
+}
+
+static const char *field_explain(const struct data_flow *flow, const struct scope *scope,
+                                 const struct misuse *misuse, struct pawl_diag *diag)
+{
+    const struct shape *target = misuse->target;
+    char access[ACCESS_PATH_BYTES];
+    memcpy(access, misuse->path, sizeof access);
+    access_path_add_field(access, misuse->field);
+    if (target->is_step_result)
+        return replacement_explain(flow, scope, misuse, access, diag);
+    /* Any other null comes from a missing field, or is the first value of a loop. */
+    if (target->rest == REST_OPEN || (target->kinds == KIND_NULL && target->schema.size == 0))
+        return NULL;
+    const struct phrase origin = origin_phrase(flow, target, misuse->path);
+    struct phrase remedy = remedy_find(flow, scope, misuse);
+    if (remedy.text[0] == '\0')
+        remedy = fields_phrase(target);
+    if (misuse->kind == MISUSE_INDEX) {
+        (void)diag_fail(diag, PAWL_E_INVALID, "'%s' always fails, because %s is %s%s", access,
+                        origin.text, kinds_phrase(target).text, remedy.text);
+        return "wrong-kind";
+    }
+    if (target->rest == REST_DECLARED) {
+        (void)diag_fail(diag, PAWL_E_INVALID, "'%s' is not declared for %s%s", access, origin.text,
+                        remedy.text);
+        return "undeclared-field";
+    }
+    (void)diag_fail(diag, PAWL_E_INVALID, "'%s' is always null, because %s %s%s", access,
+                    origin.text, target->kinds == KIND_NULL ? "is null" : "has no such field",
+                    remedy.text);
+    return "no-such-field";
+}
+
+/* Returns, for example, "a string (the data from 'read')". Literals have no origin worth naming. */
+static struct phrase operand_phrase(const struct data_flow *flow, const struct scope *scope,
+                                    const struct shape *operand)
+{
+    if (operand->origin == 0 || operand->origin == task_origin(scope->task))
+        return kinds_phrase(operand);
+    return phrase_of("%s (%s)", kinds_phrase(operand).text, origin_phrase(flow, operand, "").text);
+}
+
+/* Writes the text of a warning and returns its code, or NULL if the misuse is harmless. */
+static const char *misuse_explain(const struct data_flow *flow, const struct scope *scope,
+                                  const struct expression *expression, const struct misuse *misuse,
+                                  struct pawl_diag *diag)
+{
+    if (misuse->field.size > 0)
+        return field_explain(flow, scope, misuse, diag);
+    if (misuse->kind == MISUSE_UNLISTED_FIELD)
+        return NULL;
+    const struct phrase target = operand_phrase(flow, scope, misuse->target);
+    struct bytes text = expression_text(expression);
+    while (text.size > 1 && (text.data[0] == ' ' || text.data[text.size - 1] == ' '))
+        text = bytes_of(text.data + (text.data[0] == ' '), text.size - 1);
+    if (misuse->kind == MISUSE_ITERATION)
+        (void)diag_fail(diag, PAWL_E_INVALID,
+                        "'%.*s' always fails: it iterates over %s; give it an array", TEXT_OF(text),
+                        target.text);
+    else if (misuse->kind == MISUSE_INDEX)
+        (void)diag_fail(diag, PAWL_E_INVALID, "'%.*s' always fails: it indexes %s with %s%s",
+                        TEXT_OF(text), target.text, kinds_phrase(misuse->other).text,
+                        fields_phrase(misuse->target).text);
+    else
+        (void)diag_fail(
+            diag, PAWL_E_INVALID, "'%.*s' %s %s with %s; convert one with %s", TEXT_OF(text),
+            misuse->kind == MISUSE_OPERANDS ? "always fails: it combines" : "compares", target.text,
+            operand_phrase(flow, scope, misuse->other).text, "'tonumber' or 'tostring'");
+    return "wrong-kind";
+}
+
+static void misuse_note(void *user, const struct scope *scope, const struct expression *expression,
+                        const struct misuse *misuse)
+{
+    struct linter *linter = user;
+    struct warning draft = {
+        .expression = expression, .node = scope->task->name, .field = misuse->field};
+    if (linter->count == WARNINGS_MAX)
+        return;
+    for (size_t i = linter->count; i > 0 && linter->warnings[i - 1]->expression == expression; i--)
+        if (bytes_equal(linter->warnings[i - 1]->field, misuse->field))
+            return;
+    draft.code = misuse_explain(linter->flow, scope, expression, misuse, &draft.diag);
+    struct warning *warning =
+        draft.code != NULL ? shapes_alloc(linter->flow->shapes, 0, sizeof *warning) : NULL;
+    if (warning == NULL)
+        return;
+    for (size_t i = 0; i < linter->compile->site_count; i++)
+        if (linter->compile->sites[i].expression == expression)
+            draft.node = linter->compile->sites[i].node;
+    *warning = draft;
+    linter->warnings[linter->count++] = warning;
+}
+
+static bool is_same_text(const struct warning *warning, struct bytes node,
+                         const struct expression *expression)
+{
+    return node.data == warning->node.data &&
+           bytes_equal(expression_text(expression), expression_text(warning->expression));
+}
+
+/* A function, an extension or a named policy is compiled for each use. A field that only some
+ * callers pass is an optional argument, so a warning must hold for all uses. */
+static bool holds_for_all_uses(const struct linter *linter, const struct warning *warning)
+{
+    const struct compile *compile = linter->compile;
+    size_t uses = 0, warned = 0;
+    for (size_t i = 0; i < compile->site_count; i++) {
+        const struct expression_site *site = &compile->sites[i];
+        uses += is_same_text(warning, site->node, site->expression) && site->task != NULL &&
+                site->task->index < compile->task_count &&
+                compile->tasks[site->task->index] == site->task &&
+                linter->flow->tasks[site->task->index].input != NULL;
+    }
+    for (size_t i = 0; i < linter->count; i++) {
+        const struct warning *other = linter->warnings[i];
+        warned += is_same_text(warning, other->node, other->expression) &&
+                  bytes_equal(warning->field, other->field);
+    }
+    return warned >= uses;
+}
+
+static enum pawl_error items_check(struct compile *compile, const struct data_flow *flow,
+                                   const struct task *task)
+{
+    const struct shape *items = flow->tasks[task->index].items;
+    if (items == NULL || (items->kinds & KIND_ARRAY) != 0 || items->kinds <= KIND_NULL)
+        return PAWL_OK;
+    TRY(compile_warn(compile, node_key(value_map_part(task->source, BYTES_LITERAL("for")), "in"),
+                     "'for.in' must give an array, but gives %s from %s%s",
+                     kinds_phrase(items).text, origin_phrase(flow, items, "").text,
+                     fields_phrase(items).text));
+    compile_mark_code(compile, "wrong-kind");
+    return PAWL_OK;
+}
+
+static enum pawl_error warnings_add(struct compile *compile, struct arena *arena)
+{
+    struct linter linter = {.compile = compile,
+                            .flow = data_flow_solve(compile->definition, arena),
+                            .warnings = arena_array(arena, WARNINGS_MAX, sizeof *linter.warnings)};
+    if (linter.flow != NULL && linter.warnings != NULL)
+        data_flow_observe(linter.flow, misuse_note, &linter);
+    if (linter.flow == NULL || linter.warnings == NULL || linter.flow->shapes->is_exhausted) {
+        TRY(compile_warn(compile, node_key(compile->document, "do"),
+                         "the flow of data is too complex and was not checked; move parts of the "
+                         "definition into child workflows"));
+        compile_mark_code(compile, "too-complex");
+        return PAWL_OK;
+    }
+    for (size_t i = 0; i < linter.count; i++) {
+        if (!holds_for_all_uses(&linter, linter.warnings[i]))
+            continue;
+        TRY(compile_warn(compile, linter.warnings[i]->node, "%s", linter.warnings[i]->diag.text));
+        compile_mark_code(compile, linter.warnings[i]->code);
+    }
+    for (uint32_t i = 1; i < compile->task_count; i++)
+        TRY(items_check(compile, linter.flow, compile->tasks[i]));
+    return arguments_check(compile, linter.flow);
+}
+
+enum pawl_error data_flow_check(struct compile *compile)
+{
+    struct arena arena = {.limit = 0};
+    const enum pawl_error error = warnings_add(compile, &arena);
+    arena_done(&arena);
+    return error == PAWL_OK ? uncorrelated_listens_find(compile) : error;
+}

@@ -1,0 +1,12 @@
+/* The lint warnings about the flow of data. All are pedantic and have a code. */
+#ifndef PAWL_WORKFLOW_SHAPE_WARNINGS_H
+#define PAWL_WORKFLOW_SHAPE_WARNINGS_H
+
+#include "proto/base/error.h"
+
+struct compile;
+
+/* This is the `check` of a struct definition_text. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
+MUST_USE enum pawl_error data_flow_check(struct compile *compile);
+
+#endif
