@@ -187,8 +187,8 @@ static const struct shape *key_apply(struct interpreter *self, const struct node
     misuse.kind = MISUSE_UNLISTED_FIELD;
     if (self->absence_expected > 0)
         guard_add(self->with.guards, misuse.field);
-    else if (!is_guarded(self->with.guards, misuse.field))
-        report(self, misuse, source);
+    misuse.is_guarded = is_guarded(self->with.guards, misuse.field);
+    report(self, misuse, source);
     return value;
 }
 

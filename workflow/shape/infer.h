@@ -21,9 +21,10 @@ struct misuse {
     const struct shape *target, *other;
     struct bytes field;           /* empty: the key is not a literal string */
     char path[ACCESS_PATH_BYTES]; /* the text that yields `target`; empty for `.` */
+    bool is_guarded;              /* the task tests whether the field exists */
 };
 
-/* The fields that the expressions of a task test for. Reading them is no misuse. */
+/* The fields that the expressions of a task test for. */
 struct guards {
     struct bytes name[GUARDS_MAX];
     uint32_t count;

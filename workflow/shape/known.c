@@ -39,6 +39,9 @@ static const char schemas[] =
     "sql: " OBJECT("results",
         "results: " LIST(OBJECT("", "rowCount: " INTEGER ", rows: " LIST("{type: object}"))) ","
         " skipped: {type: boolean}") "\n"
+    "copy: " OBJECT("rows", "rows: " INTEGER ", after: {type: [array, 'null']}") "\n"
+    "tool: " OBJECT("",
+        "content: " LIST("{type: object}") ", structuredContent: {}, isError: {}, _meta: {}") "\n"
     "mail: " OBJECT("messageId, accepted, rejected",
         "messageId: " STRING ", accepted: " LIST(STRING) ", rejected: "
         LIST(OBJECT("address", "address: " STRING ", status: " INTEGER ", reply: " STRING))) "\n"
@@ -96,6 +99,9 @@ static const char *resource_kind(struct bytes type, const struct shape *argument
 {
     if (bytes_have_prefix(type, BYTES_LITERAL("sql.")) && has_argument(arguments, "statements"))
         return "sql";
+    if (bytes_have_prefix(type, BYTES_LITERAL("sql.")) && has_argument(arguments, "copy") &&
+        has_argument(arguments, "into"))
+        return "copy";
     if (bytes_have_prefix(type, BYTES_LITERAL("mail.")) && has_argument(arguments, "to") &&
         has_argument(arguments, "subject") &&
         (has_argument(arguments, "text") || has_argument(arguments, "html")))
@@ -103,6 +109,14 @@ static const char *resource_kind(struct bytes type, const struct shape *argument
     if (bytes_have_prefix(type, BYTES_LITERAL("model.")) && has_argument(arguments, "messages"))
         return "model";
     return NULL;
+}
+
+static bool calls_mcp_tool(const struct task *task)
+{
+    const struct bytes with = value_map_part(task->source, BYTES_LITERAL("with"));
+    return bytes_equal(task->call_type, BYTES_LITERAL("mcp")) &&
+           bytes_equal(value_map_string(with, BYTES_LITERAL("method")),
+                       BYTES_LITERAL("tools/call"));
 }
 
 static const struct shape *decision_of(const struct known *known, struct shapes *shapes,
@@ -124,7 +138,8 @@ const struct shape *known_result(const struct known *known, struct shapes *shape
     const struct declared_step *declared = known_step(known, task->call_type);
     if (declared != NULL && declared->output.size > 0)
         return shape_of_schema(shapes, declared->output, origin);
-    const char *resource = resource_kind(task->call_type, arguments);
+    const char *resource =
+        calls_mcp_tool(task) ? "tool" : resource_kind(task->call_type, arguments);
     if (resource != NULL)
         return known_shape(known, shapes, resource, origin);
     struct shape result = shape_any;

@@ -104,8 +104,9 @@ static bool roots_search(struct search *search, const struct root *roots, uint32
     return false;
 }
 
-struct phrase remedy_find(const struct data_flow *flow, const struct scope *scope,
-                          const struct misuse *misuse)
+/* Returns an empty phrase if there is no such path. */
+static struct phrase path_find(const struct data_flow *flow, const struct scope *scope,
+                               const struct misuse *misuse)
 {
     struct search search = {.name = misuse->field, .shapes_left = SEARCH_SHAPES_MAX};
     struct root roots[ROOTS_MAX], target = {.shape = misuse->target};
@@ -126,8 +127,32 @@ struct phrase remedy_find(const struct data_flow *flow, const struct scope *scop
         memcpy(search.path, target.path, ACCESS_PATH_BYTES);
         access_path_add_field(search.path, similar->name);
     }
-    return is_found || similar != NULL ? phrase_of("; write '%s'", search.path)
-                                       : (struct phrase){""};
+    return phrase_of("%s", is_found || similar != NULL ? search.path : "");
+}
+
+struct phrase remedy_find(const struct data_flow *flow, const struct scope *scope,
+                          const struct misuse *misuse)
+{
+    const struct phrase path = path_find(flow, scope, misuse);
+    return path.text[0] != '\0' ? phrase_of("; write '%s'", path.text) : path;
+}
+
+static bool is_name_character(uint8_t c)
+{
+    return c == '_' || (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
+}
+
+bool remedy_is_new(const struct data_flow *flow, const struct scope *scope,
+                   const struct misuse *misuse, struct bytes text)
+{
+    const struct phrase phrase = path_find(flow, scope, misuse);
+    const struct bytes path = bytes_string(phrase.text);
+    for (size_t at = 0, end = path.size; end <= text.size; at++, end++)
+        if (memcmp(text.data + at, path.data, path.size) == 0 &&
+            (at == 0 || !is_name_character(text.data[at - 1])) &&
+            (end == text.size || !is_name_character(text.data[end])))
+            return false;
+    return path.size > 0;
 }
 
 struct phrase fields_phrase(const struct shape *shape)

@@ -20,6 +20,9 @@ const struct shape_field *field_similar(const struct shape *shape, struct bytes 
  * empty phrase. */
 struct phrase remedy_find(const struct data_flow *flow, const struct scope *scope,
                           const struct misuse *misuse);
+/* Returns true if there is a remedy, and the text of the expression does not have its path. */
+bool remedy_is_new(const struct data_flow *flow, const struct scope *scope,
+                   const struct misuse *misuse, struct bytes text);
 /* Returns "; it has a, b", or an empty phrase. */
 struct phrase fields_phrase(const struct shape *shape);
 

@@ -116,6 +116,16 @@ void scope_retry_check(const struct data_flow *flow, struct scope scope,
     scope_test(flow, scope, retry->except_when);
 }
 
+void scope_bind(const struct data_flow *flow, struct scope *scope, size_t number, struct bytes map,
+                const char *key, const char *usual, uint32_t slot, const struct shape *shape)
+{
+    const struct bytes name = value_map_string(map, bytes_string(key));
+    struct variable *variable = &flow->tasks[scope->task->index].own[number];
+    *variable = (struct variable){name.size > 0 ? name : bytes_string(usual), slot, shape,
+                                  scope->variables};
+    scope->variables = variable;
+}
+
 static bool is_shadowed(const struct variable *variable, const struct variable *innermost)
 {
     while (!bytes_equal(innermost->name, variable->name))

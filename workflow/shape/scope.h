@@ -23,6 +23,7 @@ struct state {
 struct task_shapes {
     struct state entry;
     uint32_t entry_read_in;     /* the latest pass that used `entry` */
+    bool has_grown;             /* `entry` has, since it was last used */
     const struct shape *input;  /* after input.from */
     struct state result;        /* before output.as */
     const struct shape *output; /* after output.as */
@@ -68,6 +69,10 @@ void scope_test(const struct data_flow *flow, struct scope scope,
                 const struct expression *condition);
 void scope_retry_check(const struct data_flow *flow, struct scope scope,
                        const struct retry_policy *retry);
+
+/* Adds the task's variable `number`. `map` names it under `key`; the default is `usual`. */
+void scope_bind(const struct data_flow *flow, struct scope *scope, size_t number, struct bytes map,
+                const char *key, const char *usual, uint32_t slot, const struct shape *shape);
 
 /* A value that an expression can start from. */
 struct root {

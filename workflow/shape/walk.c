@@ -55,6 +55,7 @@ static void task_enter(struct walk *walk, uint32_t index, struct state state)
     const struct state entry = state_union(walk, task->entry, state);
     const bool has_grown = entry.data != task->entry.data || entry.context != task->entry.context;
     walk->needs_pass |= has_grown && task->entry_read_in == walk->pass;
+    task->has_grown |= has_grown;
     task->entry = entry;
 }
 
@@ -74,7 +75,29 @@ static void flow_follow(struct walk *walk, const struct task *task, const struct
         *list_end = state_union(walk, *list_end, state);
 }
 
-/* Returns the state in which the list ends. An empty list passes its state on. */
+static void task_follow(struct walk *walk, const struct task *task,
+                        const struct variable *variables, struct state *list_end)
+{
+    const struct task *extended = task_extended(task);
+    struct task_shapes *shapes = shapes_of(walk, task);
+    const struct state entry = shapes->entry;
+    shapes->entry_read_in = walk->pass;
+    shapes->has_grown = false;
+    if (!is_reached(entry))
+        return;
+    const struct outcome outcome = task_visit(walk, task, entry, variables);
+    struct way_on way;
+    for (uint32_t number = 0; task_way(task, number, &way); number++) {
+        const bool is_caught = way.flow != &extended->flow && extended->catch_spec != NULL;
+        const struct state state = is_caught ? outcome.caught : outcome.normal;
+        flow_follow(walk, task, way.flow, way.is_skipped ? entry : state, list_end);
+    }
+    if (shapes_of(walk, extended)->is_answered)
+        flow_follow(walk, task, &extended->flow, outcome.normal, list_end);
+}
+
+/* Returns the state in which the list ends. An empty list passes its state on. Further sweeps
+ * start at the last task that has grown, so a chain of jumps back takes linear time. */
 static struct state list_visit(struct walk *walk, uint32_t first, struct state start,
                                const struct variable *variables)
 {
@@ -83,24 +106,15 @@ static struct state list_visit(struct walk *walk, uint32_t first, struct state s
     if (first == 0)
         return start;
     task_enter(walk, first, start);
-    for (uint32_t i = first; i != 0; i = tasks[i]->next) {
-        const struct task *task = tasks[i], *extended = task_extended(task);
-        const struct state entry = shapes_of(walk, task)->entry;
-        shapes_of(walk, task)->entry_read_in = walk->pass;
-        if (!is_reached(entry))
-            continue;
-        const struct outcome outcome = task_visit(walk, task, entry, variables);
-        struct way_on way;
-        for (uint32_t number = 0; task_way(task, number, &way); number++) {
-            const bool is_caught = way.flow != &extended->flow && extended->catch_spec != NULL;
-            flow_follow(walk, task, way.flow,
-                        way.is_skipped ? entry
-                        : is_caught    ? outcome.caught
-                                       : outcome.normal,
-                        &end);
-        }
-        if (shapes_of(walk, extended)->is_answered)
-            flow_follow(walk, task, &extended->flow, outcome.normal, &end);
+    for (uint32_t i = first; i != 0; i = tasks[i]->next)
+        task_follow(walk, tasks[i], variables, &end);
+    for (uint32_t last = first; last != 0 && !walk->shapes->is_exhausted;) {
+        last = 0;
+        for (uint32_t i = first; i != 0 && shapes_charge(walk->shapes, 1); i = tasks[i]->next)
+            last = walk->flow->tasks[i].has_grown ? i : last;
+        for (uint32_t i = last; i != 0; i = tasks[i]->next)
+            if (walk->flow->tasks[i].has_grown)
+                task_follow(walk, tasks[i], variables, &end);
     }
     return end;
 }
@@ -144,18 +158,6 @@ static struct scope scope_at(struct scope scope, struct state state)
     scope.dot = state.data;
     scope.context = state.context;
     return scope;
-}
-
-/* `map` names the variable under `key`; the default is `usual`. */
-static void variable_add(struct walk *walk, struct scope *scope, size_t number, struct bytes map,
-                         const char *key, const char *usual, uint32_t slot,
-                         const struct shape *shape)
-{
-    const struct bytes name = value_map_string(map, bytes_string(key));
-    struct variable *variable = &shapes_of(walk, scope->task)->own[number];
-    *variable = (struct variable){name.size > 0 ? name : bytes_string(usual), slot, shape,
-                                  scope->variables};
-    scope->variables = variable;
 }
 
 static struct bytes part_of(struct bytes map, const char *key)
@@ -281,8 +283,8 @@ static struct outcome try_visit(struct walk *walk, struct scope scope)
     struct outcome outcome = {
         list_watch(walk, task->first, state_of(scope), scope.variables, &failed.context),
         unreached};
-    variable_add(walk, &scope, 0, part_of(task->source, "catch"), "as", "error", spec->error_slot,
-                 error);
+    scope_bind(walk->flow, &scope, 0, part_of(task->source, "catch"), "as", "error",
+               spec->error_slot, error);
     scope_test(walk->flow, scope_at(scope, (struct state){error, failed.context}), spec->when);
     scope_test(walk->flow, scope_at(scope, (struct state){error, failed.context}),
                spec->except_when);
@@ -304,7 +306,7 @@ static const struct shape *collect_visit(struct walk *walk, struct scope scope, 
         end = state_union(walk, end, (struct state){&shape_null, contexts});
         error = shape_union(walk->shapes, walk->flow->known.error, error);
     }
-    variable_add(walk, &scope, 2, value_empty_map, "", "error", spec->error_slot, error);
+    scope_bind(walk->flow, &scope, 2, value_empty_map, "", "error", spec->error_slot, error);
     const struct shape *results = scope_render(walk->flow, scope_at(scope, end), &spec->collect);
     return shape_array(walk->shapes, results->element, task_origin(scope.task));
 }
@@ -317,9 +319,9 @@ static struct state for_visit(struct walk *walk, struct scope scope)
     const struct shape *items = scope_render(walk->flow, scope, spec->in), *contexts;
     const struct shape *item = (items->kinds & KIND_ARRAY) != 0 ? items->element : &shape_any;
     shapes_of(walk, task)->items = items;
-    variable_add(walk, &scope, 0, names, "each", "item", spec->item_slot, item);
-    variable_add(walk, &scope, 1, names, "at", "index", spec->round_slot,
-                 shape_of_kinds(walk->shapes, KIND_NUMBER, task_origin(task)));
+    scope_bind(walk->flow, &scope, 0, names, "each", "item", spec->item_slot, item);
+    scope_bind(walk->flow, &scope, 1, names, "at", "index", spec->round_slot,
+               shape_of_kinds(walk->shapes, KIND_NUMBER, task_origin(task)));
     struct state next = state_of(scope);
     const struct state end = list_watch(walk, task->first, item == &shape_never ? unreached : next,
                                         scope.variables, &contexts);
@@ -367,9 +369,9 @@ static struct state rounds_visit(struct walk *walk, struct scope scope,
     struct state state = {item, scope.context};
     if (each->round == NULL)
         return state;
-    variable_add(walk, &scope, 0, names, "item", "item", each->item_slot, item);
-    variable_add(walk, &scope, 1, names, "at", "index", each->round_slot,
-                 shape_of_kinds(walk->shapes, KIND_NUMBER, task_origin(scope.task)));
+    scope_bind(walk->flow, &scope, 0, names, "item", "item", each->item_slot, item);
+    scope_bind(walk->flow, &scope, 1, names, "at", "index", each->round_slot,
+               shape_of_kinds(walk->shapes, KIND_NUMBER, task_origin(scope.task)));
     if (each->first != 0) {
         scope = scope_at(scope, list_visit(walk, each->first, state, scope.variables));
     } else { /* without tasks, the loop over $context has no entry state of its own */

@@ -107,6 +107,10 @@ static const char *misuse_explain(const struct data_flow *flow, const struct sco
                                   const struct expression *expression, const struct misuse *misuse,
                                   struct pawl_diag *diag)
 {
+    /* A field that is tested for may be absent, but a default also hides a typo. */
+    if (misuse->is_guarded && (misuse->target->rest == REST_OPEN ||
+                               !remedy_is_new(flow, scope, misuse, expression_text(expression))))
+        return NULL;
     if (misuse->field.size > 0)
         return field_explain(flow, scope, misuse, diag);
     if (misuse->kind == MISUSE_UNLISTED_FIELD)
@@ -166,13 +170,16 @@ static bool is_same_text(const struct warning *warning, struct bytes node,
 static bool holds_for_all_uses(const struct linter *linter, const struct warning *warning)
 {
     const struct compile *compile = linter->compile;
+    const struct task *counted = NULL;
     size_t uses = 0, warned = 0;
     for (size_t i = 0; i < compile->site_count; i++) {
         const struct expression_site *site = &compile->sites[i];
-        uses += is_same_text(warning, site->node, site->expression) && site->task != NULL &&
-                site->task->index < compile->task_count &&
-                compile->tasks[site->task->index] == site->task &&
-                linter->flow->tasks[site->task->index].input != NULL;
+        if (site->task == NULL || site->task == counted ||
+            !is_same_text(warning, site->node, site->expression))
+            continue;
+        counted = site->task; /* an event filter compiles its attributes twice */
+        uses += counted->index < compile->task_count && compile->tasks[counted->index] == counted &&
+                linter->flow->tasks[counted->index].input != NULL;
     }
     for (size_t i = 0; i < linter->count; i++) {
         const struct warning *other = linter->warnings[i];

@@ -37,7 +37,7 @@ static void expand(struct generator *generator, const char *template, int depth)
             expression(generator, depth + 1);
             continue;
         }
-        if (*template == 'V' || *template == 'N')
+        if ((*template == 'V' && count > 0) || *template == 'N')
             snprintf(name, sizeof name, "$v%d",
                      *template == 'N' ? count : (int)draw(generator, (uint32_t)count));
         emit(generator, name);

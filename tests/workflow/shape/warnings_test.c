@@ -39,6 +39,8 @@
 #define CHOICE(more)      "{ s: { switch: [ { x: { when: .amount > 5, then: end } } ]" more " } }"
 #define LISTEN(to)        ONLY("listen: { to: " to " }")
 #define MINE              "{ with: { type: t, subject: '${ $workflow.id }' } }"
+#define MCP(method)       "call: mcp, with: { method: " method ", parameters: { name: n }," \
+                          " transport: { http: { endpoint: 'https://a.example' } } }"
 #define ANYONES           "{ with: { type: t } }"
 /* clang-format on */
 
@@ -143,8 +145,15 @@ static void test_missing_fields(void **state)
         {THEN_SET(PAY, "$workflow.inptu"), "no-such-field: '$workflow.inptu' is always null"},
         {THEN_SET("set: '${ .n = 1 | .m.k += 2 }'", ".m.k + .n + .amount"), NULL},
         {THEN_SET("set: '${ {} | .n = 1 }'", ".amount"), null},
-        {THEN_SET("set: { n: 1 }", "(.amount // .n), .b?, (try .c), .d == null, .e[]?"), NULL},
-        {THEN_SET("set: { n: 1 }", "if has(\"amount\") then .amount else 0 end"), NULL},
+        {THEN_SET("set: { n: 1 }", "(.other // .n), .b?, (try .c), .d == null, .e[]?"), NULL},
+        {THEN_SET("set: { n: 1 }", "if has(\"other\") then .other else 0 end"), NULL},
+        {THEN_SET("set: { n: 1 }", ".amount // 0"), null},
+        {THEN_SET("set: { n: 1 }", ".amount // $workflow.input.amount"), NULL},
+        {THEN_SET(PAY, ".reciept // 0"), "undeclared-field: '.reciept'"},
+        {THEN_SET(PAY, ".receipts // .receipt"), NULL},
+        {THEN_IF(GET, ".amount != null"), NULL},
+        {TASKS(PAY, "listen: { to: { one: { with: { subject: '${ .reciept }' } } } }"),
+         "undeclared-field"},
         {TASKS("set: { n: 1 }", "if: .m != null, set: '${ .m }'"), NULL},
         {THEN_SET("set: '${ . + { n: 1 } }'", ".amount + .n"), NULL},
         {THEN_SET("set: '${ { (.amount | tostring): 1 } }'", ".amount"), NULL},
@@ -217,6 +226,13 @@ static void test_kinds_of_tasks(void **state)
          "'.results[0].rows'"},
         {THEN_SET("call: mail.m, with: { to: a, subject: b, text: c }", ".messageID"),
          "undeclared-field"},
+        {THEN_SET(
+             "call: sql.db, with: { copy: { from: a, query: b, key: [c] }, into: { table: d } }",
+             ".after[0] + .row"),
+         "undeclared-field: '.row' is not declared for the data from 'a'; write '.rows'"},
+        {THEN_SET(MCP("tools/call"), ".structuredContent.id + .contents[0].text"),
+         "undeclared-field: '.contents' is not declared for the data from 'a'; write '.content'"},
+        {THEN_SET(MCP("resources/read"), ".contents[0].text"), NULL},
         {THEN_SET("call: mail.m, with: { order: 1 }", ".id"), NULL},
         {THEN_SET("call: model.m, with: { messages: [] }", ".txt"), "undeclared-field"},
         {THEN_SET("emit: { event: { with: { type: t, data: { k: 1 } } } }", ".id + .k"),
@@ -318,10 +334,11 @@ static void test_schemas_for_generators(void **state)
     arena_done(&arena);
 }
 
-/* Each task jumps back one, so every pass reaches only one more. */
+/* Each round of the loop moves a number on by one of 250 fields, and 1,000 tasks see the change. */
 static void test_analysis_that_takes_too_long_rejects_nothing(void **state)
 {
-    static const char start[] = HEAD "do:\n- start: { wait: PT1S, then: t999 }\n";
+    static const char start[] =
+        HEAD "do:\n- start: { set: { g: 1 } }\n- shift:\n    set:\n      f0: 1\n";
     struct arena arena = {0};
     struct buffer source = {0};
     struct findings found;
@@ -329,10 +346,11 @@ static void test_analysis_that_takes_too_long_rejects_nothing(void **state)
     size_t count = 0;
     (void)state;
     buffer_append(&source, start, sizeof start - 1);
-    for (int i = 0; i < 1000; i++) {
+    for (int i = 1; i < 1250; i++) {
         const int size =
-            snprintf(line, sizeof line, "- t%d: { set: '${ . + { f%d: .x } }', then: t%d }\n", i, i,
-                     i > 0 ? i - 1 : 0);
+            i < 250 ? snprintf(line, sizeof line, "      f%d: ${ .f%d }\n", i, i - 1)
+                    : snprintf(line, sizeof line, "- t%d: { set: '${ . + { g: 1 } }', then: %s }\n",
+                               i, i < 1249 ? "continue" : "shift");
         buffer_append(&source, line, (size_t)size);
     }
     struct definition *definition = lint(buffer_bytes(&source), &arena, &found);
