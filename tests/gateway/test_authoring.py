@@ -93,6 +93,15 @@ def check_data_flow(gateway):
         assert invalid == {'valid': False, 'tasks': [], '$defs': {}}
 
 
+def check_shapes_affect_no_run(test):
+    """The definition deploys despite its warning, and runs as it is written."""
+    path = pathlib.Path(test.path('typo.yaml'))
+    path.write_text(definition("- a: {set: {total: 1}}\n- b: {set: {read: '${ .totl }'}}"))
+    assert test.pawl('def', 'lint', '--pedantic', str(path)).code == 1
+    test.pawl_ok('def', 'deploy', str(path))
+    assert test.pawl_ok('wf', 'start', 'sample', '--wait', namespace='shop').json == {'read': None}
+
+
 def check_scenario(gateway):
     scenario = {
         'input': {'orderId': 'o-1', 'total': 40, 'card': 2**63 - 1, 'items': []},
@@ -217,6 +226,7 @@ def case_authoring_routes(test):
     gateway = start_gateway(test)
     check_lint(gateway)
     check_data_flow(gateway)
+    check_shapes_affect_no_run(test)
     check_scenario(gateway)
     check_scenario_files(gateway)
     check_analysis(test, gateway)

@@ -111,6 +111,9 @@ if(Python3_FOUND AND NOT PAWL_FUZZ)
            COMMAND Python3::Interpreter -B
   ${CMAKE_CURRENT_SOURCE_DIR}/definition/editor_schema_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
+  add_test(NAME workflow_data_flow_examples_test
+           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/examples_test.py
+                   $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 600)
 endif()
 
