@@ -1,22 +1,9 @@
 """The inventory service. A real one would keep its stock and reservations in a database."""
 
 import threading
-from dataclasses import dataclass
 
+from order_types import INVENTORY_RELEASE, INVENTORY_RESERVE, Item, Reservation
 from pawl import Step, StepError, Worker
-
-
-@dataclass
-class Item:
-    orderId: str
-    sku: str
-    quantity: int
-
-
-@dataclass
-class Reservation:
-    reservationId: str
-
 
 worker = Worker(name="inventory")
 lock = threading.Lock()
@@ -24,31 +11,35 @@ stock = {"lamp": 100, "piano": 3}
 reserved: dict[str, Item] = {}
 
 
-@worker.step("inventory.reserve")
+def describe(item: Item) -> str:
+    return f"{item['quantity']} {item['sku']} for {item['orderId']}"
+
+
+@worker.step(INVENTORY_RESERVE)
 def reserve(step: Step[Item]) -> Reservation:
     item = step.input
     with lock:
         # A step can arrive twice. Its idempotency key is the same each time.
         if step.idempotency_key not in reserved:
-            if stock.get(item.sku, 0) < item.quantity:
+            if stock.get(item["sku"], 0) < item["quantity"]:
                 raise StepError(
                     type="https://example.com/errors/out-of-stock",
                     status=409,
                     title="Out of stock",
                     retryable=False,
                 )
-            stock[item.sku] -= item.quantity
+            stock[item["sku"]] -= item["quantity"]
             reserved[step.idempotency_key] = item
-            print(f"reserved {item.quantity} {item.sku} for {item.orderId}", flush=True)
-    return Reservation(step.idempotency_key)
+            print(f"reserved {describe(item)}", flush=True)
+    return Reservation(reservationId=step.idempotency_key)
 
 
-@worker.step("inventory.release")
+@worker.step(INVENTORY_RELEASE)
 def release(step: Step[Reservation]) -> None:
     with lock:
-        if item := reserved.pop(step.input.reservationId, None):
-            stock[item.sku] += item.quantity
-            print(f"released {item.quantity} {item.sku} for {item.orderId}", flush=True)
+        if item := reserved.pop(step.input["reservationId"], None):
+            stock[item["sku"]] += item["quantity"]
+            print(f"released {describe(item)}", flush=True)
 
 
 if __name__ == "__main__":

@@ -4,11 +4,79 @@ document:
   dsl: '1.0.3'
   namespace: shop
   name: order
-  version: '1.0.0'
+  version: '1.1.0'
   metadata:
     pawl:
       limits:
         payment.charge: { breaker: { failures: 3, wait: 2s } }
+      # The services' types are generated from these schemas; see README.md.
+      steps:
+        inventory.reserve:
+          input:
+            title: Item
+            type: object
+            required: [orderId, sku, quantity]
+            properties:
+              orderId: { type: string }
+              sku: { type: string }
+              quantity: { type: integer }
+          output: &reservation
+            title: Reservation
+            type: object
+            required: [reservationId]
+            properties: { reservationId: { type: string } }
+        inventory.release: { input: *reservation, output: { type: 'null' } }
+        payment.charge:
+          input:
+            type: object
+            required: [orderId, card, amount]
+            properties:
+              orderId: { type: string }
+              card: { type: string }
+              amount: { type: number }
+          output:
+            title: Payment
+            type: object
+            required: [paymentId]
+            properties: { paymentId: { type: string } }
+        payment.refund:
+          input:
+            type: object
+            required: [orderId, paymentId]
+            properties: { orderId: { type: string }, paymentId: { type: string } }
+          output: { type: 'null' }
+        shipping.book:
+          input:
+            title: Parcel
+            type: object
+            required: [orderId, address]
+            properties: { orderId: { type: string }, address: { type: string } }
+          output:
+            title: Booking
+            type: object
+            required: [trackingId]
+            properties: { trackingId: { type: string } }
+        notification.send:
+          input:
+            type: object
+            required: [orderId, tracking]
+            properties: { orderId: { type: string }, tracking: { type: string } }
+          output:
+            type: object
+            required: [messageId]
+            properties: { messageId: { type: string } }
+input:
+  schema:
+    document:
+      type: object
+      required: [orderId, sku, quantity, total, card, address]
+      properties:
+        orderId: { type: string }
+        sku: { type: string }
+        quantity: { type: integer, minimum: 1 }
+        total: { type: number }
+        card: { type: string }
+        address: { type: string }
 do:
   - order:
       try:

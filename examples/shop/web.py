@@ -14,6 +14,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import unquote
 
+from order_types import ORDER, OrderInput
 from pawl import Client, PawlError
 
 PRICES = {"lamp": 40, "piano": 4000}
@@ -28,12 +29,13 @@ def create_order(order: dict[str, Any]) -> dict[str, Any]:
         raise ValueError(f"sku must be one of {', '.join(PRICES)}")
     if type(order.get("quantity")) is not int or order["quantity"] < 1:
         raise ValueError("quantity must be a positive integer")
-    order["total"] = PRICES[order["sku"]] * order["quantity"]
-    # With these policies, a customer who submits the form twice still gets one order.
-    client.start(
-        "order", input=order, id=order["orderId"], on_conflict="use-existing", on_reuse="reject"
+    priced = OrderInput(
+        orderId=order["orderId"], sku=order["sku"], quantity=order["quantity"], card=order["card"],
+        address=order["address"], total=PRICES[order["sku"]] * order["quantity"],
     )
-    return {"orderId": order["orderId"], "total": order["total"]}
+    # With these policies, a customer who submits the form twice still gets one order.
+    client.start(ORDER, priced, id=priced["orderId"], on_conflict="use-existing", on_reuse="reject")
+    return {"orderId": priced["orderId"], "total": priced["total"]}
 
 
 def show_order(order_id: str) -> Any:

@@ -14,8 +14,8 @@ file(CONFIGURE OUTPUT dev_demo_definitions.c CONTENT
   "const char *const dev_demo_definitions[] = {\n@demo_texts@0};\n" @ONLY)
 
 pawl_room(cli
-  FOLDERS workflow definition admin .
-  ROOMS admin authoring exec shell client trial tasks definition expression proto
+  FOLDERS workflow definition types admin .
+  ROOMS admin authoring exec shell client trial shape tasks definition expression proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c
   LIBRARIES Threads::Threads PkgConfig::ZSTD)
 set_source_files_properties(version.c PROPERTIES COMPILE_DEFINITIONS

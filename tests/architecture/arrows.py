@@ -79,7 +79,7 @@ ARROWS = {
              "workflow/expression"], ["sodium"]),
     "programs/common/tls": (["proto", "runtime"], ["gnutls", "sodium"]),
     MONITOR: (["proto", "runtime", SHELL], ["microhttpd"]),
-    "programs/cli": (["proto", "wire", "client", SHELL, EXEC, "workflow/time",
+    "programs/cli": (["proto", "runtime", "wire", "client", SHELL, EXEC, "workflow/time",
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", "workflow/shape", ADMIN, AUTHORING], ["sodium", "zstd"]),
     "programs/connect": (["proto", "runtime", "client", SHELL, EXEC, "workflow/expression",

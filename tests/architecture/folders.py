@@ -21,7 +21,7 @@ ORDER = {
     "node/replica": "base membership io sessions consensus maintenance requests remote admin .",
     "node": "storage daemon offline .",
     "client": "core lib worker .",
-    "programs/cli": "workflow definition admin .",
+    "programs/cli": "workflow definition types admin .",
     "programs/connect": "call route http openapi mail model .",
     "programs/kafka": "config records .",
     "programs/sql": "database steps copy outbox .",

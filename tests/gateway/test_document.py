@@ -19,6 +19,7 @@ COMMANDS = {
     'def delete': ['deleteDefinitionVersion'],
     'def show': ['getDefinition', 'getDefinitionVersion'], 'def lint': ['lintDefinition'],
     'def test': ['testDefinition'], 'def graph': ['graphDefinition'],
+    'def types': LOCAL,
     'def diff': ['diffDefinitions'], 'def schema': ['getDefinitionSchema'],
     'expr': ['evaluateExpression'], 'wf start': ['startWorkflow'], 'wf show': ['getWorkflow'],
     'wf why': ['explainWorkflow'], 'wf result': ['getWorkflowResult'], 'wf ls': ['listWorkflows'],

@@ -13,9 +13,9 @@ struct definition;
 MUST_USE enum pawl_error data_flow_infer(const struct definition *definition, struct arena *arena,
                                          const struct data_flow **flow_out);
 
-/* Each appends one self-contained schema as a value; `{}` means unknown. Also for tests. */
+/* Each appends one self-contained schema as a value; `{}` means unknown. */
 void data_flow_output_schema(const struct data_flow *flow, struct buffer *out);
-/* Covers the arguments of all calls and compensations of the step type. Also for tests. */
+/* Covers the arguments of all calls and compensations of the step type. */
 void data_flow_arguments_schema(const struct data_flow *flow, struct bytes step_type,
                                 struct buffer *out);
 

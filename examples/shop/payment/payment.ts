@@ -1,19 +1,15 @@
 // The shop's payment service.
-import { type Step, StepError, Worker } from 'pawl-sdk';
+import { StepError, Worker } from 'pawl-sdk';
 
-interface Charge {
-  orderId: string;
-  card: string;
-  amount: number;
-}
+import { type Payment, PAYMENT_CHARGE, PAYMENT_REFUND } from './order_types.js';
 
 // A step can arrive twice, so payments are stored by their idempotency key.
-const payments = new Map<string, { paymentId: string }>();
+const payments = new Map<string, Payment>();
 const refunded = new Set<string>();
 
 const worker = new Worker();
 
-worker.step('payment.charge', ({ input, attempt, idempotencyKey }: Step<Charge>) => {
+worker.step(PAYMENT_CHARGE, ({ input, attempt, idempotencyKey }) => {
   if (input.card === 'declined') {
     throw new StepError('the bank declined the card', {
       type: 'https://example.com/errors/card-declined',
@@ -26,14 +22,16 @@ worker.step('payment.charge', ({ input, attempt, idempotencyKey }: Step<Charge>)
     const title = 'Bank unavailable';
     throw new StepError('the bank did not answer', { type: 'communication', status: 503, title });
   }
-  if (!payments.has(idempotencyKey)) {
-    payments.set(idempotencyKey, { paymentId: `payment-${payments.size + 1}` });
+  let payment = payments.get(idempotencyKey);
+  if (!payment) {
+    payment = { paymentId: `payment-${payments.size + 1}` };
+    payments.set(idempotencyKey, payment);
     console.log(`charged ${input.amount} for ${input.orderId}`);
   }
-  return payments.get(idempotencyKey);
+  return payment;
 });
 
-worker.step('payment.refund', ({ input }: Step<{ orderId: string; paymentId: string }>) => {
+worker.step(PAYMENT_REFUND, ({ input }) => {
   if (refunded.has(input.paymentId)) return;
   refunded.add(input.paymentId);
   console.log(`refunded ${input.paymentId} for ${input.orderId}`);

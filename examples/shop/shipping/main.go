@@ -13,23 +13,14 @@ import (
 	"pawl.example/pawl"
 )
 
-type parcel struct {
-	OrderID string `json:"orderId"`
-	Address string `json:"address"`
-}
-
-type booking struct {
-	TrackingID string `json:"trackingId"`
-}
-
 type carrier struct {
 	mu       sync.Mutex
-	bookings map[string]booking // by idempotency key, because a step can arrive twice
+	bookings map[string]Booking // by idempotency key, because a step can arrive twice
 }
 
-func (c *carrier) book(_ context.Context, step pawl.Step[parcel]) (booking, error) {
+func (c *carrier) book(_ context.Context, step pawl.Step[Parcel]) (Booking, error) {
 	if step.Input.Address == "nowhere" {
-		return booking{}, &pawl.StepError{
+		return Booking{}, &pawl.StepError{
 			Type: "https://example.com/errors/undeliverable", Status: 422,
 			Title: "Undeliverable address", NonRetryable: true,
 		}
@@ -38,7 +29,7 @@ func (c *carrier) book(_ context.Context, step pawl.Step[parcel]) (booking, erro
 	defer c.mu.Unlock()
 	booked, exists := c.bookings[step.IdempotencyKey]
 	if !exists {
-		booked = booking{TrackingID: fmt.Sprintf("parcel-%d", len(c.bookings)+1)}
+		booked = Booking{TrackingID: fmt.Sprintf("parcel-%d", len(c.bookings)+1)}
 		c.bookings[step.IdempotencyKey] = booked
 		fmt.Printf("shipped %s to %s\n", step.Input.OrderID, step.Input.Address)
 	}
@@ -49,7 +40,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	worker := pawl.NewWorker(pawl.WorkerOptions{})
-	pawl.Handle(worker, "shipping.book", (&carrier{bookings: map[string]booking{}}).book)
+	ShippingBookStep.Handle(worker, (&carrier{bookings: map[string]Booking{}}).book)
 	if err := worker.Run(ctx); err != nil {
 		log.Fatal(err)
 	}

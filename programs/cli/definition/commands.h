@@ -13,6 +13,7 @@ enum exit_code trial_run(const struct arguments *arguments);
 enum exit_code chart_run(const struct arguments *arguments);
 enum exit_code difference_run(const struct arguments *arguments);
 enum exit_code schema_run(const struct arguments *arguments);
+enum exit_code types_run(const struct arguments *arguments);
 enum exit_code lint_run(const struct arguments *arguments);
 enum exit_code expression_run(const struct arguments *arguments);
 

@@ -3,6 +3,8 @@
  * All that was found is one value first: a list of {file, scenario, failures[]}, where a file that
  * cannot be played has no scenario. Text, JSON and JUnit's XML say the same of it.
  */
+#include "programs/cli/definition/trial.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -258,6 +260,27 @@ static void results_print(struct bytes results, const struct report *report)
     }
     printf("%u scenario%s, %u failed\n", report->count, report->count == 1 ? "" : "s",
            report->failed_count);
+}
+
+enum pawl_error trial_visit(const struct arguments *arguments, const char *path,
+                            trial_visitor visit, void *user, bool *is_valid_out)
+{
+    struct trial trial = {.arguments = arguments, .path = path};
+    struct report report = {.count = 0};
+    struct bytes failure;
+    enum pawl_error error = PAWL_OK;
+    *is_valid_out = trial_open(&trial, &report);
+    if (*is_valid_out)
+        error = visit(user, path_beside(&trial, trial.scenarios.definition), &trial.scenarios);
+    struct elements failures =
+        elements_of(value_map_part(buffer_bytes(&report.results), BYTES_LITERAL("failures")));
+    while (element_next(&failures, &failure)) {
+        failure_print(stderr, failure);
+        fputc('\n', stderr);
+    }
+    buffer_done(&report.results);
+    trial_close(&trial);
+    return error;
 }
 
 /* ---- JUnit's XML ---- */

@@ -21,6 +21,7 @@ import { type BaseConnectionOptions, resolveConnection, segment } from './connec
 import { invalid, PawlError, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import type { Platform } from './platform.js';
+import type { Definition, Fixed } from './typed.js';
 import type { Schemas } from './types.js';
 import { type EventOptions, WorkflowHandle } from './workflow.js';
 
@@ -50,6 +51,10 @@ export interface StartOptions
   traceparent?: string | undefined;
 }
 
+/** The options for a typed `Definition`. They need an input unless it can be null. */
+export type TypedStartOptions<Input> = Omit<StartOptions, 'input'> &
+  (null extends Input ? { input?: Input } : { input: Input });
+
 /** The methods of a client in any runtime. */
 export class BaseClient {
   readonly #caller: Caller;
@@ -72,20 +77,38 @@ export class BaseClient {
     return this.#caller.call(DEPLOY, 'definitions', { ...options, yaml: source });
   }
 
+  /** Starts a workflow with the input and output types of its definition. */
+  start<Input, Output>(
+    definition: Definition<Input, Output>,
+    options: TypedStartOptions<Fixed<Input>>,
+  ): Promise<WorkflowHandle<Output>>;
   /**
    * Starts a workflow. The promise resolves once the start is durable. The run may have failed
    * already, so check the handle's `status`.
    */
-  async start<Output = unknown>(
+  start<Output = unknown>(
     definition: string,
+    options?: StartOptions,
+  ): Promise<WorkflowHandle<Output>>;
+  async start<Output>(
+    definition: string | Definition<unknown, Output>,
     options: StartOptions = {},
   ): Promise<WorkflowHandle<Output>> {
     const started = await this.#start(definition, options, 0);
     return new WorkflowHandle(this.#caller, started.workflowId, started.run, started);
   }
 
+  /** Executes a workflow with the input and output types of its definition. */
+  execute<Input, Output>(
+    definition: Definition<Input, Output>,
+    options: TypedStartOptions<Fixed<Input>>,
+  ): Promise<Output>;
   /** Starts a workflow and waits for its output, in one request if it finishes soon. */
-  async execute<Output = unknown>(definition: string, options: StartOptions = {}): Promise<Output> {
+  execute<Output = unknown>(definition: string, options?: StartOptions): Promise<Output>;
+  async execute<Output>(
+    definition: string | Definition<unknown, Output>,
+    options: StartOptions = {},
+  ): Promise<Output> {
     const { workflowId, run, status, output } = await this.#start(definition, options, WAIT_S);
     if (status === 'completed') return output as Output;
     try {
@@ -204,12 +227,13 @@ export class BaseClient {
   }
 
   #start(
-    definition: string,
+    definition: string | Definition<unknown, unknown>,
     options: StartOptions,
     waitS: number,
   ): Promise<Schemas['StartedWorkflow']> {
     const { signal, idempotencyKey, traceparent, id, ...members } = options;
-    const body = { definition, workflowId: id, ...members };
+    const name = typeof definition === 'object' ? definition?.name : definition;
+    const body = { definition: name, workflowId: id, ...members };
     const call = { signal, idempotencyKey, traceparent, body, waitS };
     return this.#caller.call(waitS ? EXECUTE : START, 'workflows', call);
   }

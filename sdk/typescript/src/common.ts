@@ -7,10 +7,11 @@ export type {
   RequestOptions,
   WriteOptions,
 } from './caller.js';
-export type { StartOptions } from './client.js';
+export type { StartOptions, TypedStartOptions } from './client.js';
 export { type Outcome, PawlError, type Problem, WorkflowFailedError } from './errors.js';
 export type { Feed, FeedOptions } from './feed.js';
 export { parse as parseJson, stringify as stringifyJson } from './json.js';
 export type { TokenFunction } from './token.js';
+export type { Definition, StepType } from './typed.js';
 export type { Schemas } from './types.js';
 export type { EventOptions, ResultOptions, WorkflowHandle } from './workflow.js';

@@ -73,7 +73,7 @@ OTHERS = {'cluster prepare', 'sql serve', 'sql schema',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
-          'health', 'sso', 'stats', 'traces', 'kafka', 'hooks'}
+          'def types', 'health', 'sso', 'stats', 'traces', 'kafka', 'hooks'}
 
 
 def _create(test, name, *words, namespace):

@@ -80,6 +80,7 @@ def _definitions_and_workflows(story):
     hold = os.path.join(SUPPORT, 'hold.yaml')
     story(f'def lint {hold}')
     story(f'def test {os.path.join(ORDER, "order.test.yaml")}', 'ok .*shipped')
+    story(f'def types {hold} --lang python --out -', 'PAYMENT_CHARGE')
     story(f'def graph {hold}', 'charge')
     story('def schema', 'json-schema.org')
     story(f'def diff {hold} {_newer(story.test, hold)}', 'are identical')

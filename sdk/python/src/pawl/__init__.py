@@ -9,6 +9,7 @@ from pawl._errors import FeedGap, PawlError, StepCancelled, StepError, WorkflowF
 from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
 from pawl._step import Step
+from pawl._typed import Definition, StepType
 from pawl._worker import Worker
 
 __version__ = "0.3.0"
@@ -18,12 +19,14 @@ __all__ = [
     "AsyncWorkflow",
     "Call",
     "Client",
+    "Definition",
     "EventFeed",
     "FeedGap",
     "PawlError",
     "Step",
     "StepCancelled",
     "StepError",
+    "StepType",
     "Worker",
     "Workflow",
     "WorkflowFailed",

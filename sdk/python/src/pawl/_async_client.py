@@ -11,7 +11,7 @@ import time
 import urllib.parse
 import uuid
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
-from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, Self, TypedDict, TypeVar, Unpack, overload
 
 import httpx
 
@@ -23,7 +23,15 @@ from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._transport import AsyncTransport
+from pawl._typed import Definition, Input, name_of, types_of
 from pawl._values import convert, encode
+
+if TYPE_CHECKING:
+    import typing_extensions
+
+    _Output = typing_extensions.TypeVar("_Output", default=Any)
+else:
+    _Output = TypeVar("_Output")
 
 _T = TypeVar("_T")
 _Middleware = TypeVar("_Middleware", bound=Middleware[Call])
@@ -140,9 +148,19 @@ class AsyncClient:
         )
         return answer
 
+    @overload
+    async def start(
+        self, definition: str, input: Any = None, **options: Unpack[_StartOptions]
+    ) -> "AsyncWorkflow": ...
+
+    @overload
+    async def start(
+        self, definition: Definition[Input, _T], input: Input, **options: Unpack[_StartOptions]
+    ) -> "AsyncWorkflow[_T]": ...
+
     async def start(
         self,
-        definition: str,
+        definition: str | Definition[Any, Any],
         input: Any = None,
         *,
         id: str | None = None,
@@ -167,6 +185,7 @@ class AsyncClient:
         )
         workflow = AsyncWorkflow(self, answer["workflowId"], answer["run"], answer["existing"])
         workflow.status, workflow.error = answer["status"], answer.get("error")
+        workflow._output_type = types_of(definition)[1]
         return workflow
 
     @overload
@@ -181,9 +200,15 @@ class AsyncClient:
         **options: Unpack[_StartOptions],
     ) -> _T: ...
 
+    @overload
     async def execute(
-        self, definition: str, input: Any = None, *, type: Any = Any, timeout: float | None = None,
+        self, definition: Definition[Input, _T], input: Input, *, timeout: float | None = None,
         **options: Unpack[_StartOptions],
+    ) -> _T: ...
+
+    async def execute(
+        self, definition: str | Definition[Any, Any], input: Any = None, *, type: Any = Any,
+        timeout: float | None = None, **options: Unpack[_StartOptions],
     ) -> Any:
         """Start a workflow and wait for its output, in one request if it finishes soon.
 
@@ -191,6 +216,7 @@ class AsyncClient:
         the workflow continues. An error after the start has the outcome `"accepted"`.
         """
         deadline = _deadline(timeout)
+        type = types_of(definition)[1] if type is Any else type
         wait = _WAIT if timeout is None else int(min(max(timeout, 0), _WAIT))
         answer = await self._start("execute", wait, definition, input, **options)
         if answer["status"] == "completed" and "output" in answer:
@@ -320,15 +346,16 @@ class AsyncClient:
                                    wait=wait, idempotency_key=idempotency_key)
 
     async def _start(
-        self, operation: str, wait: int, definition: str, input: Any, *, id: str | None = None,
-        version: str | None = None, attributes: Mapping[str, Any] | None = None,
+        self, operation: str, wait: int, definition: str | Definition[Any, Any], input: Any, *,
+        id: str | None = None, version: str | None = None,
+        attributes: Mapping[str, Any] | None = None,
         priority: int | None = None, on_conflict: str | None = None, on_reuse: str | None = None,
         traceparent: str | None = None, idempotency_key: str | None = None,
     ) -> Any:
         body = _given(
-            definition=definition, input=input, workflowId=id, version=version, priority=priority,
-            attributes=dict(attributes) if attributes else None, onConflict=on_conflict,
-            onReuse=on_reuse,
+            definition=name_of(definition), input=input, workflowId=id, version=version,
+            priority=priority, attributes=dict(attributes) if attributes else None,
+            onConflict=on_conflict, onReuse=on_reuse,
         )
         return await self._request(
             operation, "POST", "workflows", body, headers=_given(traceparent=traceparent),
@@ -395,7 +422,7 @@ class AsyncClient:
             query["after"] = page["next"]
 
 
-class AsyncWorkflow:
+class AsyncWorkflow(Generic[_Output]):
     """A handle for one `run` of a workflow, or for its newest run if `run` is None.
 
     `status`, `error` and `existing` are the answer to `start`: the run's status at that time, its
@@ -412,6 +439,7 @@ class AsyncWorkflow:
         self.status: api.WorkflowStatus | None = None
         self.error: api.WorkflowError | None = None
         self._client = client
+        self._output_type: Any = Any
         self._path = f"runs/{segment(run)}" if run else f"workflows/{segment(id)}"
 
     def __repr__(self) -> str:
@@ -420,7 +448,7 @@ class AsyncWorkflow:
     @overload
     async def result(
         self, *, timeout: float | None = None, wait_through_incidents: bool = False
-    ) -> Any: ...
+    ) -> _Output: ...
 
     @overload
     async def result(
@@ -437,7 +465,7 @@ class AsyncWorkflow:
         workflow. An outage does not end the wait.
         """
         output = await self._wait(_deadline(timeout), timeout, wait_through_incidents)
-        return convert(output, type, "output")
+        return convert(output, self._output_type if type is Any else type, "output")
 
     async def _wait(self, deadline: float, timeout: float | None, is_patient: bool) -> Any:
         path, query = self._path, {"waitThroughIncidents": is_patient or None}

@@ -10,7 +10,7 @@ import time
 import urllib.parse
 import uuid
 from collections.abc import Iterator, Callable, Iterable, Mapping, Sequence
-from typing import Any, Literal, Self, TypedDict, TypeVar, Unpack, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, Self, TypedDict, TypeVar, Unpack, overload
 
 import httpx
 
@@ -22,7 +22,15 @@ from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._transport import Transport
+from pawl._typed import Definition, Input, name_of, types_of
 from pawl._values import convert, encode
+
+if TYPE_CHECKING:
+    import typing_extensions
+
+    _Output = typing_extensions.TypeVar("_Output", default=Any)
+else:
+    _Output = TypeVar("_Output")
 
 _T = TypeVar("_T")
 _Middleware = TypeVar("_Middleware", bound=Middleware[Call])
@@ -139,9 +147,19 @@ class Client:
         )
         return answer
 
+    @overload
+    def start(
+        self, definition: str, input: Any = None, **options: Unpack[_StartOptions]
+    ) -> "Workflow": ...
+
+    @overload
+    def start(
+        self, definition: Definition[Input, _T], input: Input, **options: Unpack[_StartOptions]
+    ) -> "Workflow[_T]": ...
+
     def start(
         self,
-        definition: str,
+        definition: str | Definition[Any, Any],
         input: Any = None,
         *,
         id: str | None = None,
@@ -166,6 +184,7 @@ class Client:
         )
         workflow = Workflow(self, answer["workflowId"], answer["run"], answer["existing"])
         workflow.status, workflow.error = answer["status"], answer.get("error")
+        workflow._output_type = types_of(definition)[1]
         return workflow
 
     @overload
@@ -180,9 +199,15 @@ class Client:
         **options: Unpack[_StartOptions],
     ) -> _T: ...
 
+    @overload
     def execute(
-        self, definition: str, input: Any = None, *, type: Any = Any, timeout: float | None = None,
+        self, definition: Definition[Input, _T], input: Input, *, timeout: float | None = None,
         **options: Unpack[_StartOptions],
+    ) -> _T: ...
+
+    def execute(
+        self, definition: str | Definition[Any, Any], input: Any = None, *, type: Any = Any,
+        timeout: float | None = None, **options: Unpack[_StartOptions],
     ) -> Any:
         """Start a workflow and wait for its output, in one request if it finishes soon.
 
@@ -190,6 +215,7 @@ class Client:
         the workflow continues. An error after the start has the outcome `"accepted"`.
         """
         deadline = _deadline(timeout)
+        type = types_of(definition)[1] if type is Any else type
         wait = _WAIT if timeout is None else int(min(max(timeout, 0), _WAIT))
         answer = self._start("execute", wait, definition, input, **options)
         if answer["status"] == "completed" and "output" in answer:
@@ -316,15 +342,16 @@ class Client:
                                    wait=wait, idempotency_key=idempotency_key)
 
     def _start(
-        self, operation: str, wait: int, definition: str, input: Any, *, id: str | None = None,
-        version: str | None = None, attributes: Mapping[str, Any] | None = None,
+        self, operation: str, wait: int, definition: str | Definition[Any, Any], input: Any, *,
+        id: str | None = None, version: str | None = None,
+        attributes: Mapping[str, Any] | None = None,
         priority: int | None = None, on_conflict: str | None = None, on_reuse: str | None = None,
         traceparent: str | None = None, idempotency_key: str | None = None,
     ) -> Any:
         body = _given(
-            definition=definition, input=input, workflowId=id, version=version, priority=priority,
-            attributes=dict(attributes) if attributes else None, onConflict=on_conflict,
-            onReuse=on_reuse,
+            definition=name_of(definition), input=input, workflowId=id, version=version,
+            priority=priority, attributes=dict(attributes) if attributes else None,
+            onConflict=on_conflict, onReuse=on_reuse,
         )
         return self._request(
             operation, "POST", "workflows", body, headers=_given(traceparent=traceparent),
@@ -391,7 +418,7 @@ class Client:
             query["after"] = page["next"]
 
 
-class Workflow:
+class Workflow(Generic[_Output]):
     """A handle for one `run` of a workflow, or for its newest run if `run` is None.
 
     `status`, `error` and `existing` are the answer to `start`: the run's status at that time, its
@@ -408,6 +435,7 @@ class Workflow:
         self.status: api.WorkflowStatus | None = None
         self.error: api.WorkflowError | None = None
         self._client = client
+        self._output_type: Any = Any
         self._path = f"runs/{segment(run)}" if run else f"workflows/{segment(id)}"
 
     def __repr__(self) -> str:
@@ -416,7 +444,7 @@ class Workflow:
     @overload
     def result(
         self, *, timeout: float | None = None, wait_through_incidents: bool = False
-    ) -> Any: ...
+    ) -> _Output: ...
 
     @overload
     def result(
@@ -433,7 +461,7 @@ class Workflow:
         workflow. An outage does not end the wait.
         """
         output = self._wait(_deadline(timeout), timeout, wait_through_incidents)
-        return convert(output, type, "output")
+        return convert(output, self._output_type if type is Any else type, "output")
 
     def _wait(self, deadline: float, timeout: float | None, is_patient: bool) -> Any:
         path, query = self._path, {"waitThroughIncidents": is_patient or None}

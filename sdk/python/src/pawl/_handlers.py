@@ -37,9 +37,10 @@ def _input_type(function: Callable[..., Any]) -> Any:
 
 
 class Handler:
-    def __init__(self, function: Callable[[Step[Any]], Any]) -> None:
+    def __init__(self, function: Callable[[Step[Any]], Any], input_type: Any = Any) -> None:
         self.function = function
-        self.input_type = _input_type(function)
+        annotated = _input_type(function)
+        self.input_type = input_type if annotated is Any else annotated
         self.is_async = any(
             inspect.iscoroutinefunction(candidate)
             for candidate in (function, inspect.unwrap(function), type(function).__call__)

@@ -11,7 +11,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
-from typing import Any, Literal, Self, TypeVar
+from typing import Any, Literal, Self, TypeVar, overload
 
 import httpx
 
@@ -23,6 +23,7 @@ from pawl._middleware import Middleware, check
 from pawl._session import Session
 from pawl._step import Step
 from pawl._token import identity_of
+from pawl._typed import Input, Output, Registration, StepType, name_of, types_of
 
 Function = TypeVar("Function", bound=Callable[[Step[Any]], Any])
 _Middleware = TypeVar("_Middleware", bound=Middleware[Step[Any]])
@@ -254,20 +255,27 @@ class Worker:
         self._middleware.append(middleware)
         return middleware
 
-    def step(self, type: str) -> Callable[[Function], Function]:
+    @overload
+    def step(self, type: str) -> Callable[[Function], Function]: ...
+
+    @overload
+    def step(self, type: StepType[Input, Output]) -> Registration[Input, Output]: ...
+
+    def step(self, type: str | StepType[Any, Any]) -> Any:
         """Return a decorator that registers the handler of a step type and leaves it unchanged.
 
         A `def` handler runs on a thread, and an `async def` handler on an event loop.
         """
-        if not isinstance(type, str) or not type:
+        name, input_type = name_of(type), types_of(type)[0]
+        if not isinstance(type, str | StepType) or not name:
             raise TypeError('name the step type, as in @worker.step("payment.charge")')
 
         def register(function: Function) -> Function:
             if self._is_running():
-                raise RuntimeError(f"cannot add the step type {type!r} to a running worker")
-            if type in self._handlers:
-                raise ValueError(f"the step type {type!r} already has a handler")
-            self._handlers[type] = Handler(function)
+                raise RuntimeError(f"cannot add the step type {name!r} to a running worker")
+            if name in self._handlers:
+                raise ValueError(f"the step type {name!r} already has a handler")
+            self._handlers[name] = Handler(function, input_type)
             return function
 
         return register

@@ -6,6 +6,7 @@ import { resolveConnection } from '../connection.js';
 import { invalid } from '../errors.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
+import type { Fixed, StepType } from '../typed.js';
 import { Runner, type RunnerOptions } from './runner.js';
 import {
   type Handler,
@@ -72,6 +73,11 @@ export class Worker {
     return this;
   }
 
+  /** Registers a handler that must fit the types of its step type, and returns it. */
+  step<Input, Output>(
+    type: StepType<Input, Output>,
+    handler: WorkerHandler<Fixed<Input>, Fixed<Output>>,
+  ): Handler<Input, Output>;
   /**
    * Registers the handler of a step type and returns it. Its input is not checked. The result
    * accepts any `Step`; if the handler needs a `WorkerStep`, call it with one from `makeStep`.
@@ -87,10 +93,11 @@ export class Worker {
     handler: WorkerHandler<Input, Output>,
   ): Handler<Input, Output>;
   step(
-    type: string,
+    stepType: string | StepType<unknown, unknown>,
     first: WorkerHandler | Schema<unknown>,
     second?: WorkerHandler,
   ): WorkerHandler {
+    const type = typeof stepType === 'object' ? stepType.type : stepType;
     const handler = second ?? first;
     if (typeof handler !== 'function') throw invalid(`the handler of ${type} is not a function`);
     if (this.#runner) throw invalid('register all handlers before the worker runs');

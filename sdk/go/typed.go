@@ -1,0 +1,91 @@
+package pawl
+
+import (
+	"context"
+	"encoding/json"
+
+	"pawl.example/pawl/api"
+)
+
+// Definition is a definition with the types of its input and output. "pawl def types" generates
+// these handles.
+type Definition[Input, Output any] struct{ Name string }
+
+// Start is [Client.Start] with this definition and input. The other members of r are its options.
+func (d Definition[Input, Output]) Start(
+	ctx context.Context, c *Client, input Input, r api.StartRequest, opts ...CallOption,
+) (*Workflow, error) {
+	r.Definition, r.Input = d.Name, input
+	return c.Start(ctx, r, opts...)
+}
+
+// Execute is [Execute] with this definition and input. The other members of r are its options.
+func (d Definition[Input, Output]) Execute(
+	ctx context.Context, c *Client, input Input, r api.StartRequest, opts ...CallOption,
+) (Output, error) {
+	r.Definition, r.Input = d.Name, input
+	return Execute[Output](ctx, c, r, opts...)
+}
+
+// Result is [Result] for a workflow of this definition.
+func (d Definition[Input, Output]) Result(ctx context.Context, w *Workflow) (Output, error) {
+	return Result[Output](ctx, w)
+}
+
+// StepType is a step type with the types of its arguments and result. "pawl def types" generates
+// these handles.
+type StepType[Input, Output any] struct{ Name string }
+
+// Handle is [Handle] for this step type.
+func (t StepType[Input, Output]) Handle(
+	w *Worker, handler func(context.Context, Step[Input]) (Output, error),
+) {
+	Handle(w, t.Name, handler)
+}
+
+// Nullable is a field that can be absent, null or a value. Its zero value is absent. It is a map
+// because "omitempty" never omits a struct.
+type Nullable[T any] map[bool]T
+
+// Null returns a [Nullable] that is null.
+func Null[T any]() Nullable[T] {
+	var zero T
+	return Nullable[T]{false: zero}
+}
+
+// NullableOf returns a [Nullable] with a value.
+func NullableOf[T any](value T) Nullable[T] { return Nullable[T]{true: value} }
+
+// Get returns the value, and false if the field is absent or null.
+func (n Nullable[T]) Get() (T, bool) {
+	value, ok := n[true]
+	return value, ok
+}
+
+// IsNull reports whether the field is present and null.
+func (n Nullable[T]) IsNull() bool {
+	_, isNull := n[false]
+	return isNull
+}
+
+// MarshalJSON implements [json.Marshaler].
+func (n Nullable[T]) MarshalJSON() ([]byte, error) {
+	if value, ok := n.Get(); ok {
+		return encode(value)
+	}
+	return []byte("null"), nil
+}
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (n *Nullable[T]) UnmarshalJSON(data []byte) error {
+	var value *T
+	if err := json.Unmarshal(data, &value); err != nil {
+		return err
+	}
+	if value == nil {
+		*n = Null[T]()
+	} else {
+		*n = NullableOf(*value)
+	}
+	return nil
+}

@@ -1,0 +1,48 @@
+"""Typed handles of definitions and step types, which `pawl def types` generates."""
+
+import typing
+from collections.abc import Callable, Coroutine
+from dataclasses import dataclass
+from typing import Any, Generic, Protocol, TypeVar, overload
+
+from pawl._step import Step
+
+Input = TypeVar("Input")
+Output = TypeVar("Output")
+
+
+@dataclass
+class Definition(Generic[Input, Output]):
+    """A definition with its input and output types: `Definition[Order, Receipt]("order")`."""
+
+    name: str
+
+
+@dataclass
+class StepType(Generic[Input, Output]):
+    """A step type with the types of its arguments and result."""
+
+    name: str
+
+
+class Registration(Protocol[Input, Output]):
+    """The decorator for the handler of a StepType."""
+
+    @overload
+    def __call__(
+        self, handler: Callable[[Step[Input]], Coroutine[Any, Any, Output]], /
+    ) -> Callable[[Step[Input]], Coroutine[Any, Any, Output]]: ...
+
+    @overload
+    def __call__(
+        self, handler: Callable[[Step[Input]], Output], /
+    ) -> Callable[[Step[Input]], Output]: ...
+
+
+def name_of(handle: str | Definition[Any, Any] | StepType[Any, Any]) -> str:
+    return handle.name if isinstance(handle, Definition | StepType) else handle
+
+
+def types_of(handle: object) -> tuple[Any, ...]:
+    """Return the input and output type of a handle, or Any for a plain name."""
+    return typing.get_args(getattr(handle, "__orig_class__", None)) or (Any, Any)

@@ -1,0 +1,18 @@
+/** Typed handles of definitions and step types, which `pawl def types` generates. */
+
+/** A definition with the types of its input and output. */
+export interface Definition<Input, Output> {
+  readonly name: string;
+  /** Carries the types, and is absent at run time. */
+  readonly '~types'?: { readonly input: Input; readonly output: Output };
+}
+
+/** A step type with the types of its arguments and result. */
+export interface StepType<Input, Output> {
+  readonly type: string;
+  /** Carries the types, and is absent at run time. */
+  readonly '~types'?: { readonly input: Input; readonly output: Output };
+}
+
+/** Makes the handle alone decide a type argument. `NoInfer` would need TypeScript 5.4. */
+export type Fixed<Type> = [Type][Type extends unknown ? 0 : never];
