@@ -160,6 +160,10 @@ services:
     <<: *shop
     command: [./shipping]
 
+  shop-notification:
+    <<: *shop
+    command: [java, -XX:-UsePerfData, -jar, notification.jar]
+
 volumes:
   secrets:
   gateway-secrets:

@@ -4,9 +4,17 @@ steps:
   inventory.reserve: { output: { reservationId: r-1 } }
   payment.charge: { output: { paymentId: p-1 } }
   shipping.book: { output: { trackingId: t-1 } }
+  notification.send: { output: { messageId: m-1 } }
 scenarios:
   a small order needs no approval:
     input: &order { orderId: o-1, sku: lamp, quantity: 1, total: 40, card: visa, address: home }
+    expect:
+      output: { status: shipped, trackingId: t-1 }
+
+  a failed notification does not cancel the order:
+    input: *order
+    steps:
+      notification.send: { error: { type: communication } }
     expect:
       output: { status: shipped, trackingId: t-1 }
 

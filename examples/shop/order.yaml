@@ -128,6 +128,14 @@ do:
             with:
               orderId: ${ $workflow.input.orderId }
               address: ${ $workflow.input.address }
+        - notify:
+            try:
+              - send:
+                  call: notification.send
+                  timeout: { after: PT10M }
+                  with: { orderId: '${ $workflow.input.orderId }', tracking: '${ .trackingId }' }
+            catch: {} # A lost message must not cancel an order that has shipped.
+            output: { as: '${ { trackingId: $input.trackingId } }' }
         - shipped:
             set: { status: shipped, trackingId: '${ .trackingId }' }
       catch:

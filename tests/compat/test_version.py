@@ -17,6 +17,15 @@ STAMPED = (
     'sdk/go/version.go',
     'sdk/go/pawlotel/go.mod',
     'sdk/python/src/pawl/__init__.py',
+    'sdk/java/core/src/main/java/example/pawl/internal/Version.java',
+    'sdk/java/pom.xml',
+    'sdk/java/core/pom.xml',
+    'sdk/java/test/pom.xml',
+    'sdk/java/spring-boot-starter/pom.xml',
+    'tests/sdk/drivers/java/pom.xml',
+    'tests/bench/sdk/java/pom.xml',
+    'examples/shop/notification/pom.xml',
+    'docs/guides/java.md',
     'packaging/helm/pawl/Chart.yaml',
 )
 

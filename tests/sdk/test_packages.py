@@ -1,4 +1,4 @@
-"""The TypeScript and Go SDKs install outside the checkout, and their guides' examples work."""
+"""The TypeScript, Go and Java SDKs install outside the checkout, and their guides work."""
 import contextlib
 import http.client
 import json
@@ -22,6 +22,15 @@ const web = { fetch, URL, AbortController, TextEncoder, TextDecoder, performance
 require('node:vm').runInNewContext(require('node:fs').readFileSync('edge.js', 'utf8'), web);
 web.edge.greet(process.env.PAWL_URL, process.env.PAWL_TOKEN, 'Ada').then(console.log);
 '''
+# An empty local repository, whose only source is what scripts/build-java --check has downloaded.
+MAVEN_SETTINGS = '''<settings><localRepository>{}</localRepository><mirrors><mirror>
+<id>cache</id><mirrorOf>*</mirrorOf><url>file://{}/.m2/repository</url>
+</mirror></mirrors></settings>'''
+PLAIN_TEST = '''package demo;
+class PlainTest {
+  @org.junit.jupiter.api.Test
+  void greets() { org.junit.jupiter.api.Assertions.assertEquals("hello Lin", Plain.greet("Lin")); }
+}'''
 pytestmark = pytest.mark.slow
 
 
@@ -188,3 +197,26 @@ def test_go(test, dev):
     assert run(test, project, 'go', 'test', '-v', './worker').count('--- PASS') == 2
     address = test.unused_address()
     use_service(test, [project / 'bin/service', '-listen', address], address, 'workflowId Lin')
+
+
+def test_java(test, dev):
+    settings = test.write('settings.xml',
+                          MAVEN_SETTINGS.format(test.path('m2'), os.environ['HOME']))
+    maven = ('mvn', '--batch-mode', '--no-transfer-progress', '--settings', settings)
+    quick_start = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+    test.environment['MAVEN_OPTS'] = quick_start
+    guide = pathlib.Path(ROOT, 'docs/guides/java.md').read_text()
+    run(test, test.directory, 'git', 'clone', f'file://{make_repository(test, "sdk/java")}', 'own')
+    run(test, test.path('own'), *maven, *re.search(r'^mvn (.*)', guide, re.M)[1].split())
+    shutil.rmtree(test.path('own'))
+
+    project = pathlib.Path(test.path('project'))
+    files = dict(re.findall(r'^```\w+\n(?://|#|<!--) (\S+)[^\n]*\n(.*?)^```$', guide, re.S | re.M))
+    files['src/test/java/demo/PlainTest.java'] = PLAIN_TEST
+    files['src/main/resources/workflows/hello.yaml'] = pathlib.Path(
+        ROOT, 'examples/hello/hello.yaml').read_text()
+    for path, text in files.items():
+        (project / path).parent.mkdir(parents=True, exist_ok=True)
+        (project / path).write_text(text)
+    output = run(test, project, *maven, f'-DargLine={quick_start}', 'test')
+    assert 'Tests run: 3, Failures: 0, Errors: 0, Skipped: 0' in output

@@ -37,6 +37,7 @@ def test_one_command_runs_the_shop(test):
         'shipped', 'shipped', 'shipped', 'Card declined', 'Undeliverable address']
     assert re.search(r'^order-2: .*order\.approval', output, re.M)
     assert re.search(r'^order-3: .*breaker', output, re.M)
+    assert effects(output, 'order-1')[-1] == 'notified'
     assert effects(output, 'order-4') == ['reserved', 'released']
     assert effects(output, 'order-5') == ['reserved', 'charged', 'refunded', 'released']
 

@@ -22,10 +22,14 @@ BUILD = {
     'go': ['go', 'build', '-buildvcs=false', '-o', 'main'],
 }
 # The shop's sources that use `orderId`, the options of `pawl def types`, and the build command.
+# The libraries of the Spring Boot service are inside its jar.
+JAVAC = ['sh', '-c', f'jar xf {SHOP}/notification/target/notification.jar BOOT-INF/lib && javac '
+         '-J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -cp "BOOT-INF/lib/*" -d out *.java']
 SERVICES = {
     'python': (['inventory.py', 'web.py'], [], BUILD['python']),
     'ts': (['payment/payment.ts'], [], BUILD['ts']),
     'go': (['shipping/main.go'], [], BUILD['go']),
+    'java': (['notification/src/main/java/shop/Notifications.java'], ['--package', 'shop'], JAVAC),
 }
 RUN = {'python': [sys.executable, 'main.py'], 'ts': ['node', 'main.js'], 'go': ['./main']}
 LINT = {
@@ -160,6 +164,22 @@ def test_any_text_compiles_and_keeps_its_json(project, language):
     assert json.loads(project.run(*RUN[language], stdin=sent)) == VALUE
 
 
+def test_any_text_keeps_its_json_in_java(project):
+    project.generate_odd('java')
+    project.write('Main.java', """class Main {
+      public static void main(String[] words) throws java.io.IOException {
+        var codec = example.pawl.Connection.fromEnvironment().codec();
+        Object value = codec.read(System.in.readAllBytes(), OddTypes.Everything.class);
+        System.out.writeBytes(codec.write(value));
+      }
+    }""")
+    project.run(*JAVAC)
+    echoed = project.run('java', '-cp', 'out:BOOT-INF/lib/*', 'Main',
+                         stdin=json.dumps(VALUE | {'unknown': 1}))
+    # Java omits an optional field that is null.
+    assert json.loads(echoed) == {name: VALUE[name] for name in VALUE.keys() - {'cleared'}}
+
+
 @pytest.mark.integration
 @pytest.mark.parametrize('language', LINT)
 def test_any_text_passes_formatters_and_linters(project, language):
@@ -197,8 +217,9 @@ def test_the_guide(test, project, language, wrong_result, wrong_input):
 
 
 def test_the_types_of_the_shop_are_current(test):
-    commands = re.findall(r'^pawl (def types .*)', (SHOP / 'README.md').read_text(), re.M)
-    assert len(commands) >= 3
+    commands = re.findall(r'^pawl (def types .*)',
+                          (SHOP / 'README.md').read_text().replace('\\\n', ''), re.M)
+    assert len(commands) == 4
     for command in commands:
         subprocess.run([test.pawl_path, *command.split(), '--check'], cwd=SHOP, check=True)
 

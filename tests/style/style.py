@@ -114,7 +114,7 @@ def tree_read(root):
     tree = {}
     for folder, folders, files in os.walk(root):
         folders[:] = [name for name in folders if name[0] != "."
-                      and name not in ("build", "dist", "node_modules", "__pycache__")]
+                      and name not in ("build", "dist", "node_modules", "target", "__pycache__")]
         for name in files:
             path = pathlib.Path(folder, name)
             if path.parent.parent.name == "corpus":

@@ -26,9 +26,11 @@ from harness import (
 from options import add_json, add_number, add_shared, given
 
 HERE = ROOT / 'tests' / 'bench' / 'sdk'
+JAVA_BENCH = HERE / 'java' / 'target' / 'bench.jar'
 PROGRAMS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'load.mjs'],
     'go': [ROOT / 'build' / 'sdk' / 'go-bench'],
+    'java': ['java', '-Xmx64m', '-XX:+ExitOnOutOfMemoryError', '-jar', JAVA_BENCH],
     'python': ['/usr/bin/python3', HERE / 'python_worker.py'],  # scripts/install gives it httpx
 }
 WARM_UP_SECONDS = 3  # as for Restate; JavaScript needs it

@@ -11,10 +11,14 @@ import types
 import ledger
 from cluster import ROOT, Failed, die_with_parent, wait_until
 
+# These options make a short-lived JVM start sooner. scripts/build-java writes the class archive.
+JAVA = ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-Xshare:auto',
+        '-Xlog:disable', f'-XX:SharedArchiveFile={ROOT}/build/sdk/java-driver.jsa']
 COMMANDS = {
     'python': [sys.executable, f'{ROOT}/tests/sdk/drivers/python/driver.py'],
     'typescript': ['node', f'{ROOT}/tests/sdk/drivers/typescript/driver.mjs'],
     'go': [f'{ROOT}/build/sdk/go-driver'],
+    'java': [*JAVA, '-jar', f'{ROOT}/tests/sdk/drivers/java/target/driver.jar'],
 }
 LANGUAGES = os.environ.get('PAWL_SDKS', ','.join(COMMANDS)).split(',')
 

@@ -1,0 +1,76 @@
+package example.pawl;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of the commands from cancel to fork. A command rejects those that it does not have.
+ */
+public final class ControlOptions extends Options<ControlOptions> {
+  public ControlOptions() {}
+
+  @Override
+  ControlOptions self() {
+    return this;
+  }
+
+  /** Sets the reason that the history records. */
+  public ControlOptions reason(@Nullable String value) {
+    return member("reason", value);
+  }
+
+  /** Names the user for whom the caller acts. */
+  public ControlOptions actor(@Nullable String value) {
+    return member("actor", value);
+  }
+
+  /** Reports the effect, and changes nothing. */
+  public ControlOptions dryRun(boolean value) {
+    return member("dryRun", value);
+  }
+
+  /** Applies the command only while the workflow is at this visit of a task. */
+  public ControlOptions visit(@Nullable String value) {
+    return member("visit", value);
+  }
+
+  /** Selects the task of retry, skip, set, move or fork. */
+  public ControlOptions task(@Nullable String value) {
+    return member("task", value);
+  }
+
+  /** Selects the incident of retry, skip or giveUp. */
+  public ControlOptions incident(long value) {
+    return member("incident", value);
+  }
+
+  /** Sets the input of set, move, migrate or fork. */
+  public ControlOptions input(@Nullable Object value) {
+    return payload("input", value);
+  }
+
+  /** Sets the output of skip. */
+  public ControlOptions output(@Nullable Object value) {
+    return payload("output", value);
+  }
+
+  /** Sets the variables of set. */
+  public ControlOptions variables(@Nullable Object value) {
+    return payload("variables", value);
+  }
+
+  /** Selects the version of migrate or fork. */
+  public ControlOptions version(@Nullable String value) {
+    return member("version", value);
+  }
+
+  /** Maps old tasks to new ones, for migrate or fork. */
+  public ControlOptions taskMap(Map<String, String> value) {
+    return member("taskMap", value);
+  }
+
+  /** Sets the ID of the fork. */
+  public ControlOptions workflowId(@Nullable String value) {
+    return member("workflowId", value);
+  }
+}

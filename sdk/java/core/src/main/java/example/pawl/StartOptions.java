@@ -1,0 +1,44 @@
+package example.pawl;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The options of a start. */
+public final class StartOptions extends Options<StartOptions> {
+  public StartOptions() {}
+
+  @Override
+  StartOptions self() {
+    return this;
+  }
+
+  /** Sets the ID. The default is a generated one. */
+  public StartOptions workflowId(@Nullable String value) {
+    return member("workflowId", value);
+  }
+
+  /** Selects a version of the definition. */
+  public StartOptions version(@Nullable String value) {
+    return member("version", value);
+  }
+
+  /** Handles an open run with the ID: "fail", "use-existing", "terminate" or "queue". */
+  public StartOptions onConflict(@Nullable String value) {
+    return member("onConflict", value);
+  }
+
+  /** Handles a finished run with the ID: "allow", "allow-if-failed" or "reject". */
+  public StartOptions onReuse(@Nullable String value) {
+    return member("onReuse", value);
+  }
+
+  /** Sets the priority of the steps. */
+  public StartOptions priority(int value) {
+    return member("priority", value);
+  }
+
+  /** Sets the attributes that a search can match. */
+  public StartOptions attributes(Map<String, ?> value) {
+    return member("attributes", value);
+  }
+}

@@ -1,0 +1,72 @@
+package example.pawl;
+
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fails a step with an error that a catch clause can match. It may be the cause of the exception
+ * that the handler throws. Any other exception is a retryable runtime error.
+ */
+public class StepException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final String type;
+  private int status;
+  private @Nullable String title;
+  private boolean isRetryable = true;
+  private Duration retryAfter = Duration.ZERO;
+
+  /** The type is a URI, or the last segment of a standard type such as "communication". */
+  public StepException(String type, @Nullable String detail) {
+    this(type, detail, null);
+  }
+
+  public StepException(String type, @Nullable String detail, @Nullable Throwable cause) {
+    super(detail, cause);
+    this.type = Objects.requireNonNull(type, "type");
+  }
+
+  public final String type() {
+    return type;
+  }
+
+  /** Sets an HTTP-style status code. The default is that of the type. */
+  public final StepException status(int value) {
+    status = value;
+    return this;
+  }
+
+  public final int status() {
+    return status;
+  }
+
+  public final StepException title(String value) {
+    title = value;
+    return this;
+  }
+
+  public final @Nullable String title() {
+    return title;
+  }
+
+  /** Prevents another attempt, whatever the retry policy specifies. */
+  public final StepException nonRetryable() {
+    isRetryable = false;
+    return this;
+  }
+
+  public final boolean isRetryable() {
+    return isRetryable;
+  }
+
+  /** Sets the minimum delay before the next attempt. */
+  public final StepException retryAfter(Duration value) {
+    retryAfter = Objects.requireNonNull(value);
+    return this;
+  }
+
+  public final Duration retryAfter() {
+    return retryAfter;
+  }
+}

@@ -1,0 +1,330 @@
+package example.pawl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.internal.Caller;
+import example.pawl.internal.Json;
+import example.pawl.internal.Pacer;
+import example.pawl.internal.Request;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A handle of one run, or of the newest run with an ID. {@code O} is the type of its output. */
+public final class Workflow<O extends @Nullable Object> {
+  static final List<String> RECEIPT = List.of("id", "source", "duplicate");
+  private static final List<String> MEMBERS = List.of("workflowId", "run", "status");
+
+  private final Caller caller;
+  private final String id;
+  private final @Nullable String run;
+  private final Type outputType;
+  private final Api.@Nullable StartedWorkflow started;
+  private final boolean waitsThroughIncidents;
+
+  Workflow(
+      Caller caller,
+      String id,
+      @Nullable String run,
+      Type outputType,
+      Api.@Nullable StartedWorkflow started,
+      boolean waitsThroughIncidents) {
+    this.caller = caller;
+    this.id = id;
+    this.run = run;
+    this.outputType = outputType;
+    this.started = started;
+    this.waitsThroughIncidents = waitsThroughIncidents;
+  }
+
+  static Map<String, Object> withDefinition(
+      Map<String, Object> body,
+      Definition<?, ?> definition,
+      @Nullable Object input,
+      JsonCodec codec) {
+    body.put("definition", definition.name());
+    body.computeIfAbsent("version", name -> definition.version());
+    if (input != null) {
+      body.put("input", Json.embed(codec, input));
+    }
+    return body;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  /** Returns the run, or null if each call addresses the newest run with the ID. */
+  public @Nullable String run() {
+    return run;
+  }
+
+  /**
+   * Returns the answer to the start. Its status is "faulted" if the run failed immediately, for
+   * example because its input violates the schema.
+   *
+   * @throws IllegalStateException if the handle does not come from a start
+   */
+  public Api.StartedWorkflow started() {
+    if (started == null) {
+      throw new IllegalStateException("this handle does not come from a start; call show()");
+    }
+    return started;
+  }
+
+  /** Returns a handle of one run. */
+  public Workflow<O> withRun(String value) {
+    return new Workflow<>(caller, id, value, outputType, null, waitsThroughIncidents);
+  }
+
+  /**
+   * Returns a handle whose result keeps waiting during an incident, instead of throwing
+   * INCIDENT_OPEN.
+   */
+  public Workflow<O> waitThroughIncidents() {
+    return new Workflow<>(caller, id, run, outputType, started, true);
+  }
+
+  private Request request(String operation, String method, String suffix, List<String> members) {
+    return new Request(
+        operation,
+        method,
+        (run != null ? "runs/" + Request.segment(run) : "workflows/" + Request.segment(id))
+            + suffix,
+        members);
+  }
+
+  /**
+   * Waits until the workflow completes, through an outage of any length, and returns its output.
+   *
+   * @throws PawlException WORKFLOW_FAILED, with the workflow's {@link PawlException#problem}
+   */
+  public O result() {
+    return resultBy(Request.NO_LIMIT);
+  }
+
+  /** Waits for at most this long, and then throws TIMEOUT or the error of the outage. */
+  public O result(Duration timeout) {
+    return resultBy(limitOf(timeout));
+  }
+
+  private static long limitOf(Duration timeout) {
+    return Pacer.now() + Math.min(TimeUnit.MILLISECONDS.convert(timeout), Request.NO_LIMIT);
+  }
+
+  private O resultBy(long limit) {
+    Request request =
+        request("result", "GET", "/result", MEMBERS)
+            .waitUntil(limit)
+            .persistent()
+            .query("waitThroughIncidents", waitsThroughIncidents ? true : null);
+    Pacer pacer = new Pacer();
+    while (true) {
+      JsonNode result = caller.call(request);
+      if ("completed".equals(result.get("status").asText())) {
+        return caller.payload(request, result.get("output"), outputType);
+      }
+      if (Pacer.now() >= limit) {
+        throw new PawlException(
+            "TIMEOUT",
+            "the workflow " + id + " has not finished in time; it continues",
+            Outcome.NONE,
+            true,
+            null);
+      }
+      // Once the run is known, wait for that run.
+      request.path("runs/" + Request.segment(result.get("run").asText()) + "/result");
+      pacer.pause(limit);
+    }
+  }
+
+  /** Returns the state, data, steps and incidents. */
+  public Api.Workflow show() {
+    return caller.call(request("show", "GET", "", MEMBERS), Api.Workflow.class);
+  }
+
+  /** Explains what the workflow is waiting for. */
+  public Api.Explanation why() {
+    return caller.call(request("why", "GET", "/why", MEMBERS), Api.Explanation.class);
+  }
+
+  /** Returns all history events, oldest first. */
+  public List<Api.HistoryEvent> history() {
+    List<Api.HistoryEvent> events = new ArrayList<>();
+    Request request = request("history", "GET", "/history", MEMBERS);
+    while (true) {
+      Api.History page = caller.call(request, Api.History.class);
+      events.addAll(0, page.events());
+      if (page.previous() == null) {
+        return events;
+      }
+      request
+          .path("runs/" + Request.segment(page.run()) + "/history")
+          .query("before", page.previous());
+    }
+  }
+
+  /** Sends an event to this workflow, which keeps it until a listen task consumes it. */
+  public Api.EventReceipt signal(Event event) {
+    return caller.call(signalRequest("signal", event), Api.EventReceipt.class);
+  }
+
+  private Request signalRequest(String operation, Event event) {
+    return event
+        .applyTo(request(operation, "POST", "/signals", RECEIPT))
+        .json(event.body(caller.codec()));
+  }
+
+  /**
+   * Sends an event to the open run of this ID, or starts the definition with the input and the
+   * event.
+   */
+  public <I extends @Nullable Object> Api.EventReceipt signalWithStart(
+      Definition<I, ?> definition, I input, Event event) {
+    Map<String, Object> body =
+        withDefinition(
+            new HashMap<>(Map.of("event", event.body(caller.codec()))),
+            definition,
+            input,
+            caller.codec());
+    Request request =
+        new Request(
+            "signal-with-start",
+            "POST",
+            "workflows/" + Request.segment(id) + "/signal-with-start",
+            RECEIPT);
+    return caller.call(event.applyTo(request).json(body), Api.EventReceipt.class);
+  }
+
+  /**
+   * Sends an event, and waits for the workflow's pawl.reply. A call with the same idempotency key
+   * reads the same reply.
+   *
+   * @throws PawlException CONFLICT if the run finishes first, or TIMEOUT
+   */
+  public <R> R signalAndWait(Event event, Class<R> replyType, Duration timeout) {
+    long limit = limitOf(timeout);
+    Request request = signalRequest("signal-and-wait", event).query("reply", true).waitUntil(limit);
+    Pacer pacer = new Pacer();
+    JsonNode receipt = caller.call(request);
+    try {
+      while (!receipt.path("replied").asBoolean()) {
+        if (Pacer.now() >= limit) {
+          throw new PawlException(
+              "TIMEOUT",
+              "the workflow " + id + " has not replied in time",
+              Outcome.ACCEPTED,
+              true,
+              null);
+        }
+        pacer.pause(limit);
+        receipt = caller.call(request);
+      }
+    } catch (PawlException e) {
+      throw e.accepted(request.key());
+    }
+    return caller.payload(request, receipt.get("reply"), replyType);
+  }
+
+  /** Deletes a finished workflow and its history. */
+  public void delete() {
+    delete(new CallOptions());
+  }
+
+  public void delete(CallOptions options) {
+    caller.call(options.applyTo(request("delete", "DELETE", "", MEMBERS)));
+  }
+
+  private Request command(String name, ControlOptions options) {
+    return options
+        .applyTo(request(name, "POST", "/" + name, MEMBERS))
+        .json(options.body(caller.codec()));
+  }
+
+  public Api.ControlResult cancel() {
+    return cancel(new ControlOptions());
+  }
+
+  /** Runs the compensations, and then finishes the workflow. */
+  public Api.ControlResult cancel(ControlOptions options) {
+    return caller.call(command("cancel", options), Api.ControlResult.class);
+  }
+
+  public Api.ControlResult terminate() {
+    return terminate(new ControlOptions());
+  }
+
+  /** Finishes the workflow immediately, without compensation. */
+  public Api.ControlResult terminate(ControlOptions options) {
+    return caller.call(command("terminate", options), Api.ControlResult.class);
+  }
+
+  public Api.ControlResult pause() {
+    return pause(new ControlOptions());
+  }
+
+  /** Lets running steps finish, and starts no new ones. */
+  public Api.ControlResult pause(ControlOptions options) {
+    return caller.call(command("pause", options), Api.ControlResult.class);
+  }
+
+  public Api.ControlResult resume() {
+    return resume(new ControlOptions());
+  }
+
+  /** Continues a paused workflow. */
+  public Api.ControlResult resume(ControlOptions options) {
+    return caller.call(command("resume", options), Api.ControlResult.class);
+  }
+
+  public Api.ControlResult retry() {
+    return retry(new ControlOptions());
+  }
+
+  /** Retries a failed or blocked workflow now. */
+  public Api.ControlResult retry(ControlOptions options) {
+    return caller.call(command("retry", options), Api.ControlResult.class);
+  }
+
+  public Api.ControlResult skip() {
+    return skip(new ControlOptions());
+  }
+
+  /** Skips the step, wait or compensation that blocks the workflow. */
+  public Api.ControlResult skip(ControlOptions options) {
+    return caller.call(command("skip", options), Api.ControlResult.class);
+  }
+
+  public Api.ControlResult giveUp() {
+    return giveUp(new ControlOptions());
+  }
+
+  /** Resolves an incident as a failure. */
+  public Api.ControlResult giveUp(ControlOptions options) {
+    return caller.call(command("give-up", options), Api.ControlResult.class);
+  }
+
+  /** Changes the variables, or the input of the current task. */
+  public Api.ControlResult set(ControlOptions options) {
+    return caller.call(command("set", options), Api.ControlResult.class);
+  }
+
+  /** Continues the workflow at the task of the options. */
+  public Api.ControlResult move(ControlOptions options) {
+    return caller.call(command("move", options), Api.ControlResult.class);
+  }
+
+  /** Continues the workflow under the version of the options. */
+  public Api.ControlResult migrate(ControlOptions options) {
+    return caller.call(command("migrate", options), Api.ControlResult.class);
+  }
+
+  /** Starts a new run from a step of this one. */
+  public Api.ForkResult fork(ControlOptions options) {
+    return caller.call(command("fork", options), Api.ForkResult.class);
+  }
+}

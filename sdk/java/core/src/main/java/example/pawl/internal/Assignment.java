@@ -1,0 +1,92 @@
+package example.pawl.internal;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A step as a poll delivers it. */
+final class Assignment {
+  String type;
+  String namespace;
+  String workflowId;
+  String run;
+  String idempotencyKey;
+  String fence;
+  String traceparent;
+  @Nullable String deadline;
+  int attempt;
+  long number = -1;
+
+  /** When the step times out, by {@link Pacer#now}. */
+  long expires = Long.MAX_VALUE;
+
+  byte[] input = Json.NULL;
+  byte @Nullable [] checkpoint;
+
+  /** The answer to a poll. */
+  record Poll(List<Assignment> steps, List<String> revoked, long leaseMs) {}
+
+  /** Parses a poll's answer without decoding the inputs. Returns null if it is not one. */
+  static @Nullable Poll parsePoll(byte[] body) throws IOException {
+    List<Assignment> steps = null;
+    List<String> revoked = null;
+    long leaseMs = 0;
+    try (JsonParser parser = Json.MAPPER.createParser(body)) {
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        return null;
+      }
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
+        if (isArray && "steps".equals(name)) {
+          steps = new ArrayList<>();
+          while (parser.nextToken() != JsonToken.END_ARRAY) {
+            steps.add(parse(parser, body));
+          }
+        } else if (isArray && "revoked".equals(name)) {
+          revoked = Arrays.asList(parser.readValueAs(String[].class));
+        } else if ("leaseMs".equals(name)) {
+          leaseMs = parser.getLongValue();
+        } else {
+          parser.skipChildren();
+        }
+      }
+    }
+    return steps == null || revoked == null || leaseMs <= 0
+        ? null
+        : new Poll(steps, revoked, leaseMs);
+  }
+
+  private static Assignment parse(JsonParser parser, byte[] body) throws IOException {
+    Assignment step = new Assignment();
+    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      if (parser.nextToken() == JsonToken.VALUE_NULL) {
+        continue;
+      }
+      switch (name) {
+        case "type" -> step.type = parser.getText();
+        case "namespace" -> step.namespace = parser.getText();
+        case "workflowId" -> step.workflowId = parser.getText();
+        case "run" -> step.run = parser.getText();
+        case "idempotencyKey" -> step.idempotencyKey = parser.getText();
+        case "fence" -> step.fence = parser.getText();
+        case "traceparent" -> step.traceparent = parser.getText();
+        case "deadline" -> step.deadline = parser.getText();
+        case "attempt" -> step.attempt = parser.getIntValue();
+        case "step" -> step.number = parser.getLongValue();
+        case "timeoutMs" ->
+            step.expires = Pacer.now() + Math.min(parser.getLongValue(), Request.NO_LIMIT);
+        case "input" -> step.input = Json.slice(parser, body);
+        case "checkpoint" -> step.checkpoint = Json.slice(parser, body);
+        default -> parser.skipChildren();
+      }
+    }
+    if (step.fence == null || step.run == null || step.type == null || step.number < 0) {
+      throw new IOException("a step is incomplete");
+    }
+    return step;
+  }
+}

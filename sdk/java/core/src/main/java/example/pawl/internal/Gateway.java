@@ -1,0 +1,131 @@
+package example.pawl.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import example.pawl.Connection;
+import example.pawl.Outcome;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/** One URL, and the HTTP client that reaches it. */
+final class Gateway {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  private final String url;
+  private final Connection connection;
+  private final @Nullable URI proxy;
+  private final AtomicReference<@Nullable HttpClient> pool = new AtomicReference<>();
+
+  Gateway(URI address, Connection connection) {
+    this.url = address.toString();
+    this.connection = connection;
+    this.proxy =
+        connection.httpClient() == null ? Proxies.forGateway(address, System::getenv) : null;
+  }
+
+  private HttpClient client() {
+    HttpClient client = connection.httpClient() != null ? connection.httpClient() : pool.get();
+    if (client != null) {
+      return client;
+    }
+    synchronized (this) {
+      return pool.updateAndGet(current -> current != null ? current : newClient());
+    }
+  }
+
+  private HttpClient newClient() {
+    // Nothing that the client runs blocks, so it needs no threads in addition to its selector.
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .executor(Runnable::run);
+    if (connection.sslContext() != null) {
+      builder.sslContext(connection.sslContext());
+    }
+    if (proxy != null) {
+      builder.proxy(
+          ProxySelector.of(
+              InetSocketAddress.createUnresolved(proxy.getHost(), Proxies.portOf(proxy))));
+    }
+    return builder.build();
+  }
+
+  /** Java 17 cannot close a client. It closes its connections once it is unreachable. */
+  void dropConnections() {
+    pool.set(null);
+  }
+
+  <T> T exchange(String path, Gateways.Attempt attempt, Responses.Reader<T> reader)
+      throws AttemptException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw failure("CANCELLED", "interrupted", Outcome.NONE, null);
+    }
+    HttpClient client = client();
+    HttpRequest request = request(path, attempt);
+    long deadline = Pacer.now() + attempt.timeoutMs();
+    try {
+      return Responses.decode(url, client.send(request, info -> new TimedBody(deadline)), reader);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failure("CANCELLED", "interrupted", Outcome.UNKNOWN, e);
+    } catch (IOException | IllegalArgumentException e) {
+      if (e instanceof ConnectException
+          || e instanceof HttpConnectTimeoutException
+          || e instanceof SSLHandshakeException) {
+        throw failure("NETWORK", "cannot connect: " + Failures.messageOf(e), Outcome.NONE, e);
+      }
+      // The idle connections probably lead to the same failed process or firewall.
+      pool.compareAndSet(client, null);
+      if (e instanceof HttpTimeoutException || e.getCause() instanceof TimeoutException) {
+        throw failure(
+            "TIMEOUT", "no response within " + attempt.timeoutMs() + " ms", Outcome.UNKNOWN, e);
+      }
+      throw failure("NETWORK", Failures.messageOf(e), Outcome.UNKNOWN, e);
+    }
+  }
+
+  private HttpRequest request(String path, Gateways.Attempt attempt) throws AttemptException {
+    try {
+      byte[] body = attempt.body();
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(URI.create(url + path))
+              .timeout(Duration.ofMillis(Math.max(attempt.timeoutMs(), 1)));
+      if (body != null || !"GET".equals(attempt.method())) {
+        request.method(
+            attempt.method(),
+            body == null
+                ? HttpRequest.BodyPublishers.noBody()
+                : HttpRequest.BodyPublishers.ofByteArray(body));
+      }
+      attempt.headers().forEach(request::header);
+      if (proxy != null && proxy.getUserInfo() != null) {
+        request.setHeader(
+            "Proxy-Authorization",
+            "Basic " + Base64.getEncoder().encodeToString(proxy.getUserInfo().getBytes(UTF_8)));
+      }
+      return request.build();
+    } catch (IllegalArgumentException e) {
+      throw new AttemptException(
+          "INVALID", "the request is malformed: " + e.getMessage(), Outcome.NONE, false, e);
+    }
+  }
+
+  private AttemptException failure(
+      String code, String message, Outcome outcome, @Nullable Throwable cause) {
+    return new AttemptException(code, url + ": " + message, outcome, true, cause);
+  }
+}

@@ -1,0 +1,92 @@
+package example.pawl.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.util.RawValue;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import example.pawl.JacksonCodec;
+import example.pawl.JsonCodec;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON of the protocol. The values of the application go through its {@link JsonCodec}. */
+public final class Json {
+  public static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          .addModules(new JavaTimeModule(), new Jdk8Module())
+          .disable(
+              DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+              DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+          .disable(
+              SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+              SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+          .build();
+  public static final JsonCodec CODEC = new JacksonCodec(MAPPER);
+  static final byte[] NULL = "null".getBytes(UTF_8);
+
+  private Json() {}
+
+  /** Serialises a message of the protocol. */
+  public static byte[] write(Object message) {
+    try {
+      return MAPPER.writeValueAsBytes(message);
+    } catch (IOException e) {
+      throw Failures.invalid("the request cannot be serialised", e);
+    }
+  }
+
+  /** Serialises a value of the application; {@code what} names it in the error. */
+  static byte[] encode(JsonCodec codec, String what, @Nullable Object value) {
+    try {
+      return codec.write(value);
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      throw Failures.invalid(what + " cannot be serialised", e);
+    }
+  }
+
+  /** Returns a value of the application in a form that a message can contain. */
+  public static Object embed(JsonCodec codec, @Nullable Object value) {
+    return raw(encode(codec, "the request", value));
+  }
+
+  static Object raw(byte[] json) {
+    return new RawValue(new String(json, UTF_8));
+  }
+
+  /** Returns null unless the text is one JSON object. */
+  static @Nullable JsonNode object(byte[] json) {
+    try (JsonParser parser = MAPPER.createParser(json)) {
+      JsonNode node = MAPPER.readTree(parser);
+      return node != null && node.isObject() && parser.nextToken() == null ? node : null;
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /** Returns the text of the value at which the parser stands, and skips it. */
+  static byte[] slice(JsonParser parser, byte[] json) throws IOException {
+    int start = (int) parser.currentTokenLocation().getByteOffset();
+    parser.skipChildren().finishToken();
+    return Arrays.copyOfRange(json, start, (int) parser.currentLocation().getByteOffset());
+  }
+
+  /** Returns the type arguments with which an anonymous class extends its parent. */
+  public static Type[] typeArguments(Class<?> subclass, Class<?> parent) {
+    if (subclass.getGenericSuperclass() instanceof ParameterizedType type
+        && type.getRawType() == parent) {
+      return type.getActualTypeArguments();
+    }
+    throw new IllegalArgumentException(
+        "extend " + parent.getSimpleName() + " directly, and with type arguments");
+  }
+}

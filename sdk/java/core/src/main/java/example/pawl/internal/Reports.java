@@ -1,0 +1,219 @@
+package example.pawl.internal;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.Outcome;
+import example.pawl.StepException;
+import example.pawl.internal.Task.End;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
+
+/** Delivers the results of one session. Only an acknowledgement releases a fence. */
+final class Reports {
+  /** Small batches let the gateway and the leader work while further handlers run. */
+  private static final int BATCH_MAX = 64;
+
+  private static final long TIMEOUT_MS = 10_000;
+
+  private final Session session;
+  private final Tasks tasks;
+
+  /** Reports that a proxy has rejected. The lock of the tasks guards them. */
+  private final Deque<Task> aside = new ArrayDeque<>();
+
+  private final Condition hasAside;
+
+  Reports(Session session, Tasks tasks) {
+    this.session = session;
+    this.tasks = tasks;
+    this.hasAside = tasks.lock.newCondition();
+  }
+
+  /** Sends batches until the thread is interrupted. */
+  void sendBatches() throws InterruptedException {
+    while (true) {
+      deliver(takeBatch());
+    }
+  }
+
+  private List<Task> takeBatch() throws InterruptedException {
+    tasks.lock.lockInterruptibly();
+    try {
+      while (tasks.unsent.isEmpty()) {
+        tasks.hasUnsent.await();
+      }
+      List<Task> batch = new ArrayList<>();
+      int bytes = 0;
+      while (!tasks.unsent.isEmpty()) {
+        bytes += tasks.unsent.peek().value.length;
+        if (batch.size() == BATCH_MAX || !batch.isEmpty() && bytes > Tasks.REPORT_BYTES_MAX) {
+          tasks.hasUnsent.signal();
+          break;
+        }
+        batch.add(tasks.unsent.remove());
+      }
+      return batch;
+    } finally {
+      tasks.lock.unlock();
+    }
+  }
+
+  /** Sends reports until each is acknowledged or set aside. */
+  private void deliver(List<Task> batch) throws InterruptedException {
+    Retries retries = session.gateways.retries();
+    while (!batch.isEmpty()) {
+      try {
+        send(batch);
+      } catch (AttemptException e) {
+        if (e.foreignStatus / 100 == 4 && e.retryAfterMs == 0) {
+          // Reports that have not failed alone go first.
+          tasks.change(
+              () -> {
+                batch.forEach(aside::addFirst);
+                hasAside.signal();
+              });
+          return;
+        } else if (isRejection(e) && batch.size() > 1) { // One report spoils the request. Find it.
+          List<Task> half = batch.subList(0, batch.size() / 2);
+          deliver(new ArrayList<>(half));
+          half.clear();
+        } else {
+          Thread.sleep(retries.pauseAfter(e));
+        }
+      }
+    }
+  }
+
+  /**
+   * Sends rejected reports in turn. A proxy may object to one, which must not hold back the others.
+   */
+  void sendSingly() throws InterruptedException {
+    Retries retries = session.gateways.retries();
+    while (true) {
+      Task task = takeAside();
+      try {
+        send(new ArrayList<>(List.of(task)));
+        retries = session.gateways.retries();
+      } catch (AttemptException e) {
+        tasks.change(() -> aside.addLast(task));
+        Thread.sleep(retries.pauseAfter(e));
+      }
+    }
+  }
+
+  private Task takeAside() throws InterruptedException {
+    tasks.lock.lockInterruptibly();
+    try {
+      while (aside.isEmpty() || aside.peek().cancelled == End.REVOKED) {
+        if (aside.isEmpty()) {
+          hasAside.await();
+        } else {
+          tasks.release(aside.remove());
+        }
+      }
+      return aside.remove();
+    } finally {
+      tasks.lock.unlock();
+    }
+  }
+
+  /** Removes the acknowledged reports from the batch, and throws if any remain. */
+  private void send(List<Task> batch) throws AttemptException {
+    JsonNode results;
+    try {
+      results =
+          session.gateways.send(
+              session.post("reports", encode(batch), TIMEOUT_MS, 0),
+              (headers, status, body) -> resultsOf(body, batch));
+    } catch (AttemptException e) {
+      noteFailure(batch, e);
+      throw e;
+    }
+    Iterator<JsonNode> each = results.iterator();
+    List<Task> sent = List.copyOf(batch);
+    batch.clear();
+    tasks.change(
+        () -> {
+          for (Task task : sent) {
+            if (each.next().path("retryable").asBoolean()) {
+              batch.add(task);
+            } else {
+              tasks.release(task);
+            }
+          }
+        });
+    if (!batch.isEmpty()) {
+      throw new AttemptException(
+          "BUSY", "the cluster has not taken every report", Outcome.UNKNOWN, true, null);
+    }
+  }
+
+  private static byte[] encode(List<Task> batch) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream(512 * batch.size());
+    try (JsonGenerator out = Json.MAPPER.createGenerator(body)) {
+      out.writeStartObject();
+      out.writeArrayFieldStart("reports");
+      for (Task task : batch) {
+        task.writeReport(out);
+      }
+      out.writeEndArray();
+      out.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return body.toByteArray();
+  }
+
+  private static @Nullable JsonNode resultsOf(byte[] body, List<Task> batch) {
+    JsonNode answer = Json.object(body);
+    JsonNode results = answer == null ? null : answer.path("results");
+    for (int i = 0; results != null && i < batch.size(); i++) {
+      if (!batch.get(i).step.fence.equals(results.path(i).path("fence").textValue())
+          || !results.path(i).path("code").isTextual()) {
+        return null;
+      }
+    }
+    return results;
+  }
+
+  private static boolean isRejection(AttemptException failure) {
+    return failure.problem != null && failure.is("INVALID", "LIMIT");
+  }
+
+  /**
+   * Logs the first failure while reports are delayed. A report that pawl rejects fails its step.
+   */
+  private void noteFailure(List<Task> batch, AttemptException failure) {
+    Task first = batch.get(0);
+    if (!isRejection(failure)) {
+      boolean wasDelayed =
+          tasks.get(() -> tasks.held.values().stream().anyMatch(task -> task.isDelayed));
+      tasks.change(() -> batch.forEach(task -> task.isDelayed = true));
+      if (!wasDelayed && !failure.is("CANCELLED")) {
+        Failures.LOG.log(Level.WARNING, "cannot report results, retrying: " + failure);
+      }
+    } else if (batch.size() == 1 && !first.isReplaced) {
+      String detail = "the handler's result was rejected: " + failure.getMessage();
+      StepException replacement =
+          first.end == End.COMPLETED
+              ? Failures.undeliverable(detail)
+              : new StepException("runtime", detail).nonRetryable();
+      first.logFailure(replacement);
+      tasks.change(
+          () -> {
+            first.end = End.FAILED;
+            first.value = Json.write(Failures.problemOf(replacement));
+            first.isReplaced = true;
+          });
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package example.pawl.internal;
+
+import example.pawl.Outcome;
+import example.pawl.PawlException;
+import example.pawl.Step;
+import example.pawl.StepException;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Step} that a worker passes to its middleware and handlers. */
+public final class RunningStep implements Step {
+  static final ThreadLocal<@Nullable Step> CURRENT = new ThreadLocal<>();
+  private static final int PROGRESS_BYTES_MAX = 1024;
+  private static final int CHECKPOINT_BYTES_MAX = 16_384;
+
+  private final Session session;
+  private final Task task;
+  private final byte[] input;
+
+  RunningStep(Session session, Task task, byte[] input) {
+    this.session = session;
+    this.task = task;
+    this.input = input;
+  }
+
+  public static Optional<Step> current() {
+    return Optional.ofNullable(CURRENT.get());
+  }
+
+  @Override
+  public String type() {
+    return task.step.type;
+  }
+
+  @Override
+  public String namespace() {
+    return task.step.namespace;
+  }
+
+  @Override
+  public String workflowId() {
+    return task.step.workflowId;
+  }
+
+  @Override
+  public String run() {
+    return task.step.run;
+  }
+
+  @Override
+  public int attempt() {
+    return task.step.attempt;
+  }
+
+  @Override
+  public String idempotencyKey() {
+    return task.step.idempotencyKey;
+  }
+
+  @Override
+  public String fence() {
+    return task.step.fence;
+  }
+
+  @Override
+  public Optional<Instant> deadline() {
+    return Optional.ofNullable(task.step.deadline).map(Instant::parse);
+  }
+
+  @Override
+  public String traceparent() {
+    return task.step.traceparent;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return task.cancelled != null;
+  }
+
+  @Override
+  public void detach() {
+    task.isDetached = true;
+  }
+
+  @Override
+  public @Nullable Object input(Type type) {
+    try {
+      return type == Void.class ? null : session.gateways.codec.read(input, type);
+    } catch (IOException | RuntimeException e) {
+      throw new StepException(
+              "validation", "the input does not match the handler's type: " + e.getMessage(), e)
+          .status(400)
+          .nonRetryable();
+    }
+  }
+
+  @Override
+  public Step withInput(@Nullable Object value) {
+    return new RunningStep(session, task, Json.encode(session.gateways.codec, "the input", value));
+  }
+
+  @Override
+  public void progress(@Nullable Object value) {
+    task.progress.set(checked("the progress value", value, PROGRESS_BYTES_MAX));
+  }
+
+  @Override
+  public void log(String line) {
+    task.progress.log(line);
+  }
+
+  @Override
+  public <T> Optional<T> checkpoint(Class<T> type) {
+    try {
+      byte[] saved = task.step.checkpoint;
+      return Optional.ofNullable(
+          saved == null ? null : type.cast(session.gateways.codec.read(saved, type)));
+    } catch (IOException e) {
+      throw Failures.invalid("the checkpoint does not match the type", e);
+    }
+  }
+
+  @Override
+  public void save(@Nullable Object value) {
+    Object json = Json.raw(checked("the checkpoint", value, CHECKPOINT_BYTES_MAX));
+    try {
+      session.save(
+          Map.of(
+              "fence",
+              fence(),
+              "run",
+              run(),
+              "step",
+              task.step.number,
+              "sequence",
+              task.progress.nextSequence(),
+              "value",
+              json));
+    } catch (AttemptException e) {
+      if (task.cancelled == Task.End.REVOKED) {
+        throw new PawlException("STALE", "the step has been revoked", e.outcome, false, e);
+      }
+      throw e.toPublic(e.outcome, null);
+    }
+  }
+
+  private byte[] checked(String what, @Nullable Object value, int bytesMax) {
+    byte[] json = Json.encode(session.gateways.codec, what, value);
+    if (json.length > bytesMax) {
+      throw new PawlException(
+          "LIMIT",
+          what
+              + " has "
+              + json.length
+              + " bytes as JSON; the limit is "
+              + bytesMax
+              + "; the previous one remains",
+          Outcome.NONE,
+          false,
+          null);
+    }
+    return json;
+  }
+}

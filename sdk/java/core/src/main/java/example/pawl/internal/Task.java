@@ -1,0 +1,89 @@
+package example.pawl.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import example.pawl.StepException;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import org.jspecify.annotations.Nullable;
+
+/** A step from its arrival until its report is acknowledged. The lock of Tasks guards it. */
+final class Task {
+  /** The ways in which a step ends. All but REVOKED are reported. */
+  enum End {
+    COMPLETED("completed"),
+    FAILED("failed"),
+    RETURNED("returned"),
+    HANDED_OVER("handed-over"),
+    DETACHED("detached"),
+    REVOKED("revoked");
+    final String text;
+
+    End(String text) {
+      this.text = text;
+    }
+  }
+
+  final Assignment step;
+  final Progress progress = new Progress();
+  boolean hasStarted;
+
+  /** The thread that runs the handler now. */
+  @Nullable Thread thread;
+
+  /** REVOKED or HANDED_OVER. */
+  volatile @Nullable End cancelled;
+
+  volatile boolean isDetached;
+  @Nullable End end;
+
+  /** The output or the problem. */
+  byte[] value = Json.NULL;
+
+  /** A request with the report has failed. */
+  boolean isDelayed;
+
+  /** The gateway has rejected the first report. */
+  boolean isReplaced;
+
+  Task(Assignment step) {
+    this.step = step;
+  }
+
+  void cancel(End reason) {
+    cancelled = reason;
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+
+  void logFailure(Throwable error) {
+    String fields =
+        "workflowId="
+            + new String(Json.write(step.workflowId), UTF_8)
+            + " run="
+            + step.run
+            + " stepType="
+            + step.type
+            + " attempt="
+            + step.attempt;
+    Failures.LOG.log(
+        Level.WARNING,
+        "step failed: " + fields + ": " + Failures.cut(Failures.messageOf(error), 2048),
+        error instanceof StepException ? null : error);
+  }
+
+  void writeReport(JsonGenerator out) throws IOException {
+    out.writeStartObject();
+    out.writeStringField("fence", step.fence);
+    out.writeStringField("run", step.run);
+    out.writeNumberField("step", step.number);
+    out.writeStringField("outcome", end.text);
+    if (end == End.COMPLETED || end == End.FAILED) {
+      out.writeFieldName(end == End.COMPLETED ? "output" : "error");
+      out.writeRawValue(new String(value, UTF_8));
+    }
+    out.writeEndObject();
+  }
+}

@@ -1,0 +1,294 @@
+package example.pawl.internal;
+
+import example.pawl.Step;
+import example.pawl.internal.Task.End;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the steps of one session, and runs their handlers. */
+final class Tasks {
+  static final int REPORT_BYTES_MAX = 4 << 20;
+
+  final ReentrantLock lock = new ReentrantLock();
+  final Map<String, Task> held = new HashMap<>();
+  final Deque<Task> unsent = new ArrayDeque<>();
+  final Condition hasUnsent = lock.newCondition();
+
+  /** Signalled when a handler returns, a fence is released or the session's state changes. */
+  private final Condition changed = lock.newCondition();
+
+  private final Service service;
+  private final Session session;
+
+  /** The fences released since the current poll was sent, whose answer may still contain them. */
+  private final Set<String> released = new HashSet<>();
+
+  private final Deque<Task> waiting = new ArrayDeque<>();
+
+  /** Counted as running; each is about to get a thread. */
+  private final Deque<Task> starting = new ArrayDeque<>();
+
+  /** A thread has been started, and has not taken its task yet. */
+  private boolean hasSpare;
+
+  private boolean isDraining;
+  private int running;
+  private long leaseUntil;
+
+  Tasks(Service service, Session session) {
+    this.service = service;
+    this.session = session;
+  }
+
+  <T> T get(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void change(Runnable action) {
+    lock.lock();
+    try {
+      action.run();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits until the condition holds under the lock, or for this long. */
+  void await(long ms, BooleanSupplier isDone) throws InterruptedException {
+    lock.lock();
+    try {
+      long left = TimeUnit.MILLISECONDS.toNanos(ms);
+      while (left > 0 && !isDone.getAsBoolean()) {
+        left = changed.awaitNanos(left);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The caller holds the lock. */
+  int running() {
+    return running;
+  }
+
+  boolean holdsSteps() {
+    return get(() -> !held.isEmpty());
+  }
+
+  /** Adds the held fences and the number of slots to a poll. */
+  void beginPoll(Map<String, Object> poll) {
+    change(
+        () -> {
+          released.clear();
+          poll.put("held", new ArrayList<>(held.keySet()));
+          poll.put("slots", isDraining ? 0 : slots());
+        });
+  }
+
+  /** Returns the concurrency less the handlers of other sessions. */
+  private int slots() {
+    return Math.max(0, service.settings.concurrency() - service.busy.get() + running);
+  }
+
+  void endPoll(Assignment.Poll answer, long until) {
+    change(
+        () -> {
+          for (String fence : answer.revoked()) {
+            Task task = held.get(fence);
+            if (task != null && task.cancelled != End.REVOKED) {
+              task.cancel(End.REVOKED);
+              if (!task.hasStarted && task.end == null) {
+                end(task, End.REVOKED);
+              }
+            }
+          }
+          for (Assignment step : answer.steps()) {
+            if (!held.containsKey(step.fence) && !released.contains(step.fence)) {
+              Task task = new Task(step);
+              held.put(step.fence, task);
+              waiting.add(task);
+            }
+          }
+          leaseUntil = until;
+          advance();
+        });
+  }
+
+  /** Starts or returns the steps that wait. */
+  private void advance() {
+    while (!waiting.isEmpty()) {
+      Task task = waiting.peek();
+      long now = Pacer.now();
+      if (task.end == null && (isDraining || now > task.step.expires)) {
+        end(task, End.RETURNED);
+      } else if (task.end == null) {
+        if (now > leaseUntil || running >= slots()) {
+          break;
+        }
+        task.hasStarted = true;
+        running++;
+        service.busy.incrementAndGet();
+        starting.add(task);
+      }
+      waiting.remove();
+    }
+    keepSpare();
+  }
+
+  /** Each thread starts its successor before it calls a handler, so quick handlers share a few. */
+  private void keepSpare() {
+    if (!starting.isEmpty() && !hasSpare) {
+      hasSpare = true;
+      service.launch(this::work);
+    }
+  }
+
+  private void work() {
+    Task task =
+        get(
+            () -> {
+              hasSpare = false;
+              return take();
+            });
+    while (task != null) {
+      execute(task);
+      task = service.settings.reusesThreads() ? get(this::take) : null;
+    }
+  }
+
+  private @Nullable Task take() {
+    Task task = starting.poll();
+    keepSpare();
+    if (task != null) {
+      task.thread = Thread.currentThread();
+      if (task.cancelled != null) {
+        task.thread.interrupt();
+      }
+    }
+    return task;
+  }
+
+  private void execute(Task task) {
+    End end = End.FAILED;
+    Step step = new RunningStep(session, task, task.step.input);
+    RunningStep.CURRENT.set(step);
+    try {
+      Object output = service.handler.call(step);
+      task.value = task.isDetached ? Json.NULL : encode(output);
+      end = task.isDetached ? End.DETACHED : End.COMPLETED;
+    } catch (Throwable e) { // An Error also fails only its step.
+      task.value = Json.write(Failures.problemOf(e));
+      if (task.cancelled == null) {
+        task.logFailure(e);
+      }
+    } finally {
+      RunningStep.CURRENT.set(null);
+      conclude(task, end);
+    }
+  }
+
+  private byte[] encode(@Nullable Object output) {
+    byte[] json;
+    try {
+      json = session.gateways.codec.write(output);
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      throw Failures.undeliverable(
+          "the handler's result cannot be serialised: " + Failures.messageOf(e));
+    }
+    if (json.length > REPORT_BYTES_MAX) {
+      throw Failures.undeliverable(
+          "the handler's result is too large: " + json.length + " bytes of JSON");
+    }
+    return json;
+  }
+
+  private void conclude(Task task, End end) {
+    change(
+        () -> {
+          task.thread = null;
+          Thread.interrupted(); // A cancellation must not reach the thread's next step.
+          running--;
+          service.busy.decrementAndGet();
+          boolean isCancelled =
+              task.cancelled == End.REVOKED || task.cancelled != null && end == End.FAILED;
+          end(task, isCancelled ? task.cancelled : end);
+          advance();
+        });
+  }
+
+  private void end(Task task, End end) {
+    task.end = end;
+    if (end == End.REVOKED) {
+      release(task);
+      return;
+    }
+    unsent.add(task);
+    if (unsent.size() == 1) {
+      hasUnsent.signal();
+    }
+  }
+
+  /** Deletes a task. The caller holds the lock. */
+  void release(Task task) {
+    held.remove(task.step.fence);
+    released.add(task.step.fence);
+    changed.signalAll();
+  }
+
+  /** Returns the steps that have not started, now and when they arrive. */
+  void drain() {
+    change(
+        () -> {
+          isDraining = true;
+          advance();
+        });
+  }
+
+  void cancelAll() {
+    change(
+        () ->
+            held.values().stream()
+                .filter(task -> task.hasStarted && task.cancelled == null)
+                .forEach(task -> task.cancel(End.HANDED_OVER)));
+  }
+
+  /** Returns the fences of the steps that have started and are not acknowledged. */
+  List<String> started() {
+    return get(
+        () ->
+            held.values().stream()
+                .filter(task -> task.hasStarted)
+                .map(task -> task.step.fence)
+                .toList());
+  }
+
+  List<Map<String, Object>> takeDueProgress() {
+    return get(
+        () ->
+            held.values().stream()
+                .filter(task -> task.end == null)
+                .map(task -> task.progress.takeDue(task.step.fence))
+                .filter(Objects::nonNull)
+                .toList());
+  }
+}

@@ -1,0 +1,8 @@
+package example.pawl.internal;
+
+/** The version of the SDK. */
+public final class Version {
+  public static final String VERSION = "0.3.0";
+
+  private Version() {}
+}

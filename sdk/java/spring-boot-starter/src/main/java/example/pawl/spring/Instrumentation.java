@@ -1,0 +1,61 @@
+package example.pawl.spring;
+
+import example.pawl.Call;
+import example.pawl.ClientMiddleware;
+import example.pawl.Middleware;
+import example.pawl.Step;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/** The middleware for MDC fields and Micrometer observations. */
+final class Instrumentation {
+  private Instrumentation() {}
+
+  static @Nullable Object withLogFields(Step step, Middleware.Next next) throws Exception {
+    Map<String, Object> fields = step.logFields();
+    fields.forEach((name, value) -> MDC.put(name, value.toString()));
+    try {
+      return next.call(step);
+    } finally {
+      fields.keySet().forEach(MDC::remove);
+    }
+  }
+
+  static Middleware steps(ObservationRegistry registry) {
+    return (step, next) -> {
+      ReceiverContext<Step> context =
+          new ReceiverContext<>(
+              (carrier, key) -> "traceparent".equals(key) ? carrier.traceparent() : null,
+              Kind.CONSUMER);
+      context.setCarrier(step);
+      return Observation.createNotStarted("pawl.step", () -> context, registry)
+          .contextualName("execute " + step.type())
+          .lowCardinalityKeyValue("pawl.namespace", step.namespace())
+          .lowCardinalityKeyValue("pawl.step.type", step.type())
+          .highCardinalityKeyValue("pawl.workflow.id", step.workflowId())
+          .highCardinalityKeyValue("pawl.run", step.run())
+          .highCardinalityKeyValue("pawl.attempt", Integer.toString(step.attempt()))
+          .observeChecked(() -> next.call(step));
+    };
+  }
+
+  static ClientMiddleware calls(ObservationRegistry registry) {
+    return (call, next) -> {
+      SenderContext<Call> context =
+          new SenderContext<>(
+              (carrier, key, value) -> call.headers().putIfAbsent(key, value), Kind.CLIENT);
+      context.setCarrier(call);
+      Observation.createNotStarted("pawl.call", () -> context, registry)
+          .contextualName("pawl " + call.operation())
+          .lowCardinalityKeyValue("pawl.namespace", call.namespace())
+          .lowCardinalityKeyValue("pawl.operation", call.operation())
+          .observe(next);
+    };
+  }
+}

@@ -1,0 +1,135 @@
+package example.pawl.spring;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import example.pawl.Client;
+import example.pawl.ClientMiddleware;
+import example.pawl.Connection;
+import example.pawl.JacksonCodec;
+import example.pawl.Middleware;
+import example.pawl.Worker;
+import io.micrometer.observation.ObservationRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/** Creates the client and the worker, and deploys the definitions. */
+@AutoConfiguration
+@ConditionalOnProperty(name = "pawl.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(PawlProperties.class)
+@Import({PawlHealth.Boot3.class, PawlHealth.Boot4.class})
+public class PawlAutoConfiguration {
+  /** An outage delays the start of the application, or a health check, by this much. */
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final PawlProperties properties;
+  private final ApplicationContext context;
+
+  PawlAutoConfiguration(PawlProperties properties, ApplicationContext context) {
+    this.properties = properties;
+    this.context = context;
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Connection pawlConnection() {
+    Connection.Builder builder =
+        Connection.builder()
+            .url(properties.url())
+            .token(properties.token())
+            .tokenFile(properties.tokenFile())
+            .namespace(properties.namespace());
+    properties.headers().forEach(builder::header);
+    if (StringUtils.hasText(properties.sslBundle())) {
+      builder.sslContext(
+          context.getBean(SslBundles.class).getBundle(properties.sslBundle()).createSslContext());
+    }
+    context
+        .getBeanProvider(ObjectMapper.class)
+        .ifUnique(mapper -> builder.codec(new JacksonCodec(mapper)));
+    if (ClassUtils.isPresent(
+        "tools.jackson.databind.json.JsonMapper", getClass().getClassLoader())) {
+      Jackson3Codec.apply(context, builder);
+    }
+    context
+        .getBeanProvider(ConnectionCustomizer.class)
+        .orderedStream()
+        .forEach(customizer -> customizer.customize(builder));
+    return builder.build();
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Client pawlClient(Connection connection) {
+    return withMiddleware(
+        new Client(connection, properties.timeout()).use(Instrumentation.calls(observations())));
+  }
+
+  private Client withMiddleware(Client client) {
+    context.getBeanProvider(ClientMiddleware.class).orderedStream().forEach(client::use);
+    return client;
+  }
+
+  private ObservationRegistry observations() {
+    return context
+        .getBeanProvider(ObservationRegistry.class)
+        .getIfUnique(() -> ObservationRegistry.NOOP);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Worker pawlWorker(Connection connection) {
+    PawlProperties.Worker options = properties.worker();
+    return Worker.builder()
+        .connection(connection)
+        .concurrency(options.concurrency())
+        .drainTimeout(options.drainTimeout())
+        .reuseThreads(options.reuseThreads())
+        .name(context.getEnvironment().getProperty("spring.application.name", "java"))
+        .version(context.getEnvironment().getProperty("spring.application.version", ""))
+        .build();
+  }
+
+  @Bean
+  WorkerLifecycle pawlWorkerLifecycle(Worker worker, ConfigurableListableBeanFactory beans) {
+    return new WorkerLifecycle(
+        worker,
+        () -> {
+          worker.use(Instrumentation::withLogFields).use(Instrumentation.steps(observations()));
+          beans.getBeanProvider(Middleware.class).orderedStream().forEach(worker::use);
+          return properties.worker().enabled()
+              && StepMethods.register(beans, properties.worker().disabledSteps(), worker);
+        });
+  }
+
+  /** The filter is from PawlTest, and moves the definitions into the namespace of the test. */
+  @Bean
+  Deployer pawlDeployer(
+      Connection connection,
+      Client client,
+      @Qualifier("pawlDefinitionFilter") ObjectProvider<UnaryOperator<String>> filter)
+      throws IOException {
+    return new Deployer(
+        Deployer.read(context, properties.deploy(), filter.getIfAvailable(UnaryOperator::identity)),
+        withMiddleware(new Client(connection, SHORT_TIMEOUT)),
+        client);
+  }
+
+  @Bean
+  PawlHealth pawlHealth(Connection connection, WorkerLifecycle lifecycle, Deployer deployer) {
+    return new PawlHealth(
+        lifecycle, deployer, withMiddleware(new Client(connection, SHORT_TIMEOUT)));
+  }
+}

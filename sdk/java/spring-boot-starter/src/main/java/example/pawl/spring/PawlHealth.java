@@ -1,0 +1,87 @@
+package example.pawl.spring;
+
+import example.pawl.Client;
+import example.pawl.PawlException;
+import example.pawl.Worker;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * The Actuator indicator "pawl". Spring Boot 3 and 4 have their health API in different packages.
+ */
+final class PawlHealth {
+  private static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
+  private static final String ENABLED = "management.health.pawl.enabled";
+
+  private final WorkerLifecycle lifecycle;
+  private final Deployer deployer;
+  private final Client client;
+
+  PawlHealth(WorkerLifecycle lifecycle, Deployer deployer, Client client) {
+    this.lifecycle = lifecycle;
+    this.deployer = deployer;
+    this.client = client;
+  }
+
+  /** Passes the status and the details to {@code build}. */
+  <T> T check(BiFunction<String, Map<String, String>, T> build) {
+    Map<String, String> details = new TreeMap<>();
+    Worker worker = lifecycle.worker().orElse(null);
+    boolean isUp = true;
+    if (worker != null) {
+      Worker.State state = worker.state();
+      isUp = state == Worker.State.SERVING;
+      details.put("worker", state.name().toLowerCase(Locale.ROOT));
+      worker.error().ifPresent(error -> details.put("error", error.getMessage()));
+    } else {
+      try {
+        client.request("GET", "/readyz", null, Object.class);
+      } catch (PawlException e) {
+        isUp = false;
+        details.put("error", e.getMessage());
+      }
+    }
+    String failure = deployer.failure();
+    if (failure != null) {
+      details.put("definitions", failure);
+    }
+    return build.apply(isUp && failure == null ? "UP" : "DOWN", details);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = BOOT_3)
+  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
+  static class Boot3 {
+    @Bean
+    HealthIndicator pawlHealthIndicator(PawlHealth health) {
+      return () ->
+          health.check((status, details) -> Health.status(status).withDetails(details).build());
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+  @ConditionalOnMissingClass(BOOT_3)
+  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
+  static class Boot4 {
+    @Bean
+    org.springframework.boot.health.contributor.HealthIndicator pawlHealthIndicator(
+        PawlHealth health) {
+      return () ->
+          health.check(
+              (status, details) ->
+                  org.springframework.boot.health.contributor.Health.status(status)
+                      .withDetails(details)
+                      .build());
+    }
+  }
+}

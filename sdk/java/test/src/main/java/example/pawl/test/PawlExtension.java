@@ -1,0 +1,74 @@
+package example.pawl.test;
+
+import example.pawl.Client;
+import example.pawl.Worker;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/** Supplies the parameters of a {@link PawlTest}, and closes them. */
+final class PawlExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
+  /** The namespaces of the test classes that have a Spring context. */
+  static final Map<Class<?>, TestNamespace> OF_CLASS = new ConcurrentHashMap<>();
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    Class<?> type = parameter.getParameter().getType();
+    // Spring resolves a parameter with @Autowired, and JUnit rejects two resolvers.
+    return List.of(TestNamespace.class, Client.class, Worker.class).contains(type)
+        && parameter.getParameter().getAnnotations().length == 0;
+  }
+
+  @Override
+  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    ExtensionContext.Store store = storeOf(context);
+    if (store.get(TestNamespace.class) == null) {
+      store.put(TestNamespace.class, namespaceFor(context.getRequiredTestClass()));
+    }
+    TestNamespace namespace = store.get(TestNamespace.class, TestNamespace.class);
+    Class<?> type = parameter.getParameter().getType();
+    if (type != Worker.class) {
+      return type == Client.class ? namespace.client() : namespace;
+    }
+    if (store.get(Worker.class) == null) {
+      store.put(Worker.class, Worker.builder().connection(namespace.connection()).build());
+    }
+    return store.get(Worker.class);
+  }
+
+  private static TestNamespace namespaceFor(Class<?> testClass) {
+    for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
+      if (OF_CLASS.containsKey(type)) {
+        return OF_CLASS.get(type);
+      }
+    }
+    return new TestNamespace();
+  }
+
+  /** A test also sees what the constructor or a BeforeAll method of its class has received. */
+  private static ExtensionContext.Store storeOf(ExtensionContext context) {
+    return context.getStore(ExtensionContext.Namespace.create(PawlExtension.class));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    Worker worker = storeOf(context).remove(Worker.class, Worker.class);
+    if (worker != null) {
+      worker.close();
+    }
+    TestNamespace namespace = storeOf(context).remove(TestNamespace.class, TestNamespace.class);
+    if (namespace != null) {
+      namespace.client().close();
+    }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    afterEach(context);
+  }
+}

@@ -1,0 +1,216 @@
+package example.pawl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import example.pawl.otel.Tracing;
+import example.pawl.test.PawlTest;
+import example.pawl.test.TestNamespace;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.io.IOException;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+
+/** What the conformance suite does not cover. */
+@PawlTest
+@Timeout(120)
+class CoreTest {
+  record Item(String name, Instant at) {}
+
+  private static final Item ITEM = new Item("a", Instant.EPOCH);
+  private static final StepType<List<Item>, Item> FIRST = new StepType<>("first") {};
+  private static final Definition<List<Item>, Item> TYPED = new Definition<>("only") {};
+  private static final Definition<Object, Object> ONLY = Definition.untyped("only");
+
+  private static void deploy(TestNamespace namespace, String version, String tasks) {
+    namespace.deploy(
+        "document: {dsl: '1.0.3', namespace: a, name: only, version: '"
+            + version
+            + "'}\ndo: ["
+            + tasks
+            + "]");
+  }
+
+  private static PawlException fails(String code, Outcome outcome, Executable call) {
+    PawlException error = assertThrows(PawlException.class, call);
+    assertEquals(
+        List.of(code, outcome), List.of(error.code(), error.outcome()), error.getMessage());
+    return error;
+  }
+
+  @Test
+  void handlesKeepTheirTypes(TestNamespace namespace, Client client, Worker worker) {
+    deploy(namespace, "1.0.0", "a: {call: first}");
+    worker.handle(FIRST, (items, step) -> items.get(0)).start();
+    assertEquals(ITEM, client.execute(TYPED, List.of(ITEM)));
+    PawlException mismatch =
+        fails(
+            "WORKFLOW_FAILED",
+            Outcome.ACCEPTED,
+            () -> client.execute(ONLY, Map.of("not", "a list")));
+    assertTrue(mismatch.problem().type().endsWith("validation"));
+    fails(
+        "INVALID",
+        Outcome.ACCEPTED,
+        () -> client.execute(new Definition<List<Item>, Integer>("only") {}, List.of(ITEM)));
+    fails("INVALID", Outcome.NONE, () -> client.start(ONLY, Double.NaN));
+    assertEquals(3, client.count("definition = only"));
+  }
+
+  @Test
+  void reusedThreadsServeManySteps(TestNamespace namespace, Client client) {
+    deploy(namespace, "1.0.0", "a: {for: {in: '[range(50)]'}, do: [b: {call: any}]}");
+    AtomicInteger threads = new AtomicInteger();
+    try (Worker worker =
+        Worker.builder()
+            .connection(namespace.connection())
+            .reuseThreads(true)
+            .threadFactory(
+                task -> {
+                  threads.incrementAndGet();
+                  return new Thread(task);
+                })
+            .build()) {
+      worker.handle("any", step -> 1).start();
+      assertEquals(1, client.execute(ONLY, Map.of()));
+    }
+    assertTrue(threads.get() > 0 && threads.get() < 50, threads.toString());
+  }
+
+  @Test
+  void anOperatorRepairsAWorkflow(TestNamespace namespace, Client client) {
+    for (String version : List.of("1.0.0", "2.0.0")) {
+      deploy(namespace, version, "a: {call: absent}, b: {call: absent}, c: {call: absent}");
+    }
+    Workflow<Object> workflow =
+        client.start(
+            ONLY,
+            Map.of(),
+            new StartOptions().version("1.0.0").priority(1).attributes(Map.of("shop", "a")));
+    fails("TIMEOUT", Outcome.NONE, () -> workflow.result(Duration.ofMillis(50)));
+    workflow.terminate(new ControlOptions().dryRun(true));
+    workflow.pause(new ControlOptions().reason("repair"));
+    workflow.set(new ControlOptions().variables(Map.of("fixed", true)));
+    workflow.migrate(new ControlOptions().version("2.0.0"));
+    workflow.move(new ControlOptions().task("c").input(Map.of()));
+    Api.Workflow shown = workflow.show();
+    assertEquals(
+        List.of("2.0.0", Map.of("fixed", true), Map.of("shop", "a")),
+        List.of(shown.version(), shown.variables(), shown.attributes()));
+    workflow.resume();
+    workflow.skip(new ControlOptions().output(7));
+    assertEquals(7, workflow.result());
+    assertNotEquals(
+        workflow.run(),
+        workflow.fork(new ControlOptions().task("c").input(Map.of()).workflowId("fork")).run());
+    client.workflow("fork").terminate();
+    client.workflow("fork").delete();
+    fails("NOT_FOUND", Outcome.NONE, () -> client.workflow("fork").show());
+    assertEquals(0, client.incidents().count());
+  }
+
+  @Test
+  void anInterruptEndsAWait(TestNamespace namespace, Client client) {
+    deploy(namespace, "1.0.0", "a: {call: absent}");
+    Workflow<Object> workflow = client.start(ONLY, Map.of());
+    Thread.currentThread().interrupt();
+    fails("CANCELLED", Outcome.NONE, workflow::result);
+    assertTrue(Thread.interrupted());
+  }
+
+  @Test
+  void theCallersHttpClientIsUsedUnlessItRedirects(TestNamespace namespace) {
+    AtomicInteger requests = new AtomicInteger();
+    CookieManager counter =
+        new CookieManager() {
+          @Override
+          public Map<String, List<String>> get(URI uri, Map<String, List<String>> headers)
+              throws IOException {
+            requests.incrementAndGet();
+            return super.get(uri, headers);
+          }
+        };
+    Connection.Builder connection =
+        Connection.builder()
+            .url(namespace.connection().url())
+            .token(namespace.connection().token())
+            .namespace(namespace.name());
+    assertEquals(
+        0,
+        new Client(
+                connection
+                    .httpClient(HttpClient.newBuilder().cookieHandler(counter).build())
+                    .build())
+            .count(""));
+    assertEquals(1, requests.get());
+    connection.httpClient(
+        HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build());
+    fails("INVALID", Outcome.NONE, () -> new Client(connection.build()));
+    assertFalse(connection.build().toString().contains(namespace.connection().token()));
+  }
+
+  @Test
+  void stepsAndCallsHaveSpans(TestNamespace namespace, Client client, Worker worker) {
+    deploy(namespace, "1.0.0", "a: {call: first}");
+    InMemorySpanExporter spans = InMemorySpanExporter.create();
+    OpenTelemetrySdk telemetry =
+        OpenTelemetrySdk.builder()
+            .setTracerProvider(
+                SdkTracerProvider.builder()
+                    .setSampler(Sampler.alwaysOn())
+                    .addSpanProcessor(SimpleSpanProcessor.create(spans))
+                    .build())
+            .build();
+    AtomicReference<String> attempt = new AtomicReference<>();
+    AtomicReference<String> sent = new AtomicReference<>();
+    worker
+        .use(Tracing.steps(telemetry))
+        .handle(
+            "first",
+            step -> {
+              attempt.set(step.traceparent());
+              throw new StepException("validation", "no");
+            })
+        .start();
+    client
+        .use(Tracing.calls(telemetry))
+        .use(
+            (call, next) -> {
+              sent.set(call.headers().get("traceparent"));
+              next.run();
+            });
+    fails("WORKFLOW_FAILED", Outcome.ACCEPTED, () -> client.execute(ONLY, Map.of()));
+    List<SpanData> ended = spans.getFinishedSpanItems();
+    assertEquals(
+        List.of("execute first validation", "pawl execute WORKFLOW_FAILED"),
+        ended.stream()
+            .map(
+                span ->
+                    span.getName()
+                        + " "
+                        + span.getAttributes().get(AttributeKey.stringKey("error.type")))
+            .toList());
+    assertTrue(
+        attempt.get().contains(ended.get(0).getTraceId() + "-" + ended.get(0).getParentSpanId()));
+    assertTrue(sent.get().contains(ended.get(1).getSpanId()));
+  }
+}

@@ -1,0 +1,207 @@
+package driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import example.pawl.Api;
+import example.pawl.Client;
+import example.pawl.Connection;
+import example.pawl.Definition;
+import example.pawl.Event;
+import example.pawl.EventFeed;
+import example.pawl.PawlException;
+import example.pawl.StartOptions;
+import example.pawl.StepException;
+import example.pawl.Worker;
+import example.pawl.Workflow;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Runs the Java SDK for the conformance suite; tests/sdk/README.md has the contract. */
+public final class Driver {
+  static final ObjectMapper JSON =
+      new ObjectMapper()
+          .registerModule(new JavaTimeModule())
+          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .setDefaultPropertyInclusion(
+              JsonInclude.Value.construct(
+                  JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
+
+  private Driver() {}
+
+  public static void main(String[] words) throws IOException {
+    if ("rehearse".equals(words[0])) {
+      Rehearsal.run();
+      return;
+    }
+    Connection.Builder connection = Connection.builder();
+    JSON.readTree(System.getenv().getOrDefault("DRIVER_HEADERS", "{}"))
+        .properties()
+        .forEach(header -> connection.header(header.getKey(), header.getValue().asText()));
+    String tokenFile = System.getenv("DRIVER_TOKEN_FROM");
+    if (tokenFile != null) {
+      connection.tokenSource(
+          () -> {
+            try {
+              return Files.readString(Path.of(tokenFile));
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
+    }
+    if ("worker".equals(words[0])) {
+      new Steps(Path.of(words[1]))
+          .serve(
+              Worker.builder()
+                  .connection(connection.build())
+                  .concurrency(Integer.parseInt(words[2]))
+                  .drainTimeout(Duration.ofMillis(Long.parseLong(words[3])))
+                  .build());
+      return;
+    }
+    Client client = new Client(connection.build(), Duration.ofMillis(Long.parseLong(words[1])));
+    client.use(
+        (call, next) -> {
+          call.headers().put("X-Operation", call.operation());
+          next.run();
+        });
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    PrintStream output = new PrintStream(System.out, true, UTF_8);
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      JsonNode command = JSON.readTree(line);
+      Thread thread =
+          new Thread(() -> output.println(JSON.valueToTree(answer(client, command)).toString()));
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  /** Returns a map of names and values, which may be null. */
+  static Map<String, Object> object(Object... pairs) {
+    Map<String, Object> map = new HashMap<>();
+    for (int i = 0; i < pairs.length; i += 2) {
+      map.put((String) pairs[i], pairs[i + 1]);
+    }
+    return map;
+  }
+
+  private static Object answer(Client client, JsonNode command) {
+    try {
+      return object("id", command.get("id"), "ok", execute(client, command));
+    } catch (PawlException e) {
+      return object(
+          "id",
+          command.get("id"),
+          "error",
+          object(
+              "code",
+              e.code(),
+              "outcome",
+              e.outcome().name().toLowerCase(Locale.ROOT),
+              "message",
+              e.getMessage(),
+              "problem",
+              e.problem(),
+              "cause",
+              Objects.toString(e.getCause(), null)));
+    } catch (IOException | RuntimeException e) {
+      return object(
+          "id", command.get("id"), "error", object("code", "LOCAL", "message", e.toString()));
+    }
+  }
+
+  private static Object execute(Client client, JsonNode command) throws IOException {
+    UnaryOperator<String> text = name -> command.path(name).textValue();
+    Workflow<Object> workflow = client.workflow(command.path("workflowId").asText());
+    Object data = JSON.readValue(command.path("dataJson").asText("null"), Object.class);
+    Event event = new Event(text.apply("type")).data(data);
+    int pageSize = command.path("pageSize").asInt();
+    return switch (text.apply("op")) {
+      case "deploy" -> client.deploy(text.apply("source"));
+      case "start" -> start(client, text);
+      case "result" -> object("outputJson", JSON.writeValueAsString(workflow.result()));
+      case "show" -> workflow.show();
+      case "why" -> workflow.why();
+      case "history" -> workflow.history();
+      case "signal" -> workflow.signal(event);
+      case "signal-with-start" ->
+          workflow.signalWithStart(Definition.untyped(text.apply("definition")), null, event);
+      case "signal-and-wait" ->
+          object("reply", workflow.signalAndWait(event, Object.class, Duration.ofMinutes(2)));
+      case "publish" -> client.publish(event);
+      case "completeStep" -> client.completeStep(text.apply("key"), data);
+      case "failStep" ->
+          client.failStep(
+              text.apply("key"),
+              new StepException(text.apply("type"), text.apply("detail")).nonRetryable());
+      case "humanTasks" ->
+          client.humanTasks(text.apply("workflowId"), pageSize).map(Api.HumanTask::id).toList();
+      case "humanTask" -> client.humanTask(text.apply("key"));
+      case "completeHumanTask" -> client.completeHumanTask(text.apply("key"), data);
+      case "cancel" -> workflow.cancel();
+      case "terminate" -> workflow.terminate();
+      case "pause" -> workflow.pause();
+      case "resume" -> workflow.resume();
+      case "retry" -> workflow.retry();
+      case "request" ->
+          client.request(text.apply("method"), text.apply("path"), null, Object.class);
+      case "search" ->
+          client
+              .search(text.apply("query"), pageSize)
+              .map(Api.WorkflowSummary::workflowId)
+              .toList();
+      case "events" -> follow(client, command);
+      default -> throw new IllegalArgumentException("unknown op " + text.apply("op"));
+    };
+  }
+
+  private static Object start(Client client, UnaryOperator<String> text) throws IOException {
+    StartOptions options =
+        new StartOptions()
+            .workflowId(text.apply("workflowId"))
+            .onConflict(text.apply("onConflict"))
+            .idempotencyKey(text.apply("idempotencyKey"));
+    Object input = JSON.readValue(Objects.toString(text.apply("inputJson"), "null"), Object.class);
+    Api.StartedWorkflow started =
+        client.start(Definition.untyped(text.apply("definition")), input, options).started();
+    return object(
+        "workflowId",
+        started.workflowId(),
+        "run",
+        started.run(),
+        "status",
+        started.status(),
+        "existing",
+        started.existing(),
+        "error",
+        started.error());
+  }
+
+  private static Object follow(Client client, JsonNode command) throws IOException {
+    EventFeed feed =
+        client.events(
+            command.path("after").textValue(),
+            List.of(JSON.treeToValue(command.get("types"), String[].class)),
+            null);
+    List<Api.FeedEvent> events =
+        Stream.generate(feed::next).limit(command.get("count").asInt()).toList();
+    return object("events", events, "cursor", feed.cursor());
+  }
+}
