@@ -9,6 +9,7 @@
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/mail/mail.h"
+#include "programs/connect/mcp/mcp.h"
 #include "programs/connect/metrics.h"
 #include "programs/connect/model/model.h"
 #include "programs/connect/openapi/openapi.h"
@@ -25,7 +26,7 @@ struct connection {
 };
 static const struct connection connections[] = {
     {"http", http_run},      {"openapi", openapi_run},   {"shell", process_run},
-    {"script", process_run}, {"container", process_run},
+    {"script", process_run}, {"container", process_run}, {"mcp", mcp_run},
 };
 enum { CONNECTIONS = sizeof connections / sizeof connections[0], CONCURRENCY = 64 };
 
@@ -201,6 +202,9 @@ static enum pawl_error types_select(struct service *service, const struct argume
             has_selection = true;
         else if (next < service->types + CONNECTIONS)
             *next++ = arguments->words[i];
+    if (service->connector.serves_mcp_stdio && !is_listed(arguments, "mcp"))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "--mcp-stdio needs the type mcp: pawl connect mcp --mcp-stdio");
     for (size_t i = 0; i < resources->count; i++) {
         if (has_selection && !is_listed(arguments, resources->at[i].type))
             continue;
@@ -291,6 +295,7 @@ enum exit_code connect_run(const struct arguments *arguments)
     struct service service = {.connector = CONNECTOR_EMPTY};
     service.connector.secrets = arguments->values[OPTION_SECRETS];
     service.connector.callback_url = arguments->values[OPTION_CALLBACK_URL];
+    service.connector.serves_mcp_stdio = arguments->values[OPTION_MCP_STDIO] != NULL;
     const enum exit_code code = service_run(&service, arguments);
     arena_done(&service.arena);
     return code;

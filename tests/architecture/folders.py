@@ -22,7 +22,7 @@ ORDER = {
     "node": "storage daemon offline .",
     "client": "core lib worker .",
     "programs/cli": "workflow definition types admin .",
-    "programs/connect": "call route http openapi mail model .",
+    "programs/connect": "call route http openapi mail model mcp .",
     "programs/kafka": "config records .",
     "programs/sql": "database steps copy outbox .",
     "programs/gateway": "base openapi callers http routes workers authoring service .",

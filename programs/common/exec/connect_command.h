@@ -9,13 +9,14 @@
 #define GRACE_OPTION OPT(GRACE, "Time for running steps to finish at shutdown (default: 25s)")
 
 #define CONNECT_COMMAND(function)                                                                  \
-    {"connect", NULL, "TYPE...", "Run connectors: http, openapi, shell, script, container",        \
+    {"connect", NULL, "TYPE...", "Run connectors: http, openapi, mcp, shell, script, container",   \
      "pawl connect http -n shop --secrets /etc/pawl/secrets", WORDS(0, 9), .run = (function),      \
      OPTIONS(OPT(SECRETS, "Read secrets from the files in DIR (or set PAWL_SECRET_NAME)"),         \
              OPT(RESOURCES, "Read HTTP settings and resources, such as mail.NAME, from FILE"),     \
              OPT(ALLOW, "Also allow calls to these: private (loopback and private networks), "     \
                         "a host, an address or a network"),                                        \
              OPT(CALLBACK_URL, "Public address of pawl hooks, for steps with a callback"),         \
+             OPT(MCP_STDIO, "Also run MCP servers over stdio: a definition can run any command"),  \
              OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
              OPT(LISTEN, "Address for metrics and health checks (default: none)"),                 \
              GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \

@@ -110,6 +110,13 @@ static int spawn(const struct program *program, const struct streams *streams, p
     return failed;
 }
 
+int program_spawn(const struct program *program, int input_fd, int output_fd, int errors_fd,
+                  pid_t *pid_out)
+{
+    const struct streams streams = {input_fd, -1, {-1, output_fd}, {-1, errors_fd}, {-1, -1}};
+    return spawn(program, &streams, pid_out);
+}
+
 static void output_read(int *fd, struct buffer *into)
 {
     char chunk[65536];

@@ -39,5 +39,9 @@ MUST_USE enum pawl_error program_find(const char *name, struct pawl_diag *diag);
 /* Run it to its end. The caller gives output and errors back. PAWL_E_IO: it could not be started.
  * PAWL_E_LIMIT: it said more than output_bytes_max and was ended. */
 MUST_USE enum pawl_error program_execute(struct program *program, struct pawl_diag *diag);
+/* Only starts it, as its own process group, with these standard streams; the caller waits for it.
+ * Returns 0 or an errno. */
+int program_spawn(const struct program *program, int input_fd, int output_fd, int errors_fd,
+                  pid_t *pid_out);
 
 #endif

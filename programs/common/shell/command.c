@@ -75,6 +75,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_SECRETS] = {"secrets", 0, KIND_TEXT, 0, "DIR"},
     [OPTION_RESOURCES] = {"resources", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_CALLBACK_URL] = {"callback-url", 0, KIND_TEXT, 0, "URL"},
+    [OPTION_MCP_STDIO] = {"mcp-stdio", 0, KIND_FLAG, 0, NULL},
     [OPTION_ALLOW] = {"allow", 0, KIND_TEXT, 0, "DESTINATION,..."},
     [OPTION_SOURCE] = {"source", 0, KIND_TEXT, 0, "URI"},
     [OPTION_SOURCE_TEXT] = {"source", 0, KIND_FLAG, 0, NULL},

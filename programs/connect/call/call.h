@@ -29,6 +29,7 @@ struct connector {
     const char *secrets; /* a directory; NULL: none */
     const char *callback_url; /* the public address of pawl hooks; NULL: none */
     struct reach reach;
+    bool serves_mcp_stdio;
     const struct http_settings *http; /* NULL: none */
     _Atomic uint64_t http_results[HTTP_RESULT_COUNT];
     struct running_list running;

@@ -46,6 +46,7 @@ struct exchange {
     char blocked[64];   /* an address that it may not go to */
     bool has_reached;   /* ... but to another one of the same host */
     bool is_too_large;
+    bool has_enough; /* see request->is_enough */
     char trouble[CURL_ERROR_SIZE];
 };
 
@@ -133,10 +134,14 @@ static int send_permit(void *user, char *address, char *local_address, int port,
 static size_t body_take(char *data, size_t size, size_t count, void *user)
 {
     struct exchange *exchange = user;
+    const struct request *request = exchange->request;
     (void)size; /* 1 */
     buffer_append(&exchange->body, data, count);
     exchange->is_too_large = exchange->body.is_failed;
-    return exchange->is_too_large ? 0 : count;
+    exchange->has_enough =
+        request->is_enough != NULL && !exchange->is_too_large &&
+        request->is_enough(request->user_data, &exchange->answer, buffer_bytes(&exchange->body));
+    return exchange->is_too_large || exchange->has_enough ? 0 : count;
 }
 
 /* content-type and CONTENT-TYPE are Content-Type. */
@@ -312,7 +317,9 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-    if (request->is_uninterruptible)
+    if (request->timeout_ms > 0)
+        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
+    else if (request->is_uninterruptible)
         curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNINTERRUPTIBLE_MS);
     else if (exchange->call->task == NULL || pawl_task_deadline_ms(exchange->call->task) == 0)
         curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
@@ -406,22 +413,26 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
                      exchange->route.proxy != NULL ? " through the proxy" : "", why);
 }
 
+const char *answer_header(const struct answer *answer, const char *name)
+{
+    for (size_t i = 0; i < answer->header_count; i++)
+        if (strcmp(answer->headers[i].name, name) == 0)
+            return answer->headers[i].value;
+    return NULL;
+}
+
 /* Seconds, or a date. */
 static uint32_t retry_after(const struct answer *answer)
 {
     enum { SECONDS_MAX = 24 * 60 * 60 };
-    for (size_t i = 0; i < answer->header_count; i++) {
-        if (strcmp(answer->headers[i].name, "Retry-After") != 0)
-            continue;
-        char *end;
-        long long seconds = strtoll(answer->headers[i].value, &end, 10);
-        if (end == answer->headers[i].value || *end != '\0')
-            seconds =
-                (long long)curl_getdate(answer->headers[i].value, NULL) - (long long)time(NULL);
-        if (seconds > 0)
-            return (uint32_t)(seconds < SECONDS_MAX ? seconds : SECONDS_MAX) * 1000;
-    }
-    return 0;
+    const char *value = answer_header(answer, "Retry-After");
+    if (value == NULL)
+        return 0;
+    char *end;
+    long long seconds = strtoll(value, &end, 10);
+    if (end == value || *end != '\0')
+        seconds = (long long)curl_getdate(value, NULL) - (long long)time(NULL);
+    return seconds > 0 ? (uint32_t)(seconds < SECONDS_MAX ? seconds : SECONDS_MAX) * 1000 : 0;
 }
 
 static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char **location_out)
@@ -436,9 +447,7 @@ static enum pawl_error answer_take(struct exchange *exchange, CURL *curl, char *
     answer->body = arena_copy(arena, buffer_bytes(&exchange->body));
     answer->uri = exchange->url.text;
     answer->retry_after_ms = retry_after(answer);
-    for (size_t i = 0; i < answer->header_count; i++)
-        if (strcmp(answer->headers[i].name, "Content-Type") == 0)
-            answer->type = bytes_string(answer->headers[i].value);
+    answer->type = bytes_string(answer_header(answer, "Content-Type"));
     *location_out = location != NULL ? arena_string(arena, bytes_string(location)) : NULL;
     return (exchange->body.size > 0 && answer->body.data == NULL) ||
                    (location != NULL && *location_out == NULL)
@@ -464,7 +473,7 @@ static enum pawl_error ask(struct exchange *exchange, struct client *client, con
         curl_multi_add_handle(client->many, client->one) == CURLM_OK) {
         error = attend(exchange, client, &code);
         exchange->has_reached |= code == CURLE_COULDNT_RESOLVE_HOST; /* a retry may succeed */
-        if (error == PAWL_OK && code != CURLE_OK)
+        if (error == PAWL_OK && code != CURLE_OK && !exchange->has_enough)
             error = trouble_tell(exchange, code);
         if (exchange->is_too_large)
             curl_easy_getinfo(client->one, CURLINFO_RESPONSE_CODE, &exchange->answer.status);

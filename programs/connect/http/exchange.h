@@ -23,6 +23,9 @@ struct answer {
     uint32_t retry_after_ms; /* 0: it asks for no delay */
 };
 
+/* Returns the value of the header `Named-Like-This`, or NULL. */
+const char *answer_header(const struct answer *answer, const char *name);
+
 /* Once for the process, before there are threads. False: no memory. */
 bool exchange_begin(void);
 /* Give back what requests have left open for the next ones. */

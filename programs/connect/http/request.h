@@ -18,6 +18,8 @@ struct part {
     const char *filename; /* if it is a file */
 };
 
+struct answer;
+
 struct request {
     const char *method;
     const char *uri; /* with its query */
@@ -33,6 +35,10 @@ struct request {
     bool is_token_cached;    /* its access token is older than this call */
     bool is_at_most_once;    /* it is never sent a second time */
     bool is_uninterruptible; /* it runs to its end even if the step is cancelled */
+    uint64_t timeout_ms;     /* 0: the default of exchange.h */
+    /* Optional. Sees the body received so far, and returns true to end the response there. */
+    bool (*is_enough)(void *user_data, const struct answer *answer, struct bytes body);
+    void *user_data;
 };
 
 /* Returns false if `text` has a control character other than a tab. */

@@ -174,7 +174,10 @@ static void test_calls_that_no_connector_serves(void **state)
          "no connector of pawl serves 'grpc'"},
         {THEN_B("call: a2a, with: { server: 'https://a', method: tasks/list }"), "serves 'a2a'"},
         {THEN_B("call: mcp, with: { method: tools/list, transport: { stdio: { command: c } } }"),
-         "serves 'mcp'"},
+         NULL},
+        {THEN_B("call: mcp, with: { method: tools/list, transport: { http: "
+                "{ endpoint: 'ws://a' } } }"),
+         "must begin with https://"},
         {ASYNCAPI("protocol: mqtt, message: {}"), "serves 'mqtt'"},
         {ASYNCAPI("protocol: kafka, message: {}"), NULL},
         {ASYNCAPI("message: {}"), NULL},

@@ -145,6 +145,9 @@ static enum pawl_error task_check(struct compile *compile, struct bytes source)
     const struct bytes call = literal_of(part_of(source, "call")), with = part_of(source, "with");
     if (bytes_equal(call, BYTES_LITERAL("http")))
         return http_check(compile, with);
+    if (bytes_equal(call, BYTES_LITERAL("mcp")))
+        return endpoint_check(compile,
+                              part_of(part_of(part_of(with, "transport"), "http"), "endpoint"));
     if (connector_is_called(call) && !connector_is_served(call))
         return unserved_check(compile, source);
     if (!bytes_equal(call, BYTES_LITERAL("openapi")))

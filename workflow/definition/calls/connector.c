@@ -201,7 +201,7 @@ static const struct connector connectors[] = {
     {"grpc", &grpc, true, false},
     {"asyncapi", &asyncapi, true, false},
     {"a2a", &a2a, true, false},
-    {"mcp", &mcp, true, false},
+    {"mcp", &mcp, true, true},
     {"shell", &shell, false, true},
     {"script", &script, false, true},
     {"container", &container, false, true},

@@ -1,0 +1,35 @@
+#include "programs/connect/mcp/event_stream.h"
+
+#include "proto/base/text_place.h"
+
+static void line_take(struct buffer *data, struct bytes line)
+{
+    size_t skipped = strlen("data:");
+    if (!bytes_have_prefix(line, BYTES_LITERAL("data:")))
+        return;
+    if (line.size > skipped && line.data[skipped] == ' ')
+        skipped++;
+    if (data->size > 0)
+        buffer_append(data, "\n", 1);
+    buffer_append(data, line.data + skipped, line.size - skipped);
+}
+
+bool event_stream_next(struct event_stream *stream, struct bytes body, struct bytes *data_out)
+{
+    if (stream->is_complete)
+        buffer_reset(&stream->data);
+    stream->is_complete = false;
+    while (stream->at < body.size && !stream->is_complete) {
+        const size_t at = stream->at++, line_at = stream->line_at;
+        if (body.data[at] != '\r' && body.data[at] != '\n')
+            continue;
+        const struct bytes line = bytes_of(body.data + line_at, at - line_at);
+        stream->line_at = stream->at;
+        if (line.size > 0)
+            line_take(&stream->data, line_at == 0 ? text_unmarked(line) : line);
+        else if (at == 0 || body.data[at] != '\n' || body.data[at - 1] != '\r')
+            stream->is_complete = stream->data.size > 0;
+    }
+    *data_out = buffer_bytes(&stream->data);
+    return stream->is_complete;
+}

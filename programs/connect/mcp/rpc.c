@@ -1,0 +1,66 @@
+#include "programs/connect/mcp/rpc.h"
+
+#include "client/worker/assignment.h"
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/content.h"
+#include "proto/text/json.h"
+
+struct bytes rpc_text(struct call *call, const struct rpc *rpc)
+{
+    struct buffer message = {0};
+    pack_map(&message, rpc->id != 0 ? 4 : 3);
+    pack_pair_string(&message, "jsonrpc", KEY("2.0"));
+    if (rpc->id != 0)
+        pack_pair_unsigned(&message, "id", rpc->id);
+    pack_pair_string(&message, "method", rpc->method);
+    pack_text(&message, "params");
+    pack_value(&message, rpc->params);
+    const struct bytes value = arena_take(&call->arena, &message);
+    return value.data != NULL ? json_text_of(&call->arena, value) : value;
+}
+
+enum rpc_kind rpc_classify(struct bytes message, uint32_t awaited_id)
+{
+    const struct bytes id = member_of(message, "id");
+    const struct bytes method = value_map_string(message, KEY("method"));
+    const bool has_id = value_kind_of(id) != VALUE_NULL;
+    int64_t number;
+    if (method.size > 0)
+        return !has_id ? RPC_IGNORED : bytes_equal(method, KEY("ping")) ? RPC_PING : RPC_REQUEST;
+    const bool is_awaited = value_integer(id, &number) && number == awaited_id;
+    /* An error has no ID if the server could not read the request. */
+    if (value_kind_of(member_of(member_of(message, "error"), "code")) == VALUE_INTEGER)
+        return is_awaited || !has_id ? RPC_RESPONSE : RPC_IGNORED;
+    return is_awaited ? RPC_RESPONSE : RPC_IGNORED;
+}
+
+enum pawl_error rpc_receive(const struct session *session, struct bytes text, uint32_t awaited_id,
+                            enum rpc_kind *kind_out, struct bytes *message_out)
+{
+    struct call *call = session->call;
+    struct pawl_diag diag = {0};
+    struct buffer message = {0};
+    const enum pawl_error error = json_read(text, &response_limits, &message, &diag);
+    *kind_out = error == PAWL_OK ? rpc_classify(buffer_bytes(&message), awaited_id) : RPC_IGNORED;
+    if (*kind_out == RPC_IGNORED)
+        buffer_done(&message);
+    else if ((*message_out = arena_take(&call->arena, &message)).data == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
+        return call_fail(call, "communication", "a message of %s is not valid JSON: %s",
+                         session->server, diag.text);
+    if (*kind_out == RPC_REQUEST)
+        return call_refuse(call, "runtime", "%s asks for input (%s), which a step cannot give",
+                           session->server,
+                           call_quote(call, value_map_string(*message_out, KEY("method"))));
+    return error;
+}
+
+enum pawl_error rpc_lost(const struct session *session, const struct rpc *rpc, const char *why)
+{
+    if (rpc->is_step && assignment_is_at_most_once(session->call->task))
+        return call_refuse(session->call, "outcome-unknown",
+                           "the step may run at most once, so check whether it took effect: %s %s",
+                           session->server, why);
+    return call_fail(session->call, "communication", "%s %s", session->server, why);
+}
