@@ -34,12 +34,12 @@ COPY client client
 COPY programs programs
 COPY examples examples
 COPY packaging packaging
+COPY docs docs
 RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
     && cmake -G Ninja -B /build -DCMAKE_BUILD_TYPE=Release -DCMAKE_INSTALL_PREFIX=/usr \
         -DBUILD_TESTING=OFF \
     && cmake --build /build --target programs
 COPY README.md CONTRIBUTING.md SECURITY.md ./
-COPY docs docs
 COPY --from=console /src/console/dist console/dist
 RUN for component in node kafka sql; do \
         DESTDIR=/install cmake --install /build --strip --component $component || exit; \

@@ -273,6 +273,11 @@ void dev_gateway_explain(const struct dev_gateway *gateway)
         "the console is at this link, which logs you in once:\n\n  %s\n\n",
         gateway->http.address, gateway->token, (int)quoted.size, (const char *)quoted.data,
         gateway->login_url);
+    printf("to connect an assistant with all permissions, add this to its MCP configuration:\n\n"
+           "  {\"mcpServers\": {\"pawl\": {\"type\": \"http\",\n"
+           "    \"url\": \"%s/v1/namespaces/default/mcp\",\n"
+           "    \"headers\": {\"Authorization\": \"Bearer %s\"}}}}\n\n",
+           gateway->http.address, gateway->token);
     buffer_done(&quoted);
 }
 

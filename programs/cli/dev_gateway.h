@@ -29,7 +29,7 @@ MUST_USE enum pawl_error dev_gateway_start(struct dev_gateway *gateway,
 MUST_USE enum pawl_error dev_gateway_keep(struct dev_gateway *gateway, struct pawl_diag *diag);
 void dev_gateway_kill(struct dev_gateway *gateway);
 
-/* Prints commands to paste, and the link to the console. */
+/* Prints commands to paste, the link to the console, and the configuration of an MCP client. */
 void dev_gateway_explain(const struct dev_gateway *gateway);
 /* Packs this many members of a map. */
 enum { DEV_GATEWAY_MEMBERS = 3 };

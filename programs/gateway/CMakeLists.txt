@@ -1,17 +1,30 @@
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 
+# embed(NAME FILE...): compiles the files into the program, as the list of fragments NAME.
+function(embed name)
+  set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.c)
+  add_custom_command(OUTPUT ${output}
+    COMMAND ${CMAKE_COMMAND} -DNAME=${name} "-DFILES=${ARGN}" -DOUTPUT=${output}
+            -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
+    DEPENDS embed.cmake ${ARGN} VERBATIM)
+  set(embedded ${embedded} ${output} PARENT_SCOPE)
+endfunction()
+
 file(GLOB fragments CONFIGURE_DEPENDS api/*.yaml)
-set(embedded ${CMAKE_CURRENT_BINARY_DIR}/api_fragments.c)
-add_custom_command(OUTPUT ${embedded}
-  COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/api -DOUTPUT=${embedded}
-          -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
-  DEPENDS embed.cmake api ${fragments} VERBATIM)
+set(common ${CMAKE_CURRENT_SOURCE_DIR}/api/common.yaml)
+list(REMOVE_ITEM fragments ${common})
+embed(api_fragments ${common} ${fragments}) # the keys and tags of common.yaml come first
+
+set(docs ${PROJECT_SOURCE_DIR}/docs)
+file(GLOB language CONFIGURE_DEPENDS ${docs}/reference/language/*.md)
+embed(reference_pages ${language} ${docs}/guides/authoring.md ${docs}/guides/searching.md)
+embed(cookbook_pages ${docs}/guides/patterns.md)
 
 pawl_room(gateway
-  FOLDERS base openapi callers http routes workers authoring service .
+  FOLDERS base openapi callers http routes workers authoring service mcp .
   SOURCES ${embedded}
-  ROOMS tls admin authoring exec shell client tasks definition time regex proto
+  ROOMS tls admin authoring exec shell client tasks definition schema time regex proto
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)
 
 pawl_program(pawl_gateway_program NAME pawl-gateway ROOM gateway COMPONENT node)

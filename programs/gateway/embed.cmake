@@ -1,10 +1,7 @@
-# Writes OUTPUT, a C file with the OpenAPI fragments of FOLDER as api_fragments.
-file(GLOB fragments ${FOLDER}/*.yaml)
-list(REMOVE_ITEM fragments ${FOLDER}/common.yaml)
-list(PREPEND fragments ${FOLDER}/common.yaml) # its keys and tags come first in the document
+# Writes OUTPUT, a C file with the contents of FILES as the list of fragments NAME.
 set(arrays "")
 set(rows "")
-foreach(path IN LISTS fragments)
+foreach(path IN LISTS FILES)
   get_filename_component(name ${path} NAME)
   string(MAKE_C_IDENTIFIER ${name} identifier)
   file(READ ${path} bytes HEX)
@@ -13,4 +10,4 @@ foreach(path IN LISTS fragments)
   string(APPEND rows "    {\"${name}\", {${identifier}, sizeof ${identifier}}},\n")
 endforeach()
 file(WRITE ${OUTPUT} "#include \"programs/gateway/openapi/document.h\"\n${arrays}"
-  "const struct fragment api_fragments[] = {\n${rows}    {NULL, {NULL, 0}},\n};\n")
+  "const struct fragment ${NAME}[] = {\n${rows}    {NULL, {NULL, 0}},\n};\n")

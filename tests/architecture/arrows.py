@@ -88,7 +88,7 @@ ARROWS = {
     "programs/gateway": (["proto", "client", SHELL, EXEC, "workflow/regex", "workflow/definition",
                           ADMIN, AUTHORING, "workflow/time", "workflow/tasks",
                           "workflow/expression", "workflow/trial", "workflow/shape",
-                          "programs/common/tls"],
+                          "programs/common/tls", "workflow/schema"],
                          ["microhttpd", "gnutls", "sodium"]),
     "programs/sql": (["proto", "runtime", "client", SHELL, EXEC, MONITOR, RESOURCES, RULES,
                       "workflow/definition", "workflow/expression", "workflow/time"],

@@ -25,7 +25,7 @@ ORDER = {
     "programs/connect": "call route http openapi mail model mcp .",
     "programs/kafka": "config records .",
     "programs/sql": "database steps copy outbox .",
-    "programs/gateway": "base openapi callers http routes workers authoring service .",
+    "programs/gateway": "base openapi callers http routes workers authoring service mcp .",
 }
 
 # Headers that lower sub-folders include for their types and constants, as they may any header

@@ -14,6 +14,7 @@ import pytest
 
 from cluster import DEADLINE_S, ROOT, listens, wait_until
 from gateway import Gateway
+from mcp_client import drive
 from serving import (
     SHOP,
     EventStream,
@@ -182,6 +183,9 @@ def test_pawl_dev(test):
                             env={'PATH': os.environ['PATH']})
     assert json.loads(pasted.stdout.splitlines()[-1])['output'] == {'greeting': 'hello, Ada'}
     assert 'PAWL_URL=http://127.0.0.1:4780\n' in script
+    configuration, _ = json.JSONDecoder().raw_decode(text.split('MCP configuration:')[1].strip())
+    assert 'first' in drive('python', configuration['mcpServers']['pawl'],
+                            [('search_workflows', {})])['results'][0]['content'][0]['text']
 
     outcome = test.pawl('dev', '--listen', '127.0.0.1:4780')
     assert outcome.code == 1 and 'already in use' in outcome.err, outcome

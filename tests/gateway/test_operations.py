@@ -462,6 +462,7 @@ def test_every_operation(test):
     resolve_incidents(api)
     search_and_batch(api)
     read_the_feed(api)
+    assert api.sendMcpMessage({'jsonrpc': '2.0', 'id': 1, 'method': 'tools/list'})['result']
     api.getNamespaceStatistics()
     api.getDefinitionStatistics(name='trip', attribute='customer')
     explain_a_batch_loop(api)

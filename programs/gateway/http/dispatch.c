@@ -282,6 +282,30 @@ static void handler_run(struct request *request)
     request->gateway->endpoints[request->operation->index].handler(request);
 }
 
+void request_forward(struct request *request, const struct forward *forward, struct buffer *body)
+{
+    struct exchange *exchange = exchange_of(request);
+    struct forward *kept = request_alloc(request, sizeof *kept);
+    buffer_append(body, "", 1);
+    buffer_done(&exchange->input.body);
+    buffer_done(&exchange->received);
+    exchange->received = *body;
+    *body = (struct buffer){0};
+    request->body = value_empty_map;
+    if (exchange->received.is_failed || exchange->has_no_memory) {
+        reject(exchange, PAWL_E_NO_MEMORY, 0, NULL);
+        return;
+    }
+    *kept = *forward;
+    exchange->forward = kept;
+    exchange->route = forward->route;
+    exchange->query = forward->query;
+    request->operation = forward->route.operation;
+    request->raw_body = bytes_of(exchange->received.data, exchange->received.size - 1);
+    request->state = NULL;
+    handler_run(request);
+}
+
 static bool is_probe(const struct exchange *exchange)
 {
     return text_is(exchange->path, "/livez") || text_is(exchange->path, "/readyz");
@@ -371,7 +395,9 @@ void exchange_free(struct exchange *exchange)
 {
     struct request *request = &exchange->request;
     struct gateway *gateway = request->gateway;
-    const unsigned status = exchange->status != 0 ? exchange->status : CLIENT_CLOSED_REQUEST;
+    const unsigned status = exchange->envelope.status != 0 ? exchange->envelope.status
+                            : exchange->status != 0        ? exchange->status
+                                                           : CLIENT_CLOSED_REQUEST;
     const uint64_t duration_us = clock_monotonic_us() - exchange->began_us;
     exchange->phase = PHASE_DONE;
     call_cancel(exchange);

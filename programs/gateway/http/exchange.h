@@ -4,6 +4,7 @@
 
 #include <netinet/in.h>
 
+#include "programs/gateway/http/forward.h"
 #include "programs/gateway/http/state.h"
 #include "programs/gateway/openapi/input.h"
 
@@ -57,6 +58,7 @@ struct exchange {
     struct caller_use sender; /* verified before a large body is read */
     struct route route;
     struct input input;
+    const struct forward *forward; /* NULL unless a handler has passed the request on */
 
     /* The caller and the pending call */
     struct jwt_use jwt;
@@ -71,6 +73,11 @@ struct exchange {
     /* The response */
     unsigned status;
     const char *code; /* of a problem */
+    struct {
+        reply_wrapper wrapper;
+        void *user;
+        unsigned status; /* of the reply in the envelope; 0 if there is none */
+    } envelope;
     struct reply_header *headers;
     struct buffer out;
     size_t out_sent;          /* of a stream */

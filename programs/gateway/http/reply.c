@@ -81,6 +81,33 @@ static bool may_reply(struct exchange *exchange)
     return exchange->phase != PHASE_DONE;
 }
 
+void request_wrap(struct request *request, reply_wrapper wrapper, void *user)
+{
+    exchange_of(request)->envelope.wrapper = wrapper;
+    exchange_of(request)->envelope.user = user;
+}
+
+/* Puts exchange->out into the envelope, if there is one. */
+static void out_wrap(struct exchange *exchange, unsigned status)
+{
+    const bool is_wrapped = exchange->envelope.wrapper != NULL && status != MHD_HTTP_UNAUTHORIZED;
+    struct buffer wrapped = {0};
+    exchange->envelope.status = is_wrapped ? status : 0;
+    if (!is_wrapped || exchange->out.is_failed)
+        return;
+    exchange->envelope.wrapper(exchange->envelope.user, status, buffer_bytes(&exchange->out),
+                               &wrapped);
+    buffer_done(&exchange->out);
+    exchange->out = wrapped;
+}
+
+static void out_respond(struct exchange *exchange, unsigned status, const char *content_type)
+{
+    const bool is_wrapped = exchange->envelope.status != 0;
+    reply_headers_add(&exchange->request, is_wrapped ? "application/json" : content_type);
+    response_send(exchange, is_wrapped ? MHD_HTTP_OK : status);
+}
+
 void request_fail_with(struct request *request, const struct problem *problem)
 {
     struct exchange *exchange = exchange_of(request);
@@ -88,11 +115,13 @@ void request_fail_with(struct request *request, const struct problem *problem)
         return;
     buffer_reset(&exchange->out);
     problem_write(request, problem, &exchange->out);
+    out_wrap(exchange, status_of(problem));
     if (!bounds_response_take(exchange)) { /* only its further members can be large */
         struct problem shorter = *problem;
         shorter.members = value_empty_map;
         buffer_done(&exchange->out);
         problem_write(request, &shorter, &exchange->out);
+        out_wrap(exchange, status_of(problem));
     }
     if (exchange->out.is_failed) {
         connection_drop(exchange->connection);
@@ -107,8 +136,7 @@ void request_fail_with(struct request *request, const struct problem *problem)
     if (status_of(problem) == MHD_HTTP_UNAUTHORIZED)
         request_add_header(request, "WWW-Authenticate", "Bearer realm=\"pawl\"");
     exchange->code = problem_code(problem->error);
-    reply_headers_add(request, "application/problem+json");
-    response_send(exchange, status_of(problem));
+    out_respond(exchange, status_of(problem), "application/problem+json");
 }
 
 void request_fail(struct request *request, enum pawl_error error, const char *format, ...)
@@ -148,7 +176,8 @@ static void anonymous_responses_drop(struct exchange *exchange)
 static void out_discard(struct exchange *exchange)
 {
     struct request *request = &exchange->request;
-    const bool is_read = list_has("GET,HEAD", bytes_string(exchange->method));
+    const char *method = exchange->forward != NULL ? request->operation->method : exchange->method;
+    const bool is_read = list_has("GET,HEAD", bytes_string(method));
     (void)diag_fail(&request->diag, PAWL_E_BUSY,
                     "the response of %zu bytes was discarded, because the caller's unread "
                     "responses have used its share of the gateway's memory; read or close them, "
@@ -163,6 +192,7 @@ static void out_discard(struct exchange *exchange)
 
 static void out_send(struct exchange *exchange, unsigned status, const char *content_type)
 {
+    out_wrap(exchange, status);
     if (exchange->out.is_failed || exchange->has_no_memory) {
         request_fail_with(
             &exchange->request,
@@ -177,8 +207,7 @@ static void out_send(struct exchange *exchange, unsigned status, const char *con
         out_discard(exchange);
         return;
     }
-    reply_headers_add(&exchange->request, content_type);
-    response_send(exchange, status);
+    out_respond(exchange, status, content_type);
 }
 
 void request_reply_bytes(struct request *request, unsigned status, const char *content_type,

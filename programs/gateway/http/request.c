@@ -45,9 +45,14 @@ static enum MHD_Result header_visit(void *user, enum MHD_ValueKind kind, const c
 void request_each_header(struct request *request,
                          void (*each)(void *user, const char *name, const char *value), void *user)
 {
+    const struct forward *forward = exchange_of(request)->forward;
     struct header_visit visit = {each, user};
-    (void)MHD_get_connection_values(exchange_of(request)->connection->handle, MHD_HEADER_KIND,
-                                    header_visit, &visit);
+    if (forward == NULL)
+        (void)MHD_get_connection_values(exchange_of(request)->connection->handle, MHD_HEADER_KIND,
+                                        header_visit, &visit);
+    for (size_t i = 0; forward != NULL && i < FORWARD_HEADERS_MAX; i++)
+        if (forward->headers[i].value != NULL)
+            each(user, forward->headers[i].name, forward->headers[i].value);
 }
 
 struct header_lookup {

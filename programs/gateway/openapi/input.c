@@ -156,9 +156,7 @@ static enum pawl_error media_type_reject(const struct operation *operation, stru
                      input->media_type[0] != '\0' ? input->media_type : "missing");
 }
 
-static enum pawl_error json_body_read(const struct shape *shape, struct bytes text,
-                                      struct arena *arena, struct input *input,
-                                      struct pawl_diag *diag)
+enum pawl_error input_json_read(struct bytes text, struct input *input, struct pawl_diag *diag)
 {
     /* A number can be larger as a value than as text. */
     static const struct value_limits limits = {
@@ -166,7 +164,7 @@ static enum pawl_error json_body_read(const struct shape *shape, struct bytes te
     struct pawl_diag why = {0};
     const enum pawl_error error = json_read(text, &limits, &input->body, &why);
     if (error == PAWL_OK)
-        return shape_validate(shape, buffer_bytes(&input->body), "the body", arena, diag);
+        return PAWL_OK;
     return diag_fail(diag, error, "cannot read the JSON body at line %d, column %d: %s", why.line,
                      why.column, why.text);
 }
@@ -201,7 +199,10 @@ static enum pawl_error body_read(const struct operation *operation, const struct
     const struct content *content = content_find(operation, input->media_type);
     if (content == NULL)
         return media_type_reject(operation, input, diag);
-    return content->is_raw ? PAWL_OK : json_body_read(content->shape, body, arena, input, diag);
+    if (content->is_raw)
+        return PAWL_OK;
+    TRY(input_json_read(body, input, diag));
+    return shape_validate(content->shape, buffer_bytes(&input->body), "the body", arena, diag);
 }
 
 enum pawl_error input_read(const struct route *route, const struct message *message,

@@ -24,6 +24,9 @@ struct input {
 MUST_USE enum pawl_error input_read(const struct route *route, const struct message *message,
                                     struct arena *arena, struct input *input,
                                     struct pawl_diag *diag);
+/* Parses a JSON body into input->body, within the limits of bodies, without validating it. */
+MUST_USE enum pawl_error input_json_read(struct bytes text, struct input *input,
+                                         struct pawl_diag *diag);
 void input_done(struct input *input);
 
 #endif

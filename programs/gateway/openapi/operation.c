@@ -102,6 +102,7 @@ static enum pawl_error parameter_compile(struct shape_compiler *compiler, const 
     parameter->location = text_is(location, "path")    ? IN_PATH
                           : text_is(location, "query") ? IN_QUERY
                                                        : IN_HEADER;
+    parameter->description = value_map_string(source, BYTES_LITERAL("description"));
     parameter->is_required = value_map_is_true(source, BYTES_LITERAL("required"));
     snprintf(text, sizeof text, "{%s}", parameter->name);
     const char *placeholder = strstr(path, text);

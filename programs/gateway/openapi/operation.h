@@ -11,6 +11,7 @@ enum parameter_location { IN_PATH, IN_QUERY, IN_HEADER };
 struct parameter {
     const char *name;
     const char *subject; /* for messages: "the query parameter 'limit'" */
+    struct bytes description;
     enum parameter_location location;
     uint32_t segment; /* IN_PATH: its index */
     bool is_required;
