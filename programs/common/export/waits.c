@@ -35,7 +35,7 @@ static bool is(struct bytes text, const char *expected)
 static bool wait_take(struct bytes *open, struct wait *wait)
 {
     const uint8_t *head = open->data;
-    if (open->size < HEAD_BYTES || head[0] > WAIT_RETRY)
+    if (head == NULL || open->size < HEAD_BYTES || head[0] > WAIT_RETRY)
         return false;
     const size_t task_size = le32_get(head + 38), version_size = le32_get(head + 42);
     if (task_size + version_size > open->size - HEAD_BYTES)
