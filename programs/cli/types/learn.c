@@ -85,8 +85,10 @@ static enum pawl_error subject_get(struct learner *learner, const char *path,
 {
     char resolved[PATH_MAX];
     struct arena *arena = &learner->arena;
-    if (realpath(path, resolved) == NULL)
-        return diag_fail(&learner->diag, PAWL_E_IO, "cannot read %s: %s", path, strerror(errno));
+    if (realpath(path, resolved) == NULL) {
+        (void)diag_fail(&learner->diag, PAWL_E_IO, "cannot read %s: %s", path, strerror(errno));
+        return PAWL_E_IO;
+    }
     for (size_t i = 0; i < learner->subject_count; i++) {
         *subject_out = &learner->subjects[i];
         if (strcmp(learner->subjects[i].resolved, resolved) == 0)

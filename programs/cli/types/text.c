@@ -15,13 +15,6 @@ void model_fail(struct model *model, enum pawl_error error, const char *format, 
         model->error = diag_fail(&model->diag, error, "%s", text);
 }
 
-bool model_allocated(struct model *model, bool has_memory)
-{
-    if (!has_memory)
-        model_fail(model, PAWL_E_NO_MEMORY, "not enough memory for these schemas");
-    return has_memory;
-}
-
 const char *model_format(struct model *model, const char *format, ...)
 {
     char *text = NULL;

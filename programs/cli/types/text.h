@@ -10,7 +10,12 @@
 void model_fail(struct model *model, enum pawl_error error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Returns `has_memory`, and notes a failure if it is false. */
-bool model_allocated(struct model *model, bool has_memory);
+static inline bool model_allocated(struct model *model, bool has_memory)
+{
+    if (!has_memory)
+        model_fail(model, PAWL_E_NO_MEMORY, "not enough memory for these schemas");
+    return has_memory;
+}
 /* Returns a string in the model's arena, or "" after noting a failure. */
 const char *model_format(struct model *model, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
