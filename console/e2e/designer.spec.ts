@@ -110,7 +110,8 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     );
     await drag(page, task(page, 'review').locator('[data-port]'), task(page, 'book'));
     await drag(page, palette(page, 'Compensate'), slot(page, 'in the catch of order'));
-    await expect(problems(page)).toHaveText('No problems');
+    await expect(problems(page).getByRole('status')).toHaveText('1 warning');
+    await expect(problems(page)).toContainText("published event can complete 'review'");
   });
 
   await test.step('test', async () => {
