@@ -47,7 +47,8 @@ public final class Api {
       String severity,
       String message,
       long line,
-      long column) {}
+      long column,
+      @Nullable String code) {}
 
   /** The schema DefinitionWarning. */
   public record DefinitionWarning(
