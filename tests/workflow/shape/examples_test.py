@@ -178,7 +178,7 @@ def share_found(pawl, examples, seed):
 
 def main():
     pawl, source = pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(sys.argv[2])
-    samples = yaml.safe_load(pathlib.Path(__file__).with_name('example_schemas.yaml').read_text())
+    samples = yaml.safe_load((pathlib.Path(__file__).parent / 'samples/examples.yaml').read_text())
     examples = {
         f'{path.parent.name}/{path.name}': load(path.read_text())
         for path in sorted(source.glob('examples/*/*.yaml'))
