@@ -49,7 +49,12 @@ def describe_function(name, function):
                 print(f'needs {name}: {parameter.name}')
             else:
                 print(f'has {path}: default {parameter.default!r}')
-    for text in alternatives(signature.return_annotation):
+    returned = signature.return_annotation
+    if returned is typing.Any and inspect.isfunction(function) and typing.get_overloads(function):
+        # The overloads have the types. The first one is the released form: new ones follow it.
+        first = inspect.signature(typing.get_overloads(function)[0]).return_annotation
+        returned = returned if isinstance(first, typing.TypeVar) else first
+    for text in alternatives(returned):
         print(f'needs {name}: a caller that expects {text}')
 
 

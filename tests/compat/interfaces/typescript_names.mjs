@@ -19,7 +19,7 @@ const program = ts.createProgram(
   },
 );
 const checker = program.getTypeChecker();
-const lines = new Set();
+let lines = new Set();
 
 // Who supplies a value: the user's program, or the SDK. An exported type can be either.
 const OPPOSITE = { user: 'sdk', sdk: 'user' };
@@ -32,13 +32,21 @@ const isHidden = (symbol) =>
     ts.getCombinedModifierFlags(symbol.valueDeclaration) & ts.ModifierFlags.Private);
 
 function describeSignatures(path, signatures, supplier, outer) {
-  for (const signature of signatures) {
+  const all = lines;
+  const overloads = signatures.map((signature) => {
+    lines = new Set();
     signature.parameters.forEach((parameter, position) => {
       const type = checker.getTypeOfSymbol(parameter);
       describe(`${path}(${position})`, type, OPPOSITE[supplier], outer);
     });
+    return lines;
+  });
+  lines = all;
+  // A caller chooses one overload, so an argument needs only what all of them need.
+  for (const line of overloads.flatMap((each) => [...each]))
+    if (line.startsWith('has ') || overloads.every((each) => each.has(line))) lines.add(line);
+  for (const signature of signatures)
     describe(`${path}()`, signature.getReturnType(), supplier, outer);
-  }
   const required = Math.min(...signatures.map((signature) => signature.minArgumentCount));
   for (let position = 0; signatures.length > 0 && position < required; position++)
     lines.add(`needs ${path}: argument ${position}`);
