@@ -23,7 +23,8 @@ CHART, GO, OTEL = f'pawl-{VERSION}.tgz', f'pawl-go-{VERSION}.zip', f'pawl-go-ote
 WHEEL, SDIST = f'pawl_sdk-{VERSION}-py3-none-any.whl', f'pawl_sdk-{VERSION}.tar.gz'
 NPM, IMAGE = f'pawl-sdk-{VERSION}.tgz', f'pawl-image-{VERSION}.tar'
 TAG = f'localhost/pawl:{VERSION}'
-SOURCES = ('.gitignore', 'client/pawl.h', 'package.json', 'packaging', 'scripts', 'sdk')
+SOURCES = ('.gitignore', 'client/pawl.h', 'package.json', 'packaging', 'scripts', 'sdk',
+           'docs/guides/java.md', '*/pom.xml')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
 PROGRAMS = ('bash basename chmod cmp dirname git gzip mkdir mktemp mv nproc paste python3 realpath '
             'rm sed sha256sum tar')
