@@ -144,7 +144,8 @@ static bool is_listening(struct session *session, const struct pawl_target *run)
     return is_found;
 }
 
-/* An event is suspicious only if it is still buffered after the run was seen listening. */
+/* An event is suspicious if it is still buffered after the run was seen listening. That proves no
+ * mismatch: a later decision consumes it, which a new leader makes only after loading its rows. */
 void pending_events_print(struct session *session, const struct pawl_target *target, FILE *file)
 {
     struct pawl_answer *answer;
@@ -154,7 +155,7 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
     run.timeout_ms = LOOK_TIMEOUT_MS;
     const char *reason =
         is_listening(session, &run)
-            ? "because the current listen task does not match it; check its type and data"
+            ? "although the workflow is listening; if it stays buffered, check its type and data"
             : "until the workflow reaches a listen task that matches it";
     if (pawl_show(session->pawl, &run, &answer, NULL) == PAWL_OK) {
         const void *data = pawl_answer_msgpack(answer, &size);

@@ -74,8 +74,8 @@ def test_the_worker_of_the_library_guide(test):
 
 
 def normalised(text):
-    """Masks what differs between two runs. A signal may or may not overtake the first steps."""
-    for pattern, mask in ((r'^note: .* until the workflow reaches .*\n', ''),
+    """Masks what differs between two runs. A signal may or may not be consumed already."""
+    for pattern, mask in ((r'^note: the event "approved" is buffered .*\n', ''),
                           (r'[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}', 'ID'),
                           (r'\d{4}-\d\d-\d\dT[\d:.]+Z', 'TIME'),
                           (r'\d+ (s|minutes|hours|days)\b', 'DURATION'),
