@@ -76,7 +76,8 @@ enum {
     LEVEL_CHANGED_ATTRIBUTES = 10,
     LEVEL_RELATION_SEARCH = 10, /* @task and @parent in batches; the index of reused IDs */
     LEVEL_STANDARD_FIELDS = 10, /* @workflowId, @startedAt and @finishedAt in a query */
-    RELEASE_LEVEL = 10,
+    LEVEL_SHARED_VALUES = 11,   /* a value's row can refer to parts of other rows */
+    RELEASE_LEVEL = 11,
 };
 
 struct msg_peer_hello {

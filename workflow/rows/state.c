@@ -117,6 +117,7 @@ static const struct field live_value_fields[] = {
     FIELD(struct live_value, size, 2, FIELD_U32),
     FIELD(struct live_value, inlined, 3, FIELD_BINARY),
     FIELD(struct live_value, is_lasting, 4, FIELD_BOOL),
+    FIELD(struct live_value, is_patch, 5, FIELD_BOOL),
 };
 SCHEMA_LOOPS(live_value)
 static const struct schema schema_live_value =

@@ -208,6 +208,7 @@ struct live_value {
     uint32_t size;
     struct bytes inlined; /* the value, when it has no row of its own */
     bool is_lasting;
+    bool is_patch; /* its row refers to other rows */
 };
 
 struct pending_undo {

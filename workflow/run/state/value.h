@@ -15,6 +15,7 @@ struct slot {
     bool is_stored;               /* has a row already */
     bool is_inlined;              /* is in the header, and has none */
     bool is_lasting; /* its row stays, whether anything but the journal names it or not */
+    bool is_patch;   /* its row refers to other rows */
 };
 
 /* Bytes of a value; number 0 is null. */
