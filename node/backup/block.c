@@ -104,6 +104,10 @@ enum pawl_error block_read(struct block_reader *reader, enum block_kind *kind_ou
     TRY(read_bytes(reader, head, sizeof head, &found, diag));
     if (found == 0)
         return PAWL_E_NOT_FOUND;
+    if (found == sizeof head && reader->offset == 0 && memcmp(head, "age-encryption", 14) == 0)
+        return diag_fail(
+            diag, PAWL_E_CORRUPT,
+            "the file is encrypted; pipe it through age --decrypt, and pass - as FILE");
     if (found == sizeof head && le32_get(head) != MAGIC)
         return reader->offset == 0
                    ? diag_fail(diag, PAWL_E_CORRUPT, "the file is not a pawl backup")

@@ -99,6 +99,8 @@ enum pawl_error new_cluster_make(const struct data_dir *dir, const char *path,
     identity.cluster_key = origin.has_key ? noise_keys_of(&origin.cluster_key) : system_keys();
     FAILPOINT("new-cluster-has-rows");
     TRY(storage_prepare(&storage, diag));
+    if (source->finish != NULL)
+        TRY(source->finish(source->self, identity.cluster, diag));
     FAILPOINT("new-cluster-has-log");
     identity.has_begun = true;
     return identity_write(dir, &identity, diag);

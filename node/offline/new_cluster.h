@@ -29,6 +29,8 @@ struct rows_source {
     /* Put all rows into an empty store. Blocks. */
     enum pawl_error (*fill)(void *self, const struct rows_port *rows, struct origin *origin_out,
                             struct pawl_diag *diag);
+    /* Optional. Receives the new cluster's ID just before the identity is written. */
+    enum pawl_error (*finish)(void *self, struct id128 cluster, struct pawl_diag *diag);
 };
 
 /* PAWL_E_DISK_FULL: there is no room for them, and nothing was begun. dir, at path, has no

@@ -16,13 +16,40 @@
 #include "proto/messages/key_text.h"
 #include "proto/value/value.h"
 
-enum { PATH_BYTES = 4096 };
+enum { PATH_BYTES = 4096, RECEIPT_BYTES = 512 };
+
+static bool is_standard_input(const char *file)
+{
+    return strcmp(file, "-") == 0;
+}
 
 static enum pawl_error open_file(const char *file, int *fd_out, struct pawl_diag *diag)
 {
-    *fd_out = open(file, O_RDONLY | O_CLOEXEC);
+    *fd_out = -1;
+    if (is_standard_input(file) && isatty(STDIN_FILENO))
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "cannot read a backup from a terminal; redirect standard input, or name a file");
+    *fd_out = is_standard_input(file) ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
+                                      : open(file, O_RDONLY | O_CLOEXEC);
     return *fd_out >= 0 ? PAWL_OK
                         : diag_fail(diag, PAWL_E_IO, "cannot open %s: %s", file, strerror(errno));
+}
+
+enum pawl_error offline_scratch_create(const char *file, const char *purpose, char *path_out,
+                                       size_t path_bytes, struct pawl_diag *diag)
+{
+    const char *parent = getenv("TMPDIR");
+    if (parent == NULL || parent[0] == '\0')
+        parent = "/var/tmp"; /* /tmp is often in memory */
+    if (is_standard_input(file))
+        snprintf(path_out, path_bytes, "%s/pawl.%s-XXXXXX", parent, purpose);
+    else
+        snprintf(path_out, path_bytes, "%s.%s-XXXXXX", file, purpose);
+    if (mkdtemp(path_out) != NULL)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_IO, "cannot create %s: %s%s", path_out, strerror(errno),
+                     is_standard_input(file) ? "; set TMPDIR to a writable directory" : "");
 }
 
 void offline_put_time(struct buffer *out, const char *key, uint64_t clock_us)
@@ -65,9 +92,10 @@ void offline_put_credential_warning(struct buffer *out)
                                    "pawl cluster token ls, and delete them again"));
 }
 
-static void put_content(struct buffer *out, const struct backup_content *content, bool is_restored)
+/* The caller appends `more` pairs. */
+static void put_content(struct buffer *out, const struct backup_content *content, uint32_t more)
 {
-    pack_map(out, 7 + is_restored);
+    pack_map(out, 7 + more);
     pack_pair_id(out, "cluster", content->head.cluster);
     offline_put_time(out, "asOf", content->mark.clock_us);
     pack_pair_unsigned(out, "entry", content->mark.index);
@@ -75,8 +103,6 @@ static void put_content(struct buffer *out, const struct backup_content *content
     pack_pair_unsigned(out, "rows", rows_in(content));
     pack_pair_unsigned(out, "bytes", content->file_bytes);
     put_members(out, content);
-    if (is_restored)
-        offline_put_credential_warning(out);
 }
 
 enum pawl_error offline_inspect(const struct offline_options *options, struct buffer *answer_out,
@@ -89,7 +115,7 @@ enum pawl_error offline_inspect(const struct offline_options *options, struct bu
     const enum pawl_error error = backup_load(fd, NULL, &arena, &content, diag);
     close(fd);
     if (error == PAWL_OK)
-        put_content(answer_out, &content, false);
+        put_content(answer_out, &content, 0);
     arena_done(&arena);
     return error;
 }
@@ -126,7 +152,7 @@ static enum pawl_error try_file(void *user, struct looking *looking)
     enum pawl_error error = backup_load(trial->fd, &rows, &arena, &content, &looking->diag);
     if (error == PAWL_OK) {
         struct buffer answer = {0};
-        put_content(&answer, &content, false);
+        put_content(&answer, &content, 0);
         looking_answer(looking, &answer);
         error = runs_check(&rows, looking);
     }
@@ -140,11 +166,10 @@ enum pawl_error offline_verify(const struct offline_options *options, struct buf
 {
     char folder[PATH_BYTES];
     struct trial trial = {.folder = folder};
-    snprintf(folder, sizeof folder, "%s.verify-XXXXXX", options->file);
     TRY(open_file(options->file, &trial.fd, diag));
-    if (mkdtemp(folder) == NULL) {
+    if (offline_scratch_create(options->file, "verify", folder, sizeof folder, diag) != PAWL_OK) {
         close(trial.fd);
-        return diag_fail(diag, PAWL_E_IO, "cannot create %s: %s", folder, strerror(errno));
+        return PAWL_E_IO;
     }
     const enum pawl_error error = look_apart(try_file, &trial, answer_out, diag);
     close(trial.fd);
@@ -156,7 +181,8 @@ enum pawl_error offline_verify(const struct offline_options *options, struct buf
 
 struct restoring {
     int fd;
-    bool has_new_key;
+    const struct data_dir *dir;
+    const struct offline_options *options;
     struct arena arena;
     struct backup_content content;
 };
@@ -173,7 +199,7 @@ static enum pawl_error fill(void *self, const struct rows_port *rows, struct ori
                                   .mark = {.index = content->mark.index,
                                            .term = content->mark.term,
                                            .clock_us = content->mark.clock_us},
-                                  .has_key = !restoring->has_new_key &&
+                                  .has_key = !restoring->options->has_new_key &&
                                              content->head.cluster_key.size == KEY_BYTES};
     if (origin_out->has_key)
         memcpy(&origin_out->cluster_key, content->head.cluster_key.data, KEY_BYTES);
@@ -181,6 +207,48 @@ static enum pawl_error fill(void *self, const struct rows_port *rows, struct ori
              "restored from a backup of cluster %s, as of entry %llu", cluster,
              (unsigned long long)content->mark.index);
     return PAWL_OK;
+}
+
+/* The file `restored` identifies a restore. It names the new cluster, so that one left by an
+ * interrupted restore does not match a node that was created in the directory later. */
+static struct bytes receipt_format(const struct restoring *restoring, struct id128 cluster,
+                                   char text_out[RECEIPT_BYTES])
+{
+    char created[37], source[37];
+    id128_format(cluster, created);
+    id128_format(restoring->content.head.cluster, source);
+    snprintf(text_out, RECEIPT_BYTES, "cluster=%s source=%s index=%llu new-key=%d name=%s\n",
+             created, source, (unsigned long long)restoring->content.mark.index,
+             restoring->options->has_new_key, restoring->options->daemon->name);
+    return bytes_string(text_out);
+}
+
+static enum pawl_error receipt_write(void *self, struct id128 cluster, struct pawl_diag *diag)
+{
+    const struct restoring *restoring = self;
+    char text[RECEIPT_BYTES];
+    return data_dir_write(restoring->dir, "restored", receipt_format(restoring, cluster, text),
+                          diag);
+}
+
+/* Returns PAWL_E_EXISTS unless the same restore has created the directory's node. */
+static enum pawl_error receipt_check(struct restoring *restoring, struct pawl_diag *diag)
+{
+    struct identity identity;
+    struct buffer found = {0};
+    char text[RECEIPT_BYTES];
+    TRY(backup_load(restoring->fd, NULL, &restoring->arena, &restoring->content, diag));
+    const bool is_same =
+        identity_read(restoring->dir, &restoring->arena, &identity, diag) == PAWL_OK &&
+        data_dir_read(restoring->dir, "restored", &found, diag) == PAWL_OK &&
+        bytes_equal(buffer_bytes(&found), receipt_format(restoring, identity.cluster, text));
+    buffer_done(&found);
+    if (is_same)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_EXISTS,
+                     "%s contains a node that this restore did not create; nothing was changed; "
+                     "restore into an empty or new directory",
+                     restoring->options->daemon->data_path);
 }
 
 static enum pawl_error check_empty(const struct data_dir *dir, const char *path,
@@ -206,18 +274,30 @@ static enum pawl_error restore_into(const struct data_dir *dir,
     const struct msg_member founder = {.name = bytes_string(daemon->name),
                                        .peer_address = bytes_string(daemon->peer_address),
                                        .client_address = bytes_string(daemon->client_address)};
-    struct restoring restoring = {.has_new_key = options->has_new_key};
+    struct restoring restoring = {.dir = dir, .options = options};
     struct stat file;
-    TRY(check_empty(dir, daemon->data_path, diag));
+    const bool is_empty = check_empty(dir, daemon->data_path, diag) == PAWL_OK;
+    if (!is_empty && !options->is_once)
+        return PAWL_E_EXISTS;
     TRY(open_file(options->file, &restoring.fd, diag));
     const struct rows_source source = {
         .self = &restoring,
         .bytes = fstat(restoring.fd, &file) == 0 ? (uint64_t)file.st_size : 0,
-        .fill = fill};
-    const enum pawl_error error = new_cluster_make(dir, daemon->data_path, &founder, &source, diag);
+        .fill = fill,
+        .finish = receipt_write};
+    const enum pawl_error error =
+        is_empty ? new_cluster_make(dir, daemon->data_path, &founder, &source, diag)
+                 : receipt_check(&restoring, diag);
     close(restoring.fd);
-    if (error == PAWL_OK)
-        put_content(answer_out, &restoring.content, true);
+    if (error == PAWL_OK) {
+        put_content(answer_out, &restoring.content, 1);
+        if (is_empty)
+            offline_put_credential_warning(answer_out);
+        else
+            pack_pair_string(
+                answer_out, "warning",
+                BYTES_LITERAL("this backup was already restored here; nothing was changed"));
+    }
     arena_done(&restoring.arena);
     return error;
 }

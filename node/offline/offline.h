@@ -11,11 +11,17 @@
 #include "node/daemon/daemon.h"
 
 struct offline_options {
-    const char *file;                    /* the backup */
+    const char *file;                    /* the backup; "-" reads standard input */
     const struct daemon_options *daemon; /* the data directory, and what its node is started with */
     const char *abandoned;               /* the id of a cluster that is given up; NULL: of none */
     bool has_new_key;                    /* a restored cluster gets a key of its own */
+    bool is_once;                        /* repeating a finished restore succeeds */
 };
+
+/* Creates a scratch directory next to the file, or in $TMPDIR for standard input. */
+MUST_USE enum pawl_error offline_scratch_create(const char *file, const char *purpose,
+                                                char *path_out, size_t path_bytes,
+                                                struct pawl_diag *diag);
 
 /* A time of the cluster's clock, as a pair of a map. */
 void offline_put_time(struct buffer *out, const char *key, uint64_t clock_us);

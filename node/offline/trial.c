@@ -1,9 +1,7 @@
 #include "node/offline/trial.h"
 
-#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "node/daemon/running.h"
 #include "node/host/remove_tree.h"
@@ -161,9 +159,7 @@ enum pawl_error trial_run(const struct offline_options *options, struct buffer *
                           struct pawl_diag *diag)
 {
     char folder[PATH_BYTES];
-    snprintf(folder, sizeof folder, "%s.trial-XXXXXX", options->file);
-    if (mkdtemp(folder) == NULL)
-        return diag_fail(diag, PAWL_E_IO, "cannot create %s: %s", folder, strerror(errno));
+    TRY(offline_scratch_create(options->file, "trial", folder, sizeof folder, diag));
     const enum pawl_error error = run_in(folder, options, answer_out, diag);
     TRY(remove_tree(folder, diag));
     return error;

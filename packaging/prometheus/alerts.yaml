@@ -109,6 +109,15 @@ groups:
         annotations:
           summary: Nodes have different rows, and no majority agrees
           runbook: docs/operating/alerts.md#pawlstoresdiffer
+      - alert: PawlBackupMissed
+        expr: |
+          pawl_backup_max_age_seconds
+          unless time() - pawl_backup_success_timestamp_seconds <= pawl_backup_max_age_seconds
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: No backup has succeeded in the last {{ $value | humanizeDuration }}
+          runbook: docs/operating/alerts.md#pawlbackupmissed
 
   - name: pawl-workflows
     rules:

@@ -24,6 +24,24 @@ tests:
               summary: No pawl node can be scraped
               runbook: docs/operating/alerts.md#pawlallnodesdown
 
+  - name: one backup becomes too old, one has never succeeded, and one is repeated
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x90}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x90}
+      - {series: 'pawl_backup_max_age_seconds{cluster="old"}', values: 3600x90}
+      - {series: 'pawl_backup_success_timestamp_seconds{cluster="old"}', values: 60x90}
+      - {series: 'pawl_backup_max_age_seconds{cluster="never"}', values: 3600x90}
+      - {series: 'pawl_backup_max_age_seconds{cluster="good"}', values: 3600x90}
+      - {series: 'pawl_backup_success_timestamp_seconds{cluster="good"}', values: 60x50 3000x40}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 75m
+        exp_samples: [{labels: '{alertname="PawlBackupMissed"}', value: 1}]
+      - expr: *firing
+        eval_time: 80m
+        exp_samples: [{labels: '{alertname="PawlBackupMissed"}', value: 2}]
+
   - name: service discovery has lost all nodes
     interval: 1m
     input_series:

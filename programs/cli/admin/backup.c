@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -83,7 +84,7 @@ static time_t now_s(void)
 static enum pawl_error copy_once(struct copy *copy)
 {
     time_t served_s = now_s();
-    if (ftruncate(copy->fd, 0) != 0 || lseek(copy->fd, 0, SEEK_SET) != 0)
+    if (copy->bytes > 0 && (ftruncate(copy->fd, 0) != 0 || lseek(copy->fd, 0, SEEK_SET) != 0))
         return fail(copy, "truncate");
     buffer_reset(&copy->place);
     copy->bytes = 0;
@@ -146,6 +147,27 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     return error;
 }
 
+/* A stream cannot start again. After a failure it has no last block, so every reader rejects it. */
+static enum pawl_error copy_stream(struct copy *copy)
+{
+    snprintf(copy->path, sizeof copy->path, "standard output");
+    TRY(copy_once(copy));
+    return fsync(copy->fd) == 0 || errno == EINVAL ? PAWL_OK : fail(copy, "sync");
+}
+
+/* Reserves standard output for the backup. Anything printed afterwards goes to standard error. */
+static enum exit_code stream_open(const struct arguments *arguments, int *fd_out)
+{
+    (void)signal(SIGPIPE, SIG_IGN);
+    *fd_out = isatty(STDOUT_FILENO) ? -1 : fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+    if (*fd_out >= 0 && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0)
+        return EXIT_OK;
+    return error_print(arguments, PAWL_E_INVALID,
+                       "cannot write a backup to a terminal or a closed stream; nothing was "
+                       "written; redirect standard output, or name a file",
+                       NULL);
+}
+
 static void created_print(const char *path, const struct copy *copy)
 {
     char size[SIZE_TEXT_BYTES];
@@ -156,18 +178,28 @@ static void created_print(const char *path, const struct copy *copy)
 enum exit_code backup_create(const struct arguments *arguments)
 {
     struct copy copy = {.fd = -1};
-    enum exit_code code = session_open(&copy.session, arguments);
+    const char *path = arguments->words[0];
+    const bool is_stream = strcmp(path, "-") == 0;
+    enum exit_code code = is_stream ? stream_open(arguments, &copy.fd) : EXIT_OK;
+    if (code == EXIT_OK)
+        code = session_open(&copy.session, arguments);
     if (code != EXIT_OK)
         return code;
-    const enum pawl_error error = copy_all(&copy, arguments->words[0]);
-    if (error == PAWL_E_NOT_FOUND)
+    const enum pawl_error error = is_stream ? copy_stream(&copy) : copy_all(&copy, path);
+    if (error == PAWL_E_NOT_FOUND && is_stream)
+        code = session_fail(&copy.session, error,
+                            "the cluster no longer has the log that this backup needs; discard the "
+                            "incomplete output, and retry with a faster reader or with a file");
+    else if (error != PAWL_OK && is_stream && copy.bytes > 0)
+        code = session_fail(&copy.session, error, "discard the incomplete output, and retry");
+    else if (error == PAWL_E_NOT_FOUND)
         code = session_fail(&copy.session, error,
                             "the cluster changes faster than the backup is written; retry under "
                             "less load, or write to a faster disk");
     else if (error != PAWL_OK)
         code = session_fail(&copy.session, error, NULL);
     else
-        created_print(arguments->words[0], &copy);
+        created_print(is_stream ? copy.path : path, &copy);
     buffer_done(&copy.place);
     session_close(&copy.session);
     return code;
@@ -193,10 +225,12 @@ enum exit_code backup_restore(const struct arguments *arguments)
 {
     static const enum option passed[] = {OPTION_DATA, OPTION_NAME, OPTION_PEER, OPTION_CLIENT};
     const bool has_new_key = arguments->values[OPTION_NEW_KEY] != NULL;
-    const struct pawld_words words = {
+    struct pawld_words words = {
         .word = {"--restore", arguments->words[0], has_new_key ? "--new-key" : NULL},
         .passed = passed,
         .passed_count = sizeof passed / sizeof passed[0]};
+    if (arguments->values[OPTION_ONCE] != NULL)
+        words.word[2 + has_new_key] = "--once";
     if (arguments->values[OPTION_DATA] != NULL)
         return pawld_ask(arguments, &words);
     (void)error_print(arguments, PAWL_E_INVALID,

@@ -260,7 +260,8 @@ def case_dashboards_and_alerts_in_prometheus(test):
         subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True, check=True)
     used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
     # Other cases check these, with their programs running.
-    used = {name for name in used if not name.startswith(('pawl_hooks_', 'pawl_sql_'))}
+    used = {name for name in used
+            if not name.startswith(('pawl_backup_', 'pawl_hooks_', 'pawl_sql_'))}
     assert used - set(prometheus.ask('label/__name__/values')) == set()
 
     for node in cluster.running():
