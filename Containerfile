@@ -3,7 +3,7 @@
 #   docker build -f Containerfile -t localhost/pawl .
 #
 # docs/operating/containers.md describes it.
-ARG BASE=debian:bookworm-slim
+ARG BASE=debian:trixie-slim
 
 FROM ${BASE} AS console
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
@@ -18,7 +18,7 @@ RUN npm run build
 FROM ${BASE} AS programs
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ccache cmake gcc libc6-dev make ninja-build pkgconf \
-        libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
+        libavro-dev libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
         libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libsodium-dev libssl-dev \
         libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libcjose-dev libmariadb-dev libpq-dev
 WORKDIR /src
@@ -50,8 +50,9 @@ RUN objdump -p /install/usr/bin/* | awk '$1 == "NEEDED" {print "*/" $2}' | sort 
 
 FROM ${BASE}
 COPY --from=programs /libraries /usr/share/pawl/libraries
+# The chart's backup job uses age and rclone.
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive xargs -a /usr/share/pawl/libraries \
-        apt-get install -y --no-install-recommends ca-certificates tzdata \
+        apt-get install -y --no-install-recommends age ca-certificates rclone tzdata \
     && rm -r /var/lib/apt/lists/*
 # A new named volume gets the owner of the directory on which it is mounted.
 RUN groupadd --gid 10001 pawl \

@@ -15,7 +15,7 @@ from fresh_root import CACHE, bootstrap
 
 STORE = CACHE / 'images'
 TOOLS = pathlib.Path(ROOT, 'build', 'tools')
-BASE = 'localhost/debian:bookworm-slim'
+BASE = 'localhost/debian:trixie-slim'
 LOCAL_AUTHORITIES = '/usr/local/share/ca-certificates'
 STORE_OPTIONS = [f'--root={STORE}/root', f'--runroot={STORE}/run']
 BUILD_OPTIONS = ['--isolation=chroot', '--pull-never', '--layers', '--force-rm']
@@ -79,7 +79,7 @@ def _ensure_base():
         return
     with tempfile.TemporaryDirectory(dir=CACHE) as directory:
         root = pathlib.Path(directory, 'root')
-        bootstrap('bookworm', root)
+        bootstrap('trixie', root)
         _import_base(root)
 
 
