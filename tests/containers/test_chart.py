@@ -8,21 +8,10 @@ import pytest
 import yaml
 
 import web
+from chart import ALL_VALUES, CHART, KUBERNETES, render
 from cluster import ROOT, wait_until
 from images import cluster_tool, run, tool
 from services import PERMISSIONS, chart_values
-
-CHART = os.path.join(ROOT, 'packaging', 'helm', 'pawl')
-ALL_VALUES = os.path.join(ROOT, 'tests', 'containers', 'all-values.yaml')
-KUBERNETES = '--kube-version=1.34.0'  # a Helm from go install assumes 1.20
-
-
-def render(*options, release='pawl', chart=CHART):
-    text = run(tool('helm'), 'template', KUBERNETES, release, chart, *options)
-    objects = [found for found in yaml.safe_load_all(text) if found]
-    named = {(found['kind'], found['metadata']['name']): found for found in objects}
-    assert len(named) == len(objects)
-    return named
 
 
 def test_the_packaged_chart_passes_lint_and_contains_the_alerts(tmp_path):
@@ -31,7 +20,7 @@ def test_the_packaged_chart_passes_lint_and_contains_the_alerts(tmp_path):
     run(tool('helm'), 'lint', '--strict', package, '--values', ALL_VALUES)
     rules = render('--values', ALL_VALUES, chart=package)['PrometheusRule', 'pawl-alerts']
     with open(os.path.join(ROOT, 'packaging', 'prometheus', 'alerts.yaml')) as file:
-        assert rules['spec'] == yaml.safe_load(file)
+        assert rules['spec'] == yaml.safe_load(file), 'run scripts/generate'
 
 
 @pytest.mark.parametrize(('setting', 'named'), [
@@ -42,6 +31,12 @@ def test_the_packaged_chart_passes_lint_and_contains_the_alerts(tmp_path):
     ('backup.enabled=true', 'claim'),
     ('backup.restore=file.pawl', 'claim'),
     ('backup.keep=0', 'keep'),
+    ('backup.enabled=true,backup.s3.bucket=b', 'recipients'),
+    ('backup.recipients={AGE-SECRET-KEY-1X}', 'recipients'),
+    ('backup.s3.bucket=s3://b', 'bucket'),
+    ('image.digest=latest', 'digest'),
+    ('fullnameOverride=My.Name', 'fullnameOverride'),
+    (r'commonLabels.app\.kubernetes\.io/name=x', 'app.kubernetes.io/name'),
     ('traces.enabled=true', 'endpoint'),
     ('kafka.enabled=true', 'mapping'),
     ('sso.enabled=true,sso.rules.issuers=x', 'keySecret'),
@@ -95,7 +90,11 @@ def test_a_connector_gets_its_resource_file():
 def test_values_of_an_earlier_chart_are_enough():
     """helm upgrade --reuse-values does not add the defaults of a newer chart."""
     assert render('--values', ALL_VALUES) == render(
-        '--values', ALL_VALUES, '--set=sso=null,hooks=null,sql=null,networkPolicy.hookClients=null')
+        '--values', ALL_VALUES, '--set=sso=null,hooks=null,sql=null,networkPolicy.hookClients=null',
+        *(f'--set={name}=null' for name in (
+            'nameOverride', 'fullnameOverride', 'commonLabels', 'serviceAccount', 'privateCA',
+            'image.digest', 'backup.s3', 'backup.recipients', 'backup.identitySecret',
+            'backup.deadlineHours', 'backup.maxAgeHours')))
 
 
 def test_only_the_public_port_of_hooks_is_exposed(tmp_path):

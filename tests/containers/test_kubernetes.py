@@ -18,6 +18,7 @@ from cluster import ROOT, wait_until
 from control_plane import NODES, ApiError, ControlPlane, selects
 from kubelet import Kubelet
 from machine import ADDRESS, Machine
+from s3 import S3
 from services import PERMISSIONS, chart_values
 from shop import Shop
 from stub import Stub
@@ -275,7 +276,8 @@ def add_services(test, release):
             for pod in release.kubelet.running(c).values()))
 
 
-def case_orders_finish_through_a_rolling_update_and_a_lost_volume(test):
+@contextlib.contextmanager
+def installed(test):
     images.build(IMAGE, 'Containerfile')
     image = images.mount(test, IMAGE)
     version = re.search(r'\d+\.\d+\.\d+', test.pawl_ok('version').out)[0]
@@ -283,21 +285,118 @@ def case_orders_finish_through_a_rolling_update_and_a_lost_volume(test):
         api = ControlPlane(test)
         tagged = {f'{IMAGE}:{tag}': image for tag in (version, 'next')}
         with Kubelet(machine, api, tagged) as kubelet:
-            release = Release(test, api, kubelet)
-            check_defaults(test, release)
-            enable_everything(test, release)
-            check_monitors(test, release)
-            check_network_policy(test, release)
-            shop = Shop(test, None, open_max=4, delay_ms=20).open().start_feed()
-            with release.starting_workflows():
-                roll(test, release, shop)
-                evict_and_lose_a_volume(test, release, shop)
-            shop.finish()
-            check_workflows(test, release)
-            back_up_and_restore(test, release)
-            release.shell('''helm -n pawl uninstall pawl --cascade foreground --wait
-                helm -n pawl install pawl packaging/helm/pawl --wait --timeout 10m''')
-            found = test.pawl_ok('-o', 'json', 'wf', 'count', namespace='web').json
-            test.check('a new installation continues with the data',
-                       found['count'] == release.started, found)
-            add_services(test, release)
+            yield Release(test, api, kubelet)
+
+
+def case_orders_finish_through_a_rolling_update_and_a_lost_volume(test):
+    with installed(test) as release:
+        check_defaults(test, release)
+        enable_everything(test, release)
+        check_monitors(test, release)
+        check_network_policy(test, release)
+        shop = Shop(test, None, open_max=4, delay_ms=20).open().start_feed()
+        with release.starting_workflows():
+            roll(test, release, shop)
+            evict_and_lose_a_volume(test, release, shop)
+        shop.finish()
+        check_workflows(test, release)
+        back_up_and_restore(test, release)
+        release.shell('''helm -n pawl uninstall pawl --cascade foreground --wait
+            helm -n pawl install pawl packaging/helm/pawl --wait --timeout 10m''')
+        found = test.pawl_ok('-o', 'json', 'wf', 'count', namespace='web').json
+        test.check('a new installation continues with the data',
+                   found['count'] == release.started, found)
+        add_services(test, release)
+
+
+def call_through_a_private_ca(test, release, s3):
+    stub = Stub({'/call': lambda _: (200, {}, {})}, s3.certificate_and_key, ADDRESS)
+    test.defer(stub.close)
+    test.pawl_ok('def', 'deploy', '-', stdin=DEFINITION % f'https://{ADDRESS}:{stub.port}/call')
+    values = test.write('values.json', json.dumps({
+        'privateCA': {'configMap': 'ca'}, 'serviceAccount': {'create': True},
+        'commonLabels': {'team': 'payments'}, 'backup': {'keep': 1, 'schedule': '0 0 31 2 *'},
+        'connectors': [{'namespace': 'web', 'credential': {'key': 'admin.pawl'}, 'autoscaled': True,
+                        'types': ['http', 'mcp'], 'allow': [ADDRESS], 'secrets': 'web'}]}))
+    release.shell(f'''kubectl -n pawl create configmap ca --from-file=ca.crt={s3.certificate}
+        kubectl -n pawl create secret generic web --from-literal=key=sesame
+        {UPGRADE} --values {values}''')
+    release.wait_ready()
+    test.pawl_ok('wf', 'start', 'call', '--id', 'saved', '--wait', namespace='web')
+    [pod] = release.kubelet.running('connect-web').values()
+    pod.container.execute_ok('openssl', 'verify', '/etc/ssl/certs/ISRG_Root_X1.pem')
+    test.note('a connector trusts the private CA, and OpenSSL still trusts a public one')
+
+
+def run_backup_job(release, name, condition='Complete'):
+    release.shell(f'''kubectl -n pawl create job {name} --from=cronjob/pawl-backup
+        kubectl -n pawl wait job/{name} --for=condition={condition} --timeout=10m''')
+
+
+def back_up_to_s3(test, release, s3):
+    def last_success():
+        job = release.api.call('GET', '/apis/batch/v1/namespaces/pawl/cronjobs/pawl-backup')
+        return job['status'].get('lastSuccessfulTime')
+
+    release.api.environment |= {**s3.variables, 'KEY_FILE': test.path('backup.key')}
+    release.shell(commands('Backups in S3'))
+    release.shell('kubectl -n pawl wait job/first-upload --for=condition=Complete --timeout=5m')
+    [first], succeeded = s3.names(), wait_until('the source of the metric', last_success)
+
+    release.kubelet.failing_jobs.add('denied')
+    release.shell(f'''kubectl -n pawl create secret generic read-only \\
+            --from-literal=AWS_ACCESS_KEY_ID=reader --from-literal=AWS_SECRET_ACCESS_KEY=secret
+        {UPGRADE} --set backup.s3.secret=read-only''')
+    run_backup_job(release, 'denied', 'Failed')
+    release.shell(f'{UPGRADE} --set backup.s3.secret=pawl-s3')
+    assert (s3.names(), last_success()) == ([first], succeeded)
+
+    run_backup_job(release, 'second')
+    [second] = s3.names()
+    test.check('only a successful job replaces a backup', second > first)
+    return second
+
+
+def set_voters(release, count):
+    release.wait_ready()
+    release.node_pawl('pawl-0', 'cluster', 'voters', str(count))
+    wait_until(f'{count} voters', lambda: release.node_pawl(
+        'pawl-0', 'cluster', 'status')['survives'] == count // 2)
+
+
+def case_a_lost_cluster_is_restored_from_s3_and_grows_to_five_nodes(test):
+    def count():
+        return test.pawl_ok('-o', 'json', 'wf', 'count', namespace='web').json['count']
+
+    with installed(test) as release:
+        s3 = S3(test)
+        call_through_a_private_ca(test, release, s3)
+        backup = back_up_to_s3(test, release, s3)
+        release.shell(f'''kubectl -n pawl delete statefulset pawl --cascade=foreground
+            kubectl -n pawl delete pvc data-pawl-0 data-pawl-1 data-pawl-2
+            {UPGRADE.replace('--wait ', '')}''')
+        release.wait_ready()
+        assert count() == 0
+        run_backup_job(release, 'empty')
+        test.check('a backup of the empty cluster keeps the good one', s3.names()[:-1] == [backup])
+
+        first, _, second = commands('Restore').rpartition('&&')
+        release.shell(f'''BACKUP={backup}
+            kubectl -n pawl create secret generic pawl-age --from-file=identity="$KEY_FILE"
+            {first}''')
+        test.pawl_ok('wf', 'start', 'call', '--wait', namespace='web')
+        release.shell('kubectl -n pawl delete pod pawl-0')
+        wait_until('the repeated restore', lambda: 'already restored' in pathlib.Path(
+            test.path('pawl-0.log')).read_text(), 300)
+        release.shell(second)
+        set_voters(release, 3)
+        test.pawl_ok('wf', 'result', 'saved', namespace='web')
+        test.check('a recreated pod keeps the work done since the restore', count() == 2)
+
+        for name in ('machine-4', 'machine-5'):
+            release.api.add_machine(name)
+        with release.starting_workflows():
+            release.shell(commands('Five nodes'))
+            set_voters(release, 5)
+        test.check(f'{release.started} workflows started while the cluster grew',
+                   count() == 2 + release.started > 2)

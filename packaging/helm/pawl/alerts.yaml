@@ -1,1 +1,350 @@
-../../prometheus/alerts.yaml
+# Alert rules for Prometheus. docs/operating/alerts.md has the runbook.
+#
+# The nodes must be scraped as the job "pawl", and the other programs as jobs whose names start with
+# "pawl". If one Prometheus scrapes several clusters, give all their targets a label "cluster".
+groups:
+  - name: pawl-cluster
+    rules:
+      - alert: PawlAllNodesDown
+        expr: max by (cluster) (up{job="pawl"}) == 0 or absent(up{job="pawl"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No pawl node can be scraped
+          runbook: docs/operating/alerts.md#pawlallnodesdown
+      - alert: PawlNoLeader
+        expr: |
+          max by (cluster) (up{job="pawl"}) == 1
+          unless max by (cluster) (pawl_raft_has_leader) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No running pawl node knows a leader
+          runbook: docs/operating/alerts.md#pawlnoleader
+      - alert: PawlNodeDown
+        expr: up{job="pawl"} == 0 and on (cluster) max by (cluster) (up{job="pawl"}) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot be scraped
+          runbook: docs/operating/alerts.md#pawlnodedown
+      - alert: PawlPeerSilent
+        expr: pawl_raft_peer_silent_seconds > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The leader has not heard from node {{ $labels.peer }} for a minute
+          runbook: docs/operating/alerts.md#pawlpeersilent
+      - alert: PawlTooFewVoters
+        expr: max by (cluster) (pawl_raft_intended_voters - pawl_raft_voters) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has fewer voters than intended
+          runbook: docs/operating/alerts.md#pawltoofewvoters
+      - alert: PawlFrequentLeaderChanges
+        expr: |
+          max by (cluster) (max_over_time(pawl_raft_term[15m]))
+          - max by (cluster) (min_over_time(pawl_raft_term[15m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster had more than five elections in 15 minutes
+          runbook: docs/operating/alerts.md#pawlfrequentleaderchanges
+      - alert: PawlClockSkew
+        expr: abs(pawl_clock_ahead_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The clock of {{ $labels.instance }} differs from the quorum by more than a second
+          runbook: docs/operating/alerts.md#pawlclockskew
+      - alert: PawlConnectionsNearLimit
+        expr: pawl_connections / pawl_connections_max > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} uses over 90% of its client connections
+          runbook: docs/operating/alerts.md#pawlconnectionsnearlimit
+
+  - name: pawl-storage
+    rules:
+      - alert: PawlDiskFull
+        expr: max by (cluster) (pawl_disk_full) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: New workflows are rejected because disks are full
+          runbook: docs/operating/alerts.md#pawldiskfull
+      - alert: PawlDiskLow
+        expr: pawl_disk_free_bytes < 1e9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has less than 1 GB of free disk space
+          runbook: docs/operating/alerts.md#pawldisklow
+      - alert: PawlDiskFillingUp
+        expr: (pawl_disk_until_full_seconds > 0) / 86400 < 7
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.instance }} will be full in {{ $value | printf "%.1f" }} days
+          runbook: docs/operating/alerts.md#pawldiskfillingup
+      - alert: PawlSlowDisk
+        expr: histogram_quantile(0.99, rate(pawl_log_append_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Log writes on {{ $labels.instance }} take more than 100 ms
+          runbook: docs/operating/alerts.md#pawlslowdisk
+      - alert: PawlStoreCorrupt
+        expr: pawl_store_damaged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The store of {{ $labels.instance }} is corrupt
+          runbook: docs/operating/alerts.md#pawlstorecorrupt
+      - alert: PawlStoresDiffer
+        expr: max by (cluster) (pawl_store_disputed) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Nodes have different rows, and no majority agrees
+          runbook: docs/operating/alerts.md#pawlstoresdiffer
+      - alert: PawlBackupMissed
+        expr: |
+          pawl_backup_max_age_seconds
+          unless time() - pawl_backup_success_timestamp_seconds <= pawl_backup_max_age_seconds
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: No backup has succeeded in the last {{ $value | humanizeDuration }}
+          runbook: docs/operating/alerts.md#pawlbackupmissed
+
+  - name: pawl-workflows
+    rules:
+      - alert: PawlStepsWaiting
+        expr: |
+          max by (cluster, namespace, type) (pawl_queue_age_seconds) > 300
+          unless max by (cluster, namespace, type) (pawl_gate_shut{by=~"paused|rate"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Steps of {{ $labels.namespace }}/{{ $labels.type }} have waited for over five minutes
+          runbook: docs/operating/alerts.md#pawlstepswaiting
+      - alert: PawlWorkflowsFailing
+        expr: |
+          sum by (cluster, namespace, definition)
+            (rate(pawl_definition_workflows_total{event="faulted"}[10m]))
+          / sum by (cluster, namespace, definition)
+            (rate(pawl_definition_workflows_total{event=~"faulted|completed"}[10m])) > 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Over 10% of the runs of {{ $labels.namespace }}/{{ $labels.definition }} fail
+          runbook: docs/operating/alerts.md#pawlworkflowsfailing
+      - alert: PawlOpenIncidents
+        expr: max by (cluster) (pawl_incidents) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Workflows have open incidents
+          runbook: docs/operating/alerts.md#pawlopenincidents
+      - alert: PawlQuotaNearLimit
+        expr: max by (cluster, namespace, quota) (pawl_quota_used / pawl_quota_allowed) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Namespace {{ $labels.namespace }} uses over 90% of its {{ $labels.quota }} quota
+          runbook: docs/operating/alerts.md#pawlquotanearlimit
+      - alert: PawlEventBudgetNearLimit
+        expr: max by (cluster, namespace) (pawl_events_used_bytes / pawl_events_budget_bytes) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Namespace {{ $labels.namespace }} uses over 90% of its event budget
+          runbook: docs/operating/alerts.md#pawleventbudgetnearlimit
+      - alert: PawlEngineDefect
+        expr: increase(pawl_defects_contained_total[1h]) > 0 or pawl_defects_crashes > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A request or a run hit a defect in the engine on {{ $labels.instance }}
+          runbook: docs/operating/alerts.md#pawlenginedefect
+
+  - name: pawl-services
+    rules:
+      - alert: PawlServiceDown
+        expr: up{job=~"pawl.+"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.job }} at {{ $labels.instance }} cannot be scraped'
+          runbook: docs/operating/alerts.md#pawlservicedown
+      - alert: PawlGatewayErrors
+        expr: |
+          sum by (cluster, instance)
+            (rate(pawl_gateway_requests_total{operation!="getReadiness", status=~"5.."}[5m]))
+          / sum by (cluster, instance)
+            (rate(pawl_gateway_requests_total{operation!~"get(Liveness|Readiness|Metrics)"}[5m]))
+          > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Gateway {{ $labels.instance }} fails over 5% of its requests
+          runbook: docs/operating/alerts.md#pawlgatewayerrors
+      - alert: PawlGatewayAuthenticationFailures
+        expr: rate(pawl_gateway_authentication_failures_total[5m]) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Gateway {{ $labels.instance }} rejects more than one token a second
+          runbook: docs/operating/alerts.md#pawlgatewayauthenticationfailures
+      - alert: PawlSsoFailing
+        expr: |
+          pawl_sso_issuer_up == 0
+          or increase(pawl_sso_exchanges_total{result="failed"}[4m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: pawl sso at {{ $labels.instance }} cannot reach a provider or the cluster
+          runbook: docs/operating/alerts.md#pawlssofailing
+      - alert: PawlShareExceeded
+        expr: |
+          increase(pawl_share_rejections_total[5m]) > 0
+          or increase(pawl_gateway_share_rejections_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A credential keeps exceeding its share of {{ $labels.resource }} on
+            {{ $labels.instance }}
+          runbook: docs/operating/alerts.md#pawlshareexceeded
+      - alert: PawlFeedReaderBehind
+        expr: pawl_feed_lag_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Feed reader {{ $labels.reader }} is over five minutes behind
+          runbook: docs/operating/alerts.md#pawlfeedreaderbehind
+      # A reader finds a gap before its first scrape, so increase() alone would miss it.
+      - alert: PawlFeedGap
+        expr: |
+          increase(pawl_feed_gaps_total[1h]) > 0
+          or pawl_feed_gaps_total > 0 unless max_over_time(pawl_feed_gaps_total[10m] offset 1h) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Feed reader {{ $labels.reader }} may have missed history events
+          runbook: docs/operating/alerts.md#pawlfeedgap
+      - alert: PawlSpansRejected
+        expr: increase(pawl_traces_spans_rejected_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The collector has rejected spans
+          runbook: docs/operating/alerts.md#pawlspansrejected
+      - alert: PawlOutboxStalled
+        expr: |
+          max by (cluster, resource) (pawl_sql_outbox_oldest_seconds) > 300
+          or max by (cluster, resource) (pawl_sql_outbox_up) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Rows in the outbox of {{ $labels.resource }} are not being delivered
+          runbook: docs/operating/alerts.md#pawloutboxstalled
+      - alert: PawlOutboxRowsRejected
+        expr: |
+          max by (cluster, resource) (pawl_sql_outbox_rejected_rows) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The outbox of {{ $labels.resource }} has rejected rows
+          runbook: docs/operating/alerts.md#pawloutboxrowsrejected
+      - alert: PawlKafkaLag
+        expr: |
+          sum by (cluster, topic) (max by (cluster, topic, partition) (pawl_kafka_consumer_lag))
+          > 10000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The bridge is over 10,000 records behind on topic {{ $labels.topic }}
+          runbook: docs/operating/alerts.md#pawlkafkalag
+      - alert: PawlKafkaDeadLetters
+        expr: |
+          sum by (cluster, topic) (
+            increase(pawl_kafka_dead_letters_total[15m]) > 0
+            or pawl_kafka_dead_letters_total > 0
+            unless max_over_time(pawl_kafka_dead_letters_total[10m] offset 15m) > 0)
+        labels: {severity: warning}
+        annotations:
+          summary: Records of topic {{ $labels.topic }} went to the dead-letter topic
+          runbook: docs/operating/alerts.md#pawlkafkadeadletters
+      - alert: PawlKafkaPartitionPaused
+        expr: |
+          max by (cluster, topic) (pawl_kafka_partition_paused) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A partition of topic {{ $labels.topic }} has been paused for ten minutes
+          runbook: docs/operating/alerts.md#pawlkafkapartitionpaused
+      - alert: PawlKafkaPartitionStopped
+        expr: |
+          max by (cluster, topic) (pawl_kafka_partition_stopped) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A partition of topic {{ $labels.topic }} is stopped and needs an operator
+          runbook: docs/operating/alerts.md#pawlkafkapartitionstopped
+      - alert: PawlKafkaTopicUnread
+        expr: |
+          sum by (cluster, topic) (pawl_kafka_partitions) == 0
+          or count by (cluster, topic) (
+            pawl_kafka_consumer_lag > 0 and changes(pawl_kafka_offset[5m]) == 0
+            unless pawl_kafka_partition_paused + pawl_kafka_partition_stopped
+              + pawl_kafka_signals_waiting > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The bridge makes no progress on topic {{ $labels.topic }}
+          runbook: docs/operating/alerts.md#pawlkafkatopicunread
+      - alert: PawlKafkaNotReady
+        expr: |
+          pawl_kafka_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The Kafka bridge {{ $labels.instance }} is not ready
+          runbook: docs/operating/alerts.md#pawlkafkanotready
+      - alert: PawlKafkaRecordsLost
+        expr: |
+          sum by (cluster, topic) (
+            increase(pawl_kafka_expired_total[1h]) > 0
+            or pawl_kafka_expired_total > 0
+            unless max_over_time(pawl_kafka_expired_total[10m] offset 1h) > 0)
+          or sum by (cluster, topic) (
+            increase(pawl_kafka_offset_resets_total[1h]) > 0
+            or pawl_kafka_offset_resets_total > 0
+            unless max_over_time(pawl_kafka_offset_resets_total[10m] offset 1h) > 0)
+        labels: {severity: critical}
+        annotations:
+          summary: Records of topic {{ $labels.topic }} were deleted before the bridge read them
+          runbook: docs/operating/alerts.md#pawlkafkarecordslost
+      - alert: PawlHooksNotReady
+        expr: |
+          pawl_hooks_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: pawl hooks at {{ $labels.instance }} cannot deliver webhooks
+          runbook: docs/operating/alerts.md#pawlhooksnotready
+      - alert: PawlWebhooksRejected
+        expr: |
+          sum by (cluster, path) (increase(pawl_hooks_requests_total{outcome="rejected"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Verified webhooks to {{ $labels.path }} were rejected
+          runbook: docs/operating/alerts.md#pawlwebhooksrejected
+      - alert: PawlDatabaseDown
+        expr: |
+          pawl_sql_database_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: pawl sql at {{ $labels.instance }} cannot reach {{ $labels.resource }}
+          runbook: docs/operating/alerts.md#pawldatabasedown

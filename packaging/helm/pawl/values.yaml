@@ -1,12 +1,23 @@
 # docs/operating/kubernetes.md describes the installation.
 #
 # Besides the values below, every program and the backup accept env, resources, nodeSelector,
-# tolerations, podAnnotations and priorityClassName. Any setting of a program can be given in env,
-# for example [{name: PAWLD_WORKER_LEASE, value: 30s}].
+# tolerations, affinity, topologySpreadConstraints, priorityClassName, podAnnotations, podLabels,
+# serviceAccountName, extraVolumes and extraVolumeMounts. Any setting of a program can be given in
+# env, for example [{name: PAWLD_WORKER_LEASE, value: 30s}].
+
+# The names are part of the nodes' addresses, so do not change them after the installation.
+nameOverride: '' # replaces `pawl` in the names, and in the label app.kubernetes.io/name
+fullnameOverride: '' # the name of the nodes' StatefulSet, and the prefix of all other names
+commonLabels: {} # for all objects and pods
+# The account of every pod without a serviceAccountName. pawl needs no permissions in Kubernetes.
+serviceAccount: { create: false, name: '', annotations: {} }
+# PEM certificates that all pods trust in addition to the public CAs. A change needs a restart.
+privateCA: { configMap: '', key: ca.crt }
 
 image:
   repository: localhost/pawl
   tag: '' # default: the chart's appVersion
+  digest: '' # sha256:...; takes precedence over the tag
   pullPolicy: IfNotPresent
   pullSecrets: [] # names of Secrets
 
@@ -52,8 +63,8 @@ stats:
 connectors: []
 # - namespace: shop
 #   credential: { key: connect-shop.pawl }  # needs serve:http and serve:openapi
-#   replicas: 2
-#   types: [http, openapi]
+#   replicas: 2                             # or `autoscaled: true`, for KEDA or an HPA
+#   types: [http, openapi]                  # and mcp, which needs serve:mcp
 #   allow: [10.1.0.0/16]                    # default: only the public internet
 #   secrets: shop-secrets                   # a Secret whose keys are the definitions' secrets
 #   resourceFile: { mail: { office: ... } } # the file of --resources; needs serve:mail.*
@@ -99,13 +110,23 @@ hooks:
 sql: []
 # - namespace: shop
 #   credential: { key: sql-shop.pawl }      # needs serve:sql.*; for an outbox, start and signal
-#   replicas: 2
+#   replicas: 2                             # or `autoscaled: true`, for KEDA or an HPA
 #   resourceFile: { sql: { stock: { url: { file: /etc/pawl/files/stock-url } } } }
 #   secrets: shop-databases
 
 backup:
   enabled: false
-  claim: '' # an existing PersistentVolumeClaim
+  claim: '' # an existing PersistentVolumeClaim; with s3, optional and only the job's work space
+  s3:
+    bucket: '' # BUCKET or BUCKET/PREFIX; the bucket must exist
+    endpoint: '' # default: Amazon S3
+    region: ''
+    secret: '' # with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; default: the pod's identity
+    prune: true # false ignores `keep`, for a bucket with lifecycle rules or without deletion
+  recipients: [] # public keys of age, to which backups are encrypted; required with s3
+  identitySecret: '' # has a private key as `identity` during a restore; default: NAME-age
+  deadlineHours: 12 # a job that takes longer fails
+  maxAgeHours: 26 # PawlBackupMissed fires if no job has succeeded for this long
   schedule: '0 3 * * *' # in UTC
   keep: 7
   credential: { key: admin.pawl } # needs admin

@@ -85,11 +85,7 @@ class ControlPlane(ApiServer):
         super().__init__(test)
         config = self.environment['KUBECONFIG']
         for name in NODES:
-            room = {'cpu': '8', 'memory': '32Gi', 'pods': '110'}
-            self.call('POST', '/api/v1/nodes', {
-                'metadata': {'name': name, 'labels': {'kubernetes.io/hostname': name}},
-                'status': {'capacity': room, 'allocatable': room,
-                           'addresses': [{'type': 'InternalIP', 'address': ADDRESS}]}})
+            self.add_machine(name)
         alone = [f'--kubeconfig={config}', '--leader-elect=false', '--secure-port=0']
         self._spawn('kube-controller-manager', *alone, f'--controllers={CONTROLLERS}')
         self._spawn('kube-scheduler', *alone)
@@ -98,6 +94,13 @@ class ControlPlane(ApiServer):
         self._spawn('kube-proxy', f'--kubeconfig={config}', '--proxy-mode=nftables',
                     f'--hostname-override={NODES[0]}', '--conntrack-max-per-core=0',
                     '--oom-score-adj=0')
+
+    def add_machine(self, name):
+        room = {'cpu': '8', 'memory': '32Gi', 'pods': '110'}
+        self.call('POST', '/api/v1/nodes', {
+            'metadata': {'name': name, 'labels': {'kubernetes.io/hostname': name}},
+            'status': {'capacity': room, 'allocatable': room,
+                       'addresses': [{'type': 'InternalIP', 'address': ADDRESS}]}})
 
     def shell(self, script, is_hopeless=lambda: False):
         """Runs commands as a user would, at the top of the repository."""

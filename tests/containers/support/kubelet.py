@@ -64,7 +64,9 @@ class Pod(threading.Thread):
     def _files(self, source):
         if 'configMap' in source:
             data = self.api.call('GET', f'{self.scope}/configmaps/{source["configMap"]["name"]}')
-            return {key: text.encode() for key, text in data['data'].items()}
+            items = source['configMap'].get('items') or [{'key': key, 'path': key}
+                                                         for key in data['data']]
+            return {item['path']: data['data'][item['key']].encode() for item in items}
         secret = source['secret']
         name = secret.get('name') or secret['secretName']
         data = self.api.call('GET', f'{self.scope}/secrets/{name}')['data']
@@ -85,6 +87,10 @@ class Pod(threading.Thread):
         # The kubelet's layout: links into a directory that it replaces atomically.
         [kind] = set(volume) - {'name'}
         path = self.kubelet.disk(f'{self.metadata["uid"]}-{volume["name"]}')
+        if kind == 'emptyDir':
+            path.mkdir(parents=True)
+            path.chmod(0o777)
+            return path
         (path / '..version').mkdir(parents=True)
         (path / '..data').symlink_to('..version')
         for source in volume[kind].get('sources', [volume]):
@@ -109,8 +115,8 @@ class Pod(threading.Thread):
         for variable in spec['env']:
             environment[variable['name']] = self._variable(variable, environment)
         command = [_expand(word, environment) for word in spec['command'] + spec.get('args', [])]
-        mounts = [(volumes[mount['name']], mount['mountPath'], mount.get('readOnly', False))
-                  for mount in spec['volumeMounts']]
+        mounts = [(volumes[mount['name']] / mount.get('subPath', ''), mount['mountPath'],
+                   mount.get('readOnly', False)) for mount in spec['volumeMounts']]
         context = self.spec['securityContext']
         self.container = Container(
             self.host, self.kubelet.images[spec['image']], command, environment, mounts,
@@ -151,6 +157,9 @@ class Pod(threading.Thread):
                 code = self.container.stop(self.spec['terminationGracePeriodSeconds'])
             elif spec is main and self.spec['restartPolicy'] == 'Always':
                 raise Failed(f'{self.name} exited by itself with {code}')
+            if code != 0 and self.labels.get('job-name') in self.kubelet.failing_jobs:
+                self._report('Failed')
+                return
             if code != 0:
                 raise Failed(f'{self.name} exited with {code}')
         self._report('Succeeded')
@@ -173,6 +182,7 @@ class Kubelet(threading.Thread):
         super().__init__(daemon=True)
         self.machine, self.api, self.images = machine, api, mounted
         self.pods, self.errors, self.is_over = {}, [], threading.Event()
+        self.failing_jobs = set()  # the names of those whose failure is expected
 
     def __enter__(self):
         self.start()

@@ -5,16 +5,24 @@ them, the component's values.
 
 {{/* The name of the nodes' StatefulSet, and the prefix of all other names. */}}
 {{- define "pawl.name" -}}
-{{- $name := ternary .Release.Name (print .Release.Name "-pawl") (contains "pawl" .Release.Name) }}
+{{- $chart := .Values.nameOverride | default "pawl" }}{{ $release := .Release.Name }}
+{{- $name := ternary $release (print $release "-" $chart) (contains $chart $release) }}
+{{- $name = .Values.fullnameOverride | default $name }}
 {{- if or (gt (len $name) 40) (not (regexMatch "^[a-z][a-z0-9-]*$" $name)) }}
 {{- fail (print "the name " $name " must start with a letter, have no dot and at most 40 "
-    "characters; choose another release name") }}
+    "characters; choose another release name, or set fullnameOverride") }}
 {{- end }}
 {{- $name }}
 {{- end }}
 
 {{- define "pawl.secret" -}}
 {{ .Values.secret | default (include "pawl.name" .) }}
+{{- end }}
+
+{{/* Empty for the namespace's default account. */}}
+{{- define "pawl.serviceAccount" -}}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- $account.name | default (ternary "" (include "pawl.name" .) (not $account.create)) }}
 {{- end }}
 
 {{/* The domain of the nodes' host names. */}}
@@ -63,7 +71,10 @@ The enabled programs that read one configuration file and store nothing, as JSON
 {{- toJson $all }}
 {{- end }}
 
-{{/* An Ingress for the component's Service. Takes its settings, the scheme and the port's name. */}}
+{{/*
+An Ingress for the component's Service. Takes its settings, the scheme, the port's name, and the
+paths by their type.
+*/}}
 {{- define "pawl.ingress" -}}
 {{- $ingress := index . 2 }}{{ $scheme := index . 3 -}}
 apiVersion: networking.k8s.io/v1
@@ -85,16 +96,20 @@ spec:
     - host: {{ quote $ingress.host }}
       http:
         paths:
-          - path: /
-            pathType: Prefix
+          {{- range $type, $paths := last . }}
+          {{- range $paths }}
+          - path: {{ . }}
+            pathType: {{ $type }}
             backend:
               service:
-                name: {{ include "pawl.name" (first .) }}-{{ index . 1 }}
-                port: { name: {{ last . }} }
+                name: {{ include "pawl.name" (first $) }}-{{ index $ 1 }}
+                port: { name: {{ index $ 4 }} }
+          {{- end }}
+          {{- end }}
 {{- end }}
 
 {{- define "pawl.release" -}}
-app.kubernetes.io/name: pawl
+app.kubernetes.io/name: {{ .Values.nameOverride | default "pawl" | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
@@ -104,12 +119,30 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: {{ index . 1 }}
 {{- end }}
 
+{{/* Adds the selector and commonLabels to the labels in the third element. */}}
+{{- define "pawl.withLabels" -}}
+{{- $selector := include "pawl.selector" . | fromYaml }}
+{{- $added := merge (dict) (last . | default dict) ((first .).Values.commonLabels | default dict) }}
+{{- range keys $selector }}
+{{- if hasKey $added . }}
+{{- fail (print "the chart selects its pods by the label " . "; remove it from your labels") }}
+{{- end }}
+{{- end }}
+{{- merge $selector $added | toYaml }}
+{{- end }}
+
+{{/* The component's values can have further `labels`, which replace any others. */}}
 {{- define "pawl.labels" -}}
-{{- $ := first . -}}
-{{ include "pawl.selector" . }}
-app.kubernetes.io/version: {{ $.Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ $.Release.Service }}
-helm.sh/chart: {{ print $.Chart.Name "-" $.Chart.Version | replace "+" "_" }}
+{{- $ := first . }}
+{{- $own := dict
+  "app.kubernetes.io/version" $.Chart.AppVersion
+  "app.kubernetes.io/managed-by" $.Release.Service
+  "helm.sh/chart" (print $.Chart.Name "-" $.Chart.Version | replace "+" "_") }}
+{{- $labels := include "pawl.withLabels" (list $ (index . 1) $own) | fromYaml }}
+{{- if kindIs "map" (last .) }}
+{{- $labels = mergeOverwrite $labels ((last .).labels | default dict) }}
+{{- end }}
+{{- toYaml $labels }}
 {{- end }}
 
 {{/* The name and labels of a component's object. */}}
@@ -124,11 +157,14 @@ labels: {{- include "pawl.labels" . | nindent 2 }}
 {{- define "pawl.pod" -}}
 {{- $ := first . }}{{ $values := index . 2 -}}
 metadata:
-  labels: {{- include "pawl.selector" . | nindent 4 }}
+  labels: {{- include "pawl.withLabels" (list $ (index . 1) $values.podLabels) | nindent 4 }}
   {{- with $values.podAnnotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
+  {{- with $values.serviceAccountName | default (include "pawl.serviceAccount" $) }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   automountServiceAccountToken: {{ $values.serviceAccountToken | default false }}
   enableServiceLinks: false
   terminationGracePeriodSeconds: 40
@@ -143,9 +179,38 @@ spec:
     - name: {{ quote . }}
     {{- end }}
   {{- end }}
-  {{- with pick $values "nodeSelector" "tolerations" "priorityClassName" }}
+  {{- with pick $values "nodeSelector" "tolerations" "priorityClassName" "affinity"
+    "topologySpreadConstraints" }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
+{{- end }}
+
+{{/* The start of a pod's volumes, which the caller continues. */}}
+{{- define "pawl.volumes" -}}
+volumes:
+  {{- $ca := (first .).Values.privateCA | default dict }}
+  {{- if $ca.configMap }}
+  - name: private-ca
+    configMap:
+      name: {{ quote $ca.configMap }}
+      items: [{ key: {{ $ca.key | default "ca.crt" | quote }}, path: ca.crt }]
+  {{- end }}
+  {{- with (index . 2).extraVolumes }}{{ toYaml . | nindent 2 }}{{ end }}
+{{- end }}
+
+{{/*
+The start of a container's mounts. The private CA replaces the bundle of public ones, which OpenSSL
+and Go still find as single files in the same directory.
+*/}}
+{{- define "pawl.mounts" -}}
+volumeMounts:
+  {{- if ((first .).Values.privateCA).configMap }}
+  - name: private-ca
+    mountPath: /etc/ssl/certs/ca-certificates.crt
+    subPath: ca.crt
+    readOnly: true
+  {{- end }}
+  {{- with (index . 2).extraVolumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- end }}
 
 {{/*
@@ -155,8 +220,10 @@ component's env replaces those with the same name.
 {{- define "pawl.container" -}}
 {{- $ := first . }}{{ $values := index . 2 }}{{ $image := $.Values.image }}
 {{- $own := merge (dict "PAWL_LOG_FORMAT" $.Values.logFormat) (index . 3) }}
+{{- $tag := print ":" ($image.tag | default $.Chart.AppVersion) }}
+{{- with $image.digest }}{{ $tag = print $tag "@" . }}{{ end }}
 {{- range $values.env }}{{ $own = omit $own .name }}{{ end -}}
-image: {{ print $image.repository ":" ($image.tag | default $.Chart.AppVersion) | quote }}
+image: {{ print $image.repository $tag | quote }}
 imagePullPolicy: {{ $image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
@@ -222,6 +289,8 @@ projected:
 {{/* The claim template `data`. */}}
 {{- define "pawl.claim" -}}
 {{- $persistence := (index . 2).persistence -}}
+apiVersion: v1
+kind: PersistentVolumeClaim
 metadata:
   name: data
 spec:

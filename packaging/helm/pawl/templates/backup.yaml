@@ -1,8 +1,15 @@
 {{- if .Values.backup.enabled }}
 {{- $backup := .Values.backup }}
 {{- $this := list . "backup" $backup }}
-{{- $name := include "pawl.name" . }}
-{{- $env := dict "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl" -}}
+{{- $env := dict
+  "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
+  "BACKUP_NAME" (include "pawl.name" .)
+  "BACKUP_KEEP" (int $backup.keep)
+  "BACKUP_PRUNE" (dig "prune" true ($backup.s3 | default dict) | toString)
+  "BACKUP_RECIPIENTS" ($backup.recipients | default list | join "\n") }}
+{{- if and ($backup.s3).bucket (not $backup.recipients) }}
+{{- fail "a backup holds the cluster's private key; set backup.recipients to encrypt it for S3" }}
+{{- end -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata: {{- include "pawl.metadata" $this | nindent 2 }}
@@ -14,35 +21,24 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # A job that hangs would block all later ones.
+      activeDeadlineSeconds: {{ mul 3600 ($backup.deadlineHours | default 12) }}
       template:
         {{- include "pawl.pod" $this | nindent 8 }}
           restartPolicy: Never
           containers:
             - name: backup
-              {{- include "pawl.container" (append $this $env) | nindent 14 }}
-              command:
-                - sh
-                - -ec
-                # Older backups are deleted only after the new one has been verified.
-                - |
-                  cd /backups
-                  exec 9>>{{ $name }}.lock
-                  flock 9
-                  rm -rf {{ $name }}.incomplete
-                  mkdir {{ $name }}.incomplete
-                  file={{ $name }}_$(date -u +%Y%m%dT%H%M%SZ).pawl
-                  pawl backup create {{ $name }}.incomplete/$file
-                  pawl backup verify {{ $name }}.incomplete/$file
-                  mv {{ $name }}.incomplete/$file .
-                  sync .
-                  rm -r {{ $name }}.incomplete
-                  ls {{ $name }}_*Z.pawl | head -n -{{ int $backup.keep }} | xargs -r rm -v
-                  echo "backups:" {{ $name }}_*Z.pawl
-              volumeMounts:
+              {{- include "pawl.backupContainer" (append $this $env) | nindent 14 }}
+              command: [bash, -c, {{ .Files.Get "files/backup.sh" | quote }}]
+              {{- include "pawl.mounts" $this | nindent 14 }}
                 - { name: backups, mountPath: /backups }
                 - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
-          volumes:
+          {{- include "pawl.volumes" $this | nindent 10 }}
             - {{ include "pawl.secrets" (append $this list) | indent 14 | trim }}
             - name: backups
+              {{- if $backup.claim }}
               persistentVolumeClaim: { claimName: {{ quote $backup.claim }} }
+              {{- else }}
+              emptyDir: {}
+              {{- end }}
 {{- end }}

@@ -33,7 +33,9 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "pawl.metadata" $this | nindent 2 }}
 spec:
+  {{- if not .autoscaled }}
   replicas: {{ dig "replicas" 1 . }}
+  {{- end }}
   selector:
     matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
   template:
@@ -45,7 +47,7 @@ spec:
           ports:
             - { name: http, containerPort: 4787 }
           {{- include "pawl.probes" (list "HTTP" "/readyz") | nindent 10 }}
-          volumeMounts:
+          {{- include "pawl.mounts" $this | nindent 10 }}
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
             {{- if .secrets }}
             - { name: files, mountPath: /etc/pawl/files, readOnly: true }
@@ -56,7 +58,7 @@ spec:
             {{- if .resourceSecrets }}
             - { name: resource-secrets, mountPath: /etc/pawl/resource-secrets, readOnly: true }
             {{- end }}
-      volumes:
+      {{- include "pawl.volumes" $this | nindent 6 }}
         - {{ include "pawl.secrets" (append $this list) | indent 10 | trim }}
         {{- if .resourceFile }}
         - name: resources

@@ -34,12 +34,14 @@ spec:
     matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
   template:
     {{- include "pawl.pod" $this | nindent 4 }}
+      {{- if not (hasKey $gateway "topologySpreadConstraints") }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "pawl.selector" $this | nindent 14 }}
+      {{- end }}
       containers:
         - name: gateway
           {{- include "pawl.container" (append $this $env) | nindent 10 }}
@@ -47,7 +49,7 @@ spec:
           ports:
             - { name: http, containerPort: 4780 }
           {{- include "pawl.probes" (list (upper $scheme) "/readyz") | nindent 10 }}
-          volumeMounts:
+          {{- include "pawl.mounts" $this | nindent 10 }}
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
             {{- if $gateway.tlsSecret }}
             - { name: tls, mountPath: /etc/pawl/tls, readOnly: true }
@@ -55,7 +57,7 @@ spec:
             {{- if (.Values.sso).enabled }}
             - { name: keys, mountPath: /etc/pawl/keys, readOnly: true }
             {{- end }}
-      volumes:
+      {{- include "pawl.volumes" $this | nindent 6 }}
         {{- if (.Values.sso).enabled }}
         - name: keys # without the identity key
           secret:
@@ -84,6 +86,14 @@ spec:
 ---
 {{ include "pawl.disruptionBudget" $this }}
 {{- if $gateway.ingress.enabled }}
+{{- /*
+Everything but /metrics, because an Ingress cannot exclude a path. ingress-nginx accepts a dot only
+in a path of the third type.
+*/}}
+{{- $paths := dict
+  "Exact" (list "/" "/livez" "/readyz")
+  "Prefix" (list "/v1" "/assets" "/n" "/inbox")
+  "ImplementationSpecific" (list "/index.html" "/favicon.svg" "/third-party-licenses.txt") }}
 ---
-{{ include "pawl.ingress" (list . "gateway" $gateway.ingress $scheme $scheme) }}
+{{ include "pawl.ingress" (list . "gateway" $gateway.ingress $scheme $scheme $paths) }}
 {{- end }}

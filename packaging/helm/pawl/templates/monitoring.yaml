@@ -12,8 +12,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  {{- include "pawl.metadata" (list $ $component) | nindent 2 }}
-    {{- with $.Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- include "pawl.metadata" (list $ $component $.Values.serviceMonitor) | nindent 2 }}
 spec:
   selector:
     matchLabels: {{- include "pawl.selector" (list $ $component) | nindent 6 }}
@@ -43,7 +42,28 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "pawl.metadata" (list . "alerts") | nindent 2 }}
-    {{- with .Values.prometheusRule.labels }}{{ toYaml . | nindent 4 }}{{ end }}
-spec: {{- .Files.Get "alerts.yaml" | fromYaml | toYaml | nindent 2 }}
+  {{- include "pawl.metadata" (list . "alerts" .Values.prometheusRule) | nindent 2 }}
+{{- $alerts := .Files.Get "alerts.yaml" | required "this copy of the chart has no alerts.yaml" }}
+spec: {{- fromYaml $alerts | toYaml | nindent 2 }}
+{{- if .Values.backup.enabled }}
+{{- $job := printf "{namespace=%q, cronjob=\"%s-backup\"}" .Release.Namespace
+  (include "pawl.name" .) }}
+{{- $cluster := print .Release.Namespace "/" (include "pawl.name" .) | quote }}
+---
+# The inputs of PawlBackupMissed. Only the job's status shows that a backup was also stored.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  {{- include "pawl.metadata" (list . "backup" .Values.prometheusRule) | nindent 2 }}
+spec:
+  groups:
+    - name: pawl-backup
+      rules:
+        - record: pawl_backup_success_timestamp_seconds
+          expr: max(kube_cronjob_status_last_successful_time{{ $job }}) or vector(0)
+          labels: { cluster: {{ $cluster }} }
+        - record: pawl_backup_max_age_seconds
+          expr: vector({{ mul 3600 (.Values.backup.maxAgeHours | default 26) }})
+          labels: { cluster: {{ $cluster }} }
+{{- end }}
 {{- end }}

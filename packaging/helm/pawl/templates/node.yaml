@@ -1,13 +1,24 @@
-{{- $node := .Values.node }}
+{{- $backup := .Values.backup }}{{ $restore := $backup.restore }}
+{{- $fromClaim := and $restore (not ($backup.s3).bucket) }}
+{{- $node := deepCopy .Values.node }}
+{{- if $restore }}{{ $node = include "pawl.restoringNode" . | fromJson }}{{ end }}
 {{- $this := list . "node" $node }}
+{{- /* The term that keeps the nodes apart is added to those of node.affinity. */}}
+{{- $term := dict "topologyKey" $node.topologyKey "labelSelector"
+  (dict "matchLabels" (include "pawl.selector" $this | fromYaml)) }}
+{{- if eq $node.antiAffinity "preferred" }}
+{{- $term = dict "weight" 100 "podAffinityTerm" $term }}
+{{- end }}
+{{- $when := print $node.antiAffinity "DuringSchedulingIgnoredDuringExecution" }}
+{{- $terms := append (dig "affinity" "podAntiAffinity" $when list $node) $term }}
+{{- $_ := mergeOverwrite $node (dict "affinity" (dict "podAntiAffinity" (dict $when $terms))) }}
 {{- $name := include "pawl.name" . }}
 {{- $host := print "$(POD_NAME)." (include "pawl.domain" .) }}
 {{- $env := dict
   "PAWLD_FORMATION" "/etc/pawl/secrets/formation.json"
   "PAWLD_NAME" "$(POD_NAME)"
   "PAWLD_CLIENT" (print $host ":4770")
-  "PAWLD_PEER" (print $host ":4771") }}
-{{- $restore := .Values.backup.restore -}}
+  "PAWLD_PEER" (print $host ":4771") -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "pawl.metadata" $this | nindent 2 }}
@@ -21,29 +32,25 @@ spec:
     matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
   template:
     {{- include "pawl.pod" $this | nindent 4 }}
-      affinity:
-        podAntiAffinity:
-          {{- $term := dict "topologyKey" $node.topologyKey "labelSelector"
-            (dict "matchLabels" (include "pawl.selector" $this | fromYaml)) }}
-          {{- if eq $node.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $term }}]
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - { weight: 100, podAffinityTerm: {{ toJson $term }} }
-          {{- end }}
       {{- if $restore }}
+      {{- $values := merge (pick $backup "env" "extraVolumeMounts") (pick $node "resources") }}
+      {{- $variables := dict "BACKUP_RESTORE" $restore "PAWLD_DATA" "/var/lib/pawl"
+        "BACKUP_IDENTITY" "/etc/pawl/age/identity" }}
+      {{- $_ := set $values "env" (concat ($node.env | default list) ($backup.env | default list)
+        | uniq) }}
+      {{- $init := list . "node" $values (merge $variables $env) }}
       initContainers:
         - name: restore
-          {{- include "pawl.container" (append $this $env) | nindent 10 }}
-          command: [pawl, backup, restore, {{ print "/backups/" $restore | quote }}]
-          args:
-            - --data=/var/lib/pawl
-            - --name=$(PAWLD_NAME)
-            - --client=$(PAWLD_CLIENT)
-            - --peer=$(PAWLD_PEER)
-          volumeMounts:
+          {{- include "pawl.backupContainer" $init | nindent 10 }}
+          command: [bash, -c, {{ .Files.Get "files/restore.sh" | quote }}]
+          {{- include "pawl.mounts" $init | nindent 10 }}
             - { name: data, mountPath: /var/lib/pawl }
+            {{- if $fromClaim }}
             - { name: backups, mountPath: /backups, readOnly: true }
+            {{- end }}
+            {{- if hasSuffix ".age" $restore }}
+            - { name: age, mountPath: /etc/pawl/age, readOnly: true }
+            {{- end }}
       {{- end }}
       containers:
         - name: node
@@ -54,10 +61,10 @@ spec:
             - { name: peer, containerPort: 4771 }
             - { name: http, containerPort: 4779 }
           {{- include "pawl.probes" (list "HTTP" "/readyz?include=caught_up") | nindent 10 }}
-          volumeMounts:
+          {{- include "pawl.mounts" $this | nindent 10 }}
             - { name: data, mountPath: /var/lib/pawl }
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
-      volumes:
+      {{- include "pawl.volumes" $this | nindent 6 }}
         {{- if $node.formationSecret }}
         - name: secrets
           projected:
@@ -69,9 +76,16 @@ spec:
         {{- else }}
         - {{ include "pawl.secrets" (append $this (list "formation.json")) | indent 10 | trim }}
         {{- end }}
-        {{- if $restore }}
+        {{- if hasSuffix ".age" $restore }}
+        - name: age
+          secret:
+            secretName: {{ $backup.identitySecret | default (print $name "-age") | quote }}
+            defaultMode: 288
+            items: [{ key: identity, path: identity }]
+        {{- end }}
+        {{- if $fromClaim }}
         - name: backups
-          persistentVolumeClaim: { claimName: {{ quote .Values.backup.claim }} }
+          persistentVolumeClaim: { claimName: {{ quote $backup.claim }} }
         {{- end }}
   volumeClaimTemplates:
     - {{ include "pawl.claim" $this | indent 6 | trim }}

@@ -27,10 +27,10 @@ spec:
           ports:
             - { name: http, containerPort: {{ .port }} }
           {{- include "pawl.probes" (list "HTTP" "/readyz") | nindent 10 }}
-          volumeMounts:
+          {{- include "pawl.mounts" $this | nindent 10 }}
             - { name: data, mountPath: /var/lib/pawl }
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
-      volumes:
+      {{- include "pawl.volumes" $this | nindent 6 }}
         - {{ include "pawl.secrets" (append $this .keys) | indent 10 | trim }}
   volumeClaimTemplates:
     - {{ include "pawl.claim" $this | indent 6 | trim }}

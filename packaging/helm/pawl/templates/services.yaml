@@ -17,7 +17,9 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "pawl.metadata" $this | nindent 2 }}
 spec:
+  {{- if not $values.autoscaled }}
   replicas: {{ dig "replicas" 1 $values }}
+  {{- end }}
   selector:
     matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
   template:
@@ -32,7 +34,7 @@ spec:
             - { name: public, containerPort: {{ . }} }
             {{- end }}
           {{- include "pawl.probes" (list "HTTP" "/readyz") | nindent 10 }}
-          volumeMounts:
+          {{- include "pawl.mounts" $this | nindent 10 }}
             - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
             - { name: config, mountPath: /etc/pawl/{{ .program }}, readOnly: true }
             {{- if $values.secrets }}
@@ -41,7 +43,7 @@ spec:
             {{- if $values.keySecret }}
             - { name: keys, mountPath: /etc/pawl/keys, readOnly: true }
             {{- end }}
-      volumes:
+      {{- include "pawl.volumes" $this | nindent 6 }}
         - {{ include "pawl.secrets" (append $this list) | indent 10 | trim }}
         - name: config
           configMap: { name: {{ include "pawl.name" $ }}-{{ $component }} }
@@ -58,6 +60,7 @@ spec:
     {{- end }}
 {{- if ($values.ingress).enabled }}
 ---
-{{ include "pawl.ingress" (list $ $component $values.ingress "http" "public") }}
+{{ include "pawl.ingress" (list $ $component $values.ingress "http" "public"
+  (dict "Prefix" (list "/"))) }}
 {{- end }}
 {{- end }}

@@ -1,0 +1,29 @@
+#!/bin/bash
+# Restores BACKUP_RESTORE into the first node's volume. A recreated pod runs this again.
+set -euo pipefail
+
+fetch() {
+    if [[ -z $BACKUP_BUCKET ]]; then
+        cat "$BACKUP_DIR/$BACKUP_RESTORE"
+        return
+    fi
+    # rclone cat reads a missing object as an empty directory.
+    found=$(rclone lsf --files-only "$BACKUP_BUCKET/$BACKUP_RESTORE" || true)
+    if [[ $found != "${BACKUP_RESTORE##*/}" ]]; then
+        echo "cannot find $BACKUP_RESTORE in $BACKUP_BUCKET; check backup.restore and backup.s3" >&2
+        return 1
+    fi
+    rclone cat "$BACKUP_BUCKET/$BACKUP_RESTORE"
+}
+
+# pawld takes the node's name and addresses from the environment.
+restore=(pawl backup restore --data "$PAWLD_DATA")
+# A restore is also the way back to an older image, which does not have this option.
+[[ $(pawl backup restore --help) != *--once* ]] || restore+=(--once)
+if [[ $BACKUP_RESTORE == *.age ]]; then
+    fetch | age --decrypt --identity "$BACKUP_IDENTITY" | "${restore[@]}" -
+elif [[ -n $BACKUP_BUCKET ]]; then
+    fetch | "${restore[@]}" -
+else
+    "${restore[@]}" "$BACKUP_DIR/$BACKUP_RESTORE"
+fi
