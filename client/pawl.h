@@ -635,6 +635,9 @@ struct pawl_list {
     size_t after_bytes;
     uint32_t timeout_ms;
     const char *query; /* of workflows: which ones, as docs/guides/searching.md has it; NULL: all */
+    /* pawl_list() adds tasks and errorMessage to each workflow. pawl_count() adds tasks: for each
+     * task, how many of the runs in it are open and faulted. */
+    bool has_details;
 };
 
 /* Workflows, the newest first, of the handle's namespace or of all. Answer: instances, each with

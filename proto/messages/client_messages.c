@@ -392,6 +392,8 @@ static const struct field list_fields[] = {
     FIELD(struct msg_list, is_count, 7, FIELD_BOOL, .meaning = "of FIND: only how many"),
     FIELD(struct msg_list, asked_us, 8, FIELD_U64,
           .meaning = "of FIND: the moment that `2h ago` counts from"),
+    FIELD(struct msg_list, has_details, 9, FIELD_BOOL,
+          .meaning = "of LIST and FIND: with tasks and errors"),
 };
 const struct schema schema_list = SCHEMA("list", struct msg_list, list_fields);
 

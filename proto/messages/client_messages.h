@@ -390,6 +390,7 @@ struct msg_list {
     struct bytes query;      /* of FIND; empty: all */
     bool is_count;           /* of FIND: only how many there are */
     uint64_t asked_us;       /* of FIND: what `2h ago` counts from */
+    bool has_details;        /* of LIST and FIND: with tasks and errors */
 };
 
 struct msg_definition {

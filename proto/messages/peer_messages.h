@@ -77,6 +77,7 @@ enum {
     LEVEL_RELATION_SEARCH = 10, /* @task and @parent in batches; the index of reused IDs */
     LEVEL_STANDARD_FIELDS = 10, /* @workflowId, @startedAt and @finishedAt in a query */
     LEVEL_SHARED_VALUES = 11,   /* a value's row can refer to parts of other rows */
+    LEVEL_RUN_SEARCH = 11,      /* @run in batches */
     RELEASE_LEVEL = 11,
 };
 

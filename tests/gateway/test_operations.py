@@ -213,6 +213,9 @@ def resolve_incidents(api):
     blocked = [blocked_workflow(api, 'Run', name) for name in 'ab']
     [cause] = api.listIncidentCauses(namespace='-')['causes']
     assert cause['count'] == 2
+    assert 'bank is down' in api.listWorkflows(details=True)['workflows'][0]['errorMessage']
+    assert api.countWorkflows(q='incident = true', details=True)['tasks'][0]['open'] == 2
+    assert api.listAuditRecords()['records'][0]['operation'] == 'incidents-resolved'
     cause = cause['cause']
     assert {each['run'] for each in api.listIncidents(cause=cause)['incidents']} == {
         ask.run for ask in blocked}

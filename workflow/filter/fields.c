@@ -3,11 +3,17 @@
 #include "proto/base/suggestion.h"
 
 static const struct name names[] = {
-    {"status", OF_STATUS, TYPE_STATUS},    {"definition", OF_DEFINITION, TYPE_TEXT},
-    {"version", OF_VERSION, TYPE_TEXT},    {"id", OF_ID, TYPE_TEXT},
-    {"started", OF_STARTED, TYPE_MOMENT},  {"ended", OF_ENDED, TYPE_MOMENT},
-    {"incident", OF_INCIDENT, TYPE_TRUTH}, {"@changed", OF_CHANGED, TYPE_CURSOR},
-    {"@task", OF_TASK, TYPE_TEXT},         {"@parent", OF_PARENT, TYPE_TEXT},
+    {"status", OF_STATUS, TYPE_STATUS},
+    {"definition", OF_DEFINITION, TYPE_TEXT},
+    {"version", OF_VERSION, TYPE_TEXT},
+    {"id", OF_ID, TYPE_TEXT},
+    {"started", OF_STARTED, TYPE_MOMENT},
+    {"ended", OF_ENDED, TYPE_MOMENT},
+    {"incident", OF_INCIDENT, TYPE_TRUTH},
+    {"@changed", OF_CHANGED, TYPE_CURSOR},
+    {"@task", OF_TASK, TYPE_TEXT},
+    {"@parent", OF_PARENT, TYPE_TEXT},
+    {"@run", OF_RUN, TYPE_RUN},
 };
 
 /* The API's names for three of them. Without the '@', each is the name of an attribute. */

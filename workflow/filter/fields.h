@@ -7,7 +7,15 @@
 struct name {
     const char *text;
     enum filter_subject subject;
-    enum type { TYPE_TEXT, TYPE_STATUS, TYPE_MOMENT, TYPE_TRUTH, TYPE_CURSOR, TYPE_ANY } type;
+    enum type {
+        TYPE_TEXT,
+        TYPE_STATUS,
+        TYPE_MOMENT,
+        TYPE_TRUTH,
+        TYPE_CURSOR,
+        TYPE_RUN,
+        TYPE_ANY
+    } type;
 };
 
 /* Returns the field, or else an attribute. */

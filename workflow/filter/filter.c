@@ -152,6 +152,8 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return attribute_is_so(filter, run);
     case OF_TASK:
         return is_at_task(filter, run) == (filter->order == IS_EQUAL);
+    case OF_RUN:
+        return text_is_so(filter, id128_bytes(&run->id));
     case OF_PARENT:
         return has_parent(filter, run) == (filter->order == IS_EQUAL);
     }

@@ -37,6 +37,7 @@ enum filter_subject {
     OF_ATTRIBUTE,
     OF_TASK,
     OF_PARENT,
+    OF_RUN,
 };
 
 enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_LEAST };
@@ -63,6 +64,7 @@ struct definition;
 
 /* A run, and what it is found by (a row of TABLE_ATTRIBUTES, or nothing). */
 struct filtered {
+    struct id128 id;
     const struct run_row *row;
     struct bytes attributes;
     const struct definition *definition; /* for OF_TASK; NULL: the run is at no task */

@@ -321,6 +321,21 @@ static enum pawl_error cursor_read(struct reader *reader, struct filter *filter)
     return PAWL_OK;
 }
 
+/* The value is the 16 bytes of the ID. */
+static enum pawl_error run_read(struct reader *reader, struct filter *filter)
+{
+    const struct piece *piece = &reader->piece;
+    struct id128 *run = ARENA_NEW(reader->arena, struct id128);
+    if (run == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (filter->order != IS_EQUAL && filter->order != IS_UNEQUAL)
+        return wrong(reader, piece, "@run can be compared only with = or !=");
+    if (piece->is_beginning || !id128_parse(piece->text, run))
+        return wrong(reader, piece, "the value must be a complete run ID");
+    filter->value = (struct value_head){.kind = VALUE_STRING, .bytes = id128_bytes(run)};
+    return PAWL_OK;
+}
+
 static enum pawl_error typed_read(struct reader *reader, enum type type, struct filter *filter)
 {
     const struct piece *piece = &reader->piece;
@@ -331,6 +346,8 @@ static enum pawl_error typed_read(struct reader *reader, enum type type, struct 
         return moment_read(reader, filter);
     case TYPE_CURSOR:
         return cursor_read(reader, filter);
+    case TYPE_RUN:
+        return run_read(reader, filter);
     case TYPE_TRUTH:
         TRY(any_read(reader, filter));
         return filter->value.kind == VALUE_BOOL
@@ -455,8 +472,8 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
         return wrong_piece(reader, "a field such as status or an attribute");
     if (known.subject == OF_ATTRIBUTE && name.data[0] == '@')
-        return wrong_piece(reader,
-                           "@workflowId, @startedAt, @finishedAt, @task, @parent or @changed");
+        return wrong_piece(
+            reader, "@workflowId, @startedAt, @finishedAt, @task, @parent, @run or @changed");
     if (known.subject == OF_ATTRIBUTE && !attribute_name_is_valid(name))
         return wrong_piece(reader, "a field such as status or an attribute");
     go_on(reader);

@@ -244,7 +244,7 @@ enum pawl_error query_credentials(struct query *query, const struct msg_list *li
 
 static void act_pack(struct buffer *out, struct bytes number, const struct audit_row *row)
 {
-    pack_map(out, 6u + (row->reason.size > 0));
+    pack_map(out, 6u + (row->reason.size > 0) + (row->namespace_name.size > 0) + (row->count > 0));
     pack_pair_unsigned(out, "number", be64_get(number.data));
     pack_text(out, "at");
     time_pack(row->at_us, out);
@@ -255,6 +255,10 @@ static void act_pack(struct buffer *out, struct bytes number, const struct audit
     pack_pair_string(out, "detail", row->detail);
     if (row->reason.size > 0)
         pack_pair_string(out, "reason", row->reason);
+    if (row->namespace_name.size > 0)
+        pack_pair_string(out, "namespace", row->namespace_name);
+    if (row->count > 0)
+        pack_pair_unsigned(out, "count", row->count);
 }
 
 enum pawl_error query_audit(struct query *query, const struct msg_list *list,

@@ -4,13 +4,15 @@
 #include "workflow/query/scan/answer.h"
 
 #include "workflow/query/scan/candidates.h"
+#include "workflow/query/scan/details.h"
 #include "workflow/query/scan/names.h"
 
 enum {
     PAGE_DEFAULT = 50,
     PAGE_MAX = 1000,
-    LOOKED_AT_USUAL = 3000, /* for one page: some milliseconds, for which other readers wait */
-    LOOKED_AT_MAX = 20000,  /* for a count that asks for more */
+    LOOKED_AT_USUAL = 3000,      /* for one page: some milliseconds, for which other readers wait */
+    LOOKED_AT_MAX = 20000,       /* for a count that asks for more */
+    DETAILS_BYTES_MAX = 2 << 20, /* a page with details ends once it is this large */
 };
 
 struct page {
@@ -22,7 +24,8 @@ struct page {
     uint32_t count;
     struct id128 last; /* the next candidate is at most this one */
     bool is_done;      /* there are no more */
-    bool has_attributes;
+    bool has_attributes, has_details;
+    struct task_counts task_counts;
     struct arena row;  /* of the run that is looked at */
     struct bytes note; /* for who has asked; or nothing */
 };
@@ -41,7 +44,7 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
 {
     const struct view *view = query->rows.view;
     struct query_run run = {.id = id};
-    struct filtered filtered = {.row = &run.row};
+    struct filtered filtered = {.id = id, .row = &run.row};
     struct bytes header;
     bool is_wanted;
     arena_reset(&page->row);
@@ -57,9 +60,13 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
         return PAWL_OK;
     page->count++;
     if (page->limit == UINT32_MAX)
-        return PAWL_OK;
-    pack_map(query->scratch, 8u + query_has_attributes(&run));
+        return page->has_details ? task_counts_add(&page->task_counts, query, &run, &page->row)
+                                 : PAWL_OK;
+    pack_map(query->scratch,
+             8u + query_has_attributes(&run) + (page->has_details ? DETAILS_PAIRS : 0u));
     query_head_pack(query->scratch, &run);
+    if (page->has_details)
+        TRY(details_pack(query, &run, &page->row));
     return query_attributes_pack(query, &run);
 }
 
@@ -77,6 +84,9 @@ static enum pawl_error page_fill(struct query *query, struct page *page)
         TRY(run_look(query, page, run));
         page->last = run;
         page->is_done = !id_step_back(&page->last);
+        if (page->has_details &&
+            query->scratch->size + page->task_counts.packed_bytes > DETAILS_BYTES_MAX)
+            break;
     }
     return PAWL_OK;
 }
@@ -104,7 +114,10 @@ static enum pawl_error page_answer(struct query *query, const struct page *page,
     struct bytes runs = {NULL, 0};
     if (out->size > begin)
         TRY(query_answer_take(query, begin, &runs));
-    pack_map(out, page->note.size > 0 ? 4 : 3);
+    const bool has_task_counts = page->has_details && page->limit == UINT32_MAX;
+    pack_map(out, 3u + (page->note.size > 0) + has_task_counts);
+    if (has_task_counts)
+        task_counts_pack(&page->task_counts, out);
     if (page->limit == UINT32_MAX) {
         pack_pair_unsigned(out, "count", page->count);
     } else {
@@ -171,7 +184,8 @@ enum pawl_error query_find(struct query *query, const struct msg_list *list,
 {
     struct page page = {
         .search = {.engine = query->engine, .view = query->rows.view, .arena = query->arena},
-        .namespace_name = list->namespace_name};
+        .namespace_name = list->namespace_name,
+        .has_details = list->has_details};
     const size_t begin = query->scratch->size;
     if (query->rows.view->scan_back == NULL)
         return diag_fail(query->diag, PAWL_E_UNSUPPORTED, "lists need the view of a snapshot");

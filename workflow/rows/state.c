@@ -488,5 +488,7 @@ static const struct field audit_row_fields[] = {
     FIELD(struct audit_row, act, 4, FIELD_STRING),
     FIELD(struct audit_row, detail, 5, FIELD_STRING),
     FIELD(struct audit_row, reason, 6, FIELD_STRING),
+    FIELD(struct audit_row, namespace_name, 7, FIELD_STRING),
+    FIELD(struct audit_row, count, 8, FIELD_U32),
 };
 const struct schema schema_audit_row = SCHEMA("audit-row", struct audit_row, audit_row_fields);

@@ -462,7 +462,9 @@ struct audit_row {
     struct bytes key; /* its open half; empty: over the socket of a node */
     struct bytes act; /* "credential-created" and so on */
     struct bytes detail;
-    struct bytes reason; /* as the caller gave it */
+    struct bytes reason;         /* as the caller gave it */
+    struct bytes namespace_name; /* empty: the cluster, or not recorded */
+    uint32_t count; /* of the operations that share this record; 0: it is never shared */
 };
 
 struct journal_event {

@@ -276,8 +276,10 @@ enum exit_code auth_can_i(const struct arguments *arguments)
 static void acts_print(struct bytes answer)
 {
     static const struct column columns[] = {
-        {"TIME", "at"},       {"ACTOR", "by"},      {"OPERATION", "act"},
-        {"DETAIL", "detail"}, {"REASON", "reason"}, {0},
+        {"TIME", "at"},       {"ACTOR", "by"},
+        {"OPERATION", "act"}, {"DETAIL", "detail"},
+        {"REASON", "reason"}, {"NAMESPACE", "namespace"},
+        {"COUNT", "count"},   {0},
     };
     struct bytes acts;
     if (value_map_get(answer, BYTES_LITERAL("acts"), &acts))

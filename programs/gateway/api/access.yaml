@@ -281,7 +281,11 @@ components:
             backup-made: backup-created
             voters-wanted: voters-changed
         detail: {type: string}
-        reason: {type: string, description: The reason that was given for a deletion.}
+        reason: {type: string, description: The reason that was given.}
+        namespace: {type: string, description: Absent for an operation on the cluster.}
+        count:
+          type: integer
+          description: For `incidents-resolved`, their number. It can rise for a minute.
     AuditRecordList:
       type: object
       required: [records, next]

@@ -70,6 +70,10 @@ paths:
             enum: [running, waiting, paused, completed, faulted, failed, cancelled, terminated]
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
+        - name: details
+          in: query
+          description: Add `tasks` and `errorMessage` to each run.
+          schema: {type: boolean}
       responses:
         '200':
           description: A page of runs.
@@ -90,6 +94,10 @@ paths:
         - *definition
         - *status
         - $ref: '#/components/parameters/After'
+        - name: details
+          in: query
+          description: Also count by task. One request then examines up to 20,000 runs.
+          schema: {type: boolean}
       responses:
         '200':
           description: The count.
@@ -284,21 +292,31 @@ components:
     WorkflowSummary:
       type: object
       required: [namespace, workflowId, run, definition, version, status, startedAt, finishedAt]
-      properties: &summary
-        namespace: {type: string}
-        workflowId: {type: string}
-        run: {type: string}
-        definition: {type: string}
-        version: {type: string}
-        status: {$ref: '#/components/schemas/WorkflowStatus'}
-        startedAt: {type: string, format: date-time}
-        finishedAt:
+      properties:
+        <<: &summary
+          namespace: {type: string}
+          workflowId: {type: string}
+          run: {type: string}
+          definition: {type: string}
+          version: {type: string}
+          status: {$ref: '#/components/schemas/WorkflowStatus'}
+          startedAt: {type: string, format: date-time}
+          finishedAt:
+            type: string
+            format: date-time
+            nullable: true
+            description: Null while the run is open.
+            x-from: endedAt
+          attributes: {$ref: '#/components/schemas/Attributes'}
+        tasks:
+          type: array
+          description: With `details`, the paths of the tasks that the run is at, or failed at.
+          items: {type: string}
+        errorMessage:
           type: string
-          format: date-time
-          nullable: true
-          description: Null while the run is open.
-          x-from: endedAt
-        attributes: {$ref: '#/components/schemas/Attributes'}
+          description: >-
+            With `details`, the first 500 bytes of the error of a faulted run, or of an open
+            incident.
     WorkflowList:
       type: object
       required: [workflows, next, fullScan]
@@ -328,7 +346,18 @@ components:
       properties:
         count: {type: integer, format: int64}
         <<: *search
+        tasks:
+          type: array
+          description: With `details`, each task that has runs, including enclosing tasks.
+          items: {$ref: '#/components/schemas/TaskRunCount'}
       example: {count: 42, next: null, fullScan: false}
+    TaskRunCount:
+      type: object
+      required: [task, open, faulted]
+      properties:
+        task: {type: string, description: The path of the task.}
+        open: {type: integer}
+        faulted: {type: integer}
     Workflow:
       type: object
       description: >-

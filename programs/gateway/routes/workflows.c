@@ -47,7 +47,12 @@ static void reply_search(struct request *request, struct bytes last_page)
 {
     const struct search *search = request->state;
     struct buffer out = {.is_failed = search->workflows.is_failed};
-    pack_map(&out, search->warning.size > 0 ? 4 : 3);
+    const struct bytes tasks = value_map_part(last_page, BYTES_LITERAL("tasks"));
+    pack_map(&out, 3u + (search->warning.size > 0) + (tasks.size > 0));
+    if (tasks.size > 0) {
+        pack_text(&out, "tasks");
+        pack_value(&out, tasks);
+    }
     if (search->is_count) {
         pack_pair_unsigned(&out, "count", search->count);
     } else {
@@ -79,8 +84,10 @@ static void on_chunk(struct request *request, struct pawl_answer *answer)
         search->count++;
         search->list.limit--;
     }
+    /* The client adds up the counts per task, as it must for several pages anyway. */
+    const uint32_t calls_max = search->is_count && search->list.has_details ? 1 : SEARCH_CALLS_MAX;
     if (next.size == 0 || next.size > sizeof search->next || search->list.limit == 0 ||
-        search->call_count == SEARCH_CALLS_MAX) {
+        search->call_count == calls_max) {
         reply_search(request, page);
         return;
     }
@@ -116,6 +123,7 @@ static void start_search(struct request *request, bool is_count, uint32_t limit)
     search->list.query = request_text(request, "q");
     search->list.definition = request_text(request, "definition");
     search->list.status = request_text(request, "status");
+    search->list.has_details = request_flag(request, "details");
     search_more(request);
 }
 

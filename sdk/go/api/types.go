@@ -792,12 +792,16 @@ type WorkflowStep struct {
 type WorkflowSummary struct {
 	Attributes Attributes `json:"attributes,omitempty"`
 	Definition string     `json:"definition"`
+	// With "details", the first 500 bytes of the error of a faulted run, or of an open incident.
+	ErrorMessage string `json:"errorMessage,omitempty"`
 	// Null while the run is open.
 	FinishedAt *time.Time     `json:"finishedAt"`
 	Namespace  string         `json:"namespace"`
 	Run        string         `json:"run"`
 	StartedAt  *time.Time     `json:"startedAt"`
 	Status     WorkflowStatus `json:"status"`
-	Version    string         `json:"version"`
-	WorkflowID string         `json:"workflowId"`
+	// With "details", the paths of the tasks that the run is at, or failed at.
+	Tasks      []string `json:"tasks,omitempty"`
+	Version    string   `json:"version"`
+	WorkflowID string   `json:"workflowId"`
 }

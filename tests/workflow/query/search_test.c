@@ -338,11 +338,57 @@ static void test_runs_from_before_the_index_are_scanned(void **state)
     assert_count("id = w", "[4,true]");
 }
 
+static void test_a_batch_by_run_id_needs_its_cluster_version(void **state)
+{
+    const char *query = "@run = 018c0d6e-2f60-7a31-9d2b-5a0c6d1f7e42";
+    (void)state;
+    driven.level = LEVEL_RUN_SEARCH - 1;
+    assert_int_equal(batch_start(query), PAWL_E_VERSION);
+    driven.level = LEVEL_RUN_SEARCH;
+    assert_int_equal(batch_start(query), PAWL_OK);
+}
+
+static void skip_incident(const char *id, const char *actor, const char *reason)
+{
+    struct right admin = {.verb = VERB_ADMIN};
+    const struct credential_row by = {.name = bytes_string(actor), .rights = {&admin, 1}};
+    const struct command command = {.kind = CMD_CONTROL,
+                                    .verb = VERB_CONTROL,
+                                    .control = {.namespace_name = BYTES_LITERAL("test"),
+                                                .workflow_id = bytes_string(id),
+                                                .act = CONTROL_SKIP,
+                                                .incident = 1,
+                                                .reason = bytes_string(reason)}};
+    start("d", id);
+    driven.by = &by;
+    assert_int_equal(driver_decide(command), PAWL_OK);
+    driven.by = NULL;
+}
+
+static void test_equal_resolutions_share_an_audit_record_for_a_minute(void **state)
+{
+    (void)state;
+    driver_deploy(D("d", "{ pay: { try: [ { stop: { raise: { error: { type: 'https://a.example/b', "
+                         "status: 400 } } } } ], catch: { retry: { limit: { attempt: { count: 0 } "
+                         "} } }, metadata: { pawl: { onFault: pause } } } }"));
+    skip_incident("1", "a", "x");
+    skip_incident("2", "b", "x");
+    skip_incident("3", "a", "y");
+    skip_incident("4", "a", "x");
+    driver_advance_ms(60000);
+    skip_incident("5", "a", "x");
+    assert_string_equal(driver_ask(REQUEST_AUDIT, &schema_list, &(struct msg_list){.limit = 0},
+                                   "[.acts[] | .by + .reason + (.count | tostring)] | join(\" \")"),
+                        "\"ax1 ay1 bx1 ax2\"");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(test_a_batch_by_run_id_needs_its_cluster_version),
+        TEST(test_equal_resolutions_share_an_audit_record_for_a_minute),
         TEST(test_a_search_follows_the_changes),
         TEST(test_a_fork_has_the_attributes_of_its_step_and_deletion_leaves_none),
         TEST(test_a_bad_change_fails_the_task_and_changes_nothing),

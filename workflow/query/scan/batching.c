@@ -62,7 +62,7 @@ static enum pawl_error is_wanted(struct chase *chase, struct chased *chased, boo
     if (row.has_attributes && filter_has_attributes(chase->filter))
         TRY(view->get(view->self, TABLE_ATTRIBUTES, id128_bytes(&chased->run),
                       &chased->attributes));
-    const struct filtered run = {.row = &row, .attributes = chased->attributes};
+    const struct filtered run = {.id = chased->run, .row = &row, .attributes = chased->attributes};
     return candidate_check(&chase->search, chase->filter, run, &chase->header, is_wanted_out);
 }
 

@@ -400,6 +400,21 @@ static enum pawl_error parent_source(struct search *search, const struct filter 
     return PAWL_OK;
 }
 
+static enum pawl_error run_source(struct search *search, const struct filter *filter,
+                                  struct source **source_out)
+{
+    const struct changes rows = {.view = search->view, .arena = search->arena};
+    struct ending ending;
+    if (filter->order != IS_EQUAL)
+        return scan_new(search, source_out);
+    TRY(picked_new(search, 1, source_out));
+    struct id128 *run = (*source_out)->runs;
+    memcpy(run->byte, filter->value.bytes.data, sizeof run->byte);
+    const enum pawl_error error = find_ending(&rows, *run, &ending);
+    (*source_out)->run_count = error == PAWL_OK;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
 /* ---- the tree ---- */
 
 static enum pawl_error comparison_source(struct search *search, const struct filter *filter,
@@ -419,6 +434,8 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
         return attribute_source(search, filter, source_out);
     case OF_ID:
         return id_source(search, filter, source_out);
+    case OF_RUN:
+        return run_source(search, filter, source_out);
     case OF_PARENT:
         return parent_source(search, filter, source_out);
     case OF_DEFINITION:

@@ -127,7 +127,7 @@ static enum pawl_error set_audit(struct decide *decide, struct bytes namespace_n
     buffer_append(decide->scratch, " ", 1);
     json_write(decide->command->quota.document, JSON_COMPACT, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &detail));
-    return wf_audit(decide, "quota-set", detail);
+    return wf_audit_in(decide, namespace_name, "quota-set", detail);
 }
 
 static enum pawl_error quota_set(struct decide *decide, struct bytes namespace_name,
@@ -158,7 +158,7 @@ static enum pawl_error quota_remove(struct decide *decide, struct bytes namespac
     TRY(error);
     row->rule = (struct quota_rule){.open_count = 0};
     TRY(changes_delete(&decide->changes, TABLE_QUOTA, arena_copy(decide->arena, namespace_name)));
-    return wf_audit(decide, "quota-removed", namespace_name);
+    return wf_audit_in(decide, namespace_name, "quota-removed", namespace_name);
 }
 
 enum pawl_error wf_allot(struct decide *decide)

@@ -146,9 +146,10 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
             diag, PAWL_E_INVALID,
             "the rate of a batch must be between one run per day and 10000 per second");
     TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
-    const int level = filter->has_standard_field ? LEVEL_STANDARD_FIELDS
-                      : filter->is_extended      ? LEVEL_WIDER_INPUT
-                                                 : 0;
+    const int level = filter_has_subject(filter, OF_RUN) ? LEVEL_RUN_SEARCH
+                      : filter->has_standard_field       ? LEVEL_STANDARD_FIELDS
+                      : filter->is_extended              ? LEVEL_WIDER_INPUT
+                                                         : 0;
     if (decide->context->level < (uint32_t)level)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the query uses syntax that needs cluster version %d; no batch was "
@@ -228,12 +229,10 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     TRY(changes_put_row(&decide->changes, TABLE_BATCH, batch.key, &schema_batch_row, &batch.row,
                         true));
     TRY(wf_batch_put(decide, &batch));
-    /* Other batches record their reason in the histories. */
-    TRY(wf_audit_with_reason(decide, "batch-begun",
+    TRY(wf_audit_with_reason(decide, namespace_name, "batch-begun",
                              wf_text(decide, "%s: %.*s", batch_verb(asked), (int)asked->query.size,
                                      (const char *)asked->query.data),
-                             control_needs_descendants(&asked->control) ? asked->control.reason
-                                                                        : bytes_of(NULL, 0)));
+                             asked->control.reason));
     return answer_make(decide, &batch);
 }
 
@@ -277,7 +276,7 @@ static enum pawl_error batch_move(struct decide *decide, struct bytes namespace_
         batch.progress.due_us = decide->context->now_us; /* the pause is not made up for */
     id128_format(batch.id, id);
     TRY(wf_batch_put(decide, &batch));
-    TRY(wf_audit(decide, acts[act].act, wf_text(decide, "%s", id)));
+    TRY(wf_audit_in(decide, namespace_name, acts[act].act, wf_text(decide, "%s", id)));
     return answer_make(decide, &batch);
 }
 

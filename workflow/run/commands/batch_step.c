@@ -29,7 +29,7 @@ static enum pawl_error is_meant(struct decide *decide, const struct batch *batch
         return PAWL_OK;
     TRY(error);
     TRY(run_row_read(header, decide->arena, &row));
-    struct filtered run = {.row = &row, .attributes = step->attributes};
+    struct filtered run = {.id = step->run, .row = &row, .attributes = step->attributes};
     if (filter_needs_definition(filter, &row))
         TRY(wf_version_get(decide, &row, &run.definition));
     TRY(filter_parent_find(filter, &decide->changes, &run));

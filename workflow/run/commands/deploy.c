@@ -117,7 +117,7 @@ static enum pawl_error definition_put(struct decide *decide, const struct defini
                 (const char *)definition->version.data);
     struct journal_event event = {.kind = EV_DEFINITION_DEPLOYED, .detail = what};
     TRY(wf_journal_cluster(decide, &event));
-    return wf_audit(decide, "definition-deployed", what);
+    return wf_audit_in(decide, definition->namespace_name, "definition-deployed", what);
 }
 
 /* The newest version is the highest release, whenever it came. */

@@ -61,7 +61,7 @@ enum pawl_error wf_retain(struct decide *decide)
         return PAWL_OK; /* others may have changed the rules since */
     TRY(wf_retention_get(decide, namespace_name, &row));
     TRY(rules_make(decide, &row.rules, &row.rules));
-    TRY(wf_audit(decide, "retention-changed", namespace_name));
+    TRY(wf_audit_in(decide, namespace_name, "retention-changed", namespace_name));
     row.set_us = decide->context->now_us;
     row.seen = (struct id128){{0}};
     row.is_in_force = false;

@@ -508,7 +508,8 @@ static enum pawl_error act_audit(struct decide *decide, struct bytes name)
                                         [SCHEDULE_BACKFILL] = "schedule-backfilled",
                                         [SCHEDULE_TRIGGER_RESPECT_OVERLAP] = "schedule-triggered",
                                         [SCHEDULE_BACKFILL_STOP] = "schedule-backfill-stopped"};
-    return wf_audit(decide, names[decide->command->schedule.act], name);
+    return wf_audit_in(decide, decide->command->schedule.namespace_name,
+                       names[decide->command->schedule.act], name);
 }
 
 /* After a trigger, the decision's answer is that of the start. */

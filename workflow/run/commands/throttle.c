@@ -109,7 +109,7 @@ enum pawl_error wf_throttle(struct decide *decide)
     TRY(wf_queues_open(decide, type, &queues));
     TRY(act_carry_out(decide, &queues.limit));
     TRY(wf_queues_change(decide, &queues));
-    TRY(wf_audit(decide, act_name(asked->act), asked->type));
+    TRY(wf_audit_in(decide, namespace_name, act_name(asked->act), asked->type));
     const size_t begin = decide->scratch->size;
     pack_map(decide->scratch, LIMIT_PAIRS);
     wf_limit_pack(decide->scratch, queues.type, &queues.limit);

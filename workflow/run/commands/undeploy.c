@@ -130,9 +130,9 @@ enum pawl_error wf_undeploy(struct decide *decide)
     TRY(unused_check(decide, key));
     TRY(latest_replace(decide, &latest));
     TRY(changes_delete(&decide->changes, TABLE_DEFINITION, key));
-    TRY(wf_audit(decide, "definition-deleted",
-                 wf_text(decide, "%.*s/%.*s %.*s", TEXT_OF(target->namespace_name),
-                         TEXT_OF(target->name), TEXT_OF(target->version))));
+    TRY(wf_audit_in(decide, target->namespace_name, "definition-deleted",
+                    wf_text(decide, "%.*s/%.*s %.*s", TEXT_OF(target->namespace_name),
+                            TEXT_OF(target->name), TEXT_OF(target->version))));
     TRY(answer_make(decide, latest));
     return wf_request_answer_keep(decide);
 }

@@ -85,7 +85,7 @@ static enum pawl_error finished_delete(struct decide *decide, const struct run *
                                                    .value = chunk_at(found->deleted, at)}};
         TRY(wf_timer_row_put(decide, decide->context->now_us, run->id, ++number, &timer));
     }
-    return wf_audit(decide, "children-deleted", run->row.workflow_id);
+    return wf_audit_in(decide, run->row.namespace_name, "children-deleted", run->row.workflow_id);
 }
 
 /* A batch may have deleted children since the scan, because it comes to newer runs first. */

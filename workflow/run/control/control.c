@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/children.h"
 #include "workflow/run/control/precondition.h"
@@ -219,7 +220,8 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     if (is_needed)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "its parent workflow may still compensate it; delete the parent first");
-    TRY(wf_audit_with_reason(decide, "workflow-deleted", run->row.workflow_id,
+    TRY(wf_audit_with_reason(decide, run->row.namespace_name, "workflow-deleted",
+                             run->row.workflow_id,
                              decide->command->control.reason)); /* its history goes with it */
     return wf_run_delete(decide, run);
 }
@@ -378,6 +380,32 @@ enum pawl_error wf_control_once(struct decide *decide)
     return is_so(decide, &run, &acts[control->act]) ? PAWL_OK : wf_control_carry_out(decide, &run);
 }
 
+/* Records a termination, and the resolution of an incident by its number, which is how clients
+ * resolve all incidents of a cause. A batch has one record of its own. */
+static enum pawl_error control_audit(struct decide *decide, const struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    const struct run_row *row = &run->row;
+    const bool is_give_up = control->act == CONTROL_GIVE_UP;
+    const bool resolves =
+        is_give_up || control->act == CONTROL_RETRY || control->act == CONTROL_SKIP;
+    if (resolves && control->incident != 0) {
+        struct incident_row incident;
+        TRY(changes_get_row(&decide->changes, TABLE_INCIDENT,
+                            key_run_number(decide->arena, run->id, control->incident),
+                            &schema_incident_row, &incident));
+        const struct bytes detail =
+            wf_text(decide, "%s: %.*s %.*s", acts[control->act].name, TEXT_OF(row->definition),
+                    TEXT_OF(incident.pointer.size > 0 ? incident.pointer : incident.kind));
+        return wf_audit_counted(decide, row->namespace_name, "incidents-resolved", detail,
+                                control->reason);
+    }
+    if (control->act == CONTROL_TERMINATE || (is_give_up && row->status == RUN_TERMINATED))
+        return wf_audit_with_reason(decide, row->namespace_name, "workflow-terminated",
+                                    row->workflow_id, control->reason);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_control(struct decide *decide)
 {
     const struct msg_control *control = &decide->command->control;
@@ -393,8 +421,10 @@ enum pawl_error wf_control(struct decide *decide)
     struct token *token;
     if (control->visit.size > 0)
         TRY(wf_precondition_check(decide, &run, control->visit, &token));
-    if (!is_so(decide, &run, act)) /* else it is kept all the same: later it may not be so */
+    if (!is_so(decide, &run, act)) { /* else it is kept all the same: later it may not be so */
         TRY(wf_control_carry_out(decide, &run));
+        TRY(control_audit(decide, &run));
+    }
     TRY(answer_make(decide, &run));
     if (!control->is_dry_run)
         return wf_request_answer_keep(decide);

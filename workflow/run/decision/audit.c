@@ -1,14 +1,24 @@
 /* The rows of the audit trail are numbered, and with each new one the oldest goes. */
 #include "workflow/run/decision/audit.h"
 
+/* How far back wf_audit_counted looks. */
+enum { RECENT_ROWS = 8, RECENT_US = 60 * 1000 * 1000 };
+
+static enum pawl_error newest_get(struct decide *decide, uint64_t *number_out)
+{
+    struct bytes value;
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_AUDIT, key_audit(decide->arena, 0), &value);
+    *number_out = error == PAWL_OK ? be64_get(value.data) : 0;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
 enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row)
 {
     const struct bytes newest = key_audit(decide->arena, 0);
-    struct bytes value;
-    enum pawl_error error = changes_get(&decide->changes, TABLE_AUDIT, newest, &value);
-    if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
-        return error;
-    const uint64_t number = 1 + (error == PAWL_OK ? be64_get(value.data) : 0);
+    uint64_t number;
+    TRY(newest_get(decide, &number));
+    number++;
     if (number > AUDIT_ROWS_MAX)
         TRY(changes_delete(&decide->changes, TABLE_AUDIT,
                            key_audit(decide->arena, number - AUDIT_ROWS_MAX)));
@@ -17,21 +27,77 @@ enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row)
                            &schema_audit_row, row, true);
 }
 
-enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail)
+static bool is_repetition(const struct audit_row *row, const struct audit_row *earlier)
 {
-    return wf_audit_with_reason(decide, act, detail, bytes_of(NULL, 0));
+    return bytes_equal(row->act, earlier->act) && bytes_equal(row->by, earlier->by) &&
+           bytes_equal(row->key, earlier->key) &&
+           bytes_equal(row->namespace_name, earlier->namespace_name) &&
+           bytes_equal(row->detail, earlier->detail) && bytes_equal(row->reason, earlier->reason);
 }
 
-enum pawl_error wf_audit_with_reason(struct decide *decide, const char *act, struct bytes detail,
-                                     struct bytes reason)
+static enum pawl_error counted_put(struct decide *decide, const struct audit_row *row)
+{
+    uint64_t newest;
+    TRY(newest_get(decide, &newest));
+    for (uint64_t number = newest; number > 0 && newest - number < RECENT_ROWS; number--) {
+        const struct bytes key = key_audit(decide->arena, number);
+        struct audit_row earlier;
+        TRY(changes_get_row(&decide->changes, TABLE_AUDIT, key, &schema_audit_row, &earlier));
+        if (earlier.at_us + RECENT_US < row->at_us)
+            break;
+        if (is_repetition(row, &earlier)) {
+            earlier.count++;
+            return changes_put_row(&decide->changes, TABLE_AUDIT, key, &schema_audit_row, &earlier,
+                                   false);
+        }
+    }
+    return wf_audit_put(decide, row);
+}
+
+/* Adds the time and the caller. */
+static enum pawl_error record(struct decide *decide, struct audit_row row)
 {
     const struct credential_row *by = decide->context->by;
     if (by == NULL)
         return PAWL_OK;
-    return wf_audit_put(decide, &(struct audit_row){.at_us = decide->context->now_us,
-                                                    .by = by->name,
-                                                    .key = decide->context->by_key,
-                                                    .act = bytes_string(act),
-                                                    .detail = detail,
-                                                    .reason = reason});
+    row.at_us = decide->context->now_us;
+    row.by = by->name;
+    row.key = decide->context->by_key;
+    return row.count > 0 ? counted_put(decide, &row) : wf_audit_put(decide, &row);
+}
+
+static struct audit_row row_in(struct bytes namespace_name, const char *act, struct bytes detail,
+                               struct bytes reason)
+{
+    if (namespace_name.size == 0)
+        namespace_name = BYTES_LITERAL("default");
+    return (struct audit_row){.namespace_name = namespace_name,
+                              .act = bytes_string(act),
+                              .detail = detail,
+                              .reason = reason};
+}
+
+enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail)
+{
+    return record(decide, (struct audit_row){.act = bytes_string(act), .detail = detail});
+}
+
+enum pawl_error wf_audit_in(struct decide *decide, struct bytes namespace_name, const char *act,
+                            struct bytes detail)
+{
+    return record(decide, row_in(namespace_name, act, detail, bytes_of(NULL, 0)));
+}
+
+enum pawl_error wf_audit_with_reason(struct decide *decide, struct bytes namespace_name,
+                                     const char *act, struct bytes detail, struct bytes reason)
+{
+    return record(decide, row_in(namespace_name, act, detail, reason));
+}
+
+enum pawl_error wf_audit_counted(struct decide *decide, struct bytes namespace_name,
+                                 const char *act, struct bytes detail, struct bytes reason)
+{
+    struct audit_row row = row_in(namespace_name, act, detail, reason);
+    row.count = 1;
+    return record(decide, row);
 }

@@ -6,8 +6,17 @@
 
 /* What this command does is on record, with who asks for it; nothing when it is the replica. */
 MUST_USE enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail);
-MUST_USE enum pawl_error wf_audit_with_reason(struct decide *decide, const char *act,
-                                              struct bytes detail, struct bytes reason);
+/* The same for an operation in a namespace. An empty name is "default". */
+MUST_USE enum pawl_error wf_audit_in(struct decide *decide, struct bytes namespace_name,
+                                     const char *act, struct bytes detail);
+MUST_USE enum pawl_error wf_audit_with_reason(struct decide *decide, struct bytes namespace_name,
+                                              const char *act, struct bytes detail,
+                                              struct bytes reason);
+/* Counts the operation in a recent equal record if there is one, so that a bulk repair that sends a
+ * request for each run does not displace the rest of the log. */
+MUST_USE enum pawl_error wf_audit_counted(struct decide *decide, struct bytes namespace_name,
+                                          const char *act, struct bytes detail,
+                                          struct bytes reason);
 MUST_USE enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row);
 
 #endif

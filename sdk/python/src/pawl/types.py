@@ -319,3 +319,5 @@ class WorkflowSummary(TypedDict):
     startedAt: str
     finishedAt: str | None
     attributes: NotRequired[Attributes]
+    tasks: NotRequired[list[str]]
+    errorMessage: NotRequired[str]

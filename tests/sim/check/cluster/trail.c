@@ -28,6 +28,8 @@ static const struct rule { /* what an act does, in the entry that tells of it */
     {BYTES_INITIAL("quota-set"), TABLE_QUOTA, false, false},
     {BYTES_INITIAL("quota-removed"), TABLE_QUOTA, true, true},
     {BYTES_INITIAL("workflow-deleted"), TABLE_INSTANCE, false, false},
+    {BYTES_INITIAL("workflow-terminated"), TABLE_INSTANCE, false, false},
+    {BYTES_INITIAL("incidents-resolved"), TABLE_INSTANCE, false, false},
 };
 enum { RULES = sizeof rules / sizeof rules[0] };
 

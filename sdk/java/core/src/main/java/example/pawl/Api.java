@@ -263,6 +263,12 @@ public final class Api {
       String after,
       String effect) {}
 
+  /** The schema TaskRunCount. */
+  public record TaskRunCount(
+      String task,
+      long open,
+      long faulted) {}
+
   /** The schema ValueChange. */
   public record ValueChange(
       @Nullable Object before,
@@ -338,7 +344,8 @@ public final class Api {
       long count,
       @Nullable String next,
       boolean fullScan,
-      @Nullable String warning) {}
+      @Nullable String warning,
+      @Nullable List<TaskRunCount> tasks) {}
 
   /** The schema WorkflowError. */
   public record WorkflowError(
@@ -387,5 +394,7 @@ public final class Api {
       String status,
       Instant startedAt,
       @Nullable Instant finishedAt,
-      @Nullable Map<String, Object> attributes) {}
+      @Nullable Map<String, Object> attributes,
+      @Nullable List<String> tasks,
+      @Nullable String errorMessage) {}
 }
