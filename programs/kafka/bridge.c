@@ -7,6 +7,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "runtime/clock.h"
 #include "runtime/log.h"
 
 /* The mapping can override these. */
@@ -80,6 +81,8 @@ static void library_failed(rd_kafka_t *kafka, int error, const char *reason, voi
     (void)kafka;
     if (error == RD_KAFKA_RESP_ERR__FATAL)
         bridge_fail(client->bridge, PAWL_E_IO, reason);
+    else if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION && strstr(reason, "OAUTHBEARER token"))
+        bridge_log(client->bridge, "warn", "librdkafka: %s", reason);
 }
 
 static void library_delivered(rd_kafka_t *kafka, const rd_kafka_message_t *report, void *opaque)
@@ -89,7 +92,35 @@ static void library_delivered(rd_kafka_t *kafka, const rd_kafka_message_t *repor
     client->delivered(client->user, report->_private, report);
 }
 
-enum { PROBLEM_BYTES = 512 };
+enum { PROBLEM_BYTES = 512, TOKEN_LIFETIME_MS = 5000 };
+
+/* The lifetime only makes librdkafka ask again. The broker enforces the token's real one. */
+static void token_refresh(rd_kafka_t *kafka, const char *config, void *opaque)
+{
+    const struct mapping *mapping = &((const struct client *)opaque)->bridge->mapping;
+    const struct oauth *oauth = &mapping->oauth;
+    struct arena arena = {0};
+    struct pawl_diag diag = {.text = "no memory"};
+    const char *token;
+    (void)config;
+    if (oauth_token_read(oauth, &arena, &token, &diag) != PAWL_OK ||
+        rd_kafka_oauthbearer_set_token(kafka, token, (int64_t)clock_wall_ms() + TOKEN_LIFETIME_MS,
+                                       mapping->name, oauth->extensions, oauth->extension_count,
+                                       diag.text, sizeof diag.text) != RD_KAFKA_RESP_ERR_NO_ERROR)
+        rd_kafka_oauthbearer_set_token_failure(kafka, diag.text);
+    arena_done(&arena);
+}
+
+/* Tokens are read on librdkafka's own thread, because a handle is not polled while it blocks. */
+static enum pawl_error token_refresh_start(rd_kafka_t *kafka, struct pawl_diag *diag)
+{
+    rd_kafka_error_t *failure = rd_kafka_sasl_background_callbacks_enable(kafka);
+    if (failure == NULL)
+        return PAWL_OK;
+    (void)diag_fail(diag, PAWL_E_IO, "cannot refresh tokens: %s", rd_kafka_error_string(failure));
+    rd_kafka_error_destroy(failure);
+    return PAWL_E_IO;
+}
 
 static bool properties_set(rd_kafka_conf_t *conf, const char *const *properties, char *problem)
 {
@@ -111,6 +142,10 @@ static enum pawl_error client_open(struct client *client, rd_kafka_type_t type,
     rd_kafka_conf_set_opaque(conf, client);
     rd_kafka_conf_set_log_cb(conf, library_logged);
     rd_kafka_conf_set_error_cb(conf, library_failed);
+    if (mapping->oauth.token_file != NULL) {
+        rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf, token_refresh);
+        rd_kafka_conf_enable_sasl_queue(conf, 1);
+    }
     bool is_set = properties_set(conf, NAMES("client.id", mapping->name), problem) &&
                   properties_set(conf, defaults, problem);
     for (size_t i = 0; is_set && i < mapping->settings.count; i++) {
@@ -120,7 +155,8 @@ static enum pawl_error client_open(struct client *client, rd_kafka_type_t type,
     if (is_set && properties_set(conf, fixed, problem) && properties_set(conf, more_fixed, problem))
         client->kafka = rd_kafka_new(type, conf, problem, sizeof problem);
     if (client->kafka != NULL)
-        return PAWL_OK;
+        return mapping->oauth.token_file != NULL ? token_refresh_start(client->kafka, diag)
+                                                 : PAWL_OK;
     rd_kafka_conf_destroy(conf);
     return masked_fail(client->bridge, PAWL_E_INVALID, problem, diag);
 }

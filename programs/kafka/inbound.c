@@ -162,12 +162,15 @@ static void group_serve(struct inbound *inbound)
 static int partitions_advance(struct inbound *inbound, uint64_t now_ms)
 {
     uint64_t wait_ms = TICK_MS;
+    bool is_any_held = false;
     for (struct partition *at = inbound->partitions.first; at != NULL; at = at->link.next) {
         if (partition_advance(at, now_ms))
             wait_ms = 0;
         if (at->window.resume_ms > now_ms && at->window.resume_ms - now_ms < wait_ms)
             wait_ms = at->window.resume_ms - now_ms;
+        is_any_held |= at->held != NULL;
     }
+    inbound->delivery.is_any_held = is_any_held;
     return (int)wait_ms;
 }
 
@@ -239,6 +242,9 @@ enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, str
         .mutex = PTHREAD_MUTEX_INITIALIZER};
     if (inbound->wake_fd < 0 || inbound->counts == NULL)
         return PAWL_E_NO_MEMORY;
+    if (bridge->mapping.registry.url != NULL)
+        TRY(registry_open(&inbound->registry, &bridge->mapping.registry, &bridge->mapping.schemas,
+                          diag));
     TRY(pawl_loop_new(&inbound->loop, diag));
     options.loop = inbound->loop;
     TRY(pawl_open(&options, &inbound->delivery.pawl, diag));
@@ -286,7 +292,7 @@ static void partitions_write(struct inbound *inbound, struct buffer *out)
         {"pawl_kafka_consumer_lag",
          "Offsets between the first unfinished record and the partition's end"},
         {"pawl_kafka_offset", "The offset of the first unfinished record"},
-        {"pawl_kafka_partition_paused", "1 while the partition waits for pawl or Kafka"},
+        {"pawl_kafka_partition_paused", "1 while the partition waits for pawl, Kafka or a schema"},
         {"pawl_kafka_partition_stopped", "1 if the partition needs an operator"},
         {"pawl_kafka_signals_waiting", "Signals that wait for their workflow to start"}};
     char number[16];
@@ -347,6 +353,9 @@ void inbound_metrics_write(struct inbound *inbound, struct buffer *out)
     pthread_mutex_lock(&inbound->mutex);
     partitions_write(inbound, out);
     topics_write(inbound, out);
+    prometheus_single(out, "pawl_kafka_registry_errors_total", "counter",
+                      "Failed attempts to fetch a schema", NULL,
+                      (double)inbound->registry.error_count);
     pthread_mutex_unlock(&inbound->mutex);
 }
 
@@ -354,10 +363,10 @@ bool inbound_is_ready(struct inbound *inbound, struct pawl_diag *problem_out)
 {
     pthread_mutex_lock(&inbound->mutex);
     const struct partition *at = inbound->partitions.first;
-    while (at != NULL && !at->is_stopped)
+    while (at != NULL && !at->is_stopped && !at->is_registry_failing)
         at = at->link.next;
     if (at != NULL)
-        *problem_out = at->problem;
+        *problem_out = at->is_stopped ? at->problem : registry_problem(&inbound->registry);
     pthread_mutex_unlock(&inbound->mutex);
     return at == NULL;
 }

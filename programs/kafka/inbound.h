@@ -3,12 +3,14 @@
 #ifndef PAWL_KAFKA_INBOUND_H
 #define PAWL_KAFKA_INBOUND_H
 
+#include "programs/kafka/registry/registry.h"
 #include "programs/kafka/restore.h"
 
 struct inbound {
     struct delivery delivery;
     struct client consumer;
     struct restore_watch restore_watch;
+    struct registry registry;
     struct pawl_loop *loop;
     int wake_fd; /* librdkafka signals this eventfd */
     bool is_committing;
@@ -26,7 +28,7 @@ void *inbound_run(void *inbound);
 
 /* Asks Kafka for the partitions' end offsets, which a paused partition does not fetch. Blocks. */
 void inbound_probe(struct inbound *inbound, rd_kafka_t *kafka, int timeout_ms);
-/* Returns false if a partition is stopped. */
+/* Returns false if a partition is stopped, or waits for a schema registry that is failing. */
 bool inbound_is_ready(struct inbound *inbound, struct pawl_diag *problem_out);
 void inbound_metrics_write(struct inbound *inbound, struct buffer *out);
 

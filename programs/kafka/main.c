@@ -181,6 +181,10 @@ static enum pawl_error bridge_run(struct program *program, const struct argument
     program->has_inbound = bridge->mapping.topic_count > 0;
     program->has_outbound = bridge->mapping.out_count > 0;
     program->has_steps = bridge->mapping.asyncapi.count > 0;
+    const char *warning =
+        login_warning(&bridge->mapping.settings, &bridge->mapping.oauth, rd_kafka_version());
+    if (warning != NULL)
+        bridge_log(bridge, "warn", "librdkafka %s: %s", rd_kafka_version_str(), warning);
     TRY(cluster_open(program, arguments, diag));
     TRY(parts_open(program, diag));
     TRY(monitor_open(&program->monitor, listen != NULL ? listen : KAFKA_ADDRESS, diag));

@@ -7,7 +7,7 @@
 #include "proto/base/failpoint.h"
 #include "runtime/clock.h"
 
-enum { PAUSE_LOG_MS = 30000 };
+enum { PAUSE_LOG_MS = 30000, SCHEMA_POLL_MS = 50 };
 
 struct record {
     struct entry entry;          /* first, so that an entry is its record */
@@ -65,6 +65,10 @@ void partition_reset(struct partition *partition, int64_t offset)
         if (!entry_is_in_flight(entry))
             record_free(record);
     }
+    if (partition->held != NULL)
+        record_free(partition->held);
+    partition->held = NULL;
+    partition->is_registry_failing = false;
     window_init(&partition->window);
     partition->window.done_offset = partition->taken_offset = offset;
     partition->committed_offset = WINDOW_OFFSET_NONE;
@@ -113,12 +117,10 @@ static void record_reject(struct record *record, enum pawl_error error, const ch
     record->reason = strdup(reason[0] != '\0' ? reason : pawl_error_text(error));
 }
 
-static void record_retry(struct record *record, const char *cause, const char *detail)
+static void pause_log(const struct record *record, const char *cause, const char *detail)
 {
     struct partition *partition = record->partition;
     const uint64_t now_ms = clock_monotonic_ms();
-    partition->counts->retries++;
-    window_answer(&partition->window, &record->entry, OUTCOME_RETRY, now_ms);
     if (now_ms < partition->quiet_until_ms)
         return;
     partition->quiet_until_ms = now_ms + PAUSE_LOG_MS;
@@ -127,11 +129,21 @@ static void record_retry(struct record *record, const char *cause, const char *d
                partition->topic->name, (long long)record->entry.offset, cause, detail);
 }
 
+static void record_retry(struct record *record, const char *cause, const char *detail)
+{
+    struct partition *partition = record->partition;
+    partition->counts->retries++;
+    window_answer(&partition->window, &record->entry, OUTCOME_RETRY, clock_monotonic_ms());
+    pause_log(record, cause, detail);
+}
+
 static void request_settle(struct record *record, enum pawl_error error, const char *detail)
 {
     struct partition *partition = record->partition;
     const uint64_t now_ms = clock_monotonic_ms();
     enum request_outcome outcome = request_outcome(&record->request, error, detail);
+    if (partition->delivery->is_any_held)
+        window_hold(&partition->window, now_ms);
     if (outcome == OUTCOME_WAIT &&
         !window_may_wait(&partition->window, &record->entry, record->request.rule->wait_ms, now_ms))
         outcome = OUTCOME_REJECTED;
@@ -215,30 +227,35 @@ static void dead_letter_send(struct delivery *delivery, struct record *record)
 
 /* ---- consuming ---- */
 
-static enum pawl_error record_translate(struct record *record, const rd_kafka_message_t *consumed)
+/* Adds the record to the window, or holds it until its schema is known. */
+static void record_translate(struct partition *partition, struct record *record)
 {
-    struct partition *partition = record->partition;
     struct delivery *delivery = partition->delivery;
     struct pawl_diag diag = {0};
     arena_reset(&delivery->scratch);
-    struct message message = message_of(consumed, &delivery->scratch);
-    message.topic = partition->topic->name;
-    if (message.is_failed || (record->message = message_copy(&message)) == NULL)
-        return PAWL_E_NO_MEMORY;
     const enum pawl_error error =
-        request_make(&delivery->bridge->mapping, partition->topic, &message, &delivery->scratch,
-                     &record->request, &diag);
-    record->entry.bytes = message.value.size + record->request.storage.size;
+        request_make(&delivery->bridge->mapping, partition->topic, record->message,
+                     &delivery->scratch, &record->request, &diag);
+    const bool is_failing = error == PAWL_E_NOT_READY && diag.text[0] != '\0';
+    if (is_failing)
+        pause_log(record, "", diag.text);
+    partition->is_registry_failing = is_failing;
+    partition->held = error == PAWL_E_NOT_READY ? record : NULL;
+    if (partition->held != NULL) {
+        partition->held_until_ms = clock_monotonic_ms() + SCHEMA_POLL_MS;
+        return;
+    }
+    record->entry.bytes = record->message->value.size + record->request.storage.size;
     if (error != PAWL_OK) {
         record_reject(record, error, diag.text);
         record->entry.state = ENTRY_REJECTED;
     } else if (record->request.rule != NULL) {
-        request_keys(&record->request, partition->topic, &message, record->entry.keys);
+        request_keys(&record->request, partition->topic, record->message, record->entry.keys);
         record->entry.state = ENTRY_READY;
     } else {
         partition->counts->skipped++;
     }
-    return PAWL_OK;
+    window_add(&partition->window, &record->entry);
 }
 
 /* Compaction and transactions also leave gaps, but not below the start of the partition. */
@@ -292,12 +309,19 @@ static enum pawl_error record_add(struct partition *partition, const rd_kafka_me
     record->entry = (struct entry){.offset = consumed->offset - is_end, .state = ENTRY_DONE};
     offset_check(partition, consumed->offset);
     partition->taken_offset = record->entry.offset + 1;
-    const enum pawl_error error = is_end ? PAWL_OK : record_translate(record, consumed);
-    if (error == PAWL_OK)
+    if (is_end) {
         window_add(&partition->window, &record->entry);
-    else
+        return PAWL_OK;
+    }
+    arena_reset(&partition->delivery->scratch);
+    struct message message = message_of(consumed, &partition->delivery->scratch);
+    message.topic = partition->topic->name;
+    if (message.is_failed || (record->message = message_copy(&message)) == NULL) {
         record_free(record);
-    return error;
+        return PAWL_E_NO_MEMORY;
+    }
+    record_translate(partition, record);
+    return PAWL_OK;
 }
 
 /* librdkafka skips a batch that it cannot decode, and a later commit would lose the batch. */
@@ -324,7 +348,8 @@ static bool records_take(struct partition *partition)
     struct bridge *bridge = partition->delivery->bridge;
     bool has_taken = false;
     for (rd_kafka_message_t *consumed;
-         !bridge->is_stopping && !partition->is_stopped && window_has_room(&partition->window) &&
+         !bridge->is_stopping && !partition->is_stopped && partition->held == NULL &&
+         window_has_room(&partition->window) &&
          (consumed = rd_kafka_consume_queue(partition->queue, 0)) != NULL;
          has_taken = true) {
         if (consumed->err != RD_KAFKA_RESP_ERR_NO_ERROR &&
@@ -342,9 +367,12 @@ void partition_retire(struct partition *partition)
     struct window *window = &partition->window;
     for (struct entry *entry; (entry = window_retire(window)) != NULL;)
         record_free((struct record *)entry);
-    partition->position = window->count > 0 ? window->entries.first->offset : window->done_offset;
+    partition->position = window->count > 0         ? window->entries.first->offset
+                          : partition->held != NULL ? partition->held->entry.offset
+                                                    : window->done_offset;
     partition->is_paused =
-        !partition->is_stopped && (window->backoff_ms != 0 || partition->phase != PHASE_READING);
+        !partition->is_stopped &&
+        (window->backoff_ms != 0 || partition->held != NULL || partition->phase != PHASE_READING);
     partition->waiting_count = window->waiting_count;
 }
 
@@ -355,6 +383,10 @@ bool partition_advance(struct partition *partition, uint64_t now_ms)
         window_hold(&partition->window, now_ms);
         return false;
     }
+    if (partition->delivery->is_any_held)
+        window_hold(&partition->window, now_ms);
+    if (partition->held != NULL && now_ms >= partition->held_until_ms)
+        record_translate(partition, partition->held);
     const bool has_taken = records_take(partition);
     for (struct entry *entry; (entry = window_next(&partition->window, now_ms)) != NULL;) {
         if (entry->state == ENTRY_SENT)

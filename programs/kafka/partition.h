@@ -19,6 +19,7 @@ struct delivery {
     rd_kafka_t *consumer;
     struct log_position position; /* as last read from pawl; without a cluster: unknown */
     struct arena scratch;
+    bool is_any_held; /* a partition waits for a schema, which may delay a signal's start */
 };
 
 /* restore.c moves a partition through these. Records are sent only in PHASE_READING. */
@@ -39,9 +40,11 @@ struct partition {
     int32_t number;
     rd_kafka_queue_t *queue; /* librdkafka stops fetching while this is full */
     struct window window;
-    int64_t taken_offset;     /* follows the last record that entered the window; may be NONE */
+    int64_t taken_offset;     /* follows the last record that was consumed; may be NONE */
     int64_t committed_offset; /* as confirmed by Kafka; NONE asks for a commit */
     uint64_t quiet_until_ms;  /* no pause is logged before this time */
+    struct record *held;      /* waits for its schema outside the window; no record passes it */
+    uint64_t held_until_ms;
 
     enum partition_phase phase;
     struct checkpoints checkpoints;
@@ -53,7 +56,7 @@ struct partition {
     _Atomic int64_t position;   /* of the first record that is not done; negative: unknown */
     _Atomic int64_t end_offset; /* as last probed */
     _Atomic size_t waiting_count;
-    atomic_bool is_paused, is_stopped;
+    atomic_bool is_paused, is_stopped, is_registry_failing;
     struct pawl_diag problem; /* immutable once is_stopped is set */
 };
 

@@ -23,7 +23,7 @@ ORDER = {
     "client": "core lib worker .",
     "programs/cli": "workflow definition types admin .",
     "programs/connect": "call route http openapi mail model mcp .",
-    "programs/kafka": "config records .",
+    "programs/kafka": "formats config records registry .",
     "programs/sql": "database steps copy outbox .",
     "programs/gateway": "base openapi callers http routes workers authoring service mcp .",
 }

@@ -19,6 +19,7 @@ pawl_test(stats_values_test SOURCES stats_values_test.c ROOMS stats)
 pawl_test(waits_test SOURCES waits_test.c ROOMS stats)
 pawl_test(channel_test SOURCES channel_test.c ROOMS stats)
 pawl_test(sso_test SOURCES sso_test.c ROOMS sso)
+pawl_test(kafka_avro_test SOURCES kafka_avro_test.c ROOMS kafka)
 pawl_test(kafka_checkpoints_test SOURCES kafka_checkpoints_test.c ROOMS kafka)
 pawl_test(kafka_clients_test SOURCES kafka_clients_test.c ROOMS kafka)
 target_link_options(kafka_clients_test PRIVATE

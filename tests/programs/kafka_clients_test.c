@@ -64,6 +64,19 @@ static void the_mapping_overrides_defaults_but_not_guarantees(void **state)
     assert_properties(&client, NAMES("message.timeout.ms", "0"));
 }
 
+static void a_login_that_cannot_work_has_a_warning(void **state)
+{
+    struct mapping *mapping = &bridge.mapping;
+    (void)state;
+    mapping_load(mapping, HEAD, "  security.protocol: SASL_SSL\n  sasl.mechanisms: SCRAM-SHA-256");
+    assert_non_null(login_warning(&mapping->settings, &mapping->oauth, 0x020600ff));
+    assert_null(login_warning(&mapping->settings, &mapping->oauth, 0x020601ff));
+    mapping_load(mapping, HEAD, "  security.protocol: SASL_SSL\n  sasl.mechanism: PLAIN");
+    assert_null(login_warning(&mapping->settings, &mapping->oauth, 0x020002ff));
+    mapping_load(mapping, HEAD, "  security.protocol: SASL_SSL\n  sasl.mechanism: OAUTHBEARER");
+    assert_non_null(login_warning(&mapping->settings, &mapping->oauth, 0x020800ff));
+}
+
 static void passwords_secrets_and_keys_are_masked(void **state)
 {
     struct buffer masked = {0};
@@ -129,6 +142,7 @@ static void a_missing_cursor_topic_is_created_compacted(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_login_that_cannot_work_has_a_warning),
         cmocka_unit_test(the_mapping_overrides_defaults_but_not_guarantees),
         cmocka_unit_test(passwords_secrets_and_keys_are_masked),
         cmocka_unit_test(a_missing_cursor_topic_is_created_compacted)};

@@ -5,6 +5,7 @@
 
 #include <cmocka.h>
 
+#include "programs/kafka/formats/avro_type.h"
 #include "programs/kafka/records/request.h"
 #include "proto/text/json.h"
 #include "tests/programs/kafka_mapping.h"
@@ -404,9 +405,87 @@ static void a_dead_letter_has_the_record_and_its_origin(void **state)
     assert_string_equal(dead_letter(true), "dead ID= " ORIGIN " pawl_omitted=true");
 }
 
+#define FORMATS(members) RULE(members ", start: { definition: a, input: '${ [$record.key, .] }' }")
+
+#define DECODED(key, value, headers) decoded(BYTES_LITERAL(key), BYTES_LITERAL(value), headers)
+
+/* Returns the input of the start, "skipped", or the error. */
+static const char *decoded(struct bytes key, struct bytes value, const char *const *headers)
+{
+    struct message record = record_of(NULL, headers);
+    record.key = key;
+    record.value = value;
+    return make(record) != PAWL_OK ? diag.text : request.rule != NULL ? input() : "skipped";
+}
+
+static void a_rule_chooses_the_formats(void **state)
+{
+    (void)state;
+    rules(FORMATS("format: text, keyFormat: integer"));
+    assert_string_equal(DECODED("\0\0\0\0\0\0\0\x11", "a,b", NULL), "[17,\"a,b\"]");
+    assert_string_equal(DECODED("\0\0\0\1", "{}", NAMES(STRUCTURED)), "[1,\"{}\"]");
+    assert_string_equal(DECODED("\0\0\0\1", "\xff", NULL), "the value is not UTF-8");
+    assert_non_null(strstr(DECODED("17", "", NULL), "the key has 2 bytes"));
+    assert_string_equal(decoded(bytes_of(NULL, 0), bytes_of(NULL, 0), NULL), "[null,null]");
+    rules(FORMATS("format: bytes, keyFormat: hex"));
+    assert_string_equal(DECODED("\0\xab", "abc", NULL), "[\"00ab\",\"YWJj\"]");
+    rules(FORMATS("format: json, keyFormat: json"));
+    assert_string_equal(DECODED("[1]", "\0\0\0\0\1true", NAMES("content-type", "text/plain")),
+                        "[[1],true]");
+    rules(FORMATS("format: auto"));
+    assert_string_equal(DECODED("k", "\0\0\0\0\1{}", NULL), "[\"k\",{}]");
+    assert_non_null(strstr(DECODED("k", "\0\0\0\0\1\x30", NULL), "add 'schemaRegistry'"));
+}
+
+static void a_condition_decodes_only_what_it_uses(void **state)
+{
+    (void)state;
+    rules(FORMATS("keyFormat: integer, if: '$record.headers.key or $event.type == \"mine\"'"));
+    assert_string_equal(DECODED("k", "\xff", NAMES(CLOUDEVENT)), "skipped");
+    assert_string_equal(DECODED("\0\0\0\1", "2", NAMES("key", "a")), "[1,2]");
+    assert_string_equal(DECODED("\0\0\0\1", "{\"type\":\"mine\",\"data\":3}", NAMES(STRUCTURED)),
+                        "[1,3]");
+    rules(FORMATS("keyFormat: integer, if: '$record | .key == 1'"));
+    assert_string_equal(DECODED("\0\0\0\1", "2", NULL), "[1,2]");
+    assert_string_equal(DECODED("\0\0\0\2", "\xff", NULL), "skipped");
+    rules(
+        "in:\n- { topic: orders, format: text, keyFormat: hex, if: . == $record.key, event: {} }\n"
+        "- { topic: orders, start: { definition: a, input: '${ [$record.key, .] }' } }");
+    assert_string_equal(DECODED("k", "2", NULL), "[\"k\",2]");
+}
+
+static enum pawl_error schema_find(void *self, uint32_t id, const struct avro_type **type_out,
+                                   struct pawl_diag *problem)
+{
+    static const struct avro_type number = {.kind = AVRO_INT32};
+    (void)self, (void)problem;
+    *type_out = id == 1 ? &number : NULL;
+    return PAWL_OK;
+}
+
+static void avro_needs_an_avro_schema_and_becomes_json(void **state)
+{
+    (void)state;
+    rules("schemaRegistry: { url: 'http://localhost' }\n" FORMATS("format: avro"));
+    mapping.schemas.find = schema_find;
+    assert_string_equal(DECODED("k", "\0\0\0\0\1\x30", NULL), "[\"k\",24]");
+    assert_non_null(strstr(DECODED("k", "\0\0\0\0\2{}", NULL), "is a JSON Schema"));
+    assert_non_null(strstr(DECODED("k", "{}", NULL), "does not start with a schema ID"));
+    rules(RULE("event: {}"));
+    mapping.schemas.find = schema_find;
+    struct message record = record_of(NULL, NAMES(CLOUDEVENT, "content-type", "application/avro"));
+    record.value = BYTES_LITERAL("\0\0\0\0\1\x30");
+    assert_int_equal(make(record), PAWL_OK);
+    assert_string_equal(attribute("data"), "24");
+    assert_string_equal(attribute("datacontenttype"), "\"application/json\"");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_rule_chooses_the_formats),
+        cmocka_unit_test(a_condition_decodes_only_what_it_uses),
+        cmocka_unit_test(avro_needs_an_avro_schema_and_becomes_json),
         cmocka_unit_test(a_record_takes_the_first_rule_that_applies),
         cmocka_unit_test(a_start_has_defaults_and_takes_each_member),
         cmocka_unit_test(a_start_links_the_traceparent),

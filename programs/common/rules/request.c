@@ -136,48 +136,58 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
     return PAWL_OK;
 }
 
-static enum pawl_error rule_find(const struct rule_input *input,
-                                 const struct expression_context *context,
-                                 const struct in_rule **rule_out, struct pawl_diag *diag)
+static enum pawl_error run_evaluate(struct rule_run *run, const struct expression *expression,
+                                    struct bytes *value_out, struct pawl_diag *diag)
 {
-    for (size_t i = 0; i < input->rule_count; i++) {
-        const struct in_rule *rule = &input->rules[i];
-        struct bytes value = value_empty_map;
-        bool is_true = true;
-        if (rule->condition != NULL)
-            TRY(expression_evaluate(rule->condition, context, &value, NULL, diag));
-        (void)value_boolean(value, &is_true);
-        if (is_true && value_kind_of(value) != VALUE_NULL) {
-            *rule_out = rule;
-            break;
-        }
-    }
+    const struct rule_input *input = run->input;
+    const struct bytes variables[VARIABLE_COUNT] = {
+        [VARIABLE_MESSAGE] = input->description, [VARIABLE_EVENT] = input->event};
+    struct zone_uses zones = {.zones = zones_installed()};
+    const struct expression_context context = {.input = input->data,
+                                               .variables = variables,
+                                               .arena = run->scratch,
+                                               .zones = &zones,
+                                               .fuel = &run->fuel,
+                                               .arena_bytes_max = HEAVY_ARENA_MAX,
+                                               .now_us = input->now_us};
+    return expression_evaluate(expression, &context, value_out, NULL, diag);
+}
+
+enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule, bool *is_match_out,
+                          struct pawl_diag *diag)
+{
+    struct bytes value = value_empty_map;
+    bool is_true = true;
+    if (rule->condition != NULL)
+        TRY(run_evaluate(run, rule->condition, &value, diag));
+    (void)value_boolean(value, &is_true);
+    *is_match_out = is_true && value_kind_of(value) != VALUE_NULL;
     return PAWL_OK;
+}
+
+enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *rule,
+                           struct request *request, struct pawl_diag *diag)
+{
+    struct bytes arguments, traceparent = run->input->traceparent;
+    request->rule = rule;
+    TRY(run_evaluate(run, rule->arguments, &arguments, diag));
+    if (traceparent.size == 0)
+        (void)value_string(member_of(run->input->event, "traceparent"), &traceparent);
+    TRY(request_id_derive(run->input, member_of(arguments, "requestId"), request, diag));
+    return arguments_take(request, arguments, traceparent, diag);
 }
 
 enum pawl_error request_build(const struct rule_input *input, struct arena *scratch,
                               struct request *request, struct pawl_diag *diag)
 {
-    const struct bytes variables[VARIABLE_COUNT] = {
-        [VARIABLE_MESSAGE] = input->description, [VARIABLE_EVENT] = input->event};
-    struct bytes arguments, traceparent = input->traceparent;
-    uint64_t fuel = HEAVY_FUEL;
-    struct zone_uses zones = {.zones = zones_installed()};
-    const struct expression_context context = {.input = input->data,
-                                               .variables = variables,
-                                               .arena = scratch,
-                                               .zones = &zones,
-                                               .fuel = &fuel,
-                                               .arena_bytes_max = HEAVY_ARENA_MAX,
-                                               .now_us = input->now_us};
-    TRY(rule_find(input, &context, &request->rule, diag));
-    if (request->rule == NULL)
-        return PAWL_OK;
-    TRY(expression_evaluate(request->rule->arguments, &context, &arguments, NULL, diag));
-    if (traceparent.size == 0)
-        (void)value_string(member_of(input->event, "traceparent"), &traceparent);
-    TRY(request_id_derive(input, member_of(arguments, "requestId"), request, diag));
-    return arguments_take(request, arguments, traceparent, diag);
+    struct rule_run run = {input, scratch, HEAVY_FUEL};
+    for (size_t i = 0; i < input->rule_count; i++) {
+        bool is_match;
+        TRY(rule_test(&run, &input->rules[i], &is_match, diag));
+        if (is_match)
+            return rule_apply(&run, &input->rules[i], request, diag);
+    }
+    return PAWL_OK;
 }
 
 enum pawl_error request_send(struct pawl *pawl, const struct request *request,

@@ -36,6 +36,18 @@ void uuid_derive(const struct bytes *parts, size_t count, char id_out[REQUEST_UU
  * Free `storage` in every case. */
 MUST_USE enum pawl_error request_build(const struct rule_input *input, struct arena *scratch,
                                        struct request *request, struct pawl_diag *diag);
+
+/* The two steps of request_build, for a caller that changes the input from rule to rule. */
+struct rule_run {
+    const struct rule_input *input; /* its rules are ignored */
+    struct arena *scratch;
+    uint64_t fuel; /* for all rules together */
+};
+MUST_USE enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule,
+                                   bool *is_match_out, struct pawl_diag *diag);
+MUST_USE enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *rule,
+                                    struct request *request, struct pawl_diag *diag);
+
 /* Sends a request that has a rule, as pawl_start_async does. */
 MUST_USE enum pawl_error request_send(struct pawl *pawl, const struct request *request,
                                       pawl_answered answered, void *user, struct pawl_diag *diag);

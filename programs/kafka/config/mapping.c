@@ -1,7 +1,9 @@
 #include "programs/kafka/config/mapping.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
+#include "programs/common/rules/template.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "workflow/rows/state.h"
@@ -54,13 +56,61 @@ static enum pawl_error later_rule_check(const struct document *document, struct 
     return PAWL_OK;
 }
 
+static enum pawl_error format_read(const struct document *document, struct bytes entry,
+                                   const char *key, bool is_key, enum record_format *format_out)
+{
+    unsigned index;
+    if (word_is(value_map_string(entry, bytes_string(key)), "protobuf"))
+        return document_fail(
+            document, member_of(entry, key),
+            "Protobuf is not supported; use '%s: bytes', and decode it in a worker", key);
+    TRY(document_choice(
+        document, entry, key,
+        NAMES("auto", "json", "avro", "text", "bytes", is_key ? "hex" : NULL, "integer"), &index));
+    *format_out = (enum record_format)index;
+    if (*format_out == FORMAT_AVRO && member_of(document->root, "schemaRegistry").size == 0)
+        return document_fail(document, member_of(entry, key),
+                             "Avro needs 'schemaRegistry: { url: URL }' in the mapping");
+    return PAWL_OK;
+}
+
+/* Returns false only if every use of $record selects another member, as in $record.headers. */
+static bool may_read_key(struct bytes code)
+{
+    const struct bytes variable = BYTES_LITERAL("$record");
+    for (size_t at = 0; at < code.size; at++) {
+        const struct bytes rest = bytes_of(code.data + at, code.size - at);
+        if (bytes_have_prefix(rest, variable) &&
+            (rest.size < variable.size + 2 || rest.data[variable.size] != '.' ||
+             !isalpha(rest.data[variable.size + 1]) ||
+             bytes_have_prefix(rest, BYTES_LITERAL("$record.key"))))
+            return true;
+    }
+    return false;
+}
+
+static enum pawl_error formats_read(const struct document *document, struct bytes entry,
+                                    const struct expression *condition,
+                                    struct rule_formats *formats)
+{
+    *formats = (struct rule_formats){0};
+    if (condition != NULL)
+        formats->tested = (struct record_parts){
+            .has_key = may_read_key(expression_text(condition)),
+            .has_event = (expression_slots_used(condition) >> VARIABLE_EVENT & 1) != 0,
+            .has_data = expression_reads_input(condition)};
+    TRY(format_read(document, entry, "format", false, &formats->value));
+    return format_read(document, entry, "keyFormat", true, &formats->key);
+}
+
 static enum pawl_error in_read(const struct document *document, struct bytes entry,
                                struct mapping *mapping)
 {
     const char *name = "";
     struct in_rule rule = {0};
     TRY(document_keys(document, entry, "a rule of 'in'",
-                      NAMES("topic", "generation", "order", "if", "start", "signal", "event")));
+                      NAMES("topic", "generation", "order", "format", "keyFormat", "if", "start",
+                            "signal", "event")));
     TRY(document_require(document, entry, "a rule", "topic"));
     TRY(topic_read(document, entry, "topic", &name));
     if (strcmp(name, mapping->dead_letter_topic) == 0)
@@ -75,8 +125,11 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
                                : later_rule_check(document, entry, topic));
     TRY(rule_read(&records, document, entry, &rule));
     if (!ARENA_RESERVE(document->arena, &topic->rules, &topic->rule_capacity,
+                       topic->rule_count + 1) ||
+        !ARENA_RESERVE(document->arena, &topic->formats, &topic->format_capacity,
                        topic->rule_count + 1))
         return PAWL_E_NO_MEMORY;
+    TRY(formats_read(document, entry, rule.condition, &topic->formats[topic->rule_count]));
     topic->rules[topic->rule_count++] = rule;
     return PAWL_OK;
 }
@@ -219,10 +272,12 @@ enum pawl_error mapping_read(const char *path, struct mapping *mapping_out, stru
     const struct bytes root = document.root, asyncapi = member_of(root, "asyncapi");
     TRY(document_keys(&document, root, "the mapping",
                       NAMES("name", "namespace", "kafka", "in", "out", "asyncapi",
-                            "deadLetterTopic", "cursorTopic")));
+                            "deadLetterTopic", "cursorTopic", "oauth", "schemaRegistry")));
     TRY(names_read(&document, mapping));
     TRY(document_require(&document, root, "the mapping", "kafka"));
     TRY(settings_read(&document, member_of(root, "kafka"), &mapping->settings));
+    TRY(oauth_read(&document, member_of(root, "oauth"), &mapping->settings, &mapping->oauth));
+    TRY(registry_options_read(&document, member_of(root, "schemaRegistry"), &mapping->registry));
     mapping->topics = arena_array(&mapping->arena, node_elements_of(member_of(root, "in")).left + 1,
                                   sizeof *mapping->topics);
     mapping->outs = arena_array(&mapping->arena, node_elements_of(member_of(root, "out")).left + 1,

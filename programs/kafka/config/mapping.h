@@ -5,13 +5,25 @@
 #include "programs/common/rules/rule.h"
 #include "programs/common/vocabulary/names.h"
 #include "programs/kafka/config/asyncapi.h"
-#include "programs/kafka/config/settings.h"
+#include "programs/kafka/config/login.h"
+#include "programs/kafka/config/registry_options.h"
+#include "programs/kafka/formats/format.h"
+
+struct record_parts {
+    bool has_key, has_event, has_data;
+};
+
+struct rule_formats {
+    enum record_format key, value;
+    struct record_parts tested; /* what the rule's condition can depend on */
+};
 
 struct in_topic {
     const char *name, *generation;
     bool is_ordered_by_key;
-    struct in_rule *rules; /* the first one whose condition holds applies */
-    size_t rule_count, rule_capacity;
+    struct in_rule *rules;        /* the first one whose condition holds applies */
+    struct rule_formats *formats; /* one for each rule */
+    size_t rule_count, rule_capacity, format_capacity;
 };
 
 struct out_rule {
@@ -27,6 +39,9 @@ struct mapping {
     const char *namespace_name; /* NULL: the connection's */
     const char *dead_letter_topic, *cursor_topic;
     struct settings settings;
+    struct oauth oauth;
+    struct registry_options registry;
+    struct schema_source schemas; /* the caller sets it if there is a registry */
     struct in_topic *topics;
     size_t topic_count;
     struct out_rule *outs;

@@ -99,6 +99,11 @@ static enum pawl_error setting_read(const struct document *document, const struc
         return unknown_fail(document, pair);
     if (result == RD_KAFKA_CONF_OK)
         return PAWL_OK;
+    if (strstr(setting->name, "oauthbearer") && strstr(problem, "not supported in this build"))
+        return document_fail(document, pair->key_node,
+                             "this build of librdkafka %s cannot fetch tokens; use 'oauth: { "
+                             "tokenFile: PATH }', or Debian 13 or pawl's image",
+                             rd_kafka_version_str());
     const bool is_hidden = setting->is_secret || value_kind_of(pair->value) == VALUE_MAP;
     if (is_hidden && strstr(problem, setting->value) != NULL)
         return document_fail(document, pair->value, "invalid value for %s", setting->name);

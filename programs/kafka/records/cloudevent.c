@@ -4,21 +4,9 @@
 
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
-#include "proto/text/json.h"
+#include "programs/kafka/formats/octets.h"
 
 #define HEADER_PREFIX "ce_"
-
-enum { HEADERS_MAX = 1000 };
-
-void octets_pack(struct bytes octets, struct buffer *out)
-{
-    if (octets.data == NULL)
-        pack_null(out);
-    else if (utf8_is_valid(octets))
-        pack_string(out, octets);
-    else
-        pack_binary(out, octets);
-}
 
 static bool is_repeated_later(const struct message *message, size_t index)
 {
@@ -48,22 +36,39 @@ uint32_t headers_pack(const struct message *message, const char *prefix, struct 
 
 /* ---- reading ---- */
 
-static enum pawl_error json_value_read(struct bytes text, struct buffer *out,
-                                       struct pawl_diag *diag)
+static bool is_binary_event(const struct message *message)
 {
-    struct pawl_diag cause = {0};
-    const enum pawl_error error = json_read(text, NULL, out, &cause);
-    if (error == PAWL_OK)
-        return PAWL_OK;
-    return diag_fail(diag, error, "the value cannot be read as JSON: %s (line %d, column %d)",
-                     cause.text, cause.line, cause.column);
+    return message_header(message, HEADER_PREFIX "specversion").size > 0;
 }
 
-static enum pawl_error structured_decode(const struct message *message, struct buffer *event_out,
-                                         struct buffer *data_out, struct pawl_diag *diag)
+static bool is_structured_event(const struct message *message, enum record_format format)
+{
+    const struct bytes type = message_header(message, "content-type");
+    const struct bytes structured = BYTES_LITERAL("application/cloudevents");
+    return format != FORMAT_TEXT && format != FORMAT_BYTES && type.size >= structured.size &&
+           word_is(bytes_of(type.data, structured.size), (const char *)structured.data);
+}
+
+/* Returns FORMAT_AUTO for a value that is JSON or has a schema. */
+static enum record_format format_detect(const struct message *message,
+                                        const struct schema_source *schemas)
+{
+    const struct bytes type = message_header(message, "content-type");
+    if (type.size == 0 || media_type_is_json(type))
+        return FORMAT_AUTO;
+    if (schemas->find != NULL && has_schema_prefix(message->value) &&
+        (memmem(type.data, type.size, "avro", 4) || memmem(type.data, type.size, "protobuf", 8)))
+        return FORMAT_AUTO;
+    return utf8_is_valid(message->value) ? FORMAT_TEXT : FORMAT_BYTES;
+}
+
+static enum pawl_error structured_decode(const struct message *message, enum record_format format,
+                                         const struct schema_source *schemas,
+                                         struct buffer *event_out, struct buffer *data_out,
+                                         struct pawl_diag *diag)
 {
     struct buffer whole = {0};
-    enum pawl_error error = json_value_read(message->value, &whole, diag);
+    enum pawl_error error = format_decode(format, schemas, "value", message->value, &whole, diag);
     const struct bytes event = buffer_bytes(&whole);
     if (error == PAWL_OK && value_kind_of(event) != VALUE_MAP)
         error = diag_fail(diag, PAWL_E_INVALID, "a structured CloudEvent must be one JSON object");
@@ -71,72 +76,58 @@ static enum pawl_error structured_decode(const struct message *message, struct b
         struct bytes data = value_null;
         if (!node_get(event, "data", &data))
             (void)node_get(event, "data_base64", &data);
-        pack_value(data_out, data);
+        if (data_out != NULL)
+            pack_value(data_out, data);
         map_without(event, NAMES("data"), event_out);
     }
     buffer_done(&whole);
     return error;
 }
 
-static void base64_pack(struct bytes octets, struct buffer *out)
+/* The attributes of a CloudEvent in binary mode, whose data is read in `format`. */
+static enum pawl_error attributes_pack(const struct message *message, enum record_format format,
+                                       struct buffer *out, struct pawl_diag *diag)
 {
-    const size_t size = sodium_base64_encoded_len(octets.size, sodium_base64_VARIANT_ORIGINAL);
-    pack_string_head(out, (uint32_t)size - 1);
-    char *text = (char *)buffer_extend(out, size);
-    if (text == NULL)
-        return;
-    sodium_bin2base64(text, size, octets.data, octets.size, sodium_base64_VARIANT_ORIGINAL);
-    out->size--; /* the NUL */
-}
-
-/* A binary CloudEvent, or a plain record. Without a content type, the value must be JSON. */
-static enum pawl_error binary_decode(const struct message *message, struct bytes type,
-                                     struct buffer *event_out, struct buffer *data_out,
-                                     struct pawl_diag *diag)
-{
-    const struct bytes value = message->value;
-    const bool is_event = message_header(message, HEADER_PREFIX "specversion").size > 0;
+    const struct bytes type = message_header(message, "content-type");
     const bool has_type = type.size > 0 && !message_header(message, "ce_datacontenttype").data;
-    bool is_base64 = false;
-    if (value.data == NULL || (is_event && value.size == 0))
-        pack_null(data_out);
-    else if (type.size == 0 || media_type_is_json(type))
-        TRY(json_value_read(value, data_out, diag));
-    else if ((is_base64 = !utf8_is_valid(value)))
-        base64_pack(value, data_out);
-    else
-        pack_string(data_out, value);
-    if (!is_event) {
-        pack_null(event_out);
-        return is_base64 ? diag_fail(diag, PAWL_E_INVALID, "the value is neither JSON nor UTF-8")
-                         : PAWL_OK;
-    }
+    const bool is_base64 = format == FORMAT_BYTES && message->value.size > 0;
+    const bool is_converted =
+        format != FORMAT_TEXT && format != FORMAT_BYTES && !media_type_is_json(type);
     if (message_header(message, "ce_data").data || message_header(message, "ce_data_base64").data)
         return diag_fail(diag, PAWL_E_INVALID, "a header cannot hold the data of a CloudEvent");
-    pack_map(event_out, headers_pack(message, HEADER_PREFIX, NULL) + has_type + is_base64);
-    (void)headers_pack(message, HEADER_PREFIX, event_out);
+    pack_map(out, headers_pack(message, HEADER_PREFIX, NULL) + has_type + is_base64);
+    (void)headers_pack(message, HEADER_PREFIX, out);
     if (has_type) {
-        pack_text(event_out, "datacontenttype");
-        octets_pack(type, event_out);
+        pack_text(out, "datacontenttype");
+        octets_pack(is_converted ? BYTES_LITERAL("application/json") : type, out);
     }
     if (is_base64) {
-        pack_text(event_out, "data_base64");
-        pack_value(event_out, buffer_bytes(data_out));
+        pack_text(out, "data_base64");
+        base64_pack(message->value, out);
     }
     return PAWL_OK;
 }
 
-enum pawl_error cloudevent_decode(const struct message *message, struct buffer *event_out,
+enum pawl_error cloudevent_decode(const struct message *message, enum record_format format,
+                                  const struct schema_source *schemas, struct buffer *event_out,
                                   struct buffer *data_out, struct pawl_diag *diag)
 {
-    const struct bytes type = message_header(message, "content-type");
-    const struct bytes structured = BYTES_LITERAL("application/cloudevents");
-    if (message->header_count > HEADERS_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "the record has more than %d headers", HEADERS_MAX);
-    if (type.size >= structured.size &&
-        word_is(bytes_of(type.data, structured.size), (const char *)structured.data))
-        return structured_decode(message, event_out, data_out, diag);
-    return binary_decode(message, type, event_out, data_out, diag);
+    if (is_structured_event(message, format))
+        return structured_decode(message, format, schemas, event_out, data_out, diag);
+    const enum record_format used =
+        format == FORMAT_AUTO ? format_detect(message, schemas) : format;
+    const bool is_event = is_binary_event(message);
+    if (is_event)
+        TRY(attributes_pack(message, used, event_out, diag));
+    else
+        pack_null(event_out);
+    if (data_out == NULL)
+        return PAWL_OK;
+    if (!is_event && format == FORMAT_AUTO && used == FORMAT_BYTES)
+        return diag_fail(diag, PAWL_E_INVALID, "the value is neither JSON nor UTF-8");
+    const bool is_absent = is_event && message->value.size == 0;
+    return format_decode(used, schemas, "value", is_absent ? bytes_of(NULL, 0) : message->value,
+                         data_out, diag);
 }
 
 /* ---- writing ---- */

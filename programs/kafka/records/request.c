@@ -3,8 +3,11 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "programs/kafka/formats/octets.h"
 #include "programs/kafka/records/cloudevent.h"
 #include "proto/base/limits.h"
+
+enum { HEADERS_MAX = 1000 };
 
 /* ---- identity ---- */
 
@@ -40,53 +43,107 @@ static uint64_t ordering_key(struct bytes key)
 
 /* ---- rules ---- */
 
-static void record_pack(const struct message *message, const char *id, struct buffer *out)
+/* The parts of a record that rules have needed so far. An empty buffer is not decoded yet. */
+struct decoded {
+    const struct message *message;
+    const struct schema_source *schemas;
+    const char *id;
+    enum record_format key_format, value_format;
+    struct buffer record, event, data;
+    struct rule_input input;
+};
+
+static enum pawl_error record_pack(struct decoded *decoded, struct pawl_diag *diag)
 {
+    const struct message *message = decoded->message;
+    struct buffer *out = &decoded->record;
+    if (message->header_count > HEADERS_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "the record has more than %d headers", HEADERS_MAX);
     pack_map(out, 7);
-    pack_pair_string(out, "id", bytes_string(id));
+    pack_pair_string(out, "id", bytes_string(decoded->id));
     pack_pair_string(out, "topic", bytes_string(message->topic));
     pack_pair_unsigned(out, "partition", (uint64_t)message->partition);
     pack_pair_unsigned(out, "offset", (uint64_t)message->offset);
     pack_text(out, "timestamp");
     pack_integer(out, message->timestamp_ms);
     pack_text(out, "key");
-    octets_pack(message->key, out);
+    if (decoded->key_format == FORMAT_AUTO)
+        octets_pack(message->key, out);
+    else
+        TRY(format_decode(decoded->key_format, decoded->schemas, "key", message->key, out, diag));
     pack_text(out, "headers");
     const uint32_t count = headers_pack(message, "", NULL);
     pack_map(out, count);
     (void)headers_pack(message, "", out);
+    return PAWL_OK;
+}
+
+static enum pawl_error parts_decode(struct decoded *decoded, const struct rule_formats *formats,
+                                    struct record_parts parts, struct pawl_diag *diag)
+{
+    if (parts.has_key && decoded->key_format != formats->key) {
+        decoded->key_format = formats->key;
+        buffer_reset(&decoded->record);
+    }
+    if (decoded->record.size == 0)
+        TRY(record_pack(decoded, diag));
+    if (decoded->value_format != formats->value || (parts.has_data && decoded->data.size == 0)) {
+        decoded->value_format = formats->value;
+        buffer_reset(&decoded->event);
+        buffer_reset(&decoded->data);
+    }
+    if ((parts.has_event || parts.has_data) && decoded->event.size == 0)
+        TRY(cloudevent_decode(decoded->message, formats->value, decoded->schemas, &decoded->event,
+                              parts.has_data ? &decoded->data : NULL, diag));
+    if (decoded->record.is_failed || decoded->event.is_failed || decoded->data.is_failed)
+        return diag_fail(diag, PAWL_E_LIMIT, "the decoded record is larger than %zu MiB",
+                         BUFFER_BYTES_MAX >> 20);
+    decoded->input.description = buffer_bytes(&decoded->record);
+    decoded->input.event = parts.has_event ? buffer_bytes(&decoded->event) : value_null;
+    decoded->input.data = parts.has_data ? buffer_bytes(&decoded->data) : value_null;
+    return PAWL_OK;
+}
+
+static enum pawl_error rules_apply(const struct in_topic *topic, struct decoded *decoded,
+                                   struct arena *scratch, struct request *request,
+                                   struct pawl_diag *diag)
+{
+    static const struct record_parts all = {true, true, true};
+    struct rule_run run = {&decoded->input, scratch, HEAVY_FUEL};
+    for (size_t i = 0; i < topic->rule_count; i++) {
+        const struct rule_formats *formats = &topic->formats[i];
+        bool is_match;
+        TRY(parts_decode(decoded, formats, formats->tested, diag));
+        TRY(rule_test(&run, &topic->rules[i], &is_match, diag));
+        if (!is_match)
+            continue;
+        TRY(parts_decode(decoded, formats, all, diag));
+        return rule_apply(&run, &topic->rules[i], request, diag);
+    }
+    return PAWL_OK;
 }
 
 enum pawl_error request_make(const struct mapping *mapping, const struct in_topic *topic,
                              const struct message *message, struct arena *scratch,
                              struct request *request, struct pawl_diag *diag)
 {
-    struct buffer record = {0}, event = {0}, data = {0};
+    struct decoded decoded = {.message = message,
+                              .schemas = &mapping->schemas,
+                              .id = request->id,
+                              .input = {.scope = {mapping->name, topic->name},
+                                        .traceparent = message_header(message, "traceparent"),
+                                        .now_us = message->timestamp_ms > 0
+                                                      ? (uint64_t)message->timestamp_ms * 1000
+                                                      : 0}};
     id_derive(mapping, topic, message, request->id);
-    enum pawl_error error = cloudevent_decode(message, &event, &data, diag);
-    if (error == PAWL_OK)
-        record_pack(message, request->id, &record);
-    if (record.is_failed || event.is_failed || data.is_failed)
-        error = diag_fail(diag, PAWL_E_LIMIT, "the decoded record is larger than %zu MiB",
-                          BUFFER_BYTES_MAX >> 20);
-    const struct rule_input input = {
-        .rules = topic->rules,
-        .rule_count = topic->rule_count,
-        .scope = {mapping->name, topic->name},
-        .data = buffer_bytes(&data),
-        .description = buffer_bytes(&record),
-        .event = buffer_bytes(&event),
-        .traceparent = message_header(message, "traceparent"),
-        .now_us = message->timestamp_ms > 0 ? (uint64_t)message->timestamp_ms * 1000 : 0};
-    if (error == PAWL_OK)
-        error = request_build(&input, scratch, request, diag);
+    enum pawl_error error = rules_apply(topic, &decoded, scratch, request, diag);
     if (error == PAWL_E_NO_MEMORY) /* it would recur at every delivery */
         error = diag_fail(diag, PAWL_E_LIMIT,
                           "the record or its rule needs more than %zu MiB of memory",
                           HEAVY_ARENA_MAX >> 20);
-    buffer_done(&record);
-    buffer_done(&event);
-    buffer_done(&data);
+    buffer_done(&decoded.record);
+    buffer_done(&decoded.event);
+    buffer_done(&decoded.data);
     return error;
 }
 

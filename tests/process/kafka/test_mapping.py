@@ -5,6 +5,8 @@ HEAD = 'name: shop\nkafka: { bootstrap.servers: "127.0.0.1:1" }\n'
 RULE = 'in: [ { topic: orders, start: { definition: order } } ]\n'
 SETTING = 'name: shop\n' + RULE + 'kafka:\n  bootstrap.servers: localhost\n  '
 IN = HEAD + 'in:\n- topic: orders\n  '
+REGISTRY = HEAD + RULE + 'schemaRegistry: '
+OAUTH = SETTING + 'security.protocol: sasl_ssl\n  sasl.mechanism: OAUTHBEARER\noauth: '
 MISTAKES = [
     ('', '1:1: the mapping must be a map'),
     ('name: [', '1:8: '),
@@ -53,6 +55,16 @@ MISTAKES = [
     (IN + 'start: { definition: a, requestId: fixed }', "5:38: 'requestId' needs an expression"),
     (IN + 'signal: { workflowId: a, wait: 61m }', "5:34: 'wait' must be a duration from 0s to 1h"),
     (IN + 'event: { wait: 1s }', "5:12: unknown key 'wait'"),
+    (IN + 'event: {}\n  format: protobuf', '6:11: Protobuf is not supported'),
+    (IN + 'event: {}\n  format: integer', "6:11: unknown value 'integer'"),
+    (IN + 'event: {}\n  keyFormat: avro', "6:14: Avro needs 'schemaRegistry"),
+    (REGISTRY + '{ url: "localhost:8081" }', "4:24: 'url' must be one http"),
+    (REGISTRY + '{ url: "http://a:hunter2@localhost" }', '4:24: move the login'),
+    (REGISTRY + '{ url: "http://localhost", user: a }', "needs 'password'"),
+    (REGISTRY + '{ url: "https://localhost", caFile: absent }', 'absent'),
+    (HEAD + RULE + 'oauth: { tokenFile: password }', "4:8: 'oauth' needs 'sasl.mechanism"),
+    (OAUTH + '{ tokenFile: empty }', '7:21: the file'),
+    (OAUTH + '{ tokenFile: password, extensions: { a_b: c } }', 'a name of letters'),
     (IN + 'event: { ttl: 0s }', "5:17: "),
     (IN + 'event: { workflowId: a }', "5:12: unknown key 'workflowId'"),
     *((IN + f'if: .a\n  event: {{}}\n- {{ topic: orders, {member}, event: {{}} }}',

@@ -40,6 +40,10 @@ def _call(name, *arguments, returns=c_void_p):
     return c_void_p(result) if returns is c_void_p else result
 
 
+def library_version() -> int:
+    return _call('version', returns=c_int)
+
+
 @contextlib.contextmanager
 def _client(kind, settings):
     conf, problem = _call('conf_new'), ctypes.create_string_buffer(512)
@@ -170,6 +174,7 @@ class RealKafka(Kafka):
             check=True, stdout=subprocess.PIPE)
         self.java = [*JAVA, '-cp', classpath.read_text().strip()]
         properties = dict(properties or {})
+        format_options = properties.pop('more.format', [])
         listeners = (f'PLAINTEXT://{self.address},CONTROLLER://{controller}'
                      + properties.pop('more.listeners', ''))
         properties = {
@@ -180,7 +185,7 @@ class RealKafka(Kafka):
             'group.min.session.timeout.ms': 1000, **properties}
         self.properties.write_text(''.join(f'{a}={b}\n' for a, b in properties.items()))
         subprocess.run([*self.java, 'kafka.tools.StorageTool', 'format', '--config',
-                        self.properties, '--cluster-id', 'cGF3bC10ZXN0cy1rYWZrYQ'],
+                        self.properties, '--cluster-id', 'cGF3bC10ZXN0cy1rYWZrYQ', *format_options],
                        check=True, stdout=subprocess.PIPE)
         self.start()
 
