@@ -466,6 +466,7 @@ def test_every_operation(test):
     search_and_batch(api)
     read_the_feed(api)
     assert api.sendMcpMessage({'jsonrpc': '2.0', 'id': 1, 'method': 'tools/list'})['result']
+    api.request('sendCalls', {'calls': [{'method': 'GET', 'path': 'workflows/absent/result'}]})
     api.getNamespaceStatistics()
     api.getDefinitionStatistics(name='trip', attribute='customer')
     explain_a_batch_loop(api)

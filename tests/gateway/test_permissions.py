@@ -45,9 +45,9 @@ def test_every_operation_checks_the_credential(test):
         body, options = example_request(api, operation, run)
         cases = [('no token', None, 401), ('revoked', revoked, 401)]
         permission = operation.spec.get('x-permission')
-        # Each tool has its own permission; see mcp/test_tools.py.
-        assert permission or '{namespace}' not in operation.path.replace('{namespace}/mcp', ''), \
-            operation.id
+        # Each tool or call has its own permission; see mcp/test_tools.py and test_calls.py.
+        assert (permission or '{namespace}' not in operation.path
+                or operation.id in ('sendMcpMessage', 'sendCalls')), operation.id
         if permission:
             cases += [('foreign', foreign, 403), (f'no {permission}', without[permission], 403)]
         for name, token, status in cases:

@@ -19,6 +19,7 @@ EVENT = {'type': 'ping', 'data': DATA}
 # These change no stored data, or have a sequence number or a fence.
 WITHOUT_KEY = {'logIn', 'logOut', 'pollSteps', 'reportSteps', 'leaveWorker', 'reportProgress',
                'saveCheckpoint'}
+WITHOUT_KEY |= {'sendCalls'}  # each call has its own; see test_calls.py
 WITHOUT_KEY |= {'sendMcpMessage'}  # MCP has no keys; mcp/test_definitions.py repeats its starts
 IN_A_CLUSTER = {'drainNode', 'transferLeadership'}  # need several nodes
 

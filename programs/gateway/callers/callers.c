@@ -345,6 +345,12 @@ void callers_acquire(struct callers *callers, const uint8_t secret[KEY_BYTES], c
     }
 }
 
+void caller_share(const struct caller_use *use, struct caller_use *use_out)
+{
+    *use_out = (struct caller_use){.caller = use->caller};
+    use->caller->use_count++;
+}
+
 void caller_release(struct caller_use *use)
 {
     struct caller *caller = use->caller;

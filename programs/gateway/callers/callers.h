@@ -65,6 +65,8 @@ MUST_USE enum pawl_error callers_open(struct callers *callers, const uint8_t sec
  * or an error of the connection. Call caller_release after any of them. */
 void callers_acquire(struct callers *callers, const uint8_t secret[KEY_BYTES], const char *address,
                      struct caller_use *use);
+/* Adds a use of the credential that `use` has acquired. */
+void caller_share(const struct caller_use *use, struct caller_use *use_out);
 void caller_release(struct caller_use *use);
 /* Counts a failed authentication. Returns 0, or the milliseconds for which the address is over its
  * limit. */

@@ -8,6 +8,8 @@
 #include "programs/gateway/http/browser.h"
 #include "runtime/clock.h"
 
+static const char over_rate[] = "the credential exceeds the gateway's rate limit; retry later";
+
 static void throttle(struct exchange *exchange, uint64_t wait_ms, const char *detail)
 {
     request_fail_with(&exchange->request,
@@ -40,6 +42,20 @@ bool authenticate_admit(struct exchange *exchange, const struct caller_use *use)
              "the credential has reached its share of the gateway's connection limit; close some "
              "of its connections, or retry later");
     return false;
+}
+
+bool authenticate_admit_part(struct exchange *exchange, struct share_claim *claim)
+{
+    if (!share_take(claim, exchange->request.holder, RESOURCE_CONNECTIONS, 1)) {
+        throttle(exchange, 0,
+                 "the credential has reached its share of the gateway's connection limit, "
+                 "for which each call counts; retry later");
+        return false;
+    }
+    const uint64_t wait_ms = caller_count_request(&exchange->use);
+    if (wait_ms > 0)
+        throttle(exchange, wait_ms, over_rate);
+    return wait_ms == 0;
 }
 
 static struct bytes bearer_of(struct request *request)
@@ -79,7 +95,7 @@ static void decided(struct caller_use *use, enum pawl_error error, const char *d
     else if (error != PAWL_OK)
         request_fail_with(&exchange->request, &(struct problem){.error = error, .detail = detail});
     else if (wait_ms > 0)
-        throttle(exchange, wait_ms, "the credential exceeds the gateway's rate limit; retry later");
+        throttle(exchange, wait_ms, over_rate);
     else
         next(&exchange->request);
 }

@@ -12,5 +12,8 @@ void authenticate_token(struct exchange *exchange, struct bytes token, request_h
 void authenticate_early(struct exchange *exchange, struct caller_use *use);
 /* Charges the request to the credential. Returns false after replying with the problem. */
 bool authenticate_admit(struct exchange *exchange, const struct caller_use *use);
+/* Charges one of several calls in a request as a connection and a request of its own. Returns false
+ * after rejecting the call. */
+MUST_USE bool authenticate_admit_part(struct exchange *exchange, struct share_claim *claim);
 
 #endif

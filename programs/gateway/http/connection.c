@@ -102,6 +102,10 @@ void response_send(struct exchange *exchange, unsigned status)
     const bool is_early = exchange->phase < PHASE_HANDLING;
     exchange->status = status;
     exchange_finish(exchange);
+    if (exchange->part.parent != NULL) {
+        exchange->part.on_response(&exchange->request);
+        return;
+    }
     if (is_early) {
         early_send(exchange);
         return;

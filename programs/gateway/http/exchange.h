@@ -59,6 +59,11 @@ struct exchange {
     struct route route;
     struct input input;
     const struct forward *forward; /* NULL unless a handler has passed the request on */
+    struct {
+        struct exchange *parent; /* outlives this exchange */
+        uint32_t index;
+        request_handler on_response; /* takes the response instead of the connection */
+    } part;                          /* zero unless this is one of several calls in a request */
 
     /* The caller and the pending call */
     struct jwt_use jwt;

@@ -337,9 +337,10 @@ static const char *remedy_translate(struct request *request, enum pawl_error err
  * request exchanges it again. */
 static bool is_jwt_outdated(const struct exchange *exchange, enum pawl_error error)
 {
-    return error == PAWL_E_UNAUTHENTICATED && exchange->jwt.decided != NULL &&
-           !exchange->jwt.has_waited && exchange->node_handle == NULL &&
-           !exchange->request.has_taken_effect;
+    const struct jwt_use *jwt =
+        exchange->part.parent != NULL ? &exchange->part.parent->jwt : &exchange->jwt;
+    return error == PAWL_E_UNAUTHENTICATED && jwt->decided != NULL && !jwt->has_waited &&
+           exchange->node_handle == NULL && !exchange->request.has_taken_effect;
 }
 
 bool request_relay_error(struct request *request, struct pawl_answer *answer)

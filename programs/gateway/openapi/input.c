@@ -125,6 +125,10 @@ static enum pawl_error accept_check(const struct operation *operation, const cha
     for (uint32_t i = 0; i < response->content_count; i++)
         if (field_weight(accept, response->contents[i].media_type) > 0)
             return PAWL_OK;
+    /* curl --json asks for JSON, which each line is. */
+    if (strcmp(response->contents[0].media_type, "application/x-ndjson") == 0 &&
+        field_weight(accept, "application/json") > 0)
+        return PAWL_OK;
     input->status = NOT_ACCEPTABLE;
     return diag_fail(diag, PAWL_E_UNSUPPORTED, "the response is %s, which Accept excludes",
                      response->contents[0].media_type);

@@ -116,7 +116,7 @@ class Api:
             return
         media_type = response.headers['Content-Type'].partition(';')[0]
         schema = declared['content'][media_type].get('schema', {})
-        if media_type.endswith('json'):
+        if media_type.endswith(('/json', '+json')):
             self.document.validate(response.json, schema)
             self.seen_fields.update(self.document.fields(response.json, schema))
 

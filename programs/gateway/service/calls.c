@@ -1,0 +1,179 @@
+/* Many starts, signals and waits in one request.
+ *
+ * 1. Each call is an exchange of its own, which the handler of its operation answers. Validation,
+ *    request IDs, draining, metrics and the access log therefore apply as to any request.
+ * 2. A call counts as a connection until its line has been sent, which bounds its memory.
+ */
+#include <stdio.h>
+
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/base/members.h"
+#include "programs/gateway/http/authenticate.h"
+#include "programs/gateway/http/bounds.h"
+#include "programs/gateway/http/connection.h"
+#include "programs/gateway/http/dispatch.h"
+#include "programs/gateway/http/reply.h"
+#include "proto/text/json.h"
+
+#include "programs/gateway/service/handlers.def"
+
+static const char combinable[] =
+    "startWorkflow,signalWorkflow,signalRun,signalWithStart,getWorkflowResult,getRunResult";
+
+struct calls {
+    uint32_t count, answered_count;
+    struct {
+        struct exchange *exchange; /* NULL once it is freed */
+        struct share_claim share;
+    } each[];
+};
+
+static void calls_free(struct calls *calls, bool keeps_unanswered)
+{
+    for (uint32_t i = 0; i < calls->count; i++) {
+        struct exchange *call = calls->each[i].exchange;
+        if (call == NULL || (keeps_unanswered && call->phase != PHASE_DONE))
+            continue;
+        exchange_free(call);
+        share_release(&calls->each[i].share);
+        calls->each[i].exchange = NULL;
+    }
+}
+
+static void request_ended(struct request *request)
+{
+    calls_free(request->state, false);
+}
+
+static void lines_sent(struct request *request)
+{
+    loop_timer_stop(request->loop, &exchange_of(request)->connection->deadline);
+    calls_free(request->state, true);
+}
+
+static void line_write(const struct exchange *call, struct buffer *out)
+{
+    struct bytes body = buffer_bytes(&call->out);
+    char text[64];
+    snprintf(text, sizeof text, "{\"index\":%u,\"status\":%u,", call->part.index, call->status);
+    text_append(out, text);
+    for (const struct reply_header *at = call->headers; at != NULL; at = at->next)
+        if (strcmp(at->name, "Retry-After") == 0) {
+            snprintf(text, sizeof text, "\"retryAfterMs\":%s000,", at->value);
+            text_append(out, text);
+        }
+    if (body.size > 0 && body.data[body.size - 1] == '\n')
+        body.size--;
+    text_append(out, "\"body\":");
+    buffer_append(out, body.data, body.size);
+    text_append(out, "}\n");
+}
+
+static void call_answered(struct request *request)
+{
+    struct exchange *call = exchange_of(request), *parent = call->part.parent;
+    struct calls *calls = parent->request.state;
+    struct timer *deadline = &parent->connection->deadline;
+    if (parent->phase != PHASE_STREAMING)
+        return;
+    line_write(call, &parent->out);
+    buffer_done(&call->out);
+    share_release(&call->response_share);
+    if (!deadline->is_active)
+        loop_timer_start(request->loop, deadline, request->gateway->config->idle_timeout_ms);
+    if (++calls->answered_count == calls->count)
+        stream_end(parent, true);
+    else
+        stream_flush(parent, lines_sent);
+}
+
+/* Returns NULL without memory. */
+static struct exchange *call_new(struct exchange *parent, struct bytes item, uint32_t index)
+{
+    const struct bytes path = value_map_string(item, BYTES_LITERAL("path"));
+    const struct bytes method = value_map_string(item, BYTES_LITERAL("method"));
+    char target[2 * HEAD_BYTES_MAX]; /* the schema bounds both parts */
+    snprintf(target, sizeof target, "/v1/namespaces/%s/%.*s", parent->request.namespace_name,
+             (int)path.size, (const char *)path.data);
+    struct exchange *call = exchange_new(parent->connection, target);
+    if (call == NULL)
+        return NULL;
+    snprintf(call->method, sizeof call->method, "%.*s", SHOWN(method));
+    call->phase = PHASE_HANDLING;
+    call->client = parent->client;
+    call->request.holder = parent->request.holder;
+    call->part.parent = parent;
+    call->part.index = index;
+    call->part.on_response = call_answered;
+    caller_share(&parent->use, &call->use);
+    return call;
+}
+
+static enum pawl_error call_route(struct exchange *call, struct route *route_out)
+{
+    struct request *request = &call->request;
+    TRY(route_find(&request->gateway->api, call->method, call->path, &request->arena, route_out,
+                   &request->diag));
+    if (route_out->operation == NULL ||
+        !list_has(combinable, bytes_string(route_out->operation->id)))
+        return diag_fail(&request->diag, PAWL_E_INVALID,
+                         "the method and the path are not those of a start, a signal or a result; "
+                         "the path is relative to the namespace, such as 'workflows'");
+    request->operation = route_out->operation;
+    return PAWL_OK;
+}
+
+static void call_run(struct exchange *call, struct bytes item, struct share_claim *share)
+{
+    struct request *request = &call->request;
+    const struct bytes value = member_of(item, "body");
+    char prefer[32];
+    snprintf(prefer, sizeof prefer, "wait=%u",
+             (unsigned)(request_member_integer(item, "waitMs", 0) + 999) / 1000);
+    struct forward forward = {
+        .query = call->query,
+        .headers = {{"Content-Type", "application/json"},
+                    {"Idempotency-Key", request_member_text(request, item, "idempotencyKey")},
+                    {"traceparent", request_member_text(request, item, "traceparent")},
+                    {"Prefer", (const char *)request_keep(request, bytes_string(prefer)).data}}};
+    const enum pawl_error error = call_route(call, &forward.route);
+    if (error != PAWL_OK) {
+        request_fail(request, error, "%s", request->diag.text);
+        return;
+    }
+    /* The request itself has been charged, which pays for the first call. */
+    if (call->part.index > 0 && !authenticate_admit_part(call, share))
+        return;
+    struct buffer body = {0};
+    if (value.size > 0)
+        json_write(value, JSON_COMPACT, &body);
+    if (body.size > SMALL_BYTES) /* replaces a part of the request's claim */
+        share_force(&call->body_share, request->holder, RESOURCE_BODIES, body.size);
+    request_forward(request, &forward, &body);
+}
+
+void service_calls(struct request *request)
+{
+    struct exchange *parent = exchange_of(request);
+    struct members items = members_of(member_of(request->body, "calls"));
+    struct calls *calls = request_alloc(request, sizeof *calls + items.count * sizeof *calls->each);
+    if (calls == NULL) {
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+        return;
+    }
+    calls->count = items.count;
+    request->state = calls;
+    request_on_end(request, request_ended);
+    request_add_header(request, "X-Accel-Buffering", "no"); /* for nginx */
+    reply_headers_add(request, "application/x-ndjson");
+    stream_begin(parent);
+    text_append(&parent->out, "\n"); /* shows the client that no proxy buffers the stream */
+    for (uint32_t i = 0; parent->phase == PHASE_STREAMING && members_next(&items); i++) {
+        calls->each[i].exchange = call_new(parent, items.value, i);
+        if (calls->each[i].exchange != NULL)
+            call_run(calls->each[i].exchange, items.value, &calls->each[i].share);
+        else
+            stream_end(parent, false);
+    }
+    request_body_release(request);
+}

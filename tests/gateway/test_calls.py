@@ -1,0 +1,99 @@
+"""Calls that share a request behave like requests of their own."""
+import json
+from typing import Any
+
+from cluster import wait_until
+from gateway import token_of
+from serving import SHOP, check_problem, open_shop, start
+
+CALLS = f'{SHOP}/calls'
+
+
+def starting(definition: str, name: str, **members: Any) -> dict[str, Any]:
+    body = {'definition': definition, 'workflowId': name}
+    return {'method': 'POST', 'path': 'workflows', 'body': body, **members}
+
+
+def signalling(name: str, **members: Any) -> dict[str, Any]:
+    path = f'workflows/{name}/signals'
+    return {'method': 'POST', 'path': path, 'body': {'type': 'go'}, **members}
+
+
+def waiting(name: str) -> dict[str, Any]:
+    return {'method': 'GET', 'path': f'workflows/{name}/result', 'waitMs': 300_000}
+
+
+def send(gateway: Any, *calls: Any, **named: Any) -> list[Any]:
+    response = gateway.post(CALLS, {'calls': calls}, **named)
+    assert response.status == 200, response
+    lines = sorted(map(json.loads, response.body.splitlines()[1:]), key=lambda line: line['index'])
+    assert [line['index'] for line in lines] == list(range(len(calls)))
+    return lines
+
+
+def statuses(gateway: Any, *calls: Any, **named: Any) -> list[int]:
+    return [line['status'] for line in send(gateway, *calls, **named)]
+
+
+def test_each_call_has_its_own_key_permission_and_error(test: Any) -> None:
+    gateway = open_shop(test)
+    single = start(gateway, 'await', 'a/b', key='k').response().json
+    value = ['é\n' * 50_000, 2**63 + 1]
+    lines = send(gateway, starting('await', 'a/b', idempotencyKey='k'), starting('await', 'a/b'),
+                 starting('echo', 'c', idempotencyKey='k'), starting('fail', 'd', waitMs=60_000),
+                 starting('', '', body={'definition': 'echo', 'input': value}, waitMs=60_000),
+                 starting('', '', body={'definitoin': 'echo'}), waiting('absent'), waiting('%'),
+                 starting('echo', 'e', idempotencyKey=''), starting('echo', 'f', path='calls'),
+                 {'method': 'POST', 'path': 'workflows/a%2Fb/terminate'})
+    assert [line['status'] for line in lines] == [201, 409, 409, 424, 200, 400, 404, *[400] * 4]
+    assert lines[0]['body'] == single
+    assert lines[1]['body'] == start(gateway, 'await', 'a/b').response().json
+    assert lines[4]['body']['output'] == {'echo': value}
+
+    calls = starting('echo', 'g'), signalling('a%2Fb', idempotencyKey='s'), waiting('a%2Fb')
+    foreign = token_of(test, 'foreign', 'start,signal,read', 'other')
+    assert statuses(gateway, *calls, token=foreign) == [403, 403, 403]
+    assert statuses(gateway, *calls, token=token_of(test, 's', 'start', 'shop')) == [201, 403, 403]
+    for _ in range(2):
+        assert statuses(gateway, *calls[1:]) == [200, 200]
+
+    many = [starting('echo', f'many-{n}') for n in range(257)]
+    for wrong in ([], many, [many[0], {}]):
+        check_problem(gateway.post(CALLS, {'calls': wrong}), 400, 'INVALID')
+    assert gateway.get(f'{SHOP}/workflows/many-0').status == 404
+    assert statuses(gateway, *many[:256]) == [201] * 256
+
+
+def test_waits_end_one_by_one_or_with_the_client_or_the_gateway(test: Any) -> None:
+    gateway = open_shop(test)
+    send(gateway, starting('await', 'slow'), starting('await', 'quick'))
+    body = {'calls': [waiting('slow'), waiting('quick')]}
+    abandoned = gateway.send('POST', CALLS, body)
+    gateway.wait_parked(3)
+    abandoned.hang_up()
+    gateway.wait_parked(0)
+
+    pending = gateway.send('POST', CALLS, body)
+    stream = pending.connection.getresponse()
+    assert stream.readline() == b'\n'
+    send(gateway, signalling('quick'))
+    assert json.loads(stream.readline())['body']['workflowId'] == 'quick'
+    gateway.terminate()
+    assert json.loads(stream.read())['status'] == 202
+    pending.hang_up()
+    assert gateway.wait() == 0
+
+
+def test_each_call_counts_for_the_rate(test: Any) -> None:
+    gateway = open_shop(test, '--rate', '3/h')
+    lines = send(gateway, *(starting('echo', str(n)) for n in range(5)))
+    assert [line['status'] for line in lines] == [201, 201, 201, 429, 429]
+    assert lines[4]['retryAfterMs'] > 1000
+
+
+def test_each_call_counts_as_a_connection(test: Any) -> None:
+    gateway = open_shop(test, '--max-connections', '18')
+    calls = [starting('echo', str(n)) for n in range(20)]
+    assert statuses(gateway, *calls) == [201] * 16 + [429] * 4
+    wait_until('the share to be released',
+               lambda: gateway.metric('share_used{resource="connections"}') == 0)
