@@ -36,6 +36,9 @@ func NewClient(options ClientOptions) (*Client, error) {
 	if options.Timeout <= 0 {
 		options.Timeout = 30 * time.Second
 	}
+	if options.HTTPClient == nil { // The caller's transport may need the context of each call.
+		gateways.combiner = &combiner{gateways: gateways, firstLineTimeout: firstLineTimeout}
+	}
 	return &Client{gateways: gateways, timeout: options.Timeout}, nil
 }
 

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -42,6 +41,7 @@ type gateways struct {
 	base      string // the path of the namespace
 	current   atomic.Int32
 	limit     atomic.Pointer[waitLimit]
+	combiner  *combiner // nil if every attempt is a request of its own
 }
 
 // waitLimit is the longest wait that a proxy lets pass.
@@ -60,6 +60,8 @@ type attempt struct {
 	wait    time.Duration // how long the gateway may hold the request
 	members []string      // identify the answer; without them, the response's headers do
 	isValid func() bool   // optionally checks the decoded answer further
+	// readStream optionally takes a successful response of combinedMediaType.
+	readStream func(io.Reader) error
 }
 
 // requestHeaders adds the headers that the SDK controls to the caller's. It shares their values.
@@ -85,7 +87,12 @@ var identity = []string{"identity"}
 // send decodes the body of a successful response into out, unless out is nil.
 func (g *gateways) send(ctx context.Context, a attempt, out any) *Error {
 	index, sent := g.current.Load(), time.Now()
-	failure := g.exchange(ctx, &g.all[index], a, out)
+	var failure *Error
+	if g.combiner != nil && isCombinable(a) {
+		failure = g.combiner.exchange(ctx, &g.all[index], a, out)
+	} else {
+		failure = g.exchange(ctx, &g.all[index], a, out)
+	}
 	if failure == nil || !failure.Retryable || ctx.Err() != nil {
 		return failure
 	}
@@ -159,7 +166,14 @@ func (g *gateways) exchange(ctx context.Context, to *gateway, a attempt, out any
 		return invalidBecause("the method or the path is malformed", err)
 	}
 	response, err := to.roundTrip(request)
-	if err == nil {
+	if err == nil && a.readStream != nil && response.StatusCode == http.StatusOK &&
+		strings.HasPrefix(response.Header.Get("Content-Type"), combinedMediaType) {
+		err = a.readStream(io.LimitReader(response.Body, responseBytesMax))
+		response.Body.Close()
+		if err == nil {
+			return nil
+		}
+	} else if err == nil {
 		body := buffers.take()
 		defer buffers.give(body)
 		_, err = body.ReadFrom(io.LimitReader(response.Body, responseBytesMax))
@@ -182,8 +196,7 @@ func (g *gateways) exchange(ctx context.Context, to *gateway, a attempt, out any
 	to.closeIdle() // they probably lead to the same failed process or firewall
 	if bounded.Err() != nil {
 		// The context's error would look like the expiry of the caller's context.
-		if err = fmt.Errorf("no response within %v: %w", a.timeout.Round(time.Millisecond),
-			os.ErrDeadlineExceeded); outcome == OutcomeUnknown {
+		if err = noResponseWithin(a.timeout); outcome == OutcomeUnknown {
 			code = "TIMEOUT"
 		}
 	}

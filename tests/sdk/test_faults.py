@@ -106,6 +106,9 @@ def test_the_promises_hold_under_faults(test, route):
         test.write(f'release-{number}', '')
 
     for load in loads:
+        while not load.proxy.faults('workflows') >= set(FAULTS):  # many starts were combined
+            load.start_workflows(1)
+            load.starts[-1].value()
         evidence = load.evidence()
         assert ledger.violations(**evidence) == []
         assert all(worker.is_running() for worker in load.workers)

@@ -1,5 +1,6 @@
 /** Single HTTP attempts, and the pauses between them. */
 import { answerOf, type Recogniser } from './answers.js';
+import { Combiner } from './combiner.js';
 import { PawlError } from './errors.js';
 import { type HttpRequest, isUntrusted, type Platform, type Transport } from './platform.js';
 
@@ -48,14 +49,23 @@ export class Retries {
   }
 }
 
+interface Gateway {
+  url: string;
+  transport: Transport;
+  combiner: Combiner;
+}
+
 /** The gateways of one client or worker. Requests go to one of them until it fails. */
 export class Gateways {
-  readonly #all: { url: string; transport: Transport }[];
+  readonly #all: Gateway[];
   #current = 0;
   #limit = { waitMs: 0, until: 0 };
 
   constructor(urls: readonly string[], platform: Platform) {
-    this.#all = urls.map((url) => ({ url, transport: platform.transport(url) }));
+    this.#all = urls.map((url) => {
+      const transport = platform.transport(url);
+      return { url, transport, combiner: new Combiner(url, transport) };
+    });
   }
 
   get count(): number {
@@ -65,10 +75,12 @@ export class Gateways {
   /** Returns the answer of a gateway. Throws a `PawlError` otherwise. */
   async send(attempt: Attempt): Promise<unknown> {
     const index = this.#current;
-    const { url, transport } = this.#all[index] as { url: string; transport: Transport };
+    const { url, transport, combiner } = this.#all[index] as Gateway;
     const sentAt = performance.now();
     try {
-      return answerOf(url, await transport.send(attempt), attempt.isAnswer);
+      // A combined call has no headers of its own that could identify its answer.
+      const sender = attempt.isAnswer ? combiner : transport;
+      return answerOf(url, await sender.send(attempt), attempt.isAnswer);
     } catch (error) {
       if (!(error instanceof PawlError) || !error.retryable || error.code === 'CANCELLED') {
         throw error;

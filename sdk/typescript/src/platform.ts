@@ -3,6 +3,8 @@ import { messageOf, PawlError } from './errors.js';
 
 export type HeaderMap = Record<string, string>;
 
+export const STREAM_TYPE = 'application/x-ndjson';
+
 export interface HttpRequest {
   method: string;
   /** Starts with a slash, and is relative to the URL of the gateway. */
@@ -11,6 +13,8 @@ export interface HttpRequest {
   body: string | undefined;
   timeoutMs: number;
   signal: AbortSignal | undefined;
+  /** Takes the lines of a successful response of `STREAM_TYPE`. Throwing fails the request. */
+  onLine?: (line: string) => void;
 }
 
 export interface HttpResponse {
@@ -24,6 +28,8 @@ export interface HttpResponse {
 
 /** The way to one gateway. */
 export interface Transport {
+  /** It supports `onLine`, and nothing below it depends on the context of a call. */
+  readonly canCombine?: boolean;
   /** Rejects with the result of `noResponse`. */
   send(request: HttpRequest): Promise<HttpResponse>;
   /** Closes the idle connections. */

@@ -112,6 +112,12 @@ class Client:
         print(json.dumps({'id': number, 'op': op, **members}), file=self.process.stdin, flush=True)
         return Pending(self, number, f'{op} {members!r:.200}')
 
+    def send_together(self, op, commands):
+        """Start several commands with one write."""
+        lines = [{'id': next(self.numbers), 'op': op, **members} for members in commands]
+        print('\n'.join(map(json.dumps, lines)), file=self.process.stdin, flush=True)
+        return [Pending(self, line['id'], f'{line!r:.200}') for line in lines]
+
     def call(self, op, **members):
         return self.send(op, **members).value()
 

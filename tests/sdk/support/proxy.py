@@ -28,6 +28,7 @@ FAULTS = (
 # Also available to a case's own plan: 'pass', 'silence' (no response until the proxy closes),
 # 'unavailable' (a gateway's answer when it has no leader), 'interim' (two 1xx responses first) and
 # any Canned response.
+STREAMED = ('pass', 'discard', 'repeat-request', 'repeat-response', 'drop-response', 'cut-response')
 DELAY_S = 0.2
 OWN_HEADERS = ('Connection', 'Content-Length', 'Date', 'Server', 'Transfer-Encoding')
 NO_LEADER = {'type': 'about:blank', 'title': 'No leader', 'status': 503, 'code': 'NO_LEADER',
@@ -189,7 +190,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         proxy = self.server.proxy
         with proxy.forward(request) as response:
             kind = response.getheader('Content-Type', '')
-            if kind.startswith('text/event-stream'):
+            has_lines = kind == 'application/x-ndjson' and fault in STREAMED
+            if kind.startswith('text/event-stream') or has_lines:
                 return None if fault == 'discard' else self.stream(response, kind, fault)
             body = response.read()
         if response.status == 200:
@@ -223,7 +225,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.send_header('Connection', 'close')
         self.end_headers()
         while (chunk := response.read1()) and fault != 'drop-response':
-            if fault == 'cut-response' and b'data:' in chunk:
+            if fault == 'cut-response' and (b'data:' in chunk or b'{"index":' in chunk):
                 self.wfile.write(chunk[:len(chunk) // 2])
                 break
             self.wfile.write(chunk)

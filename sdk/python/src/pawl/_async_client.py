@@ -16,13 +16,13 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, Self, TypedDict, TypeVa
 import httpx
 
 from pawl import types as api
+from pawl._combiner import AsyncCombiner
 from pawl._errors import FeedGap, PawlError, StepError
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._middleware import Call, Middleware, around_async, check
 from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
-from pawl._transport import AsyncTransport
 from pawl._typed import Definition, Input, name_of, types_of
 from pawl._values import convert, encode
 
@@ -110,7 +110,7 @@ class AsyncClient:
         self._settings.check(httpx.AsyncClient)
         self._middleware: list[Middleware[Call]] = []
         self._timeout = timeout
-        self._transport: AsyncTransport | None = None
+        self._transport: AsyncCombiner | None = None
 
     async def __aenter__(self) -> Self:
         return self
@@ -378,9 +378,9 @@ class AsyncClient:
         request = Request(method, self._path(path, query), data, fields, wait=wait)
         return await self._call(operation, request, until)
 
-    def _open(self) -> AsyncTransport:
+    def _open(self) -> AsyncCombiner:
         if self._transport is None:
-            self._transport = AsyncTransport(Gateways(self._settings))
+            self._transport = AsyncCombiner(Gateways(self._settings))
         return self._transport
 
     def _path(self, path: str, query: Mapping[str, Any] | None = None) -> str:

@@ -15,13 +15,13 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, Self, TypedDict, TypeVa
 import httpx
 
 from pawl import types as api
+from pawl._combiner import Combiner
 from pawl._errors import FeedGap, PawlError, StepError
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._middleware import Call, Middleware, around, check
 from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
-from pawl._transport import Transport
 from pawl._typed import Definition, Input, name_of, types_of
 from pawl._values import convert, encode
 
@@ -109,7 +109,7 @@ class Client:
         self._settings.check(httpx.Client)
         self._middleware: list[Middleware[Call]] = []
         self._timeout = timeout
-        self._transport: Transport | None = None
+        self._transport: Combiner | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -374,9 +374,9 @@ class Client:
         request = Request(method, self._path(path, query), data, fields, wait=wait)
         return self._call(operation, request, until)
 
-    def _open(self) -> Transport:
+    def _open(self) -> Combiner:
         if self._transport is None:
-            self._transport = Transport(Gateways(self._settings))
+            self._transport = Combiner(Gateways(self._settings))
         return self._transport
 
     def _path(self, path: str, query: Mapping[str, Any] | None = None) -> str:

@@ -20,6 +20,10 @@ _PROXY_TIMEOUT_MIN = 0.9  # a timer of one second can fire slightly early
 _SHORT_WAITS = 300.0  # seconds for which waits stay short after a proxy has ended one
 
 
+class NotStreamedError(TimeoutError):
+    """The response to combined calls did not start in time. No proxy has ended a wait."""
+
+
 def segment(text: str) -> str:
     """Return `text` as one segment of a path."""
     if not text:
@@ -143,7 +147,8 @@ class Gateways:
     def failed(self, attempt: Attempt, error: PawlError) -> None:
         """Continue with the next gateway, unless another request has already moved on."""
         now = time.monotonic()
-        if not error.response and now - attempt.started >= _PROXY_TIMEOUT_MIN:
+        may_be_proxy = not error.response and not isinstance(error.__cause__, NotStreamedError)
+        if may_be_proxy and now - attempt.started >= _PROXY_TIMEOUT_MIN:
             self._wait_limit = self.limit_wait((now - attempt.started) / 2)
             self._wait_limit_end = now + _SHORT_WAITS
         if self.current is attempt.gateway:

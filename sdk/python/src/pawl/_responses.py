@@ -14,6 +14,7 @@ Form = Callable[[dict[str, Any]], bool]
 """Recognises the answer to a request."""
 
 EXCERPT_BYTES = 200
+STREAM_TYPE = "application/x-ndjson"
 
 
 def having(*names: str) -> Form:

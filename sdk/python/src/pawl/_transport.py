@@ -6,19 +6,21 @@ import functools
 import os
 import socket
 import time
+from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
 import httpx
 
 from pawl._errors import PawlError
 from pawl._gateways import Attempt, Gateway, Gateways, Request
-from pawl._responses import EXCERPT_BYTES, decode, is_untrusted
+from pawl._responses import EXCERPT_BYTES, STREAM_TYPE, decode, is_untrusted
 
 _IDLE_CONNECTIONS_MAX = 256
 _CONNECT_TIMEOUT = 5.0
 _ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=30)
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 _Connection = TypeVar("_Connection", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
+_Reader = Callable[[bytes], bool]  # takes a chunk of a stream, and returns whether it wants more
 _parse_url = functools.lru_cache(maxsize=64)(httpx.URL)
 
 
@@ -38,6 +40,10 @@ def _disable_nagle(event: str, details: dict[str, Any]) -> None:
     if event == "connection.connect_tcp.complete":
         connected = details["return_value"].get_extra_info("socket")
         connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+
+
+def _is_stream(response: httpx.Response) -> bool:
+    return response.status_code == 200 and STREAM_TYPE in response.headers.get("Content-Type", "")
 
 
 class _Body(bytearray):
@@ -107,7 +113,7 @@ class Transport(_Transport[httpx.HTTPTransport]):
     def __init__(self, gateways: Gateways) -> None:
         super().__init__(gateways, httpx.HTTPTransport)
 
-    def send(self, request: Request, attempt: Attempt) -> Any:
+    def send(self, request: Request, attempt: Attempt, reader: _Reader | None = None) -> Any:
         """Make one attempt. Returns the decoded answer or raises PawlError."""
         gateway, client, owner = attempt.gateway, self.gateways.http_client, os.getpid()
         built, connection, is_kept = self._build(request, attempt), None, False
@@ -120,8 +126,9 @@ class Transport(_Transport[httpx.HTTPTransport]):
                 response = connection.handle_request(built)
             with contextlib.closing(response):
                 body = _Body(attempt.timeout)
+                reader = reader if reader and _is_stream(response) else None
                 for chunk in response.iter_bytes():
-                    if not body.wants_more_after(chunk):
+                    if not (reader or body.wants_more_after)(chunk):
                         break
             is_kept = connection is not None and self._keep(gateway, owner, connection)
         except self._failures as error:
@@ -130,6 +137,8 @@ class Transport(_Transport[httpx.HTTPTransport]):
         finally:
             if connection and not is_kept:
                 connection.close()
+        if reader:
+            return None
         return decode(gateway.url, request.form, response.status_code, response.headers, body)
 
     def close(self) -> None:
@@ -145,7 +154,7 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
     def __init__(self, gateways: Gateways) -> None:
         super().__init__(gateways, httpx.AsyncHTTPTransport)
 
-    async def send(self, request: Request, attempt: Attempt) -> Any:
+    async def send(self, request: Request, attempt: Attempt, reader: _Reader | None = None) -> Any:
         """Make one attempt. Returns the decoded answer or raises PawlError."""
         gateway, client = attempt.gateway, self.gateways.http_client
         owner = asyncio.get_running_loop()
@@ -158,8 +167,9 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
                 response = await connection.handle_async_request(built)
             async with contextlib.aclosing(response):
                 body = _Body(attempt.timeout)
+                reader = reader if reader and _is_stream(response) else None
                 async for chunk in response.aiter_bytes():
-                    if not body.wants_more_after(chunk):
+                    if not (reader or body.wants_more_after)(chunk):
                         break
             is_kept = connection is not None and self._keep(gateway, owner, connection)
         except self._failures as error:
@@ -168,6 +178,8 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
         finally:
             if connection and not is_kept:
                 await connection.aclose()
+        if reader:
+            return None
         return decode(gateway.url, request.form, response.status_code, response.headers, body)
 
     async def close(self) -> None:

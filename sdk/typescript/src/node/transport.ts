@@ -13,6 +13,7 @@ import {
   type Interruption,
   noResponse,
   type Platform,
+  STREAM_TYPE,
   type Transport,
   watch,
 } from '../platform.js';
@@ -54,6 +55,15 @@ function responseOf(message: http.IncomingMessage, chunks: Buffer[]): HttpRespon
   };
 }
 
+/** Passes on the lines that the last chunk completes, and leaves the rest in `chunks`. */
+function takeLines(chunks: Buffer[], onLine: (line: string) => void): void {
+  if (!chunks.at(-1)?.includes('\n')) return;
+  const all = Buffer.concat(chunks.splice(0));
+  const end = all.lastIndexOf('\n');
+  chunks.push(all.subarray(end + 1));
+  for (const line of all.toString('utf8', 0, end).split('\n')) onLine(line);
+}
+
 class NodeTransport implements Transport {
   readonly #url: string;
   /** Its `request` is looked up for each request, because tracers and test doubles replace it. */
@@ -84,6 +94,11 @@ class NodeTransport implements Transport {
     this.#address.agent = this.#ownAgent ?? (agent as http.Agent);
   }
 
+  /** A tracer that has wrapped `request` adds the context of each call. */
+  get canCombine(): boolean {
+    return this.#ownAgent !== undefined && !('__wrapped' in this.#module.request);
+  }
+
   close(): void {
     const idle = Object.values(this.#ownAgent?.freeSockets ?? {}).flat();
     for (const socket of idle) socket?.destroy();
@@ -108,12 +123,19 @@ class NodeTransport implements Transport {
       outgoing.on('socket', (socket) => whenConnected(socket, () => (isConnected = true)));
       outgoing.on('response', (message) => {
         const chunks: Buffer[] = [];
+        const isStream =
+          message.statusCode === 200 && message.headers['content-type']?.startsWith(STREAM_TYPE);
         let size = 0;
         isConnected = true;
         message.on('error', onError);
         message.on('data', (chunk: Buffer) => {
           chunks.push(chunk);
           if ((size += chunk.length) > RESPONSE_BYTES_MAX) onError(new Error('endless response'));
+          try {
+            if (isStream && request.onLine) takeLines(chunks, request.onLine);
+          } catch (cause) {
+            onError(new Error('a line of the response is malformed', { cause }));
+          }
         });
         message.on('end', () => {
           isSettled = true;
