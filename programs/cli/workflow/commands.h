@@ -48,4 +48,9 @@ enum exit_code incident_ls(const struct arguments *arguments);
 enum exit_code incident_show(const struct arguments *arguments);
 enum exit_code incident_resolve(const struct arguments *arguments);
 
+/* Runs pawl wf start --from. `common` has the options that apply to every line. */
+struct pawl_start;
+enum exit_code workflow_start_file(const struct arguments *arguments,
+                                   const struct pawl_start *common);
+
 #endif

@@ -111,6 +111,8 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
         .attributes_json = attributes,
         .on_conflict = (enum pawl_on_conflict)option_choice(arguments, OPTION_ON_CONFLICT),
         .on_reuse = (enum pawl_on_reuse)option_choice(arguments, OPTION_ON_REUSE)};
+    if (arguments->values[OPTION_FROM] != NULL)
+        return workflow_start_file(arguments, &start);
     enum exit_code code = session_open(&session, arguments);
     if (code == EXIT_OK) {
         code = start_run(&session, &start);

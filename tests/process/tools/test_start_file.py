@@ -1,0 +1,71 @@
+"""`pawl wf start --from` starts one workflow for each line, however often it runs."""
+import json
+from typing import Any
+
+from cluster import wait_until
+
+DEFINITION = '''document: {dsl: 1.0.3, namespace: default, name: row, version: 1.0.0}
+input: {schema: {document: {type: object}}}
+do: [{rest: {if: '${ .rests }', wait: PT1H}}]
+'''
+START = ('wf', 'start', 'row', '--from')
+
+
+def deploy(test: Any) -> None:
+    test.cluster(1).form()
+    test.pawl_ok('def', 'deploy', '-', stdin=DEFINITION)
+
+
+def count(test: Any) -> int:
+    return int(json.loads(test.pawl_ok('wf', 'count', '-o', 'json').out)['count'])
+
+
+def start(test: Any, text: str, *options: str) -> list[Any]:
+    out = test.pawl_ok(*START, '-', '-o', 'json', *options, stdin=text).out
+    return [json.loads(line) for line in out.splitlines()]
+
+
+def test_a_changed_file_starts_only_its_new_lines(test: Any) -> None:
+    deploy(test)
+    assert start(test, '') == []
+    first = start(test, '\ufeff{"n":"é"}\r\n\r\n{"rests":true}\r\n{"n":"é"}')
+    assert [(row['line'], row['result']) for row in first] == [(n, 'started') for n in (1, 3, 4)]
+    # With another ID, a later release would start the lines of an old file again.
+    assert first[0]['workflowId'] == 'row-2710e02fad0285671735c427'
+    assert json.loads(test.pawl_ok('wf', 'result', first[2]['workflowId']).out) == {'n': 'é'}
+    again = start(test, '{"n":2}\n{ "rests": true }\n{"n":"\\u00e9"}\n{"n":"é"}\n')
+    assert [row['result'] for row in again] == ['started', 'existing', 'existing', 'existing']
+    assert start(test, '{"n":2}', '--id', 'may')[0]['workflowId'].startswith('may-')
+    assert count(test) == 5
+
+
+def test_a_killed_command_can_be_repeated(test: Any) -> None:
+    deploy(test)
+    test.write('rows', ''.join(f'{{"n":{n}}}\n' for n in range(600)))
+    test.pawl_ok('quota', 'set', 'starts=5/h')
+    first = test.spawn('first', test.words(*START, test.path('rows')), test.environment)
+    wait_until('the quota to defer starts', lambda: 'waiting for the quota' in first.log())
+    first.kill()
+    second = test.spawn('second', test.words(*START, test.path('rows')), test.environment)
+    wait_until('the quota to defer starts', lambda: 'waiting for the quota' in second.log())
+    before = count(test)
+    test.pawl_ok('quota', 'rm')
+    assert second.wait() == 0
+    assert f'600 of 600 lines: {600 - before} started, {before} existing' in second.log()
+    assert 0 < before < count(test) == 600
+
+
+def test_failures_name_their_line(test: Any) -> None:
+    deploy(test)
+    for text, options, message in (('{}\n\n{"n":}\n', [], 'standard input:3:'),
+                                   ('{}\n\0{}\n', [], 'standard input:2:'),
+                                   ('{}', ['--wait'], '--wait cannot be used'),
+                                   ('{}', ['--id', 'x' * 91], 'shorter --id'),
+                                   ('{}', ['--version', '9.0.0'], 'standard input:1:')):
+        outcome = test.pawl(*START, '-', *options, stdin=text)
+        assert outcome.code != 0
+        assert message in outcome.err
+    assert count(test) == 0
+    outcome = test.pawl(*START, '-', stdin='{}\n7\n')
+    assert (outcome.code, count(test)) == (7, 2)
+    assert 'line 2: faulted row-' in outcome.out
