@@ -36,7 +36,8 @@ void http_connect(struct http_connection *connection,
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = connection};
     if (epoll_fd < 0)
         epoll_fd = epoll_create1(0);
-    *connection = (struct http_connection){socket(AF_INET, SOCK_STREAM, 0), {0}, answered};
+    *connection =
+        (struct http_connection){.fd = socket(AF_INET, SOCK_STREAM, 0), .answered = answered};
     if (connection->fd < 0 ||
         connect(connection->fd, (const struct sockaddr *)&address, sizeof address) != 0 ||
         setsockopt(connection->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) != 0 ||
@@ -62,6 +63,44 @@ void http_send(struct http_connection *connection, const char *path, const struc
         load_die("cannot send a request", strerror(errno));
 }
 
+static void keep_from(struct buffer *buffer, const char *at)
+{
+    buffer->size -= (size_t)(at - (const char *)buffer->data);
+    memmove(buffer->data, at, buffer->size);
+}
+
+static void lines_take(struct http_connection *connection, const char *chunk, size_t size)
+{
+    struct buffer *lines = &connection->lines;
+    buffer_append(lines, chunk, size);
+    if (lines->is_failed)
+        load_die("out of memory", "");
+    char *at = (char *)lines->data, *const end = at + lines->size;
+    for (char *stop; (stop = memchr(at, '\n', (size_t)(end - at))) != NULL; at = stop + 1) {
+        *stop = '\0';
+        if (stop > at)
+            connection->answered(connection, 200, at);
+    }
+    keep_from(lines, at);
+}
+
+static void chunks_take(struct http_connection *connection, const char *at)
+{
+    const char *const end = (const char *)connection->in.data + connection->in.size;
+    for (const char *chunk; (chunk = text_after(at, "\r\n")) != NULL;) {
+        const size_t size = strtoul(at, NULL, 16);
+        if ((size_t)(end - chunk) < size + 2)
+            break;
+        at = chunk + size + 2;
+        connection->is_streaming = size > 0;
+        if (size > 0)
+            lines_take(connection, chunk, size);
+        else
+            connection->answered(connection, 200, NULL);
+    }
+    keep_from(&connection->in, at);
+}
+
 static void receive(struct http_connection *connection)
 {
     static char chunk[READ_BYTES];
@@ -75,10 +114,15 @@ static void receive(struct http_connection *connection)
         load_die("out of memory", "");
     in->size--;
     const char *text = (const char *)in->data;
-    const char *body = text_after(text, "\r\n\r\n");
+    const char *body = connection->is_streaming ? text : text_after(text, "\r\n\r\n");
     if (body == NULL)
         return;
     const char *length = text_after(text, "\r\nContent-Length: ");
+    if (connection->is_streaming || (length == NULL && strstr(text, ": chunked\r\n") != NULL)) {
+        connection->is_streaming = true;
+        chunks_take(connection, body);
+        return;
+    }
     const size_t body_bytes = length != NULL && length < body ? strtoul(length, NULL, 10) : 0;
     if (in->size < (size_t)(body - text) + body_bytes)
         return;

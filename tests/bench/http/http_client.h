@@ -10,6 +10,9 @@ struct http_connection {
     struct buffer in;
     /* The body ends with a NUL, and is valid until the callback returns. */
     void (*answered)(struct http_connection *connection, int status, const char *body);
+    /* Of a chunked response. `answered` gets each line that is not empty, and then NULL. */
+    bool is_streaming;
+    struct buffer lines;
 };
 
 /* The connection may be the first member of a larger struct. */

@@ -18,7 +18,7 @@
 #include "tests/bench/http/http_worker.h"
 #include "tests/bench/load/load.h"
 
-enum { WARM_UP_US = 1000000 };
+enum { WARM_UP_US = 1000000, CALLS_MAX = 128, CALLS_BYTES_MAX = 512 << 10 };
 
 struct latencies {
     uint64_t *us;
@@ -67,40 +67,68 @@ static double percentile_ms(struct latencies *latencies, double share)
 struct starter {
     struct http_connection connection;
     uint64_t begin_us;
+    struct starter *next_idle;
 };
 
 static struct {
     struct buffer start;
-    bool is_counting, is_stopping;
-    unsigned open_count;
+    bool is_counting;
+    struct starter *idle;
+    unsigned concurrency, open_count;
     uint64_t completed_count;
     struct latencies latencies;
 } steps;
 
-static void workflow_start(struct starter *starter)
-{
-    starter->begin_us = load_now_us();
-    steps.open_count++;
-    http_send(&starter->connection, "workflows", &steps.start, true);
-}
-
-static void workflow_ended(struct http_connection *connection, int status, const char *body)
+static void workflow_ended(struct http_connection *connection, int status, const char *line)
 {
     struct starter *starter = (struct starter *)connection;
-    if (status / 100 != 2 || strstr(body, "\"status\":\"completed\"") == NULL)
-        load_die("a workflow did not complete", body);
+    if (line == NULL) {
+        starter->next_idle = steps.idle;
+        steps.idle = starter;
+        return;
+    }
+    if (status / 100 != 2 || strstr(line, "\"status\":\"completed\"") == NULL)
+        load_die("a workflow did not complete", line);
     steps.open_count--;
     steps.completed_count++;
     if (steps.is_counting)
         latency_add(&steps.latencies, starter->begin_us);
-    if (!steps.is_stopping)
-        workflow_start(starter);
+}
+
+static void text_add(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
+/* Replaces the finished workflows with one request, as the SDKs do. */
+static void workflows_start(struct starter *starter)
+{
+    struct buffer body = body_of("{\"calls\":[");
+    for (unsigned i = 0;
+         i < CALLS_MAX && body.size < CALLS_BYTES_MAX && steps.open_count < steps.concurrency;
+         i++) {
+        text_add(&body, i > 0 ? "," : "");
+        text_add(&body, "{\"method\":\"POST\",\"path\":\"workflows\",\"waitMs\":60000,\"body\":");
+        buffer_append(&body, steps.start.data, steps.start.size);
+        text_add(&body, "}");
+        steps.open_count++;
+    }
+    text_add(&body, "]}");
+    steps.idle = starter->next_idle;
+    starter->begin_us = load_now_us();
+    if (starter->connection.answered == NULL)
+        http_connect(&starter->connection, workflow_ended);
+    http_send(&starter->connection, "calls", &body, false);
+    buffer_done(&body);
 }
 
 static void run_for(uint64_t us)
 {
-    for (const uint64_t end_us = load_now_us() + us; load_now_us() < end_us;)
+    for (const uint64_t end_us = load_now_us() + us; load_now_us() < end_us;) {
+        while (steps.open_count < steps.concurrency && steps.idle != NULL)
+            workflows_start(steps.idle);
         http_run();
+    }
 }
 
 static void steps_measure(unsigned concurrency, unsigned worker_count, unsigned seconds,
@@ -114,16 +142,16 @@ static void steps_measure(unsigned concurrency, unsigned worker_count, unsigned 
     for (unsigned i = 0; i < worker_count; i++)
         http_worker_start((concurrency + worker_count - 1) / worker_count);
     for (unsigned i = 0; i < concurrency; i++) {
-        http_connect(&starters[i].connection, workflow_ended);
-        workflow_start(&starters[i]);
+        starters[i].next_idle = steps.idle;
+        steps.idle = &starters[i];
     }
+    steps.concurrency = concurrency;
     run_for(WARM_UP_US);
     const uint64_t begin_us = load_now_us();
     steps.is_counting = true;
     run_for((uint64_t)seconds * 1000000);
     const double elapsed_s = (double)(load_now_us() - begin_us) / 1e6;
     steps.is_counting = false;
-    steps.is_stopping = true;
     while (steps.open_count > 0)
         http_run();
     printf("{\"steps_per_s\":%.0f,\"p50_ms\":%.3f,\"p99_ms\":%.3f,\"steps\":%llu}\n",
