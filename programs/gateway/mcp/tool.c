@@ -65,11 +65,19 @@ bool tool_arguments_check(struct request *request, const struct tool_call *call,
         struct suggestion suggestion;
         if (value_map_part(known, at.key).size > 0)
             continue;
+        struct buffer names = {0};
         suggestion_begin(&suggestion);
-        for (struct members other = members_of(known); members_next(&other);)
+        for (struct members other = members_of(known); members_next(&other);) {
             suggestion_offer(&suggestion, at.key, other.key);
+            text_append(&names, names.size > 0 ? ", " : "; expected one of: ");
+            buffer_append(&names, other.key.data, other.key.size);
+        }
+        buffer_append(&names, "", 1);
+        const char *hint = suggestion.text[0] != '\0' || names.is_failed ? suggestion.text
+                                                                         : (const char *)names.data;
         request_fail(request, PAWL_E_INVALID, "the tool %.*s has no argument '%.*s'%s",
-                     SHOWN(call->name), SHOWN(at.key), suggestion.text);
+                     SHOWN(call->name), SHOWN(at.key), hint);
+        buffer_done(&names);
         return false;
     }
     return true;

@@ -73,6 +73,7 @@ def test_bad_arguments_and_quotas_start_nothing(test):
     mcp = Mcp(open_shop(test))
     mcp.deploy('quick')
     mcp.problem('quick', 'INVALID', "did you mean 'input'", inputs={})
+    mcp.problem('quick', 'INVALID', 'one of: input, workflowId, waitSeconds', order='o-17')
     for wait in (0, 46, '1', 1.5):
         mcp.problem('quick', 'INVALID', 'waitSeconds', waitSeconds=wait)
     for workflow_id in ('', 17, 'é' * 200, 'a\0b'):
