@@ -122,6 +122,7 @@ def case_only_what_the_operator_allows(test):
             (mcp(over_stdio('touch', marker), 'tools/list'), 'authorization', '--mcp-stdio'),
             (mcp(at, 'tools/list', version='1.0'), 'configuration', "protocolVersion '1.0'"),
             (mcp(at, 'tools/list', '[1]'), 'configuration', "'parameters' must be"),
+            (mcp(at, 'tools/call', {'name': 'a', 'args': {}}), 'configuration', "'args'"),
             (mcp(at, 'tools/list', timeout='${ "soon" }'), 'configuration', "'timeout'"),
             (mcp({**at, 'options': {'a': 'b'}}, 'tools/list'), 'configuration', 'options')):
         error = shop.error(only(task))
@@ -181,6 +182,10 @@ def case_scripted_responses_over_http(test):
             (call, lambda asked: (503, {}, 'Busy'), 'communication', '503: Busy', 2),
             (call, stream('data: {\n\n'), 'communication', 'not valid JSON', 2),
             (call, cut, 'communication', 'without a response', 2),
+            ({**call, **ONCE}, reply(), 'communication', 'has no result', 1),
+            ({**call, **ONCE}, reply(id=5), 'communication', 'not an MCP response', 1),
+            ({**call, **ONCE}, stream('data: {\n\n'), 'communication', 'not valid JSON', 1),
+            ({**tool(at, 'a'), **ONCE}, reply(), 'communication', 'has no result', 2),  # handshake
             ({**call, **ONCE}, cut, 'outcome-unknown', 'without a response', 1),
             (tool(at, 'a'), reply(result={'protocolVersion': '1'}), 'communication', "'1'", 1)):
         respond(answer)
