@@ -1,6 +1,8 @@
 import { useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { useGraphs } from '../../api/definitions';
+import { Conversation } from '../../conversation/Conversation';
+import { transcriptOf } from '../../conversation/messages';
 import { Diagram } from '../../diagram/Diagram';
 import { formatNumber, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
@@ -52,10 +54,12 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
     () => events.filter(({ event }) => event === 'human-task-opened').length,
     [events],
   );
+  const transcript = useMemo(() => transcriptOf(workflow, events), [workflow, events]);
   const tabs = [
     { id: 'timeline', label: 'Timeline' },
     { id: 'history', label: 'History' },
     { id: 'data', label: 'Data' },
+    ...(transcript ? [{ id: 'conversation', label: 'Conversation' }] : []),
     ...(humanTasks ? [{ id: 'human', label: `Human tasks (${humanTasks})` }] : []),
     ...(children.length ? [{ id: 'children', label: `Children (${children.length})` }] : []),
   ];
@@ -93,6 +97,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
       <section className="card panel" aria-label="Activity">
         <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
           {tab === 'data' && <Data workflow={workflow} />}
+          {tab === 'conversation' && transcript && <Conversation {...transcript} />}
           {tab === 'human' && <HumanTasks spans={spans.filter(({ opened }) => opened)} />}
           {tab === 'children' && <Children workflow={workflow} rows={children} />}
           {(tab === 'timeline' || tab === 'history') && (
