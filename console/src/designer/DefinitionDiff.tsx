@@ -24,7 +24,7 @@ const TONES: Record<Schemas['TaskChange']['change'], Tone> = {
   changed: 'warning',
 };
 
-function TextDiff({ from, to }: DiffProps) {
+export function TextDiff({ from, to }: DiffProps) {
   const parent = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const view = new EditorView({

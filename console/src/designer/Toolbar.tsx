@@ -2,6 +2,7 @@ import { redo, undo } from '@codemirror/commands';
 import { useState } from 'react';
 import { useNavigate } from 'react-router-dom';
 import { stringAt } from '../diagram/graph';
+import { DraftingButton } from '../drafting/DraftingButton';
 import { download } from '../lib/files';
 import { useDenial } from '../shell/session';
 import { Badge, Button, Menu, toast, useTitle, type MenuItem } from '../ui';
@@ -100,6 +101,7 @@ export function Toolbar({
         onClick={() => redo(editor.view)}
       />
       <Menu label="File" items={menu} />
+      <DraftingButton editor={editor} namespace={namespace} />
       <Button icon={isTesting ? 'stop' : 'play'} onClick={onToggleTest}>
         {isTesting ? 'Stop test' : 'Run test'}
       </Button>
