@@ -1,5 +1,7 @@
 #include "programs/connect/model/completion.h"
 
+#include <ctype.h>
+
 #include "programs/connect/call/values.h"
 #include "proto/base/limits.h"
 
@@ -57,6 +59,14 @@ static struct bytes text_of(struct arena *arena, struct bytes content)
     return arena_take(arena, &joined);
 }
 
+static bool is_blank(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (!isspace(text.data[i]))
+            return false;
+    return true;
+}
+
 static bool are_tool_calls(struct bytes list)
 {
     struct bytes one;
@@ -92,7 +102,7 @@ enum pawl_error completion_read(struct call *call, struct bytes response,
                            call_quote(call, refusal));
     if (element_count(tool_calls) > 0)
         completion_out->tool_calls = tool_calls;
-    else if (completion_out->text.size == 0)
+    else if (is_blank(completion_out->text))
         return call_fail(call, "runtime", "the answer of %s is empty", type);
     return PAWL_OK;
 }

@@ -68,10 +68,17 @@ static enum pawl_error messages_check(struct call *call, struct bytes messages)
     if (element_count(messages) == 0)
         return call_refuse(call, "configuration",
                            "'messages' must be a list with at least one { role, content }");
-    for (uint32_t i = 0; element_next(&elements, &message); i++)
-        if (value_map_string(message, KEY("role")).size == 0)
+    for (uint32_t i = 0; element_next(&elements, &message); i++) {
+        const struct bytes role = value_map_string(message, KEY("role"));
+        if (role.size == 0)
             return call_refuse(call, "configuration", "messages[%u] must be a map with a 'role'",
                                i);
+        /* A misspelt field gives null, and a lenient server would answer without the question. */
+        if ((bytes_equal(role, KEY("user")) || bytes_equal(role, KEY("system"))) &&
+            present(message, "content").size == 0)
+            return call_refuse(call, "configuration",
+                               "the 'content' of messages[%u] is missing or null", i);
+    }
     return PAWL_OK;
 }
 

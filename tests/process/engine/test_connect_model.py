@@ -130,6 +130,7 @@ def case_a_failure_is_never_data(test):
             (tool_calls(('order_get', {'id': 1}), finish_reason='length'), 'runtime', 'trunc', 1),
             (text('So', 'content_filter'), 'runtime', 'content filter', 1),
             (completion({'content': None, 'refusal': 'No.'}), 'runtime', 'answer: No.', 1),
+            (text('\n '), 'runtime', 'empty', 2),
             (text(''), 'runtime', 'empty', 2), (text('So', 'abort'), 'communication', 'abort', 2),
             (failure(401, f'bad key {KEY}'), 401, 'status 401: bad key ***', 1),
             ((400, {}, [{'error': {'message': 'too long'}}]), 400, 'status 400: too long', 1),
@@ -152,6 +153,7 @@ def case_a_failure_is_never_data(test):
     provider.stub.asked.clear()
     for arguments, why in (
             ({'messages': []}, "'messages' must be"), ({'messages': 'Hi'}, "'messages' must be"),
+            ({'messages': [{'role': 'user', 'content': '${ .typo }'}]}, 'missing or null'),
             ({'messages': ['Hi']}, 'messages[0]'), ({'secrets': []}, "argument 'secrets'"),
             ({'schema': {'type': 'text'}}, 'JSON Schema'), ({'tools': {}}, 'must be a list'),
             ({'tools': [{}]}, 'tools[0]'), ({'tools': [ORDER, ORDER]}, 'two tools'),
