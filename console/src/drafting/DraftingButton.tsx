@@ -69,7 +69,7 @@ function DraftingDialog({ editor, namespace, description, onDescribe, onClose }:
       </span>
       {isPending && <Button onClick={drafting.stop}>Stop</Button>}
       <Button
-        variant={proposal ? 'default' : 'primary'}
+        variant={proposal?.valid ? 'default' : 'primary'}
         busy={isPending}
         disabledReason={reasonNotToAsk()}
         onClick={ask}
@@ -77,7 +77,10 @@ function DraftingDialog({ editor, namespace, description, onDescribe, onClose }:
         {proposal ? 'Ask again' : 'Ask the model'}
       </Button>
       {proposal && (
-        <Button variant="primary" onClick={() => apply(proposal.text)}>
+        <Button
+          variant={proposal.valid ? 'primary' : 'default'}
+          onClick={() => apply(proposal.text)}
+        >
           Apply to the draft
         </Button>
       )}
@@ -91,7 +94,7 @@ function DraftingDialog({ editor, namespace, description, onDescribe, onClose }:
       {model && (
         <Field
           label="Describe the process, or the change"
-          hint={`This text, the draft and the names of the step types are sent to ${model}, and stored in a run in ${namespace}.`}
+          hint={`This text, the draft and the names of the step types are sent to ${model}, and stored in a run in the namespace ${namespace}.`}
         >
           <TextArea
             rows={proposal ? 2 : 4}

@@ -40,7 +40,7 @@ function TestRun({ text }: { text: string }) {
 export function Review({ current, proposal }: { current: string; proposal: Proposal }) {
   const { text, valid, findings, failure } = proposal;
   return (
-    <>
+    <div className="stack">
       {failure !== undefined && <ErrorState title="A correction failed" error={failure} />}
       <Notice
         role="status"
@@ -59,6 +59,6 @@ export function Review({ current, proposal }: { current: string; proposal: Propo
       </Notice>
       {text === current ? <p>The model changed nothing.</p> : <TextDiff from={current} to={text} />}
       {valid && <TestRun text={text} />}
-    </>
+    </div>
   );
 }

@@ -51,7 +51,7 @@ export function RelaySetup({ relay, onDeployed }: { relay: Relay; onDeployed: ()
         }
       >
         The designer reaches the model through this relay definition. Once it is deployed, everyone
-        who can start workflows in {namespace} can ask the model.
+        who can start workflows in this namespace can ask the model.
       </Notice>
       {deploy.error && <ErrorState error={deploy.error} />}
       <CodeBlock label="Relay definition" text={yaml} />
