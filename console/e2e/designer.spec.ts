@@ -24,6 +24,9 @@ async function fill(page: Page, values: Record<string, string>): Promise<void> {
   }
 }
 
+const editAsText = (scope: Page | Locator, label: string) =>
+  button(scope, `Edit ${label} as text`).click();
+
 /** The target may be out of view, so it is scrolled to while the mouse button is down. */
 async function drag(page: Page, source: Locator, target: Locator): Promise<void> {
   await source.hover();
@@ -64,14 +67,19 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await drag(page, palette(page, 'Try'), slot(page, 'in the workflow'));
     await fill(page, { Name: 'order' });
     await drag(page, palette(page, 'inventory.reserve'), slot(page, 'in order'));
+    await editAsText(page, 'Arguments');
     await fill(page, { Arguments: 'orderId: ${ .orderId }\nitems: []' });
     await section(page, 'Compensation').click();
     await fill(page, {
       'Compensating step': 'inventory.release',
+    });
+    await editAsText(page, 'Compensation arguments');
+    await fill(page, {
       'Compensation arguments': 'reservationId: ${ $output.reservationId }',
     });
 
     await drag(page, palette(page, 'shipping.book'), slot(page, 'after order'));
+    await editAsText(page, 'Arguments');
     await fill(page, { Arguments: '${ $workflow.input }' });
     await expect(problems(page)).toContainText('1 error');
     await expect(task(page, 'book')).toHaveAttribute('data-severity', 'error');
@@ -83,6 +91,7 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await expect(task(page, 'order/try/1/book')).toBeVisible();
 
     await drag(page, palette(page, 'payment.charge'), slot(page, 'after reserve'));
+    await editAsText(page, 'Arguments');
     await fill(page, {
       Arguments: [
         'orderId: ${ $workflow.input.orderId }',
@@ -105,6 +114,7 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await expect(field(page, 'Accept')).toHaveValue('run');
     await drag(page, task(page, 'choice').locator('[data-port="0"]'), task(page, 'book'));
     await drag(page, task(page, 'choice').locator('[data-port=""]'), task(page, 'review'));
+    await editAsText(page.getByRole('group', { name: 'Case review' }), 'When');
     await field(page.getByRole('group', { name: 'Case review' }), 'When').fill(
       '$workflow.input.total > 1000',
     );
@@ -118,9 +128,9 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     const result = page.getByRole('region', { name: 'Test result' });
     await button(page, 'Run test').click();
     await field(page, 'Input').fill('{"orderId": "o-1", "card": "c-1", "total": 40}');
-    await field(page, 'Output of inventory.reserve').fill('reservationId: r-1');
+    await field(page, 'Output of reserve').fill('reservationId: r-1');
     await expect(result).toContainText('reserve → charge → choice → book');
-    await field(page, 'Outcome of shipping.book').selectOption('Fails');
+    await field(page, 'Outcome of book').selectOption('Fails');
     await expect(result).toContainText('payment.refund → inventory.release');
     await expect(task(page, 'book')).toHaveAttribute('data-state', 'failed');
     await expect(task(page, 'reserve')).toHaveAttribute('data-state', 'compensated');
@@ -135,6 +145,7 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await expect(button(page, 'Passed recorded')).toBeVisible();
 
     await task(page, 'reserve').click();
+    await editAsText(page, 'Compensation arguments');
     await field(page, 'Compensation arguments').fill(
       'ids: ${ [$output.reservationId, .orderId] | join("+") }',
     );
@@ -258,7 +269,7 @@ test('a draft keeps its bytes through edits, two tabs, a reload and a failed dep
   await other.goto(page.url());
   await task(other, 'approval').click();
   await fill(other, { Timeout: 'P9D' });
-  await expect(field(page, 'Timeout')).toHaveValue('P9D');
+  await expect(field(page, 'Timeout')).toHaveValue('9 days');
   await other.close();
   await button(page, 'Undo').click();
 
@@ -308,7 +319,7 @@ test('a draft keeps its bytes through edits, two tabs, a reload and a failed dep
 test('a template of the cookbook is previewed and opened in the namespace', async ({ page }) => {
   const file = readFileSync(join(ROOT, 'examples/patterns/fan-out.yaml'), 'utf8');
   await page.goto('/n/shop/designer');
-  await menu(page, 'From a template');
+  await button(page, 'Start from a template').click();
   await field(page, 'Template').selectOption('fan-out');
   await expect(page.getByRole('group', { name: 'Preview' })).toContainText('name: fan-out,');
   await expectAccessible(page);
@@ -330,12 +341,16 @@ do:
 `,
   );
   await task(page, 'collect').click();
-  await fill(page, { 'Gather until quiet for': 'PT5S', 'Gather up to': '10' });
+  await fill(page, {
+    'Gather until quiet for': 'PT5S',
+    'Gather up to': '10',
+    'Field of the event': 'id',
+  });
   await expect(task(page, 'collect')).toContainText('gather edit');
   await task(page, 'mark').click();
-  await fill(page, { Attributes: 'stage: paid' });
+  await fill(page, { 'Value of stage': 'paid' });
   await task(page, 'approve').click();
-  await fill(page, { Groups: '[ finance ]' });
+  await fill(page, { 'Groups 1': 'finance' });
   await expect(task(page, 'approve')).toContainText('ask clerk, finance');
   await task(page, 'notify').click();
   await expect(task(page, 'notify')).toContainText('mail.office to a@example.com');
@@ -343,10 +358,42 @@ do:
   await page.getByLabel('Record what it is called with').check();
   expect(parse(await downloaded(page))).toMatchObject({
     do: [
-      { collect: { metadata: { pawl: { gather: { quiet: 'PT5S', count: 10 } } } } },
+      {
+        collect: {
+          listen: { to: { one: { correlate: { key: { from: '.data.id' } } } } },
+          metadata: { pawl: { gather: { quiet: 'PT5S', count: 10 } } },
+        },
+      },
       { mark: { with: { stage: 'paid' } } },
       { approve: { with: { users: ['clerk'], groups: ['finance'] } } },
       { notify: { metadata: { pawl: { record: ['arguments'] } } } },
     ],
   });
+});
+
+test('a picked field is escaped for a shell and for HTML, also beside an error', async ({
+  page,
+}) => {
+  const before = `document: { dsl: '1.0.3', namespace: shop, name: escape, version: '1.0.0' }
+do:
+  - greet: { run: { shell: { command: 'echo @' } } } # stays
+  - notify: { call: mail.office, with: { to: a@example.com, subject: Hi, html: '<p>@' } }
+  - broken: { if: amount > 500, wait: PT1S }
+`;
+  await page.goto('/n/shop/designer');
+  await importFile(page, before);
+  await expect(problems(page)).toContainText('1 error');
+  for (const [name, label] of Object.entries({ greet: 'Command', notify: 'HTML' })) {
+    await task(page, name).click();
+    await button(page, `Pick a field for ${label}`).click();
+    await expect(page.getByRole('dialog')).toContainText('the definition has an error');
+    await button(page, /^Started by/).click();
+  }
+  await task(page, 'broken').click();
+  await expect(field(page, 'Run only if')).toHaveValue('amount > 500');
+  expect(await downloaded(page)).toBe(
+    before
+      .replace("@'", "@${ $workflow.startedBy | @sh }'")
+      .replace("@'", "@${ $workflow.startedBy | @html }'"),
+  );
 });

@@ -2,6 +2,7 @@ import { useEffect, useMemo } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router-dom';
 import { useNamespace } from '../shell/session';
 import { Empty, ErrorState, Loading } from '../ui';
+import './controls/controls.css';
 import { sourceOf, useDeployed } from './deployed';
 import './designer.css';
 import { draftOf, emptyDefinition, listDrafts, readDraft, type Draft } from './drafts';

@@ -50,7 +50,7 @@ export function Palette({ groups, workersNote, onAdd }: PaletteProps) {
               onClick={() => onAdd(template)}
               onKeyDown={(event) => onKeyDown(event, template)}
             >
-              <KindIcon kind={template.kind} />
+              <KindIcon kind={template.kind} role={template.role} />
               <span className="truncate">{template.label}</span>
             </div>
           ))}
@@ -97,7 +97,7 @@ export function AddTaskDialog({ groups, slot, onAdd, onClose }: AddTaskDialogPro
             className="palette-item"
             onClick={() => onAdd(template)}
           >
-            <KindIcon kind={template.kind} />
+            <KindIcon kind={template.kind} role={template.role} />
             <span className="grow">
               <strong className="truncate">{template.label}</strong>
               <span className="muted truncate">{template.hint}</span>

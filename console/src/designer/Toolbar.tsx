@@ -44,6 +44,7 @@ export function Toolbar({
   const denial = useDenial('deploy', namespace);
   const hasErrors =
     source.error ?? (lint.isCurrent && lint.problems.some(({ severity }) => severity === 'error'));
+  const blankReason = snapshot.graph.tasks.size === 0 ? 'Add a task first.' : undefined;
   useTitle(`${name} · Designer`);
 
   const open = ({ id }: Draft) => {
@@ -102,13 +103,17 @@ export function Toolbar({
       />
       <Menu label="File" items={menu} />
       <DraftingButton editor={editor} namespace={namespace} />
-      <Button icon={isTesting ? 'stop' : 'play'} onClick={onToggleTest}>
+      <Button
+        icon={isTesting ? 'stop' : 'play'}
+        disabledReason={isTesting ? undefined : blankReason}
+        onClick={onToggleTest}
+      >
         {isTesting ? 'Stop test' : 'Run test'}
       </Button>
       <Button
         variant="primary"
         icon="upload"
-        disabledReason={denial ?? (hasErrors ? 'Fix the errors first.' : undefined)}
+        disabledReason={denial ?? (hasErrors ? 'Fix the errors first.' : blankReason)}
         onClick={() => setDialog('deploy')}
       >
         Deploy

@@ -9,19 +9,23 @@ import { useNamespace } from '../shell/session';
 import { Button, Notice, Tabs } from '../ui';
 import { DesignerContext, type Designer } from './context';
 import { useStepTypes } from './deployed';
-import { addTask, connect, moveTask, removeTask, type Action } from './edit/actions';
+import { addTask, connect, type Action } from './edit/actions';
+import { addApproval, moveWithExits, removeWithExits, slotAfter } from './edit/approval';
+import { withEscalation } from './edit/escalation';
 import { EditError } from './edit/source';
 import type { Editor } from './editor';
 import { Inspector } from './inspector/Inspector';
 import { AddTaskDialog, Palette } from './Palette';
 import { Problems } from './Problems';
-import { templateGroups, type Template } from './templates';
+import { APPROVAL, templateGroups, type Template } from './templates';
+import { afterRename } from './testing/setup';
 import { TestOutcome } from './testing/TestOutcome';
 import { TestPanel } from './testing/TestPanel';
 import { useTestRun } from './testing/useTestRun';
 import { Toolbar } from './Toolbar';
 import type { OpenDraft } from './useDraft';
 import { useLint } from './useLint';
+import { Welcome } from './Welcome';
 
 const TABS = [
   { id: 'inspector', label: 'Inspector' },
@@ -54,7 +58,8 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
   const namespace = /^[a-z\d][a-z\d-]{0,62}$/i.test(named) ? named : pageNamespace;
   const [tab, setTab] = useState<(typeof TABS)[number]['id']>('inspector');
   const [isTesting, setTesting] = useState(false);
-  const [isTextExpanded, setTextExpanded] = useState(false);
+  const [textSize, setTextSize] = useState<'hidden' | 'normal' | 'expanded'>('normal');
+  const isTextExpanded = textSize === 'expanded';
   const [adding, setAdding] = useState<Slot>();
   const [declined, setDeclined] = useState<{ message: string; text: string }>();
   const { stepTypes, error: workersError } = useStepTypes(namespace);
@@ -68,9 +73,17 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     [vocabulary, schema, stepTypes],
   );
 
+  const apply = (action: Action) => {
+    editor.apply(withEscalation(task, action));
+    const setup = action.changes.reduce(
+      (old, change) => afterRename(good.value, old, change),
+      draft.setup,
+    );
+    if (setup !== draft.setup) save({ setup });
+  };
   const attempt = (action: () => Action) => {
     try {
-      editor.apply(action());
+      apply(action());
       setDeclined(undefined);
       setTab('inspector');
     } catch (error) {
@@ -83,12 +96,12 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     graph,
     setup: draft.setup,
     stepTypes,
-    apply: editor.apply,
+    apply,
     attempt,
   };
   const groups = useMemo(() => templateGroups(namespace, stepTypes), [namespace, stepTypes]);
-  const add = ({ name, body }: Template, slot: Slot) =>
-    attempt(() => addTask(graph, slot, name, body));
+  const add = ({ id, name, body }: Template, slot: Slot) =>
+    attempt(() => (id === APPROVAL.id ? addApproval : addTask)(graph, slot, name, body));
   const editing: Editing = {
     onAdd: setAdding,
     onDrop(id, slot) {
@@ -97,8 +110,8 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
         .find((each) => each.id === id);
       if (template) add(template, slot);
     },
-    onMove: (moved, slot) => attempt(() => moveTask(moved, slot)),
-    onRemove: (removed) => attempt(() => removeTask(removed)),
+    onMove: (moved, slot) => attempt(() => moveWithExits(good.value, moved, slot)),
+    onRemove: (removed) => attempt(() => removeWithExits(good.value, removed)),
     onConnect: (from, caseIndex, to) => attempt(() => connect(from, caseIndex, to)),
   };
   const overlay = useMemo(() => ({ ...run.overlay, marks: lint.marks }), [run.overlay, lint.marks]);
@@ -106,7 +119,10 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     (parent: HTMLElement | null) => parent?.append(editor.view.dom),
     [editor],
   );
-  const showError = () => editor.goTo(source.error?.offset ?? 0);
+  const showError = () => {
+    if (textSize === 'hidden') setTextSize('normal');
+    editor.goTo(source.error?.offset ?? 0);
+  };
   const showTab = (next: typeof tab) => {
     setTab(next);
     if (next === 'test') setTesting(true);
@@ -114,7 +130,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
 
   return (
     <DesignerContext value={designer}>
-      <div className={isTextExpanded ? 'designer text-expanded' : 'designer'}>
+      <div className={`designer text-${textSize}`}>
         <Toolbar
           editor={editor}
           snapshot={snapshot}
@@ -124,7 +140,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
           isTesting={isTesting}
           onToggleTest={() => {
             setTesting(!isTesting);
-            if (!isTesting) setTextExpanded(false);
+            if (!isTesting && isTextExpanded) setTextSize('normal');
             setTab(isTesting ? 'inspector' : 'test');
           }}
         />
@@ -134,9 +150,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
           onAdd={(template) =>
             add(
               template,
-              task
-                ? { list: task.list, index: task.index + 1 }
-                : { list: graph.root, index: graph.root.tasks.length },
+              task ? slotAfter(task) : { list: graph.root, index: graph.root.tasks.length },
             )
           }
         />
@@ -185,6 +199,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
               </Notice>
             )}
           </div>
+          {graph.tasks.size === 0 && !source.error && <Welcome namespace={draft.namespace} />}
           {isTesting && <TestOutcome run={run} />}
           <Problems lint={lint} onShow={editor.goTo} />
         </div>
@@ -206,8 +221,15 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
             <Button
               variant="ghost"
               small
+              onClick={() => setTextSize(textSize === 'hidden' ? 'normal' : 'hidden')}
+            >
+              {textSize === 'hidden' ? 'Show the YAML' : 'Hide the YAML'}
+            </Button>
+            <Button
+              variant="ghost"
+              small
               icon={isTextExpanded ? 'down' : 'up'}
-              onClick={() => setTextExpanded(!isTextExpanded)}
+              onClick={() => setTextSize(isTextExpanded ? 'normal' : 'expanded')}
             >
               {isTextExpanded ? 'Show the inspector' : 'Expand'}
             </Button>

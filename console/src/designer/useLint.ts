@@ -2,12 +2,13 @@ import { setDiagnostics } from '@codemirror/lint';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo } from 'react';
 import { api } from '../api/client';
-import { buildGraph } from '../diagram/graph';
+import { buildGraph, valueAt } from '../diagram/graph';
 import type { Mark } from '../diagram/overlay';
 import { capitalize } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
+import { isEqual } from './edit/changes';
 import { taskAt, tokenAt, type Range } from './edit/positions';
-import type { Source } from './edit/source';
+import { nodeAt, type Source } from './edit/source';
 import type { Editor } from './editor';
 
 export const TYPING_PAUSE_MS = 250;
@@ -39,7 +40,9 @@ async function lint(source: Source, signal: AbortSignal) {
       task: taskAt(source, graph, range.from)?.pointer,
     };
   });
-  return { text, problems };
+  // A new process has no task yet, which the canvas explains.
+  const blank = isEqual(valueAt(source.value, ['do']), []) ? nodeAt(source, ['do']) : undefined;
+  return { text, problems: problems.filter(({ from }) => from !== blank?.range[0]) };
 }
 
 /** Runs pawl's linter after each pause in typing, and marks its findings in the text. */

@@ -57,7 +57,7 @@ export function StringControl({ field, label, required, error, value, onChange }
 }
 
 /** Returns an RFC 3339 time in the browser's zone, as `datetime-local` expects it. */
-function localTimeOf(value: unknown): string {
+export function localTimeOf(value: unknown): string {
   const time = new Date(String(value));
   if (Number.isNaN(time.getTime())) return '';
   return new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);

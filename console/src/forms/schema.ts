@@ -20,6 +20,8 @@ export interface FormField {
   minimum?: number;
   maximum?: number;
   isMultiline: boolean;
+  /** Also true for a list that is entered as JSON. */
+  isList: boolean;
 }
 
 /** References can make a short schema describe a huge form. The remainder is entered as JSON. */
@@ -65,6 +67,7 @@ export function formOf(root: unknown): FormField {
       minimum: asNumber(schema.minimum),
       maximum: asNumber(schema.maximum),
       isMultiline: (asNumber(schema.maxLength) ?? 0) > LINE_LENGTH_MAX,
+      isList: schema.type === 'array',
     };
     const isPastLimit = ++count > FIELDS_MAX;
     if (field.kind !== 'list' && field.kind !== 'object') return field;

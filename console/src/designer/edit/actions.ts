@@ -54,7 +54,13 @@ function directivesTo({ list, name }: Task): Directive[] {
 const redirect = (directives: Directive[], value: string) =>
   directives.map(({ path }): Change => ({ op: 'set', path, value }));
 
-function uniqueName(base: string, taken: Iterable<{ name: string }>): string {
+export const redirectJumps = (from: Task, to: string) => redirect(directivesTo(from), to);
+
+export const setValue = (path: Path, value: unknown): Action => ({
+  changes: [{ op: 'set', path, value }],
+});
+
+export function uniqueName(base: string, taken: Iterable<{ name: string }>): string {
   const names = new Set([...DIRECTIVES, ...[...taken].map(({ name }) => name)]);
   let name = base;
   for (let number = 2; names.has(name); number++) name = `${base}${number}`;
@@ -209,12 +215,16 @@ export function connect(from: Task, caseIndex: number | undefined, to: Task | 'e
   return { changes: [{ op: 'set', path, value: target }], select: from.pointer };
 }
 
-/** Puts a task into a new `try` with a retry policy, which takes over its place in the flow. */
 export function addRetries(graph: Graph, task: Task): Action {
-  const { list, index, body } = task;
   const name = uniqueName(`${task.name}WithRetries`, graph.tasks.values());
   // `if` also skips the task's `then`, so the two move together.
-  const moved = 'then' in body ? ['if', 'then'].filter((key) => key in body) : [];
+  return wrapInTry(task, name, { retry: DEFAULT_RETRY }, 'then' in task.body ? ['if', 'then'] : []);
+}
+
+/** Puts a task into a new `try`, which takes over its place in the flow and its members `keys`. */
+export function wrapInTry(task: Task, name: string, handler: Members, keys: string[]): Action {
+  const { list, index, body } = task;
+  const moved = keys.filter((key) => key in body);
   const outer = Object.fromEntries(
     moved.map((key) => [key, key === 'then' && body.then === task.name ? name : body[key]]),
   );
@@ -227,7 +237,7 @@ export function addRetries(graph: Graph, task: Task): Action {
         op: 'insert',
         path: list.path,
         index,
-        value: { [name]: { try: [], catch: { retry: DEFAULT_RETRY }, ...outer } },
+        value: { [name]: { try: [], catch: handler, ...outer } },
       },
       { op: 'move', path: [...list.path, index + 1], to: inner, index: 0 },
     ],

@@ -217,3 +217,11 @@ test("the linter's positions count code points", () => {
   expect(source.text.slice(from, to)).toBe('cal');
   expect(taskAt(source, buildGraph(source.value), from)?.name).toBe('😀😀');
 });
+
+test.each(['to: [ a,  old ] # c\n', 'to:\n  # b\n  - a\n  - old # c\n'])(
+  'an item of %j is replaced in place',
+  (text) => {
+    const edited = applyChanges(parseSource(text), [{ op: 'set', path: ['to', 1], value: 'x, y' }]);
+    expect(edited.text).toBe(text.replace('old', "'x, y'"));
+  },
+);

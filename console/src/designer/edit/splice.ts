@@ -175,11 +175,15 @@ function isEmptyInBlock(tree: Tree, path: Path): boolean {
 
 // The operations.
 
-/** Sets a member of a map, and creates the maps around it that are missing. */
+/** Replaces an item of a list, or sets a member of a map and creates the missing maps around it. */
 export function setValue(tree: Tree, path: Path, fragment: Fragment, style: Style): string {
   const { text } = tree;
   const [parentPath, key] = [path.slice(0, -1), path.at(-1)];
   const parent = nodeAt(tree, parentPath);
+  if (typeof key === 'number' && isSeq(parent)) {
+    const { from, to } = flowSpans(text, parent)[key] ?? unsupported();
+    return replace(text, from, to, flowText(fragment, style));
+  }
   if (typeof key !== 'string') unsupported();
   if (!isMap(parent) || isEmptyInBlock(tree, parentPath)) {
     const { head, lines } = blockOf(fragment, style);

@@ -1,12 +1,21 @@
-import { useState } from 'react';
+import { useLayoutEffect, useRef, useState } from 'react';
 import { describeList } from '../../diagram/describe';
-import { contains, valueAt, type Task } from '../../diagram/graph';
+import { contains, stringAt, valueAt, type Task } from '../../diagram/graph';
 import { roleOf } from '../../diagram/describe';
 import { KindIcon } from '../../diagram/KindIcon';
-import { capitalize } from '../../lib/format';
 import { Button, Field, Select } from '../../ui';
 import { useDesigner } from '../context';
-import { moveTask, removeTask, renameTask } from '../edit/actions';
+import { ListField } from '../controls/collections';
+import { ConditionField } from '../controls/ConditionField';
+import { SchemaField } from '../controls/SchemaField';
+import { definitionName } from '../data/literals';
+import { keptKey } from '../data/results';
+import { renameTask, setValue, type Action } from '../edit/actions';
+import { exitsOf, extentOf, moveWithExits, removeWithExits } from '../edit/approval';
+import { escalationOf } from '../edit/escalation';
+import { EditError } from '../edit/source';
+import { labelOf } from '../templates';
+import { START_FORM } from '../testing/setup';
 import { FlagField, FormContext, Section, TextField, ValueField } from './fields';
 import { HumanForm } from './HumanForm';
 import { KIND_FORMS } from './kinds';
@@ -24,6 +33,17 @@ function RecordField({ label, base }: { label: string; base: Task['path'] }) {
   );
 }
 
+/** A text that is not a valid name is turned into one, and becomes the title if there is none. */
+function renameDefinition(document: unknown, text: string): Action {
+  const name = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i.test(text) ? text : definitionName(text);
+  if (name === '') throw new EditError('Enter a name with letters from A to Z or digits.');
+  const { changes } = setValue(['document', 'name'], name);
+  const path = ['document', 'title'];
+  if (name !== text && valueAt(document, path) === undefined)
+    changes.push({ op: 'set', path, value: text });
+  return { changes };
+}
+
 function WorkflowForm() {
   const { value } = useDesigner().source;
   const has = (key: string) => valueAt(value, [key]) !== undefined;
@@ -34,12 +54,17 @@ function WorkflowForm() {
         <h2 className="grow">Workflow</h2>
         <span className="muted small">Select a task to edit it</span>
       </div>
-      <ValueField label="Name" base={base} path={['name']} isRequired />
+      <TextField
+        label="Name"
+        value={stringAt(value, [...base, 'name']) ?? ''}
+        toAction={(text) => renameDefinition(value, text.trim())}
+      />
       <div className="field-pair">
         <ValueField label="Namespace" base={base} path={['namespace']} isRequired />
         <ValueField label="Version" base={base} path={['version']} isRequired />
       </div>
       <ValueField label="Title" base={base} path={['title']} />
+      <SchemaField label="Start form" base={[]} path={START_FORM} isForm />
       <TimeoutField base={[]} />
       <FlagField
         label="Compensate all steps if the run fails"
@@ -48,14 +73,15 @@ function WorkflowForm() {
         on="compensate"
       />
       <RecordField label="Record what each step is called with" base={base} />
-      <Section title="Input and output" isUsed={has('input') || has('output')}>
-        <ValueField
-          label="Input schema"
+      <Section title="Secrets" isUsed={false}>
+        <ListField
+          label="Secret names"
           base={[]}
-          path={['input', 'schema', 'document']}
-          type="yaml"
-          placeholder={'type: object\nrequired: [orderId]'}
+          path={['use', 'secrets']}
+          hint="HTTP tasks can pick these. Only the connector has their values."
         />
+      </Section>
+      <Section title="Output and search" isUsed={has('output')}>
         <ValueField
           label="Transform the output"
           base={[]}
@@ -85,7 +111,7 @@ function WorkflowForm() {
           base={[]}
           path={['schedule', 'every']}
           type="duration"
-          placeholder="PT15M"
+          placeholder="15 minutes"
         />
       </Section>
     </>
@@ -94,7 +120,7 @@ function WorkflowForm() {
 
 /** Moves a task without dragging. It needs a button because arrow keys change a closed select. */
 function MoveField({ task }: { task: Task }) {
-  const { graph, attempt } = useDesigner();
+  const { source, graph, attempt } = useDesigner();
   const [chosen, choose] = useState('');
   const lists = graph.lists.filter((list) => list !== task.list && !contains(task, list));
   const list = lists.find(({ pointer }) => pointer === chosen) ?? lists[0];
@@ -109,7 +135,11 @@ function MoveField({ task }: { task: Task }) {
             </option>
           ))}
         </Select>
-        <Button onClick={() => attempt(() => moveTask(task, { list, index: list.tasks.length }))}>
+        <Button
+          onClick={() =>
+            attempt(() => moveWithExits(source.value, task, { list, index: list.tasks.length }))
+          }
+        >
           Move
         </Button>
       </div>
@@ -118,9 +148,11 @@ function MoveField({ task }: { task: Task }) {
 }
 
 function TaskForm({ task }: { task: Task }) {
-  const { attempt } = useDesigner();
-  const { kind, list, index, path: base, body } = task;
+  const { source, attempt } = useDesigner();
+  const { kind, path: base, body } = task;
+  const [{ list, index }, last] = extentOf(task);
   const isHuman = roleOf(task) === 'human';
+  const isApproval = exitsOf(task) !== undefined;
   const KindForm = isHuman ? HumanForm : KIND_FORMS[kind];
   const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
@@ -129,14 +161,13 @@ function TaskForm({ task }: { task: Task }) {
     'pawl',
     flag,
   ]);
-  const moveTo = (to: number) => attempt(() => moveTask(task, { list, index: to }));
+  const moveTo = (to: number) =>
+    attempt(() => moveWithExits(source.value, task, { list, index: to }));
   return (
     <>
       <div className="form-head">
         <KindIcon kind={kind} role={roleOf(task)} />
-        <h2 className="grow">
-          {isHuman ? 'Human task' : kind === 'do' ? 'Group' : capitalize(kind)}
-        </h2>
+        <h2 className="grow">{isHuman && isApproval ? 'Approval' : labelOf(task)}</h2>
         <Button
           variant="ghost"
           icon="up"
@@ -149,15 +180,15 @@ function TaskForm({ task }: { task: Task }) {
           icon="down"
           aria-label="Move down"
           disabledReason={
-            index === list.tasks.length - 1 ? 'This is the last task of its list.' : undefined
+            last.index === list.tasks.length - 1 ? 'This is the last task of its list.' : undefined
           }
-          onClick={() => moveTo(index + 2)}
+          onClick={() => moveTo(last.index + 2)}
         />
         <Button
           variant="ghost"
           icon="trash"
           aria-label="Delete the task"
-          onClick={() => attempt(() => removeTask(task))}
+          onClick={() => attempt(() => removeWithExits(source.value, task))}
         />
       </div>
       <TextField
@@ -166,26 +197,36 @@ function TaskForm({ task }: { task: Task }) {
         toAction={(name) => renameTask(task, name.trim())}
       />
       <KindForm task={task} />
-      {(isStep || kind === 'listen' || task.lists.length > 0 || has('timeout')) && (
+      {!isHuman && (isStep || kind === 'listen' || task.lists.length > 0 || has('timeout')) && (
         <TimeoutField base={base} />
       )}
-      {isStep && <RetrySection task={task} />}
+      {isStep && !isApproval && !escalationOf(list.owner) && <RetrySection task={task} />}
       {isStep && <CompensationSection task={task} />}
       <Section title="Flow" isUsed={has('if', 'then')}>
-        <ValueField
-          label="Run only if"
-          base={base}
-          path={['if']}
-          type="expression"
-          place="start"
-          placeholder="Always"
-        />
-        {kind !== 'raise' && (
+        {/* A skipped approval would leave through Rejected, so a switch has to go around both. */}
+        {(!isApproval || has('if')) && (
+          <ConditionField
+            label="Run only if"
+            task={task}
+            base={base}
+            path={['if']}
+            place="start"
+            placeholder="Always"
+          />
+        )}
+        {kind !== 'raise' && (!isApproval || has('then')) && (
           <ThenField label="Next" task={task} base={base} absent="The task below" />
         )}
         <MoveField task={task} />
       </Section>
-      <Section title="Data" isUsed={has('input', 'output', 'export')}>
+      <Section
+        title="Data"
+        isUsed={
+          has('input') ||
+          valueAt(body, ['output', 'as']) !== undefined ||
+          (has('export') && !keptKey(task))
+        }
+      >
         <ValueField
           label="Transform the input"
           base={base}
@@ -247,6 +288,8 @@ export function Inspector({ task, onShowError }: InspectorProps) {
   const [previewed, preview] = useState<string>();
   // The key leaves out the name, so that renaming a task keeps the focus in its form.
   const key = task && `${task.list.pointer}/${task.index}`;
+  const form = useRef<HTMLFieldSetElement>(null);
+  useLayoutEffect(() => void form.current?.parentElement?.scrollTo(0, 0), [task?.name]);
   return (
     <FormContext value={{ task, previewed, preview }}>
       {onShowError && (
@@ -256,7 +299,12 @@ export function Inspector({ task, onShowError }: InspectorProps) {
           </Button>
         </div>
       )}
-      <fieldset className="designer-form" aria-label="Inspector" disabled={Boolean(onShowError)}>
+      <fieldset
+        ref={form}
+        className="designer-form"
+        aria-label="Inspector"
+        disabled={Boolean(onShowError)}
+      >
         {task ? <TaskForm key={key} task={task} /> : <WorkflowForm />}
       </fieldset>
     </FormContext>

@@ -4,6 +4,7 @@ import {
   useContext,
   useEffect,
   useId,
+  useRef,
   useState,
   type KeyboardEvent,
   type ReactNode,
@@ -11,7 +12,12 @@ import {
 import { valueAt, type Path, type Task } from '../../diagram/graph';
 import { Checkbox, Field, Input, Select, TextArea } from '../../ui';
 import { useDesigner } from '../context';
-import { clearValue, type Action } from '../edit/actions';
+import { Chips } from '../controls/Chips';
+import { FieldPicker, type Picking } from '../controls/FieldPicker';
+import type { DataField } from '../data/available';
+import { isPath } from '../data/conditions';
+import { durationText, literalText, parseDuration, parseLiteral } from '../data/literals';
+import { clearValue, setValue, type Action } from '../edit/actions';
 import type { Change } from '../edit/changes';
 import { renderFlow } from '../edit/render';
 import { EditError, parseSource } from '../edit/source';
@@ -29,6 +35,37 @@ export const FormContext = createContext<{
   preview: () => undefined,
 });
 
+interface TextPicking extends Picking {
+  /** Returns the jq for a field that follows the text `before`. The default is its path. */
+  toExpression?: (field: DataField, before: string) => string;
+  /** The text is jq, so a field needs no `${ }`. */
+  isExpression?: boolean;
+  /** A field replaces the text, instead of being inserted at the cursor. */
+  replaces?: boolean;
+}
+
+/** For a value that must be a string: a field keeps its type if it is the whole text. */
+export const AS_TEXT = {
+  toExpression: ({ path, type }: DataField, before: string) =>
+    before === '' && type !== 'string' ? `${path} | tostring` : path,
+};
+
+export function withField(field: DataField, action: Action): Action {
+  return { ...action, changes: [...field.changes, ...action.changes] };
+}
+
+/** A text as its parts before, in and after the selection. */
+type Selection = [string, string, string];
+
+function insertField(field: DataField, selection: Selection, picking: TextPicking): string {
+  const { toExpression, isExpression, replaces } = picking;
+  const old = selection.join('');
+  const isOneField = isPath(isExpression ? old : (/^\$\{ (.*) \}$/.exec(old)?.[1] ?? ''));
+  const [before, , after] = replaces || isOneField ? ['', '', ''] : selection;
+  if (isExpression || /\$\{[^}]*$/.test(before)) return before + field.path + after;
+  return `${before}\${ ${toExpression?.(field, before) ?? field.path} }${after}`;
+}
+
 interface TextFieldProps {
   label: string;
   value: string;
@@ -39,6 +76,8 @@ interface TextFieldProps {
   suggestions?: readonly string[];
   isCode?: boolean;
   isMultiline?: boolean;
+  inputType?: 'datetime-local';
+  picking?: TextPicking;
   preview?: { place: Place; toProgram: (text: string) => string | undefined };
 }
 
@@ -49,6 +88,7 @@ export function TextField({
   toAction,
   suggestions,
   preview,
+  picking,
   ...props
 }: TextFieldProps) {
   const { apply } = useDesigner();
@@ -58,15 +98,24 @@ export function TextField({
   const pending = edit?.base === value && edit.text !== value ? edit : undefined;
   const text = pending?.text ?? value;
   const isMultiline = props.isMultiline ?? value.includes('\n');
-  const commit = () => {
-    if (!pending) return;
+  const selection = useRef<Selection>(undefined);
+  const write = (next: string, field?: DataField) => {
     try {
-      apply(toAction(text));
+      apply(field ? withField(field, toAction(next)) : toAction(next));
       setEdit(undefined);
     } catch (error) {
       if (!(error instanceof EditError)) throw error;
-      setEdit({ ...pending, error: error.message });
+      setEdit({ base: value, text: next, error: error.message });
     }
+  };
+  const commit = () => pending && write(text);
+  const pick = (field: DataField, how: TextPicking) => {
+    // Leaving the control has trimmed its text, but a space before the field has to stay.
+    const left = selection.current;
+    write(
+      insertField(field, left?.join('').trim() === text.trim() ? left : [text, '', ''], how),
+      field,
+    );
   };
   // Closing or reloading the page does not blur the field.
   useEffect(() => {
@@ -81,7 +130,11 @@ export function TextField({
     onChange: ({ target }: { target: { value: string } }) =>
       setEdit({ base: value, text: target.value }),
     onFocus: () => preview && form.preview(id),
-    onBlur: commit,
+    onBlur({ target }: { target: HTMLInputElement | HTMLTextAreaElement }) {
+      const [from, to] = [target.selectionStart ?? 0, target.selectionEnd ?? 0];
+      selection.current = [text.slice(0, from), text.slice(from, to), text.slice(to)];
+      commit();
+    },
     onKeyDown({ key, ctrlKey, metaKey }: KeyboardEvent) {
       if (key === 'Escape') setEdit(undefined);
       if (key === 'Enter' && (!isMultiline || ctrlKey || metaKey)) commit();
@@ -91,15 +144,29 @@ export function TextField({
     form.previewed === id && text.trim() !== '' ? preview?.toProgram(text) : undefined;
   return (
     <Field label={label} hint={props.hint} error={pending?.error}>
-      {isMultiline ? (
-        <TextArea
-          {...control}
-          wrap="off"
-          rows={Math.min(14, Math.max(2, text.split('\n').length))}
-        />
-      ) : (
-        <Input {...control} list={suggestions && id} />
-      )}
+      <div className={picking && form.task ? 'with-picker' : 'field'}>
+        {isMultiline ? (
+          <TextArea
+            {...control}
+            wrap={props.isCode ? 'off' : 'soft'}
+            rows={Math.min(14, Math.max(props.isCode ? 2 : 4, text.split('\n').length))}
+          />
+        ) : (
+          <Input {...control} type={props.inputType} list={suggestions && id} />
+        )}
+        {picking && !isMultiline && <Chips text={text} />}
+        {picking && form.task && (
+          <FieldPicker
+            task={form.task}
+            picking={picking}
+            small
+            variant="ghost"
+            icon="search"
+            aria-label={`Pick a field for ${label}`}
+            onPick={(field) => pick(field, picking)}
+          />
+        )}
+      </div>
       {suggestions && (
         <datalist id={id}>
           {suggestions.map((suggestion) => (
@@ -121,9 +188,12 @@ export interface ValueFieldProps extends Pick<
   /** The member is `path` below `base`. Clearing it also removes the maps that it empties there. */
   base: Path;
   path: Path;
-  type?: 'text' | 'expression' | 'duration' | 'number' | 'yaml';
-  /** Enables the preview. */
+  type?: 'text' | 'prose' | 'url' | 'literal' | 'expression' | 'duration' | 'number' | 'yaml';
+  /** Enables the preview and the field picker. */
   place?: Place;
+  picking?: Omit<TextPicking, 'place'>;
+  /** Clearing the field sets an empty string. */
+  keepsEmpty?: boolean;
   isRequired?: boolean;
 }
 
@@ -134,10 +204,12 @@ function parseField(
 ): Omit<Change & { op: 'set' }, 'op' | 'path'> {
   if (type === 'number' && /^\s*\d{1,15}(\.\d+)?\s*$/.test(text)) return { value: Number(text) };
   if (type === 'number' && !text.includes('${')) throw new EditError('Enter a number.');
+  if (type === 'literal' && !text.includes('\n')) return { value: parseLiteral(text.trim()) };
   const isYaml =
     type === 'yaml'
       ? !text.trim().startsWith('${')
       : /^\s*[[{]/.test(text) && (type === 'duration' || typeof old === 'object');
+  if (!isYaml && type === 'duration') return { value: parseDuration(text.trim()) };
   if (!isYaml) return { value: text.includes('\n') ? text : text.trim() };
   const { value, error } = parseSource(text);
   if (error && type === 'expression') return { value: text.trim() };
@@ -151,6 +223,8 @@ export function ValueField({
   type = 'text',
   place,
   isRequired,
+  keepsEmpty,
+  picking,
   ...props
 }: ValueFieldProps) {
   const { source } = useDesigner();
@@ -158,12 +232,14 @@ export function ValueField({
   const old = valueAt(source.value, full);
   const isPlain = typeof old === 'string' && (type !== 'yaml' || old.trim().startsWith('${'));
   let value = '';
-  if (isPlain) value = old;
+  if (type === 'literal' && old !== undefined) value = literalText(old);
+  else if (isPlain) value = type === 'duration' ? durationText(old) : old;
   else if (old !== undefined)
     value = type === 'yaml' ? valueText(source, full, old) : renderFlow(old);
   const toAction = (text: string): Action => {
     if (text.trim() !== '')
       return { changes: [{ op: 'set', path: full, ...parseField(text, type, old) }] };
+    if (keepsEmpty) return setValue(full, '');
     if (isRequired) throw new EditError('Enter a value.');
     return { changes: clearValue(source.value, full, base.length) };
   };
@@ -176,13 +252,20 @@ export function ValueField({
       return undefined;
     }
   };
+  // Only a URL replaces `{name}`.
+  const braces =
+    place &&
+    ['text', 'prose', 'literal'].includes(type) &&
+    /\{\w+\}/.exec(value.replace(/\$\{[^}]*\}/g, ''));
   return (
     <TextField
       {...props}
+      hint={braces ? `${braces[0]} stays as it is. To insert data, pick a field.` : props.hint}
+      picking={place && { place, isExpression: type === 'expression', ...picking }}
       value={value}
       toAction={toAction}
       isCode={type === 'expression' || type === 'yaml'}
-      isMultiline={type === 'yaml' || undefined}
+      isMultiline={type === 'yaml' || type === 'prose' || undefined}
       preview={place && { place, toProgram }}
     />
   );

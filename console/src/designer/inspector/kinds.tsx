@@ -1,13 +1,21 @@
 // The fields that are specific to each kind of task.
 import type { ComponentType } from 'react';
-import { stringAt, valueAt, type Kind, type Task } from '../../diagram/graph';
-import { isObject } from '../../lib/json';
+import { stringAt, valueAt, type Kind, type Path, type Task } from '../../diagram/graph';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
-import { addCase, clearValue, renameCase } from '../edit/actions';
+import { Builder } from '../controls/Builder';
+import { ListField, MapField } from '../controls/collections';
+import { ConditionField } from '../controls/ConditionField';
+import { SchemaField } from '../controls/SchemaField';
+import { childPath } from '../data/literals';
+import { resourceOf } from '../data/resources';
+import { addCase, clearValue, renameCase, setValue, type Action } from '../edit/actions';
 import { STANDARD_ERRORS } from '../templates';
 import { ChoiceField, FlagField, TextField, ValueField } from './fields';
+import { HttpForm } from './HttpForm';
 import { RetryFields, ThenField } from './policies';
+import { RESOURCE_FORMS } from './resources';
+import { WaitForm } from './WaitForm';
 
 interface FormProps {
   task: Task;
@@ -23,26 +31,48 @@ const ERROR_TYPES = [
   'authentication',
   'authorization',
 ].map((word) => STANDARD_ERRORS + word);
-const HTTP_METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head'];
 
-function CallForm({ task: { path: base, body } }: FormProps) {
+const RESULT = ['output', 'schema', 'document'];
+const RESULT_HINT = 'Later tasks can pick these. The task fails if the data does not match them.';
+
+function ResultFields({ task }: FormProps) {
+  return (
+    <SchemaField label="Fields of the result" base={task.path} path={RESULT} hint={RESULT_HINT} />
+  );
+}
+
+function Arguments({ task }: FormProps) {
+  const resource = resourceOf(task.body);
+  const member = { label: 'Arguments', base: task.path, path: ['with'], place: 'task' } as const;
+  if (task.body.call === 'http') return <HttpForm task={task} />;
+  if (task.body.call === 'pawl.attributes')
+    return <MapField {...member} label="Attributes" isRequired hint="null removes an attribute." />;
+  if (!resource)
+    return <MapField {...member} hint="Without arguments, the step gets the current data." />;
+  const Form = RESOURCE_FORMS[resource];
+  return (
+    <Builder text={member} canShow>
+      <div className="stack builder-nested">
+        <Form task={task} />
+      </div>
+    </Builder>
+  );
+}
+
+function CallForm({ task }: FormProps) {
+  const { path: base, body } = task;
   const { stepTypes, source } = useDesigner();
   const functions = Object.keys(valueAt(source.value, ['use', 'functions']) ?? {});
   const known = [...new Set([...stepTypes, ...functions])];
   const type = stringAt(body, ['call']) ?? '';
-  const isAttributes = type === 'pawl.attributes';
-  const endpoint = isObject(valueAt(body, ['with', 'endpoint']))
-    ? ['with', 'endpoint', 'uri']
-    : ['with', 'endpoint'];
+  const isBuiltIn = type.startsWith('pawl.');
   if (type === 'pawl.reply')
     return (
-      <ValueField
+      <MapField
         label="Reply"
         base={base}
         path={['with']}
-        type="yaml"
         place="task"
-        placeholder={'# Default: the input\naccepted: true'}
         hint="Answers the signal that this branch consumed last, if its sender waits for a reply."
       />
     );
@@ -54,54 +84,16 @@ function CallForm({ task: { path: base, body } }: FormProps) {
         path={['call']}
         isRequired
         suggestions={known}
-        hint={
-          !known.includes(type) &&
-          !type.startsWith('pawl.') &&
-          'No connected worker serves this type.'
-        }
+        hint={!known.includes(type) && !isBuiltIn && 'No connected worker serves this type.'}
       />
-      {type === 'http' ? (
-        <>
-          <ValueField
-            label="Method"
-            base={base}
-            path={['with', 'method']}
-            isRequired
-            suggestions={HTTP_METHODS}
-          />
-          <ValueField label="URL" base={base} path={endpoint} isRequired place="task" />
-          <ValueField label="Query" base={base} path={['with', 'query']} type="yaml" place="task" />
-          <ValueField
-            label="Headers"
-            base={base}
-            path={['with', 'headers']}
-            type="yaml"
-            place="task"
-          />
-          <ValueField label="Body" base={base} path={['with', 'body']} type="yaml" place="task" />
-        </>
-      ) : (
-        <ValueField
-          label={isAttributes ? 'Attributes' : 'Arguments'}
-          base={base}
-          path={['with']}
-          type="yaml"
-          place="task"
-          isRequired={isAttributes}
-          placeholder={
-            isAttributes
-              ? 'stage: paid\noverdue: null # removes it'
-              : type.startsWith('mail.')
-                ? 'to: ada@example.com\nsubject: Order ${ .order }\ntext: It has shipped.'
-                : '# Default: the input\namount: ${ .total }'
-          }
-        />
-      )}
+      <Arguments task={task} />
+      {!isBuiltIn && !resourceOf(body) && <ResultFields task={task} />}
     </>
   );
 }
 
-function RunForm({ task: { path, body } }: FormProps) {
+function RunForm({ task }: FormProps) {
+  const { path, body } = task;
   const run = [...path, 'run'];
   const [shell, child] = [
     [...run, 'shell'],
@@ -113,14 +105,19 @@ function RunForm({ task: { path, body } }: FormProps) {
   if (valueAt(body, ['run', 'shell']) !== undefined) {
     return (
       <>
-        <ValueField label="Command" base={shell} path={['command']} isRequired place="task" />
         <ValueField
+          label="Command"
+          base={shell}
+          path={['command']}
+          picking={{ toExpression: (field) => `${field.path} | @sh` }}
+          isRequired
+          place="task"
+        />
+        <ListField
           label="Arguments"
           base={shell}
           path={['arguments']}
-          type="yaml"
           place="task"
-          placeholder="- ${ .file }"
           hint="Pass data here, not in the command."
         />
         {wait}
@@ -145,7 +142,8 @@ function RunForm({ task: { path, body } }: FormProps) {
           suggestions={['latest']}
         />
       </div>
-      <ValueField label="Input" base={child} path={['input']} type="yaml" place="task" />
+      <MapField label="Input" base={child} path={['input']} place="task" />
+      <ResultFields task={task} />
       {wait}
     </>
   );
@@ -165,12 +163,17 @@ function SwitchForm({ task }: FormProps) {
             />
             <ThenField label="Then" task={task} base={path} />
           </div>
-          <ValueField
+          <ConditionField
             label="When"
+            task={task}
             base={path}
             path={['when']}
-            type="expression"
             place="task"
+            blank={
+              index < task.cases.length - 1 || task.cases.some(({ when }) => when === undefined)
+                ? 'false'
+                : undefined
+            }
             placeholder="Otherwise"
           />
           <Button
@@ -205,13 +208,13 @@ function TryForm({ task }: FormProps) {
         hint={ignores && 'Without retries or tasks in the catch, these errors are ignored.'}
       />
       <RetryFields base={base} absent="None" />
-      <ValueField
+      <ConditionField
         label="Catch only if"
+        task={task}
         base={base}
         path={['when']}
-        type="expression"
         place="error"
-        placeholder=".status >= 500"
+        placeholder="Always"
       />
       <div className="field-pair">
         <ValueField label="Error variable" base={base} path={['as']} placeholder="error" />
@@ -257,7 +260,8 @@ function RaiseForm({ task: { path, body } }: FormProps) {
   );
 }
 
-function ForForm({ task: { path } }: FormProps) {
+function ForForm({ task }: FormProps) {
+  const { path } = task;
   const base = [...path, 'for'];
   return (
     <>
@@ -265,6 +269,7 @@ function ForForm({ task: { path } }: FormProps) {
         label="List"
         base={base}
         path={['in']}
+        picking={{ types: ['array'] }}
         type="expression"
         place="task"
         isRequired
@@ -273,11 +278,12 @@ function ForForm({ task: { path } }: FormProps) {
         <ValueField label="Item variable" base={base} path={['each']} placeholder="item" />
         <ValueField label="Index variable" base={base} path={['at']} placeholder="index" />
       </div>
-      <ValueField
+      <ConditionField
         label="While"
+        task={task}
         base={path}
         path={['while']}
-        type="expression"
+        place="task"
         placeholder="Always"
       />
       <div className="field-pair">
@@ -307,6 +313,40 @@ function ForForm({ task: { path } }: FormProps) {
   );
 }
 
+function Correlation({ base }: { base: Path }) {
+  const { value } = useDesigner().source;
+  const path = [...base, 'correlate'];
+  const [key = 'key', ...others] = Object.keys(valueAt(value, path) ?? {});
+  const from = stringAt(value, [...path, key, 'from']);
+  const member = from === undefined ? '' : /^\.data\.([\w.]+)$/.exec(from)?.[1];
+  const toAction = (text: string): Action => {
+    if (text.trim() === '') return { changes: clearValue(value, path, base.length) };
+    const next = text.trim().split('.').reduce(childPath, '.data');
+    if (from !== undefined) return setValue([...path, key, 'from'], next);
+    return setValue([...path, key], { from: next, expect: '${ $workflow.workflowId }' });
+  };
+  const hint = 'Without one, a published event reaches every waiting run.';
+  return (
+    <Builder
+      text={{ label: 'Correlation', base, path: ['correlate'], hint }}
+      canShow={member !== undefined && others.length === 0}
+    >
+      <div className="field-pair builder-nested">
+        <TextField label="Field of the event" value={member ?? ''} toAction={toAction} />
+        {member && (
+          <ValueField
+            label="Must equal"
+            base={path}
+            path={[key, 'expect']}
+            place="task"
+            picking={{ replaces: true }}
+          />
+        )}
+      </div>
+    </Builder>
+  );
+}
+
 function FilterFields({ task: { path, body } }: FormProps) {
   const base = [...path, 'listen', 'to', 'one'];
   if (valueAt(body, ['listen', 'to', 'one']) === undefined) {
@@ -315,13 +355,16 @@ function FilterFields({ task: { path, body } }: FormProps) {
   return (
     <>
       <ValueField label="Event type" base={base} path={['with', 'type']} isRequired />
-      <ValueField
-        label="Correlation"
-        base={base}
-        path={['correlate']}
-        type="yaml"
-        placeholder="order: { from: .data.order, expect: '${ .id }' }"
-      />
+      <Correlation base={base} />
+      {valueAt(body, ['output', 'as']) === undefined && (
+        <SchemaField
+          label="Fields of the event"
+          base={path}
+          path={RESULT}
+          frame={[{ type: 'array', items: { type: 'object' } }, ['items']]}
+          hint={RESULT_HINT}
+        />
+      )}
     </>
   );
 }
@@ -377,7 +420,7 @@ function EmitForm({ task: { path } }: FormProps) {
   return (
     <>
       <ValueField label="Event type" base={base} path={['type']} isRequired />
-      <ValueField label="Data" base={base} path={['data']} type="yaml" place="task" />
+      <MapField label="Data" base={base} path={['data']} place="task" />
     </>
   );
 }
@@ -392,19 +435,9 @@ export const KIND_FORMS: Record<Kind, ComponentType<FormProps>> = {
   listen: ListenForm,
   emit: EmitForm,
   set: ({ task }) => (
-    <ValueField label="Value" base={task.path} path={['set']} type="yaml" place="task" isRequired />
+    <MapField label="Value" base={task.path} path={['set']} place="task" isRequired />
   ),
-  wait: ({ task }) => (
-    <ValueField
-      label="Duration"
-      base={task.path}
-      path={['wait']}
-      type="duration"
-      place="task"
-      isRequired
-      hint="For example PT30S, P2D or 1h30m, or a timestamp to wait for."
-    />
-  ),
+  wait: WaitForm,
   fork: ({ task }) => (
     <FlagField
       label="The first branch to finish cancels the others"

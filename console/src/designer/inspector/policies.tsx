@@ -3,13 +3,12 @@ import { stringAt, valueAt, type Path, type Task } from '../../diagram/graph';
 import { isObject } from '../../lib/json';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
-import { addRetries, clearValue, DEFAULT_RETRY, type Action } from '../edit/actions';
+import { MapField } from '../controls/collections';
+import { addRetries, clearValue, DEFAULT_RETRY, setValue, type Action } from '../edit/actions';
 import { applyToValue } from '../edit/changes';
-import { ChoiceField, FlagField, Section, ValueField } from './fields';
+import { ChoiceField, FlagField, Section, ValueField, type ValueFieldProps } from './fields';
 
-const DURATION_EXAMPLE = 'PT30S or 1h30m';
-
-const set = (path: Path, value: unknown): Action => ({ changes: [{ op: 'set', path, value }] });
+const DURATION_EXAMPLE = '30 seconds, 2 days or 1h30m';
 
 function useNames(kind: 'retries' | 'timeouts'): string[] {
   const named = valueAt(useDesigner().source.value, ['use', kind]);
@@ -38,17 +37,21 @@ export function ThenField({ label, task, base, absent }: ThenFieldProps) {
   ];
   if (absent !== undefined) options.splice(0, value === 'continue' ? 0 : 1, ['', absent]);
   const toAction = (target: string) =>
-    target === '' ? { changes: clearValue(source.value, path, base.length) } : set(path, target);
+    target === ''
+      ? { changes: clearValue(source.value, path, base.length) }
+      : setValue(path, target);
   return <ChoiceField label={label} value={value} options={options} toAction={toAction} />;
 }
 
-export function TimeoutField({ base }: { base: Path }) {
+export function TimeoutField({ base, ...props }: Partial<ValueFieldProps> & { base: Path }) {
   const { source } = useDesigner();
   const names = useNames('timeouts');
   const path = [...base, 'timeout'];
   const name = stringAt(source.value, path);
   const toAction = (chosen: string) =>
-    chosen === '' ? { changes: clearValue(source.value, path, base.length) } : set(path, chosen);
+    chosen === ''
+      ? { changes: clearValue(source.value, path, base.length) }
+      : setValue(path, chosen);
   return (
     <div className="field-pair">
       {(names.length > 0 || name !== undefined) && (
@@ -66,6 +69,7 @@ export function TimeoutField({ base }: { base: Path }) {
           path={['timeout', 'after']}
           type="duration"
           placeholder={DURATION_EXAMPLE}
+          {...props}
         />
       )}
     </div>
@@ -83,7 +87,7 @@ export function RetryFields({ base, absent }: { base: Path; absent: string }) {
   const backoff = Object.keys(valueAt(source.value, [...policy, 'backoff']) ?? {})[0] ?? 'constant';
   const choose = (choice: string): Action => {
     if (choice === 'none') return { changes: clearValue(source.value, own, base.length) };
-    return set(
+    return setValue(
       own,
       choice === 'own'
         ? (valueAt(source.value, policy) ?? DEFAULT_RETRY)
@@ -127,7 +131,7 @@ export function RetryFields({ base, absent }: { base: Path; absent: string }) {
               ['linear', 'Linear'],
               ['exponential', 'Exponential'],
             ]}
-            toAction={(kind) => set([...policy, 'backoff'], { [kind]: {} })}
+            toAction={(kind) => setValue([...policy, 'backoff'], { [kind]: {} })}
           />
           {backoff === 'exponential' && (
             <ValueField
@@ -204,13 +208,11 @@ export function CompensationSection({ task }: { task: Task }) {
       />
       {isUsed && (
         <>
-          <ValueField
+          <MapField
             label="Compensation arguments"
             base={base}
             path={['with']}
-            type="yaml"
             place="compensation"
-            placeholder="id: ${ $output.id }"
           />
           <FlagField
             label="Also compensate if the outcome is unknown"

@@ -1,13 +1,22 @@
-import { useMemo } from 'react';
-import { stringAt } from '../../diagram/graph';
+import { stringAt, valueAt } from '../../diagram/graph';
+import { formOf } from '../../forms/schema';
 import { download } from '../../lib/files';
 import { taskName } from '../../lib/format';
-import { Badge, Button, Field, Input, Select, TextArea } from '../../ui';
+import { Badge, Button, Field, Select, TextArea } from '../../ui';
 import { useDesigner } from '../context';
 import { normalize } from '../edit/encoding';
 import { renderLines } from '../edit/render';
 import { pickFile } from '../pickFile';
-import { mockableTypes, mockOf, OUTCOMES, scenarioOf, type Mock, type TestSetup } from './setup';
+import { DataForm, HumanMock, StepMock } from './mocks';
+import {
+  inputText,
+  mockableTypes,
+  mockedTasks,
+  mockOf,
+  scenarioOf,
+  START_FORM,
+  type TestSetup,
+} from './setup';
 import type { TestRun } from './useTestRun';
 
 type OnChange = (change: Partial<TestSetup>) => void;
@@ -16,57 +25,11 @@ const EVENTS_EXAMPLE = '- after: PT5M\n  with: { type: order.paid, data: { id: 1
 
 const rowsOf = (text: string) => Math.min(12, Math.max(2, text.split('\n').length));
 
-function MockRow({
-  type,
-  mock,
-  onChange,
-}: {
-  type: string;
-  mock: Mock;
-  onChange: (mock: Mock) => void;
-}) {
-  const { outcome } = mock;
-  return (
-    <div className="mock">
-      <code className="truncate" title={type}>
-        {type}
-      </code>
-      <Select
-        aria-label={`Outcome of ${type}`}
-        value={outcome}
-        onChange={({ target }) => onChange({ ...mock, outcome: target.value as Mock['outcome'] })}
-      >
-        {Object.entries(OUTCOMES).map(([value, label]) => (
-          <option key={value} value={value}>
-            {label}
-          </option>
-        ))}
-      </Select>
-      {(outcome === 'fail' || outcome === 'flaky') && (
-        <Input
-          className="mono"
-          aria-label={`Error type of ${type}`}
-          placeholder="Error type"
-          value={mock.error}
-          onChange={({ target }) => onChange({ ...mock, error: target.value })}
-        />
-      )}
-      {outcome !== 'fail' && outcome !== 'hang' && (
-        <Input
-          className="mono"
-          aria-label={`Output of ${type}`}
-          placeholder="Output (default: its arguments)"
-          value={mock.output}
-          onChange={({ target }) => onChange({ ...mock, output: target.value })}
-        />
-      )}
-    </div>
-  );
-}
-
 function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
   const { source, graph, setup } = useDesigner();
-  const types = useMemo(() => mockableTypes(source.value), [source]);
+  const tasks = mockedTasks(source.value, setup);
+  const types = mockableTypes(source.value, tasks);
+  const input = inputText(source.value, setup);
   const listens = [...graph.tasks.values()].some(({ kind }) => kind === 'listen');
   const result = run.isCurrent ? run.shown : undefined;
   const isSavable = result?.status === 'completed' || result?.status === 'failed';
@@ -87,19 +50,39 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
   };
   return (
     <>
-      <Field label="Input">
-        <TextArea
-          className="mono"
-          rows={rowsOf(setup.input)}
-          value={setup.input}
-          onChange={({ target }) => onChange({ input: target.value })}
-        />
-      </Field>
-      {types.length > 0 && <h3>Mocked steps</h3>}
+      <DataForm
+        label="Input"
+        form={formOf(valueAt(source.value, START_FORM))}
+        text={input}
+        onChange={(text) => onChange({ input: text })}
+      >
+        <Field label="Input">
+          <TextArea
+            className="mono"
+            rows={rowsOf(input)}
+            value={input}
+            onChange={({ target }) => onChange({ input: target.value })}
+          />
+        </Field>
+      </DataForm>
+      {tasks.length > 0 && <h3>Tasks</h3>}
+      {tasks.map(({ key, type, mock, schema }) => {
+        const Row = type === 'pawl.human' ? HumanMock : StepMock;
+        return (
+          <Row
+            key={key}
+            name={key}
+            mock={mock}
+            schema={schema}
+            onChange={(next) => onChange({ tasks: { ...setup.tasks, [key]: next } })}
+          />
+        );
+      })}
+      {types.length > 0 && <h3>Steps of compensations and functions</h3>}
       {types.map((type) => (
-        <MockRow
+        <StepMock
           key={type}
-          type={type}
+          name={type}
           mock={mockOf(setup, type)}
           onChange={(mock) => onChange({ mocks: { ...setup.mocks, [type]: mock } })}
         />

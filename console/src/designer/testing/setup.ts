@@ -1,7 +1,18 @@
 // What the user enters for a test run, and the scenario that it becomes.
-import { buildGraph, stringAt, valueAt, type Members, type Task } from '../../diagram/graph';
-import { isObject } from '../../lib/json';
+import {
+  buildGraph,
+  pointerOf,
+  stringAt,
+  valueAt,
+  type Members,
+  type Task,
+} from '../../diagram/graph';
+import { formOf } from '../../forms/schema';
+import { isObject, stringifyJson } from '../../lib/json';
 import { compensationOf } from '../../diagram/describe';
+import { resultSchema } from '../data/resources';
+import { exampleOf } from '../data/schemas';
+import type { Change } from '../edit/changes';
 import { parseSource } from '../edit/source';
 
 export const OUTCOMES = {
@@ -14,7 +25,7 @@ export const OUTCOMES = {
 
 export interface Mock {
   outcome: keyof typeof OUTCOMES;
-  /** YAML or JSON. If it is empty, the step returns its arguments. */
+  /** YAML or JSON. If it is empty, the step returns an example of its schema, or its arguments. */
   output: string;
   error: string;
 }
@@ -26,9 +37,22 @@ export interface TestSetup {
   events: string;
   /** By step type. */
   mocks: Record<string, Mock>;
+  /** By the `key` of a `MockedTask`. A task without an entry has the mock of its type. */
+  tasks?: Record<string, Mock>;
   /** The text of a scenario file. */
   file: string;
 }
+
+export interface MockedTask {
+  task: Task;
+  type: string;
+  /** The task's name, numbered if others have it too. Unlike its path, it outlasts an insertion. */
+  key: string;
+  mock: Mock;
+  schema: unknown;
+}
+
+export const START_FORM = ['input', 'schema', 'document'];
 
 export const DEFAULT_MOCK: Mock = { outcome: 'succeed', output: '', error: 'communication' };
 export const EMPTY_SETUP: TestSetup = {
@@ -52,13 +76,41 @@ function stepTypeOf({ kind, body }: Task): string | undefined {
   return program ?? stringAt(body, ['run', 'workflow', 'name']);
 }
 
-/** Lists the step types that a definition uses, also through its functions. */
-export function mockableTypes(document: unknown): string[] {
+/** Lists the tasks that are steps. A call of a function is mocked by the types of its steps. */
+export function mockedTasks(document: unknown, setup: TestSetup): MockedTask[] {
+  const counts = new Map<string, number>();
+  return [...buildGraph(document).tasks.values()].flatMap((task) => {
+    const type = stepTypeOf(task);
+    if (!type || valueAt(document, ['use', 'functions', type]) !== undefined) return [];
+    const count = (counts.get(task.name) ?? 0) + 1;
+    counts.set(task.name, count);
+    const key = count > 1 ? `${task.name}/${count}` : task.name;
+    const mock =
+      (valueAt(setup.tasks, [key]) as Mock | undefined) ??
+      mockOf(setup, type.replace(/@default$/, ''));
+    return { task, type, key, mock, schema: resultSchema(document, task.body) };
+  });
+}
+
+/** Returns the setup in which a renamed task keeps its mock. The old entry stays, for an undo. */
+export function afterRename(document: unknown, setup: TestSetup, change: Change): TestSetup {
+  if (change.op !== 'rename') return setup;
+  const renamed = mockedTasks(document, setup).find(
+    ({ task }) => task.pointer === pointerOf(change.path),
+  );
+  if (!renamed || renamed.mock === DEFAULT_MOCK) return setup;
+  return { ...setup, tasks: { ...setup.tasks, [change.name]: renamed.mock } };
+}
+
+/** Lists the step types that a definition uses, also through its functions, except in `omitted`. */
+export function mockableTypes(document: unknown, omitted: readonly MockedTask[] = []): string[] {
   const types = new Set<string>();
+  const pointers = new Set(omitted.map(({ task }) => task.pointer));
   const entered = new Set<string>();
   const collect = (tasks: unknown, callers: string[]) => {
     for (const task of buildGraph({ do: tasks }).tasks.values()) {
-      for (const type of [stepTypeOf(task), compensationOf(task)]) {
+      const isOmitted = callers.length === 0 && pointers.has(task.pointer);
+      for (const type of [isOmitted ? undefined : stepTypeOf(task), compensationOf(task)]) {
         if (!type) continue;
         const body = callers.includes(type)
           ? undefined
@@ -79,6 +131,20 @@ function valueOf(text: string, what: string): unknown {
   return value;
 }
 
+function exampleText(schema: unknown): string {
+  const form = formOf(schema);
+  return form.kind === 'json' ? '' : stringifyJson(exampleOf(form));
+}
+
+/** Until the user enters an input, the test uses an example of the start form. */
+export function inputText(document: unknown, { input }: TestSetup): string {
+  return (input === EMPTY_SETUP.input && exampleText(valueAt(document, START_FORM))) || input;
+}
+
+export function outputText({ output }: Mock, schema: unknown): string {
+  return output.trim() === '' ? exampleText(schema) : output;
+}
+
 function responseOf({ outcome, output, error }: Mock, type: string): unknown {
   const success = {
     output: output.trim() === '' ? '${ . }' : valueOf(output, `The output of ${type}`),
@@ -96,13 +162,22 @@ function responseOf({ outcome, output, error }: Mock, type: string): unknown {
 
 /** Throws an error with a message for the user if one of the texts cannot be read. */
 export function scenarioOf(document: unknown, setup: TestSetup): Members & { steps: Members } {
-  const steps = mockableTypes(document).map(
+  const tasks = mockedTasks(document, setup);
+  const names = [...mockableTypes(document), ...tasks.map(({ task }) => task.name)];
+  const ofTasks = tasks.map(({ task: { name, pointer }, mock, schema }) => {
+    const isUnique = names.indexOf(name) === names.lastIndexOf(name);
+    return [
+      isUnique ? name : pointer,
+      responseOf({ ...mock, output: outputText(mock, schema) }, name),
+    ] as const;
+  });
+  const ofTypes = mockableTypes(document, tasks).map(
     (type) => [type, responseOf(mockOf(setup, type), type)] as const,
   );
   const events = valueOf(setup.events, 'The list of events');
   return {
-    input: valueOf(setup.input, 'The input'),
-    steps: Object.fromEntries(steps),
+    input: valueOf(inputText(document, setup), 'The input'),
+    steps: Object.fromEntries([...ofTasks, ...ofTypes]),
     ...(events !== null && { events: isObject(events) ? [events] : events }),
   };
 }

@@ -6,7 +6,7 @@ import type { Overlay } from '../../diagram/overlay';
 import { useDebounced } from '../../lib/hooks';
 import type { Source } from '../edit/source';
 import { TYPING_PAUSE_MS } from '../useLint';
-import { mockOf, scenarioOf, type TestSetup } from './setup';
+import { mockedTasks, mockOf, scenarioOf, type TestSetup } from './setup';
 
 export type TestResult = Schemas['TestResult'];
 
@@ -32,13 +32,14 @@ function caughtTasks(path: string[]): string[] {
   );
 }
 
-function overlayOf(result: TestResult, setup: TestSetup): Overlay {
+function overlayOf(result: TestResult, document: unknown, setup: TestSetup): Overlay {
+  const mocks = new Map(mockedTasks(document, setup).map(({ task, mock }) => [task.pointer, mock]));
   const { status, path, steps, task, error } = result;
   const tasksOf = (list: typeof steps) => list.flatMap((step) => step.task ?? []);
-  const isMockedFailure = ({ type, compensation }: (typeof steps)[number]) =>
+  const isMockedFailure = ({ task = '', type, compensation }: (typeof steps)[number]) =>
     setup.mode === 'mocks' &&
     !compensation &&
-    ['fail', 'hang'].includes(mockOf(setup, type).outcome);
+    ['fail', 'hang'].includes((mocks.get(task) ?? mockOf(setup, type)).outcome);
   const failedAt = task ?? stringAt(error, ['instance']);
   const current = status === 'blocked' ? path.slice(-1) : [];
   const failed = [
@@ -81,7 +82,7 @@ export function useTestRun(source: Source, setup: TestSetup, enabled: boolean): 
   const query = useQuery({
     queryKey: ['designer', 'test', settled.source.text, settled.setup],
     queryFn: async ({ signal }) => ({
-      setup: settled.setup,
+      ...settled,
       results: await run(settled.source, settled.setup, signal),
     }),
     placeholderData: keepPreviousData,
@@ -93,7 +94,10 @@ export function useTestRun(source: Source, setup: TestSetup, enabled: boolean): 
   const data = enabled ? query.data : undefined;
   const results = data?.results ?? [];
   const shown = results.find(({ scenario }) => scenario === chosen) ?? results[0];
-  const overlay = useMemo(() => (shown && data ? overlayOf(shown, data.setup) : {}), [shown, data]);
+  const overlay = useMemo(
+    () => (shown && data ? overlayOf(shown, data.source.value, data.setup) : {}),
+    [shown, data],
+  );
   return {
     results,
     shown,

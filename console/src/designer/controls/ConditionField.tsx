@@ -1,0 +1,185 @@
+import { valueAt, type Task } from '../../diagram/graph';
+import { displayValue, stringifyJson, tryParseJson } from '../../lib/json';
+import { useDesigner } from '../context';
+import type { DataField } from '../data/available';
+import {
+  comparisonsFor,
+  conditionText,
+  hasValue,
+  isPath,
+  parseCondition,
+  type Clause,
+  type Comparison,
+  type Condition,
+} from '../data/conditions';
+import { literalText, parseLiteral } from '../data/literals';
+import { useFields } from '../data/useFields';
+import { clearValue, setValue, type Action } from '../edit/actions';
+import { EditError } from '../edit/source';
+import { ChoiceField, TextField, withField, type ValueFieldProps } from '../inspector/fields';
+import type { Place } from '../inspector/sample';
+import { Builder, RemoveButton } from './Builder';
+import { FieldPicker } from './FieldPicker';
+
+interface ClauseProps {
+  task: Task;
+  place: Place;
+  clause: Clause;
+  /** Replaces the clause, or removes it. */
+  toAction: (...clause: Clause[]) => Action;
+}
+
+function firstValue(field: DataField | undefined): string {
+  if (field?.choices) return stringifyJson(field.choices[0]);
+  return { number: '0', boolean: 'true' }[field?.type ?? ''] ?? '""';
+}
+
+function newClause(field: DataField): Clause {
+  return {
+    field: field.path,
+    comparison: comparisonsFor(field.type)[0] ?? 'is',
+    value: firstValue(field),
+  };
+}
+
+/** jq compares a string with a number without an error, so the value gets the field's type. */
+function operandOf(text: string, type: string | undefined): string {
+  const path = /^\$\{ (.*) \}$/.exec(text)?.[1];
+  if (path !== undefined && isPath(path)) return path;
+  const value = type === 'string' ? text : parseLiteral(text);
+  if (type === 'number' && typeof value !== 'number' && typeof value !== 'bigint')
+    throw new EditError('Enter a number, such as 1200.5.');
+  return stringifyJson(value);
+}
+
+function Operand({ place, clause, toAction, field }: ClauseProps & { field?: DataField }) {
+  const literal = tryParseJson(clause.value).value;
+  const type = ['contains', 'starts with'].includes(clause.comparison)
+    ? 'string'
+    : (field?.type ?? (typeof literal === 'number' ? 'number' : undefined));
+  const choices = type === 'boolean' ? [true, false] : field?.choices;
+  if (choices) {
+    const label = (choice: unknown) =>
+      type === 'boolean' ? (choice ? 'Yes' : 'No') : displayValue(choice);
+    return (
+      <ChoiceField
+        label="Value"
+        value={clause.value}
+        options={choices.map((choice) => [stringifyJson(choice), label(choice)])}
+        toAction={(value) => toAction({ ...clause, value })}
+      />
+    );
+  }
+  const text = type === 'string' ? displayValue(literal) : literalText(literal);
+  return (
+    <TextField
+      label="Value"
+      value={isPath(clause.value) ? `\${ ${clause.value} }` : text}
+      toAction={(typed) => toAction({ ...clause, value: operandOf(typed.trim(), type) })}
+      picking={{ place, types: type ? [type] : undefined, replaces: true }}
+    />
+  );
+}
+
+function ClauseRow(props: ClauseProps) {
+  const { task, place, clause, toAction } = props;
+  const { attempt } = useDesigner();
+  const { data, isPending } = useFields(task, place);
+  const field = data?.fields.find(({ path }) => path === clause.field);
+  const replace = (next: DataField) =>
+    next.type === field?.type && !next.choices ? { ...clause, field: next.path } : newClause(next);
+  return (
+    <fieldset className="builder-row clause" disabled={isPending}>
+      <FieldPicker
+        task={task}
+        picking={{ place }}
+        className="clause-field"
+        title={clause.field}
+        onPick={(next) => attempt(() => withField(next, toAction(replace(next))))}
+      >
+        <span className="truncate">{field?.label ?? clause.field}</span>
+        <span className="truncate muted small">{field?.group}</span>
+      </FieldPicker>
+      <RemoveButton what="the comparison" changes={() => toAction().changes} />
+      <ChoiceField
+        label="Comparison"
+        value={clause.comparison}
+        options={comparisonsFor(field?.type).map((each) => [each, each])}
+        toAction={(chosen) =>
+          toAction({
+            ...clause,
+            comparison: chosen as Comparison,
+            value: clause.value || firstValue(field),
+          })
+        }
+      />
+      {hasValue(clause.comparison) && <Operand {...props} field={field} />}
+      {field?.isOptional && /than|at (least|most)/.test(clause.comparison) && (
+        <div className="field-hint">If this field is missing, it is less than every value.</div>
+      )}
+    </fieldset>
+  );
+}
+
+interface ConditionFieldProps extends ValueFieldProps {
+  task: Task;
+  place: Place;
+  /** The expression without any comparison. By default, the member is removed. */
+  blank?: string;
+}
+
+export function ConditionField({ task, blank, ...props }: ConditionFieldProps) {
+  const { base, path, place, placeholder } = props;
+  const { source, attempt } = useDesigner();
+  const at = [...base, ...path];
+  const old = valueAt(source.value, at) ?? '';
+  const condition = typeof old === 'string' ? parseCondition(old === blank ? '' : old) : undefined;
+  const { join = 'and', clauses = [] } = condition ?? {};
+  const write = (change: Partial<Condition>): Action => {
+    const text = conditionText({ join, clauses, ...change }) || blank;
+    return text ? setValue(at, text) : { changes: clearValue(source.value, at, base.length) };
+  };
+  return (
+    <Builder text={{ ...props, type: 'expression' }} canShow={condition !== undefined}>
+      {clauses.length > 1 && (
+        <div className="builder-row">
+          <ChoiceField
+            label="Match"
+            value={join}
+            options={[
+              ['and', 'All of these are true'],
+              ['or', 'Any of these is true'],
+            ]}
+            toAction={(chosen) => write({ join: chosen as Condition['join'] })}
+          />
+        </div>
+      )}
+      {clauses.map((clause, index) => (
+        <ClauseRow
+          key={index}
+          task={task}
+          place={place}
+          clause={clause}
+          toAction={(...next) => write({ clauses: clauses.toSpliced(index, 1, ...next) })}
+        />
+      ))}
+      <div className="row">
+        {clauses.length === 0 && (
+          <span className="muted small">{old === blank ? 'Never' : placeholder}</span>
+        )}
+        <FieldPicker
+          task={task}
+          picking={{ place }}
+          small
+          variant="ghost"
+          icon="plus"
+          onPick={(field) =>
+            attempt(() => withField(field, write({ clauses: [...clauses, newClause(field)] })))
+          }
+        >
+          Add a condition
+        </FieldPicker>
+      </div>
+    </Builder>
+  );
+}

@@ -1,0 +1,96 @@
+// Edits a JSON Schema as a list of fields. Keywords that the list does not show stay as they are.
+import { valueAt, type Members, type Path } from '../../diagram/graph';
+import { formOf, type FormField } from '../../forms/schema';
+import { isObject } from '../../lib/json';
+import { isEqual, type Change } from '../edit/changes';
+
+export const FIELD_TYPES: Record<string, Members> = {
+  Text: { type: 'string' },
+  'Long text': { type: 'string', maxLength: 10_000 },
+  Number: { type: 'number' },
+  'Whole number': { type: 'integer' },
+  'Yes or no': { type: 'boolean' },
+  Date: { type: 'string', format: 'date' },
+  'Date and time': { type: 'string', format: 'date-time' },
+  Choice: { type: 'string', enum: ['Option 1'] },
+  Group: { type: 'object' },
+  'List of texts': { type: 'array', items: { type: 'string' } },
+  'List of groups': { type: 'array', items: { type: 'object' } },
+};
+
+/** Returns a key of `FIELD_TYPES`, or "Other". */
+export function fieldTypeOf(schema: unknown): string {
+  const traits = (each: unknown) => [
+    formOf(each).isMultiline,
+    ...[['type'], ['format'], ['items', 'type']].map((path) => valueAt(each, path)),
+  ];
+  const choices = valueAt(schema, ['enum']);
+  if (Array.isArray(choices))
+    return choices.every((each) => typeof each === 'string') ? 'Choice' : 'Other';
+  return (
+    Object.keys(FIELD_TYPES).find((type) => isEqual(traits(FIELD_TYPES[type]), traits(schema))) ??
+    'Other'
+  );
+}
+
+/** The constraints of the old type do not apply to the new one, so only the texts remain. */
+export function retyped(schema: unknown, type: string): Members {
+  const texts = Object.entries(isObject(schema) ? schema : {}).filter(
+    ([key]) => key === 'title' || key === 'description',
+  );
+  return { ...Object.fromEntries(texts), ...FIELD_TYPES[type] };
+}
+
+export function requiredOf(schema: unknown): unknown[] {
+  return [valueAt(schema, ['required']) ?? []].flat();
+}
+
+export function setRequired(
+  document: unknown,
+  at: Path,
+  name: string,
+  isRequired: boolean,
+): Change[] {
+  const names = requiredOf(valueAt(document, at));
+  const path = [...at, 'required'];
+  if (names.includes(name) === isRequired) return [];
+  if (!isRequired)
+    return [{ op: 'remove', path: names.length > 1 ? [...path, names.indexOf(name)] : path }];
+  return names.length > 0
+    ? [{ op: 'insert', path, index: names.length, value: name }]
+    : [{ op: 'set', path, value: [name] }];
+}
+
+export function objectSchema(properties: Members): Members {
+  return { type: 'object', required: Object.keys(properties), properties };
+}
+
+/** Returns a value with which a test can start. It ignores constraints such as `pattern`. */
+export function exampleOf(field: FormField): unknown {
+  if (field.default !== undefined) return field.default;
+  switch (field.kind) {
+    case 'object':
+      return Object.fromEntries(
+        field.fields
+          .filter(({ required }) => required)
+          .map((member) => [member.name, exampleOf(member)]),
+      );
+    case 'list':
+      return field.item ? [exampleOf(field.item)] : [];
+    case 'number':
+    case 'integer':
+      return Math.min(Math.max(1, field.minimum ?? 1), field.maximum ?? Infinity);
+    case 'choice':
+      return field.choices[0];
+    case 'boolean':
+      return true;
+    case 'date':
+      return '2030-01-01';
+    case 'date-time':
+      return '2030-01-01T09:00:00Z';
+    case 'string':
+      return 'example';
+    case 'json':
+      return field.isList ? [] : {};
+  }
+}

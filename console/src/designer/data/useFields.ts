@@ -1,0 +1,96 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { api } from '../../api/client';
+import { buildGraph, valueAt, type Graph, type Members, type Task } from '../../diagram/graph';
+import { useDebounced } from '../../lib/hooks';
+import { stringifyJson } from '../../lib/json';
+import { useDesigner } from '../context';
+import { applyToValue, type Change } from '../edit/changes';
+import { parseSource } from '../edit/source';
+import { findSample, type Place } from '../inspector/sample';
+import { inputText, START_FORM, type TestSetup } from '../testing/setup';
+import { TYPING_PAUSE_MS } from '../useLint';
+import { availableFields, type DataField } from './available';
+import { resultsBefore } from './results';
+
+const PASS = { wait: 'PT0S' };
+
+/** A new loop is invalid while it has no task, but its list is chosen first. */
+function withFilledLists(document: unknown): unknown {
+  return buildGraph(document)
+    .lists.filter(({ tasks, role }) => tasks.length === 0 && role !== 'catch')
+    .map(({ path }): Change => ({ op: 'set', path, value: [{ pass: PASS }] }))
+    .reduce(applyToValue, document);
+}
+
+async function inferScope(document: unknown, task: Task, place: Place, signal: AbortSignal) {
+  const infer = (value: unknown) =>
+    api.post('/v1/authoring/shapes', { body: { source: stringifyJson(value) }, signal });
+  let root = await infer(document);
+  if (!root.valid && (place === 'start' || place === 'task')) {
+    // The error is often in the value that the user is about to replace.
+    const value = { ...PASS, input: place === 'task' ? task.body.input : undefined };
+    root = await infer(applyToValue(document, { op: 'set', path: task.path, value }));
+  }
+  const found = root.tasks.find((each) => each.task === task.pointer);
+  if (!found) return undefined;
+  const scopes: Record<Place, Members> = {
+    start: found.before,
+    task: found.body,
+    error: { ...found.body, '.': {} },
+    output: found.output,
+    export: found.export,
+    compensation: { ...found.body, $output: found.export.$output },
+  };
+  return { root, shapes: scopes[place] };
+}
+
+async function findFields(
+  document: unknown,
+  graph: Graph,
+  task: Task,
+  place: Place,
+  setup: TestSetup,
+  signal: AbortSignal,
+): Promise<{ fields: DataField[]; note?: string }> {
+  const results = resultsBefore(graph, task);
+  const copy = withFilledLists(
+    results.flatMap(({ changes }) => changes).reduce(applyToValue, document),
+  );
+  const [scope, sample] = await Promise.all([
+    inferScope(copy, task, place, signal),
+    // The test result reports why a run fails; the fields are useful without their examples.
+    findSample(copy, task, place, setup, signal).catch(() => undefined),
+  ]);
+  const form = valueAt(document, START_FORM);
+  const input = parseSource(inputText(document, setup)).value;
+  const fields = availableFields({
+    ...(scope ?? { root: form, shapes: { '$workflow.input': form } }),
+    sample: sample ?? { input: undefined, variables: { workflow: { input } } },
+    results,
+    isOwnData: ['error', 'output', 'export'].includes(place),
+  });
+  if (!scope)
+    return {
+      fields,
+      note: 'Some fields are missing: the definition has an error, or no path leads here.',
+    };
+  return {
+    fields,
+    note: sample ? undefined : 'Some examples are missing: the test run does not get here.',
+  };
+}
+
+/** Returns the fields at a place of a task. With `isPlaceholderData`, they may be stale. */
+export function useFields(task: Task, place: Place) {
+  const { source, graph, setup } = useDesigner();
+  const settled = useDebounced(source, TYPING_PAUSE_MS);
+  return useQuery({
+    queryKey: ['designer', 'fields', source.text, task.pointer, place, setup],
+    queryFn: ({ signal }) => findFields(source.value, graph, task, place, setup, signal),
+    enabled: settled === source,
+    placeholderData: keepPreviousData,
+    structuralSharing: false,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+}
