@@ -9,6 +9,7 @@
 #include "workflow/rows/changes.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
+#include "workflow/rows/values/patch.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/events/event_ids.h"
 #include "workflow/run/state/human.h"
@@ -52,7 +53,8 @@ static size_t lasting_count(struct check *check)
         if (is_live ||
             changes_get(&check->rows, TABLE_VALUE, numbered(check, number), &value) != PAWL_OK)
             continue;
-        assert(value.size > VALUE_REPEATED_BYTES_MAX || check->row.parent.depth > 0);
+        assert(value.size > VALUE_REPEATED_BYTES_MAX || row_is_patch(value) ||
+               check->row.parent.depth > 0);
         count++;
     }
     return count;
@@ -77,6 +79,9 @@ static void check_values(struct check *check)
         assert(live[i].number >= 1 && live[i].number <= check->row.value_last);
         if (value.size == 0) {
             error = changes_get(&check->rows, TABLE_VALUE, numbered(check, live[i].number), &value);
+            assert(row_is_patch(value) == live[i].is_patch);
+            if (live[i].is_patch)
+                error = stored_value_get(&check->rows, check->run, live[i].number, &value);
             row_count++;
         }
         assert(error == PAWL_OK);

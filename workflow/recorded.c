@@ -1,6 +1,7 @@
 /* What rows tell the replica: keys of timers and of hand-outs, and a hand-out rebuilt. */
 #include "workflow/engine.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/values/patch.h"
 #include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/execute/step.h"
 
@@ -110,8 +111,7 @@ enum pawl_error wf_handout(const struct view *view, struct id128 session,
         return PAWL_E_NOT_FOUND;
     struct step_row step = *awaited;
     if (step.arguments_value != 0)
-        TRY(changes_get(&rows, TABLE_VALUE,
-                        key_run_number(arena, handout.run, step.arguments_value), &step.arguments));
+        TRY(stored_value_get(&rows, handout.run, step.arguments_value, &step.arguments));
     TRY(wf_handout_fill(arena, &instance, handout.run, handout.step, &step, handout_out));
     const struct checkpoint *checkpoint = wf_checkpoint_of(&instance, handout.step);
     if (checkpoint == NULL)

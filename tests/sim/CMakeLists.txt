@@ -18,6 +18,7 @@ add_executable(sim
   actors/eraser.c check/engine/erasures.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   actors/gatherings.c check/engine/gathered.c
+  actors/documents.c check/engine/documents.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client)
 
@@ -54,6 +55,9 @@ set_tests_properties(sim_seeds_checkpoints PROPERTIES LABELS search TIMEOUT 3600
 # Seeds from CAPTURE_SEED_FIRST (plan.h) on have late failures of steps, and respelled retries.
 add_test(NAME sim_seeds_captures COMMAND sim --seeds 20 --from 400000000000)
 set_tests_properties(sim_seeds_captures PROPERTIES LABELS search TIMEOUT 3600 COST 100)
+# Seeds from DOCUMENT_SEED_FIRST (plan.h) on have large values that share their unchanged parts.
+add_test(NAME sim_seeds_documents COMMAND sim --seeds 15 --from 130000000000)
+set_tests_properties(sim_seeds_documents PROPERTIES LABELS search TIMEOUT 3600 COST 100)
 # Seeds from GATHER_SEED_FIRST (plan.h) on have runs that gather events.
 add_test(NAME sim_seeds_gatherings COMMAND sim --seeds 15 --from 120000000000)
 set_tests_properties(sim_seeds_gatherings PROPERTIES LABELS search TIMEOUT 3600 COST 100)

@@ -175,6 +175,7 @@ static void scenario_choose(struct plan *plan, uint64_t seed)
     plan->has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
     plan->has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
     plan->has_gatherings = seed >= GATHER_SEED_FIRST && seed < GATHER_SEED_END;
+    plan->has_documents = seed >= DOCUMENT_SEED_FIRST && seed < DOCUMENT_SEED_END;
     plan->has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;
 }
 

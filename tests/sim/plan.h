@@ -35,6 +35,9 @@ enum {
 /* Seeds from this one up to GATHER_SEED_END also have the workload of actors/gatherings.c. */
 #define GATHER_SEED_FIRST 120000000000u
 #define GATHER_SEED_END   130000000000u
+/* Seeds from this one up to DOCUMENT_SEED_END also have the workload of actors/documents.c. */
+#define DOCUMENT_SEED_FIRST 130000000000u
+#define DOCUMENT_SEED_END   140000000000u
 /* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
 #define CAPTURE_SEED_FIRST 400000000000u
 /* Seeds from this one up to REMOTE_SEED_FIRST have bursts of events and small event budgets. */
@@ -125,7 +128,7 @@ struct plan {
     bool has_checkpoints;
     bool has_event_budgets, has_captures, has_batch_loops;
     bool has_signals;
-    bool has_gatherings;
+    bool has_gatherings, has_documents;
     bool has_gateways; /* and most workers are remote */
     bool recycles;     /* logs reuse segments without zeroing them */
     bool has_mover;    /* leadership moves on purpose */

@@ -1,2 +1,3 @@
 pawl_room(rows
+  FOLDERS . values
   ROOMS proto)

@@ -99,7 +99,7 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
     struct task_frame *frame = wf_token_top(token);
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    struct bytes items, item;
+    struct bytes items;
     struct value_cursor cursor;
     struct pawl_diag diag;
     struct value_head head = {.count = 0};
@@ -110,10 +110,13 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
     if (frame->items != 0)
         TRY(value_next(&cursor, &head));
     pack_array(out, kept + 1);
-    for (uint32_t i = 0; i < kept; i++) {
-        TRY(value_take(&cursor, &item));
-        pack_value(out, item);
-    }
+    const uint8_t *first = cursor.at;
+    if (kept > 0 && kept == head.count)
+        cursor.at = cursor.end;
+    else
+        for (uint32_t i = 0; i < kept; i++)
+            TRY(value_skip(&cursor));
+    buffer_append(out, first, (size_t)(cursor.at - first));
     frame->at = (uint32_t)(out->size - begin);
     pack_value(out, value);
     TRY(wf_scratch_take(decide, begin, &items));

@@ -379,6 +379,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     add_bursts(workload, root, plan);
     workload_add_repairs(workload, root, plan);
     workload_add_queued_starts(workload, root, plan);
+    workload_add_documents(workload, root, plan);
     workload_add_gatherings(workload, root, plan);
     workload_add_captures(workload, root, plan);
     workload_add_batch_loops(workload, root, plan);

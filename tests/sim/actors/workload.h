@@ -56,6 +56,9 @@ struct intent *intent_add(struct workload *workload);
 /* repairs.c */
 void workload_add_repairs(struct workload *workload, const struct random *root,
                           const struct plan *plan);
+/* documents.c */
+void workload_add_documents(struct workload *workload, const struct random *root,
+                            const struct plan *plan);
 /* gatherings.c */
 void workload_add_gatherings(struct workload *workload, const struct random *root,
                              const struct plan *plan);

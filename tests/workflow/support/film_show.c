@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "proto/text/json.h"
+#include "workflow/rows/values/patch.h"
 
 uint64_t millis(const struct film *film, uint64_t us)
 {
@@ -59,9 +60,10 @@ static struct bytes event_value(struct film *film, struct id128 run,
                     run_row_read(header, &world->arena, &row) == PAWL_OK;
     assert(is_there);
     value = inlined_value(&row.values, event->value_number);
+    const struct view view = world_view(world);
+    const struct changes rows = {.view = &view, .arena = &world->arena};
     if (value.size == 0)
-        is_there = world_get(world, TABLE_VALUE,
-                             key_run_number(&world->arena, run, event->value_number), &value);
+        is_there = stored_value_get(&rows, run, event->value_number, &value) == PAWL_OK;
     assert(is_there);
     return value;
 }

@@ -2,6 +2,7 @@
 #include "workflow/query/scan/answer.h"
 
 #include "proto/value/value_merge.h"
+#include "workflow/rows/values/patch.h"
 #include "workflow/time/time.h"
 
 void query_head_pack(struct buffer *out, const struct query_run *run)
@@ -75,8 +76,7 @@ enum pawl_error query_value(struct query *query, struct id128 run, const struct 
     }
     struct bytes value = inlined_value(values, number);
     if (value.size == 0)
-        TRY(changes_get(&query->rows, TABLE_VALUE, key_run_number(query->arena, run, number),
-                        &value));
+        return stored_value_copy(&query->rows, run, number, value_out);
     *value_out = arena_copy(query->arena, value);
     return value_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }

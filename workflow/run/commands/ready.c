@@ -1,5 +1,6 @@
 /* CMD_DISPATCH: steps that waited for a worker are handed out to sessions with credit. */
 #include "workflow/rows/planted.h"
+#include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/step.h"
@@ -87,8 +88,7 @@ static enum pawl_error step_touch(struct decide *decide, struct bytes ready, str
     if (step == NULL)
         return PAWL_E_CORRUPT;
     if (step->arguments_value != 0)
-        TRY(changes_get(&decide->changes, TABLE_VALUE,
-                        key_run_number(decide->arena, place.run, step->arguments_value), &value));
+        TRY(stored_value_get(&decide->changes, place.run, step->arguments_value, &value));
     weight->bytes += header.size + value.size;
     weight->writes += writes_of(&row);
     *step_out = step;

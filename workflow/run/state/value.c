@@ -3,9 +3,12 @@
 #include <assert.h>
 
 #include "proto/base/array.h"
+#include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/storage/sharing.h"
 
 #define VALUE_INLINED_BYTES_MAX 1024 /* of a value in a header */
+_Static_assert(VALUE_INLINED_BYTES_MAX < SHARED_BYTES_MIN, "the source of a patch needs a row");
 
 enum pawl_error wf_values_open(struct decide *decide, struct run *run)
 {
@@ -20,7 +23,8 @@ enum pawl_error wf_values_open(struct decide *decide, struct run *run)
                                       .value = {live[i].inlined.data, live[i].size},
                                       .is_stored = !is_inlined,
                                       .is_inlined = is_inlined,
-                                      .is_lasting = live[i].is_lasting};
+                                      .is_lasting = live[i].is_lasting,
+                                      .is_patch = live[i].is_patch};
     }
     return PAWL_OK;
 }
@@ -30,8 +34,7 @@ static enum pawl_error slot_fill(struct decide *decide, struct run *run, struct 
     if (slot->deferred != NULL)
         return expression_series_encode(run->series, slot->deferred, &decide->fuel_spent,
                                         &slot->value);
-    return changes_get(&decide->changes, TABLE_VALUE,
-                       key_run_number(decide->arena, run->id, slot->number), &slot->value);
+    return stored_value_get(&decide->changes, run->id, slot->number, &slot->value);
 }
 
 enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
@@ -115,8 +118,7 @@ enum pawl_error wf_value_recall(struct decide *decide, struct run *run, uint32_t
     for (size_t i = 0; i < run->slot_count; i++)
         if (run->slots[i].number == number)
             return wf_value_get(decide, run, number, value_out);
-    const enum pawl_error error = changes_get(
-        &decide->changes, TABLE_VALUE, key_run_number(decide->arena, run->id, number), value_out);
+    const enum pawl_error error = stored_value_get(&decide->changes, run->id, number, value_out);
     return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
 }
 
@@ -232,14 +234,6 @@ static enum pawl_error value_store(struct decide *decide, struct run *run, struc
     return changes_put_new(&decide->changes, TABLE_VALUE, key, copy);
 }
 
-/* An earlier release may have stored it without counting it. */
-static enum pawl_error value_drop(struct decide *decide, struct run *run, struct bytes key,
-                                  size_t bytes)
-{
-    run->row.stored_bytes -= bytes < run->row.stored_bytes ? bytes : run->row.stored_bytes;
-    return changes_delete(&decide->changes, TABLE_VALUE, key);
-}
-
 /* A small result needs no row: the header of a run that has ended is hardly written again. */
 static bool is_for_header(const struct run *run, const struct slot *slot)
 {
@@ -256,30 +250,41 @@ static enum pawl_error deferred_encode(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
+static bool may_share(const struct run *run)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (slot_may_share(&run->slots[i]))
+            return true;
+    return false;
+}
+
 enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
 {
     values_mark(run);
     if (run->series != NULL)
         TRY(deferred_encode(decide, run));
+    if (may_share(run))
+        TRY(wf_values_share(decide, run));
     struct live_value *live = arena_room(decide->arena, run->slot_count * sizeof *live);
     if (live == NULL)
         return PAWL_E_NO_MEMORY;
     size_t kept = 0;
     for (size_t i = 0; i < run->slot_count; i++) {
         struct slot *slot = &run->slots[i];
-        struct bytes key = key_run_number(decide->arena, run->id, slot->number);
         bool is_kept = slot->is_named;
         slot->is_inlined = is_kept && is_for_header(run, slot);
         if ((is_kept || slot->is_lasting) && !slot->is_stored && !slot->is_inlined)
-            TRY(value_store(decide, run, key, slot->value));
+            TRY(value_store(decide, run, key_run_number(decide->arena, run->id, slot->number),
+                            slot->value));
         if (!is_kept && slot->is_stored && !slot->is_lasting)
-            TRY(value_drop(decide, run, key, slot->value.size));
+            TRY(wf_value_delete(decide, run, slot));
         slot->is_stored = !slot->is_inlined;
         if (!is_kept)
             continue;
         live[kept] = (struct live_value){.number = slot->number,
                                          .size = (uint32_t)slot->value.size,
-                                         .is_lasting = slot->is_lasting};
+                                         .is_lasting = slot->is_lasting,
+                                         .is_patch = slot->is_patch};
         if (slot->is_inlined)
             live[kept].inlined = slot->value;
         run->slots[kept++] = *slot;

@@ -4,19 +4,7 @@
 
 #include "workflow/expression/expression.h"
 #include "workflow/run/eval/run.h"
-
-struct slot {
-    uint32_t number;
-    uint32_t element_at;          /* where the one begins that was asked for last */
-    struct bytes value;           /* data NULL: not loaded yet, or deferred */
-    const struct datum *deferred; /* a result of run->series that is encoded on demand */
-    uint32_t element_bytes;       /* of that one; 0: none was */
-    bool is_named;                /* by the header, as of the last sweep */
-    bool is_stored;               /* has a row already */
-    bool is_inlined;              /* is in the header, and has none */
-    bool is_lasting; /* its row stays, whether anything but the journal names it or not */
-    bool is_patch;   /* its row refers to other rows */
-};
+#include "workflow/run/storage/slot.h"
 
 /* Bytes of a value; number 0 is null. */
 MUST_USE enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,

@@ -8,6 +8,7 @@
 #include "node/store/rows_sum.h"
 #include "proto/messages/credential.h"
 #include "raft/raft.h"
+#include "tests/sim/check/engine/documents.h"
 #include "tests/sim/check/engine/gathered.h"
 #include "tests/sim/check/engine/signals.h"
 #include "tests/sim/must.h"
@@ -307,6 +308,8 @@ static void entry_committed(struct chain *chain, struct sim *sim, const struct s
         inboxes_entry(sim, index);
     if (!sim_has_failed(sim))
         gathered_entry(sim, index, &entry);
+    if (!sim_has_failed(sim))
+        documents_entry(sim, index, &entry);
     if (!sim_has_failed(sim))
         hearing_entry(sim, index, &entry);
     if (!sim_has_failed(sim))

@@ -1,0 +1,227 @@
+#include "workflow/rows/values/patch.h"
+
+#include <assert.h>
+
+#include "workflow/rows/state.h"
+#include "workflow/rows/values/matches.h"
+
+enum {
+    HEAD_BYTES = 3,
+    ITEM_BYTES = 9, /* of a source or an extent */
+    EXTENT_BYTES_MIN = 32,
+};
+
+enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *patch)
+{
+    patch->sources[0] = (struct patch_source){number, (uint32_t)row.size, true};
+    patch->extents[0] = (struct patch_extent){0, 0, (uint32_t)row.size};
+    patch->source_count = patch->extent_count = 1;
+    patch->value_bytes = row.size;
+    if (!row_is_patch(row))
+        return PAWL_OK;
+    if (row.size < HEAD_BYTES || row.data[1] > PATCH_SOURCES_MAX ||
+        row.size < HEAD_BYTES + ITEM_BYTES * ((size_t)row.data[1] + row.data[2]))
+        return PAWL_E_CORRUPT;
+    patch->source_count += row.data[1];
+    patch->extent_count = row.data[2];
+    patch->value_bytes = 0;
+    const uint8_t *at = row.data + HEAD_BYTES;
+    for (size_t i = 1; i < patch->source_count; i++, at += ITEM_BYTES)
+        patch->sources[i] = (struct patch_source){be32_get(at), be32_get(at + 4), at[8] != 0};
+    for (size_t i = 0; i < patch->extent_count; i++, at += ITEM_BYTES) {
+        const struct patch_extent extent = {at[0], be32_get(at + 1), be32_get(at + 5)};
+        if (extent.source >= patch->source_count ||
+            (uint64_t)extent.at + extent.size > patch->sources[extent.source].size)
+            return PAWL_E_CORRUPT;
+        patch->extents[i] = extent;
+        patch->value_bytes += extent.size;
+    }
+    return patch->value_bytes > 0 ? PAWL_OK : PAWL_E_CORRUPT;
+}
+
+/* ---- reading ---- */
+
+/* Asks for every source even if one is not loaded, so that one load brings them all. */
+static enum pawl_error sources_get(const struct changes *rows, struct id128 run,
+                                   const struct patch *patch, struct bytes *sources)
+{
+    enum pawl_error result = PAWL_OK;
+    for (size_t i = 1; i < patch->source_count; i++) {
+        const struct bytes key = key_run_number(rows->arena, run, patch->sources[i].number);
+        const enum pawl_error error = changes_get(rows, TABLE_VALUE, key, &sources[i]);
+        if (error == PAWL_E_NOT_LOADED)
+            result = error;
+        else if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
+        else if (sources[i].size != patch->sources[i].size)
+            return PAWL_E_CORRUPT;
+    }
+    return result;
+}
+
+static enum pawl_error assemble(const struct changes *rows, struct id128 run, struct bytes row,
+                                struct bytes *value_out)
+{
+    struct patch patch;
+    struct bytes sources[1 + PATCH_SOURCES_MAX] = {row};
+    TRY(patch_decode(row, 0, &patch));
+    TRY(sources_get(rows, run, &patch, sources));
+    uint8_t *out = arena_room(rows->arena, patch.value_bytes);
+    if (out == NULL)
+        return PAWL_E_NO_MEMORY;
+    *value_out = bytes_of(out, patch.value_bytes);
+    for (size_t i = 0; i < patch.extent_count; i++) {
+        const struct patch_extent *extent = &patch.extents[i];
+        assert(sources[extent->source].data != NULL);
+        memcpy(out, sources[extent->source].data + extent->at, extent->size);
+        out += extent->size;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error stored_value_get(const struct changes *rows, struct id128 run, uint32_t number,
+                                 struct bytes *value_out)
+{
+    struct bytes row;
+    TRY(changes_get(rows, TABLE_VALUE, key_run_number(rows->arena, run, number), &row));
+    if (row_is_patch(row))
+        return assemble(rows, run, row, value_out);
+    *value_out = row;
+    return PAWL_OK;
+}
+
+enum pawl_error stored_value_copy(const struct changes *rows, struct id128 run, uint32_t number,
+                                  struct bytes *value_out)
+{
+    struct bytes row;
+    TRY(changes_get(rows, TABLE_VALUE, key_run_number(rows->arena, run, number), &row));
+    return assemble(rows, run, row, value_out);
+}
+
+/* ---- writing ---- */
+
+/* The parts of the new value that are in the base's sources, in order. Literal bytes may lie
+ * between any two, so only half of the extents are available. */
+struct shared {
+    struct patch_extent extents[PATCH_EXTENTS_MAX / 2];
+    size_t value_at[PATCH_EXTENTS_MAX / 2];
+    size_t count;
+    size_t used_bytes[1 + PATCH_SOURCES_MAX]; /* of each source */
+};
+
+static void shared_find(const struct patch *base, const struct matches *matches,
+                        struct shared *shared)
+{
+    size_t e = 0, m = 0, extent_begin = 0;
+    while (e < base->extent_count && m < matches->count && shared->count < PATCH_EXTENTS_MAX / 2) {
+        const struct patch_extent *extent = &base->extents[e];
+        const struct match *match = &matches->all[m];
+        const size_t extent_end = extent_begin + extent->size;
+        const size_t match_end = match->base_at + match->size;
+        const size_t begin = extent_begin > match->base_at ? extent_begin : match->base_at;
+        const size_t end = extent_end < match_end ? extent_end : match_end;
+        if (begin + EXTENT_BYTES_MIN <= end) {
+            shared->value_at[shared->count] = match->at + (begin - match->base_at);
+            shared->extents[shared->count++] =
+                (struct patch_extent){extent->source, (uint32_t)(extent->at + begin - extent_begin),
+                                      (uint32_t)(end - begin)};
+            shared->used_bytes[extent->source] += end - begin;
+        }
+        if (end == match_end) {
+            m++;
+        } else {
+            extent_begin = extent_end;
+            e++;
+        }
+    }
+}
+
+/* The bytes of any other source are copied. That bounds the number of sources, merges small ones
+ * as a value grows, and keeps all sources together within 4/3 of the value's size. */
+static bool is_worth_keeping(const struct patch_source *source, size_t used, size_t value_bytes)
+{
+    return used > VALUE_REPEATED_BYTES_MAX && used * PATCH_SOURCES_MAX >= value_bytes &&
+           used * 4 >= (size_t)source->size * 3;
+}
+
+static void literal_add(struct patch *patch, size_t end)
+{
+    if (end == patch->value_bytes)
+        return;
+    const uint32_t size = (uint32_t)(end - patch->value_bytes);
+    patch->extents[patch->extent_count++] =
+        (struct patch_extent){0, (uint32_t)patch->value_bytes, size};
+    patch->sources[0].size += size;
+    patch->value_bytes = end;
+}
+
+/* In the result, the extents of source 0 still address the value, and its size is their sum. */
+static void patch_plan(const struct patch *base, const struct shared *shared, size_t value_bytes,
+                       struct patch *patch)
+{
+    uint32_t indexes[1 + PATCH_SOURCES_MAX] = {0};
+    for (size_t i = 0; i < base->source_count; i++)
+        if (is_worth_keeping(&base->sources[i], shared->used_bytes[i], value_bytes)) {
+            assert(patch->source_count <= PATCH_SOURCES_MAX);
+            indexes[i] = (uint32_t)patch->source_count;
+            patch->sources[patch->source_count++] = base->sources[i];
+        }
+    for (size_t i = 0; i < shared->count; i++) {
+        struct patch_extent extent = shared->extents[i];
+        extent.source = indexes[extent.source];
+        if (extent.source == 0)
+            continue;
+        literal_add(patch, shared->value_at[i]);
+        patch->extents[patch->extent_count++] = extent;
+        patch->value_bytes += extent.size;
+    }
+    literal_add(patch, value_bytes);
+}
+
+static void patch_write(const struct patch *patch, struct bytes value, size_t literals_at,
+                        uint8_t *row)
+{
+    uint8_t *at = row + HEAD_BYTES;
+    row[0] = PATCH_MARK;
+    row[1] = (uint8_t)(patch->source_count - 1);
+    row[2] = (uint8_t)patch->extent_count;
+    for (size_t i = 1; i < patch->source_count; i++, at += ITEM_BYTES) {
+        be32_put(at, patch->sources[i].number);
+        be32_put(at + 4, patch->sources[i].size);
+        at[8] = patch->sources[i].is_owned;
+    }
+    for (size_t i = 0; i < patch->extent_count; i++, at += ITEM_BYTES) {
+        const struct patch_extent *extent = &patch->extents[i];
+        at[0] = (uint8_t)extent->source;
+        be32_put(at + 1, extent->source == 0 ? (uint32_t)literals_at : extent->at);
+        be32_put(at + 5, extent->size);
+        if (extent->source == 0) {
+            memcpy(row + literals_at, value.data + extent->at, extent->size);
+            literals_at += extent->size;
+        }
+    }
+}
+
+enum pawl_error patch_encode(const struct patch *base, struct bytes base_value, struct bytes value,
+                             struct arena *arena, struct bytes *row_out)
+{
+    struct matches matches;
+    struct shared shared = {.count = 0};
+    struct patch patch = {.source_count = 1};
+    assert(base->value_bytes == base_value.size);
+    *row_out = bytes_of(NULL, 0);
+    matches_find(base_value, value, &matches);
+    shared_find(base, &matches, &shared);
+    patch_plan(base, &shared, value.size, &patch);
+    const size_t literals_at =
+        HEAD_BYTES + ITEM_BYTES * (patch.source_count - 1 + patch.extent_count);
+    const size_t size = literals_at + patch.sources[0].size;
+    if (size * 4 > value.size * 3)
+        return PAWL_OK;
+    uint8_t *row = arena_room(arena, size);
+    if (row == NULL)
+        return PAWL_E_NO_MEMORY;
+    patch_write(&patch, value, literals_at, row);
+    *row_out = bytes_of(row, size);
+    return PAWL_OK;
+}

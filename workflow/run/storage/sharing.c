@@ -1,0 +1,180 @@
+#include "workflow/run/storage/sharing.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/rows/values/patch.h"
+#include "workflow/run/decision/decision.h"
+
+enum {
+    COMPARISONS_MAX = 8, /* in one decision */
+    BASES_TRIED_MAX = 2, /* for one value */
+    BASES_MAX = 16,
+    /* A patch takes over rows only in a run with so few patches that one entry can delete all. */
+    OWNERS_MAX = 16,
+};
+
+/* A value on which a patch can be based. */
+struct base {
+    uint32_t number;
+    size_t size;
+    struct slot *slot; /* NULL: it lasts, and the run no longer refers to it */
+    uint32_t tried_for;
+    bool is_gone;
+};
+
+struct sharing {
+    struct decide *decide;
+    struct run *run;
+    struct base bases[BASES_MAX];
+    size_t base_count, comparison_count, owner_count;
+};
+
+static enum pawl_error patch_get(struct decide *decide, const struct run *run, uint32_t number,
+                                 struct patch *patch_out)
+{
+    struct bytes row;
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_VALUE,
+                                              key_run_number(decide->arena, run->id, number), &row);
+    TRY(error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error);
+    return patch_decode(row, number, patch_out);
+}
+
+/* An earlier release may have stored the row without counting it. */
+static enum pawl_error row_delete(struct decide *decide, struct run *run, uint32_t number,
+                                  size_t bytes)
+{
+    run->row.stored_bytes -= bytes < run->row.stored_bytes ? bytes : run->row.stored_bytes;
+    return changes_delete(&decide->changes, TABLE_VALUE,
+                          key_run_number(decide->arena, run->id, number));
+}
+
+/* Deletes the rows that `old` owns, except the sources of `heir`, which may be NULL. */
+static enum pawl_error owned_delete(struct decide *decide, struct run *run, const struct patch *old,
+                                    const struct patch *heir)
+{
+    for (size_t i = 0; i < old->source_count; i++) {
+        const struct patch_source *source = &old->sources[i];
+        bool is_kept = !source->is_owned;
+        for (size_t k = 0; heir != NULL && k < heir->source_count; k++)
+            is_kept |= heir->sources[k].number == source->number;
+        if (!is_kept)
+            TRY(row_delete(decide, run, source->number, source->size));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_value_delete(struct decide *decide, struct run *run, const struct slot *slot)
+{
+    struct patch patch;
+    if (!slot->is_patch)
+        return row_delete(decide, run, slot->number, slot->value.size);
+    TRY(patch_get(decide, run, slot->number, &patch));
+    return owned_delete(decide, run, &patch, NULL);
+}
+
+static void base_add(struct sharing *sharing, uint32_t number, size_t size, struct slot *slot)
+{
+    if (size >= SHARED_BYTES_MIN && sharing->base_count < BASES_MAX)
+        sharing->bases[sharing->base_count++] =
+            (struct base){.number = number, .size = size, .slot = slot};
+}
+
+/* Lists the input, and the values that this decision has replaced. Both lists ascend by number. */
+static void bases_find(struct sharing *sharing)
+{
+    const struct run *run = sharing->run;
+    const struct live_value *live = run->row.values.elements;
+    size_t at = 0;
+    for (size_t i = 0; i < run->row.values.count; i++) {
+        while (at < run->slot_count && run->slots[at].number < live[i].number)
+            at++;
+        const bool has_slot = at < run->slot_count && run->slots[at].number == live[i].number;
+        struct slot *slot = has_slot ? &run->slots[at] : NULL;
+        sharing->owner_count += live[i].is_patch && !live[i].is_lasting;
+        if (slot == NULL || !slot->is_named || (slot->is_lasting && slot->number == run->row.input))
+            base_add(sharing, live[i].number, live[i].size, slot);
+    }
+}
+
+static bool is_lasting(const struct base *base)
+{
+    return base->slot == NULL || base->slot->is_lasting;
+}
+
+/* Returns the untried base of the most similar size, and of those the newest; or NULL. */
+static struct base *base_choose(struct sharing *sharing, const struct slot *slot)
+{
+    const size_t size = slot->value.size;
+    struct base *best = NULL;
+    size_t best_distance = size * 3 / 4;
+    for (size_t i = 0; i < sharing->base_count; i++) {
+        struct base *base = &sharing->bases[i];
+        const size_t distance = base->size > size ? base->size - size : size - base->size;
+        if (base->is_gone || base->tried_for == slot->number || distance > best_distance ||
+            (!is_lasting(base) && sharing->owner_count >= OWNERS_MAX))
+            continue;
+        best = base;
+        best_distance = distance;
+    }
+    return best;
+}
+
+static enum pawl_error base_read(const struct sharing *sharing, const struct base *base,
+                                 struct patch *patch, struct bytes *value_out)
+{
+    *value_out = base->slot != NULL ? base->slot->value : bytes_of(NULL, 0);
+    if (base->slot != NULL && value_out->data != NULL &&
+        !base->slot->is_patch) /* it may have no row yet */
+        TRY(patch_decode(*value_out, base->number, patch));
+    else
+        TRY(patch_get(sharing->decide, sharing->run, base->number, patch));
+    if (value_out->data == NULL)
+        TRY(stored_value_get(&sharing->decide->changes, sharing->run->id, base->number, value_out));
+    for (size_t i = 0; is_lasting(base) && i < patch->source_count; i++)
+        patch->sources[i].is_owned = false;
+    return PAWL_OK;
+}
+
+static enum pawl_error patch_try(struct sharing *sharing, struct slot *slot, struct base *base)
+{
+    struct decide *decide = sharing->decide;
+    struct run *run = sharing->run;
+    struct patch old, heir;
+    struct bytes base_value, row;
+    base->tried_for = slot->number;
+    TRY(base_read(sharing, base, &old, &base_value));
+    TRY(patch_encode(&old, base_value, slot->value, decide->arena, &row));
+    if (row.size == 0)
+        return PAWL_OK;
+    TRY(changes_put_new(&decide->changes, TABLE_VALUE,
+                        key_run_number(decide->arena, run->id, slot->number), row));
+    run->row.stored_bytes += row.size;
+    slot->is_stored = slot->is_patch = true;
+    if (is_lasting(base))
+        return PAWL_OK;
+    base->is_gone = true;
+    base->slot->is_stored = false;
+    sharing->owner_count++;
+    TRY(patch_decode(row, slot->number, &heir));
+    return owned_delete(decide, run, &old, &heir);
+}
+
+enum pawl_error wf_values_share(struct decide *decide, struct run *run)
+{
+    struct sharing sharing = {.decide = decide, .run = run};
+    if (decide->context->level < LEVEL_SHARED_VALUES)
+        return PAWL_OK;
+    bases_find(&sharing);
+    for (size_t i = 0; i < run->slot_count; i++) {
+        struct slot *slot = &run->slots[i];
+        if (!slot_may_share(slot))
+            continue;
+        for (int tried = 0; tried < BASES_TRIED_MAX && !slot->is_patch; tried++) {
+            struct base *base = base_choose(&sharing, slot);
+            if (base != NULL && sharing.comparison_count++ < COMPARISONS_MAX)
+                TRY(patch_try(&sharing, slot, base));
+        }
+        if (slot->is_lasting)
+            base_add(&sharing, slot->number, slot->value.size, slot);
+    }
+    return PAWL_OK;
+}
