@@ -4,7 +4,7 @@ add_executable(floor rivals/floor.c)
 target_link_libraries(floor PRIVATE pawl_wire Threads::Threads)
 
 # The load, which whoever measures a running cluster shares.
-add_library(bench_load STATIC load/load.c load/crew.c)
+add_library(bench_load STATIC load/load.c load/crew.c load/documents.c)
 target_link_libraries(bench_load PUBLIC pawl_client Threads::Threads)
 
 add_executable(echo rivals/echo.c)
@@ -12,6 +12,9 @@ target_link_libraries(echo PRIVATE bench_load pawl_wire)
 
 add_executable(steps load/steps.c)
 target_link_libraries(steps PRIVATE bench_load)
+
+add_executable(documents load/print_documents.c)
+target_link_libraries(documents PRIVATE bench_load)
 
 add_executable(serve load/serve.c)
 target_link_libraries(serve PRIVATE bench_load)

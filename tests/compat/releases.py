@@ -1,6 +1,7 @@
 """The released versions of pawl, and a cached build of each from this repository's history.
 
 Run this file to build them all. The tests also build a release when they first need it.
+With --baseline, it builds the optimised programs that scripts/bench compares with.
 """
 
 import fcntl
@@ -64,9 +65,7 @@ class Release:
 
     def build(self):
         """Returns the source tree of the release, with its programs under build/."""
-        cache = Path(os.environ.get('XDG_CACHE_HOME') or Path.home() / '.cache')
-        tree = cache / 'pawl' / 'releases' / self.commit
-        tree.parent.mkdir(parents=True, exist_ok=True)
+        tree = _cache() / self.commit
         with tree.with_suffix('.lock').open('w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if not tree.exists():
@@ -92,6 +91,20 @@ class Release:
                 shutil.move(next(tree.glob('pawl_*.deb')), packages)
         return next(packages.glob('pawl_*.deb'))
 
+    def optimised(self):
+        """Returns a directory that has `pawld` and `pawl` in bin/, built as they were shipped."""
+        result = _cache() / f'{self.commit}-optimised'
+        if not result.exists():
+            with tempfile.TemporaryDirectory(dir=_cache()) as directory:
+                tree, programs = Path(directory, 'source'), Path(directory, 'result', 'bin')
+                _extract(self.commit, tree)
+                _compile(tree, ('pawld', 'pawl_command'), 'Release')
+                programs.mkdir(parents=True)
+                for program in ('node/pawld', 'client/cli/pawl'):
+                    shutil.copy(tree / 'build' / program, programs)
+                programs.parent.rename(result)
+        return result
+
     def programs(self):
         tree = self.build()
         return Programs(tree, tree / 'build')
@@ -109,6 +122,12 @@ VERSION_8 = Release('c6e4df82c388720c8ff306427a673a337a3ec412')
 
 # The release with store format 4 and no keys. Its data is imported, not opened in place.
 FORMAT_4 = Release('7008bf8892afddfafe55053939ecd6d644edd82f')
+
+
+def _cache():
+    cache = Path(os.environ.get('XDG_CACHE_HOME') or Path.home() / '.cache') / 'pawl' / 'releases'
+    cache.mkdir(parents=True, exist_ok=True)
+    return cache
 
 
 def _run(*words, cwd, stdin=None):
@@ -145,9 +164,11 @@ def _describe_msgpack(tree):
     return tree / 'msgpack'
 
 
-def _compile(tree, targets=TARGETS):
+def _compile(tree, targets=TARGETS, build_type=''):
     # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
-    options = ('-DCMAKE_BUILD_TYPE=', '-DCMAKE_C_FLAGS=-O0 -w', '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON')
+    options = (f'-DCMAKE_BUILD_TYPE={build_type}',
+               f'-DCMAKE_C_FLAGS=-w {"" if build_type else "-O0"}',
+               '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON')
     _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options,
          f'-DCMAKE_PREFIX_PATH={_describe_msgpack(tree)}', cwd=tree)
     jobs = str(len(os.sched_getaffinity(0)))
@@ -167,6 +188,9 @@ def _build_sdks(tree):
 
 def main():
     try:
+        if sys.argv[1:] == ['--baseline']:
+            print(WITH_GATEWAY[0].optimised())
+            return
         for release in (*RELEASES, VERSION_8, FORMAT_4):
             print(f'{release}: {release.build()}', flush=True)
         _build_sdks(ROOT)

@@ -1,4 +1,4 @@
-"""Compare pawl with the machine's floor and, where they are installed, etcd and Restate.
+"""Compare pawl with the machine's floor and, where they are installed, etcd, DBOS and Restate.
 
 The systems run in alternation. A system that fails is reported, and the others continue; the
 exit status is 1 only if pawl failed."""
@@ -9,6 +9,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+import bench_dbos
 import bench_etcd
 import bench_floor
 import bench_restate
@@ -32,6 +33,8 @@ COLUMNS = [  # the system, the heading and the cell
     ('of_etcd', 'pawl/etcd', '{ratio:.2f}'),
     ('etcd', 'p50/p99 ms', LATENCY),
     ('etcd', 'CPU us/put', '{cpu_us_per_put[servers]}'),
+    ('dbos', 'DBOS steps/s', '{steps_per_s}'),
+    ('dbos', 'workflow p50/p99 ms', LATENCY),
     ('restate', 'Restate steps/s', '{steps_per_s}'),
     ('restate', 'workflow p50/p99 ms', LATENCY),
     ('restate', 'CPU us/step: server', '{cpu_us_per_step[server]}'),
@@ -42,6 +45,7 @@ CHARTED = [
     ('steps', 'steps_per_s', 'pawl, steps on 3 nodes'),
     ('etcd', 'puts_per_s', 'etcd, puts on 3 nodes'),
     ('restate', 'steps_per_s', 'Restate, steps on 1 node'),
+    ('dbos', 'steps_per_s', 'DBOS, steps on 1 node'),
 ]
 
 Systems = dict[str, Callable[[], Figures]]
@@ -59,6 +63,8 @@ def installed_systems(options: argparse.Namespace, concurrency: int) -> Systems:
     for name, peer in (('etcd', bench_etcd), ('restate', bench_restate)):
         if peer.is_installed():
             systems[name] = partial(peer.measure, options.seconds, *words)
+    if bench_dbos.is_installed():
+        systems['dbos'] = partial(bench_dbos.measure, concurrency, options.seconds, payload)
     return {name: systems[name] for name in systems if name not in options.without}
 
 
@@ -83,7 +89,7 @@ def cell(row: Figures, system: str, template: str) -> str:
 def describe(rows: list[Figures], run_count: int) -> str:
     cells = [['c', *(heading for _, heading, _ in COLUMNS)]]
     cells += [[row['concurrency'], *(cell(row, c[0], c[2]) for c in COLUMNS)] for row in rows]
-    title = f'medians of {run_count} runs in alternation; three servers each (Restate: one)'
+    title = f'medians of {run_count} runs in alternation; three servers each (DBOS, Restate: one)'
     failures = [
         f'c={row["concurrency"]}: {name} failed in {len(errors)} of {run_count} runs: {errors[0]}'
         for row in rows
@@ -113,7 +119,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, workers=1, seconds=4, payload=None, runs=5)
     parser.add_argument(
         '--without',
-        choices=['batched', 'client', 'etcd', 'restate'],
+        choices=['batched', 'client', 'dbos', 'etcd', 'restate'],
         action='append',
         default=[],
         help='leave out a floor or another system; may be repeated',
@@ -124,6 +130,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def main(options: argparse.Namespace) -> None:
     targets = {'etcd': 'etcd_puts', 'restate': 'restate_steps', 'steps': 'steps'}
+    targets['dbos'] = 'documents'
     build('programs', *(targets.get(name, 'floor') for name in installed_systems(options, 1)))
     rows = [compare(c, options.runs, installed_systems(options, c)) for c in options.concurrency]
     print(json.dumps(rows, indent=2) if options.json else describe(rows, options.runs))

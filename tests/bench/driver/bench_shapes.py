@@ -3,7 +3,6 @@
 import argparse
 import json
 import time
-from pathlib import Path
 from typing import Any
 
 from figures import Figures, median, table
@@ -15,6 +14,7 @@ from harness import (
     Cluster,
     background,
     build,
+    bytes_written,
     cluster,
     commas,
     cpu_seconds,
@@ -39,12 +39,6 @@ DEFINITIONS = {
     'page': loop('[{id: range(.size)}]', OPEN_STEPS // CHILDREN_AT_A_TIME, '.id', STEP),
     'children': loop('[range(.count)]', CHILDREN_AT_A_TIME, 'length', CHILD),
 }
-
-
-def bytes_written(pid: int) -> int:
-    """Returns the bytes that a process has caused to be written to storage."""
-    lines = Path(f'/proc/{pid}/io').read_text().splitlines()
-    return next(int(line.split()[1]) for line in lines if line.startswith('write_bytes:'))
 
 
 def usage(nodes: Cluster) -> tuple[float, float, float]:
@@ -97,9 +91,7 @@ def measure(options: argparse.Namespace) -> Figures:
     with cluster(options.nodes) as nodes:
         steps_per_s = nodes.native_steps(OPEN_STEPS, options.seconds, 200)['steps_per_s']
         for name, tasks in DEFINITIONS.items():
-            document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
-            source = json.dumps({'document': document, 'do': tasks})
-            nodes.run(PAWL, 'def', 'deploy', '-', stdin=source)
+            nodes.deploy(name, tasks)
         with background([PROGRAMS / 'serve'], nodes.environment) as worker:
             if worker.stdout is None or not worker.stdout.readline():
                 raise BenchError('the worker did not start')

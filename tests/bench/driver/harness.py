@@ -7,6 +7,7 @@ import random
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -75,6 +76,11 @@ def build(*targets: str) -> None:
         run(ROOT / 'scripts' / 'build', 'release', *targets)
 
 
+def baseline_build() -> Path:
+    """Returns a directory with the optimised programs of release 0.2.0 in bin/."""
+    return Path(run(sys.executable, ROOT / 'tests/compat/releases.py', '--baseline').strip())
+
+
 def commas(values: Iterable[object]) -> str:
     return ','.join(map(str, values))
 
@@ -137,6 +143,10 @@ class Cluster:
     def run_json(self, *words: object) -> Any:
         return json.loads(self.run(*words))
 
+    def deploy(self, name: str, tasks: list[dict[str, Any]]) -> None:
+        document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
+        self.run(PAWL, 'def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
+
     def run_printing(self, program: str, *words: object) -> None:
         """Runs a measuring program that inspects the nodes and prints its own report."""
         data = commas(self.directory / f'n{k + 1}' for k in range(len(self.node_pids)))
@@ -159,16 +169,19 @@ class GatewayCluster(Cluster):
 
 
 @contextlib.contextmanager
-def cluster(node_count: int = 3) -> Iterator[Cluster]:
+def cluster(node_count: int = 3, programs: Path = BUILD) -> Iterator[Cluster]:
     """Starts new nodes with the default settings."""
     with work_directory() as directory:
         environment = {**os.environ, 'PAWL_CONNECTION': str(directory / 'connection')}
+        chosen = {**os.environ, 'PAWL_BUILD': str(programs)}
         try:
-            run(CLUSTER_SCRIPT, 'up', directory, '--nodes', node_count)
+            run(CLUSTER_SCRIPT, 'up', directory, '--nodes', node_count, environment=chosen)
             pids = [int(path.read_text()) for path in sorted(directory.glob('n*.pid'))]
             yield Cluster(environment, pids, directory)
         finally:
-            subprocess.run([CLUSTER_SCRIPT, 'down', directory], capture_output=True, check=False)
+            subprocess.run(
+                [CLUSTER_SCRIPT, 'down', directory], env=chosen, capture_output=True, check=False
+            )
 
 
 @contextlib.contextmanager
@@ -176,10 +189,7 @@ def gateway_cluster(node_count: int = 3) -> Iterator[GatewayCluster]:
     """Starts new nodes and a gateway, and deploys DEFINITIONS."""
     with cluster(node_count) as nodes, tempfile.TemporaryFile('w+') as log:
         for name, tasks in DEFINITIONS.items():
-            document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
-            nodes.run(
-                PAWL, 'def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks})
-            )
+            nodes.deploy(name, tasks)
         token = nodes.run(PAWL, 'auth', 'token').strip()
         words: list[object] = [PAWL, 'gateway', '--listen', '127.0.0.1:0', '-o', 'json']
         with background(words, nodes.environment, log) as gateway:
@@ -195,6 +205,12 @@ def cpu_seconds(pid: int) -> float:
     """Returns the CPU time that the running threads of a process have used."""
     tasks = Path(f'/proc/{pid}/task').iterdir()
     return sum(int((task / 'schedstat').read_text().split()[0]) for task in tasks) / 1e9
+
+
+def bytes_written(pid: int) -> int:
+    """Returns the bytes that a process has caused to be written to storage."""
+    lines = Path(f'/proc/{pid}/io').read_text().splitlines()
+    return next(int(line.split()[1]) for line in lines if line.startswith('write_bytes:'))
 
 
 def status_number(pid: int, name: str) -> int:

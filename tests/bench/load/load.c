@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "tests/bench/load/crew.h"
+#include "tests/bench/load/documents.h"
 
 enum { LATENCIES_MAX = 1 << 22 };
 
@@ -22,7 +23,7 @@ struct load {
     struct load_options options;
     struct pawl *pawl;
     struct crew *crew;
-    char *input;
+    char *inputs[DOCUMENT_COUNT];
     pthread_mutex_t mutex;
     pthread_cond_t changed;
     uint64_t started, ended, failed, queued; /* workflows */
@@ -61,8 +62,15 @@ enum pawl_task_state load_complete(struct pawl_task *task, void *user)
     size_t size;
     (void)user;
     const void *input = pawl_task_input_msgpack(task, &size);
-    if (pawl_task_complete_msgpack(task, input, size, NULL) != PAWL_OK)
+    uint8_t *output = malloc(size);
+    if (output == NULL)
+        load_die("out of memory", "");
+    uint8_t *stage = memmem(memcpy(output, input, size), size, "\xa5stage", 6);
+    if (stage != NULL)
+        stage[6]++;
+    if (pawl_task_complete_msgpack(task, output, size, NULL) != PAWL_OK)
         load_die("a step cannot be completed", pawl_task_type(task));
+    free(output);
     return PAWL_TASK_DONE;
 }
 
@@ -137,11 +145,10 @@ static void start_one(struct load *load, unsigned key)
     workflow->key = key;
     workflow->begin_us = load_now_us();
     pthread_mutex_lock(&load->mutex);
-    load->started++;
+    const char *input = load->inputs[load->started++ % DOCUMENT_COUNT];
     load->open++;
     pthread_mutex_unlock(&load->mutex);
-    struct pawl_start start = {
-        .size = sizeof start, .definition = "steps", .input_json = load->input};
+    struct pawl_start start = {.size = sizeof start, .definition = "steps", .input_json = input};
     char workflow_id[16];
     if (load->options.key_count > 0) {
         snprintf(workflow_id, sizeof workflow_id, "key-%u", key);
@@ -249,18 +256,6 @@ void load_read_pids(struct load_options *options, const char *list)
     }
 }
 
-static char *make_input(unsigned payload_bytes)
-{
-    static const char head[] = "{\"data\":\"", tail[] = "\"}";
-    char *input = malloc(sizeof head + payload_bytes + sizeof tail);
-    if (input == NULL)
-        load_die("out of memory", "");
-    memcpy(input, head, sizeof head - 1);
-    memset(input + sizeof head - 1, 'x', payload_bytes);
-    memcpy(input + sizeof head - 1 + payload_bytes, tail, sizeof tail);
-    return input;
-}
-
 static void serve(struct pawl_worker *worker, void *user)
 {
     static const char *const types[STEPS_PER_WORKFLOW] = {"bench.a", "bench.b", "bench.c"};
@@ -297,7 +292,8 @@ struct load *load_new(const struct load_options *options)
     load->options = *options;
     pthread_mutex_init(&load->mutex, NULL);
     pthread_cond_init(&load->changed, NULL);
-    load->input = make_input(options->payload_bytes);
+    for (unsigned i = 0; i < DOCUMENT_COUNT; i++)
+        load->inputs[i] = document_new(i, options->payload_bytes);
     load->latencies = malloc(LATENCIES_MAX * sizeof *load->latencies);
     if (load->latencies == NULL)
         load_die("out of memory", "");
@@ -318,6 +314,7 @@ void load_free(struct load *load)
     pthread_cond_destroy(&load->changed);
     pthread_mutex_destroy(&load->mutex);
     free(load->latencies);
-    free(load->input);
+    for (unsigned i = 0; i < DOCUMENT_COUNT; i++)
+        free(load->inputs[i]);
     free(load);
 }

@@ -57,7 +57,7 @@ void load_read_pids(struct load_options *options, const char *list);
 uint64_t load_now_us(void); /* monotonic */
 /* CPU time of a process, all its threads. */
 uint64_t load_process_us(long pid);
-/* What a worker does with a step: complete it with its input. */
+/* What a worker does with a step: complete it with its input, at the next stage if it has one. */
 enum pawl_task_state load_complete(struct pawl_task *task, void *user);
 _Noreturn void load_die(const char *what, const char *detail);
 

@@ -1,0 +1,134 @@
+"""Measure small, large and growing data, in alternation with the nodes of release 0.2.0.
+
+The first use builds that release from the git history."""
+
+import argparse
+import json
+import time
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from figures import Figures, median, progress, table
+from harness import (
+    BUILD,
+    NAMESPACE,
+    PAWL,
+    PROGRAMS,
+    BenchError,
+    Cluster,
+    background,
+    baseline_build,
+    build,
+    bytes_written,
+    cluster,
+    cpu_seconds,
+)
+from options import add_json, add_number, add_shared
+
+FLUSH_SECONDS = 1.5  # longer than the nodes' flush interval
+TURNS = 100
+FIVE_KB = '${ [range(500) | (. + 200) * ($item + 100) * 7919 | tostring] | join(" ") }'
+TURN = {
+    'call': 'bench.item',
+    'with': {'text': FIVE_KB},
+    'export': {'as': '{turns: ($context.turns + [.])}'},
+}
+DONE = {'type': 'done', 'data': '${ {id: $item, ok: true, parent: $workflow.id} }'}
+OWN = {'parent': {'from': '.data.parent', 'expect': '${ $workflow.id }'}}
+ALL_DONE = {
+    'any': [{'with': {'type': 'done'}, 'correlate': OWN}],
+    'until': 'length == $workflow.input.count',
+}
+
+
+def repeated(task: dict[str, Any]) -> dict[str, Any]:
+    return {'each': {'for': {'in': '[range(.count)]'}, 'do': [{'one': task}]}}
+
+
+def run_counting(nodes: Cluster, name: str, count: int) -> tuple[float, int]:
+    """Runs a workflow that returns `count`. Returns the nodes' CPU seconds and written bytes."""
+    time.sleep(FLUSH_SECONDS)
+    pids = nodes.node_pids
+    cpu, written = sum(map(cpu_seconds, pids)), sum(map(bytes_written, pids))
+    words = ('wf', 'start', name, '-n', NAMESPACE, '-i', json.dumps({'count': count}), '--wait')
+    if nodes.run_json(PAWL, *words) != count:
+        raise BenchError(f"the workflow '{name}' returned a wrong result")
+    time.sleep(FLUSH_SECONDS)
+    return sum(map(cpu_seconds, pids)) - cpu, sum(map(bytes_written, pids)) - written
+
+
+def totals(nodes: Cluster) -> tuple[int, int, int]:
+    """Returns the workflows, the bytes that all nodes have written, and the size of one store."""
+    time.sleep(FLUSH_SECONDS)
+    count = nodes.run_json(PAWL, 'wf', 'count', '-n', NAMESPACE, '-o', 'json')['count']
+    size = next((nodes.directory / 'n1').rglob('data.mdb')).stat().st_size
+    return count, sum(map(bytes_written, nodes.node_pids)), size
+
+
+def steps(payload: int, workers: int, nodes: Cluster, options: argparse.Namespace) -> Figures:
+    before = totals(nodes)
+    figures = nodes.native_steps(options.concurrency, options.seconds, payload, workers)
+    count, written, size = (end - begin for begin, end in zip(before, totals(nodes), strict=True))
+    return {
+        'steps_per_s': figures['steps_per_s'],
+        'server_us_per_step': figures['cpu_us_per_step']['servers'],
+        'bytes_written_per_step': round(written / (3 * count)),
+        'bytes_stored_per_workflow': round(size / count),
+    }
+
+
+def context(nodes: Cluster, _: argparse.Namespace) -> Figures:
+    nodes.deploy('context', [repeated(TURN), {'count': {'set': '${ $context.turns | length }'}}])
+    with background([PROGRAMS / 'serve'], nodes.environment):
+        written = run_counting(nodes, 'context', TURNS)[1]
+    return {'mb_written_per_node': round(written / len(nodes.node_pids) / 1e6, 1)}
+
+
+def gather(nodes: Cluster, options: argparse.Namespace) -> Figures:
+    listen = {'listen': {'to': ALL_DONE}, 'output': {'as': 'map(.id) | unique | length'}}
+    nodes.deploy('gather', [repeated({'emit': {'event': {'with': DONE}}}), {'all': listen}])
+    tenth = run_counting(nodes, 'gather', max(1, options.events // 10))[0]
+    cpu, written = run_counting(nodes, 'gather', options.events)
+    return {
+        'cpu_s': round(cpu, 2),
+        'cpu_ratio_to_tenth': round(cpu / tenth, 1),
+        'mb_written_per_node': round(written / len(nodes.node_pids) / 1e6, 1),
+    }
+
+
+CASES: dict[str, Callable[[Cluster, argparse.Namespace], Figures]] = {
+    'small': partial(steps, 200, 1),
+    'workers': partial(steps, 200, 16),
+    'large': partial(steps, 10_000, 1),
+    'context': context,
+    'gather': gather,
+}
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument('--only', choices=CASES, action='append', help='may be repeated')
+    add_shared(parser, concurrency=256, seconds=3, runs=3)
+    add_number(parser, 'events', 10_000, 'events that one listen task gathers')
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'steps', 'serve')
+    builds = {'baseline': baseline_build(), 'current': BUILD}
+    names = options.only or list(CASES)
+    runs: dict[str, list[Figures]] = {label: [] for label in builds}
+    for number in range(1, options.runs + 1):
+        for label, directory in builds.items():
+            with cluster(programs=directory) as nodes:
+                nodes.native_steps(options.concurrency, 2, 200)  # until the logs recycle segments
+                runs[label].append({name: CASES[name](nodes, options) for name in names})
+            progress(f'run {number} of {options.runs}: {label}, {runs[label][-1]}')
+    old, new = median(runs['baseline']), median(runs['current'])
+    rows = [
+        [name, key, value, new[name][key], f'{new[name][key] / value:.2f}' if value else '-']
+        for name in names
+        for key, value in old[name].items()
+    ]
+    text = table([['case', 'figure', '0.2.0', 'this build', 'ratio'], *rows])
+    print(json.dumps({'baseline': old, 'current': new}) if options.json else text)

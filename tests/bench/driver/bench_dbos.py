@@ -1,0 +1,51 @@
+"""Measure three durable steps of DBOS for Python on one PostgreSQL, with their default settings."""
+
+import argparse
+import contextlib
+import importlib
+import json
+import sys
+import types
+
+from figures import Figures, median, report
+from harness import PROGRAMS, ROOT, BenchError, build, run, work_directory
+from options import add_json, add_shared
+
+INSTALLED = ROOT / 'build' / 'dbos'
+LOAD = ROOT / 'tests' / 'bench' / 'rivals' / 'dbos' / 'load.py'
+SECONDS_MIN = 10  # with many open workflows, each takes seconds
+REPORT = """\
+{steps_per_s} steps/s; workflow p50 {p50_ms} p99 {p99_ms} ms (medians of {runs} runs)
+  CPU us/step of the application, without PostgreSQL: {application_us_per_step}"""
+
+
+def is_installed() -> bool:
+    return (INSTALLED / 'requirements.txt').exists()
+
+
+def measure(concurrency: int, seconds: int, payload: int) -> Figures:
+    sys.path.append(str(ROOT / 'tests' / 'process' / 'support'))
+    try:
+        databases = importlib.import_module('databases')
+    except ImportError as error:
+        raise BenchError(f'{error}; run scripts/bench with /usr/bin/python3') from None
+    seconds = max(seconds, SECONDS_MIN)
+    with work_directory() as directory, contextlib.ExitStack() as stack:
+        owner = types.SimpleNamespace(defer=stack.callback, path=directory.joinpath)
+        url = databases.PostgreSQL(owner, '--fsync=on', '--shared_buffers=128MB').url()
+        words = (INSTALLED / 'bin' / 'python', LOAD, url, concurrency, seconds)
+        output = run(*words, stdin=run(PROGRAMS / 'documents', payload), seconds_max=seconds + 60)
+    return dict(json.loads(output.splitlines()[-1]))
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    add_shared(parser, concurrency=64, seconds=SECONDS_MIN, payload=200, runs=5)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    if not is_installed():
+        raise BenchError('DBOS is not installed; run scripts/install --dbos')
+    build('documents')
+    load = (options.concurrency, options.seconds, options.payload)
+    report(options, median([measure(*load) for _ in range(options.runs)]), REPORT)
