@@ -8,7 +8,7 @@ import sys
 import types
 
 from figures import Figures, median, report
-from harness import PROGRAMS, ROOT, BenchError, build, run, work_directory
+from harness import ROOT, BenchError, build, documents, run, work_directory
 from options import add_json, add_shared
 
 INSTALLED = ROOT / 'build' / 'dbos'
@@ -34,7 +34,7 @@ def measure(concurrency: int, seconds: int, payload: int) -> Figures:
         owner = types.SimpleNamespace(defer=stack.callback, path=directory.joinpath)
         url = databases.PostgreSQL(owner, '--fsync=on', '--shared_buffers=128MB').url()
         words = (INSTALLED / 'bin' / 'python', LOAD, url, concurrency, seconds)
-        output = run(*words, stdin=run(PROGRAMS / 'documents', payload), seconds_max=seconds + 60)
+        output = run(*words, stdin=documents(payload), seconds_max=seconds + 60)
     return dict(json.loads(output.splitlines()[-1]))
 
 

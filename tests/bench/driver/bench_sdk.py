@@ -19,6 +19,7 @@ from harness import (
     GatewayCluster,
     background,
     build,
+    documents,
     gateway_cluster,
     run,
     status_number,
@@ -55,7 +56,7 @@ def measure_rate(options: argparse.Namespace, language: str) -> Figures:
     client = [options.concurrency, WARM_UP_SECONDS, options.seconds, options.payload]
     load = c_load(options) if language == 'python' else PROGRAMS[language] + client
     with served(language) as (setup, _):
-        return dict(setup.run_json(*load))
+        return dict(json.loads(setup.run(*load, stdin=documents(options.payload))))
 
 
 def measure_rates(options: argparse.Namespace, languages: list[str]) -> Figures:
@@ -104,7 +105,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def main(options: argparse.Namespace) -> None:
-    build('programs', 'steps', 'http_load')
+    build('programs', 'steps', 'http_load', 'documents')
     run(ROOT / 'scripts' / 'build-sdks')
     languages = options.languages or list(PROGRAMS)
     figures = measure_rates(options, languages)

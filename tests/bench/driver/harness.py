@@ -81,6 +81,11 @@ def baseline_build() -> Path:
     return Path(run(sys.executable, ROOT / 'tests/compat/releases.py', '--baseline').strip())
 
 
+def documents(size: int) -> str:
+    """Returns the payloads of tests/bench/load/documents.h, as a JSON array."""
+    return run(PROGRAMS / 'documents', size)
+
+
 def commas(values: Iterable[object]) -> str:
     return ','.join(map(str, values))
 

@@ -16,6 +16,7 @@
 #include "proto/base/array.h"
 #include "tests/bench/http/http_client.h"
 #include "tests/bench/http/http_worker.h"
+#include "tests/bench/load/documents.h"
 #include "tests/bench/load/load.h"
 
 enum { WARM_UP_US = 1000000, CALLS_MAX = 128, CALLS_BYTES_MAX = 512 << 10 };
@@ -71,7 +72,8 @@ struct starter {
 };
 
 static struct {
-    struct buffer start;
+    char *documents[DOCUMENT_COUNT];
+    uint64_t started_count;
     bool is_counting;
     struct starter *idle;
     unsigned concurrency, open_count;
@@ -109,8 +111,9 @@ static void workflows_start(struct starter *starter)
          i++) {
         text_add(&body, i > 0 ? "," : "");
         text_add(&body, "{\"method\":\"POST\",\"path\":\"workflows\",\"waitMs\":60000,\"body\":");
-        buffer_append(&body, steps.start.data, steps.start.size);
-        text_add(&body, "}");
+        text_add(&body, "{\"definition\":\"steps\",\"input\":");
+        text_add(&body, steps.documents[steps.started_count++ % DOCUMENT_COUNT]);
+        text_add(&body, "}}");
         steps.open_count++;
     }
     text_add(&body, "]}");
@@ -134,11 +137,9 @@ static void run_for(uint64_t us)
 static void steps_measure(unsigned concurrency, unsigned worker_count, unsigned seconds,
                           unsigned payload_bytes)
 {
-    static const char head[] = "{\"definition\":\"steps\",\"input\":{\"data\":\"", tail[] = "\"}}";
     struct starter *starters = must(calloc(concurrency, sizeof *starters));
-    buffer_append(&steps.start, head, sizeof head - 1);
-    memset(must(buffer_extend(&steps.start, payload_bytes)), 'x', payload_bytes);
-    buffer_append(&steps.start, tail, sizeof tail - 1);
+    for (unsigned i = 0; i < DOCUMENT_COUNT; i++)
+        steps.documents[i] = document_new(i, payload_bytes);
     for (unsigned i = 0; i < worker_count; i++)
         http_worker_start((concurrency + worker_count - 1) / worker_count);
     for (unsigned i = 0; i < concurrency; i++) {

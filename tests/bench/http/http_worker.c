@@ -97,6 +97,9 @@ static const char *report_append(const char *step, struct report_batch *batch, s
     buffer_append(body, step, (size_t)(names_end - step));
     append_text(body, ",\"outcome\":\"completed\",\"output\":");
     buffer_append(body, input, (size_t)(input_end - input));
+    const char *stage = text_after(input, "\"stage\":");
+    if (stage != NULL && stage < input_end)
+        body->data[body->size - (size_t)(input_end - stage)]++;
     append_text(body, "}");
     return input_end;
 }

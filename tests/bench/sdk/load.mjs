@@ -1,25 +1,28 @@
 // The TypeScript worker and client of scripts/bench sdk. Without arguments it is the worker.
-// Usage of the client: node load.mjs CONCURRENCY WARM_UP_SECONDS SECONDS PAYLOAD_BYTES
+// Usage of the client: node load.mjs CONCURRENCY WARM_UP_SECONDS SECONDS < DOCUMENTS
 import { performance } from 'node:perf_hooks';
 import process from 'node:process';
+import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Client, Worker } from '../../../sdk/typescript/dist/index.js';
 
-const [concurrency, warmUp, seconds, payload] = process.argv.slice(2).map(Number);
+const [concurrency, warmUp, seconds] = process.argv.slice(2).map(Number);
 
 if (concurrency === undefined) {
   const worker = new Worker({ concurrency: 256 });
-  for (const type of ['bench.a', 'bench.b', 'bench.c']) worker.step(type, ({ input }) => input);
+  const advance = ({ input: { data } }) => ({ data: { ...data, stage: data.stage + 1 } });
+  for (const type of ['bench.a', 'bench.b', 'bench.c']) worker.step(type, advance);
   await worker.run();
 } else {
   const client = new Client();
-  const input = { data: 'x'.repeat(payload) };
+  const documents = await json(process.stdin);
   let workflows = 0;
   const repeat = async () => {
     for (; ; workflows++) {
+      const input = documents[workflows % documents.length];
       const { data } = await client.execute('steps', { input });
-      if (data !== input.data) throw new Error(`got ${data}`);
+      if (data.id !== input.data.id || data.stage !== 3) throw new Error(JSON.stringify(data));
     }
   };
   for (let i = 0; i < concurrency; i++) void repeat();

@@ -1,14 +1,14 @@
 // Command bench is the Go worker and client of scripts/bench sdk. Without arguments it is the
-// worker. Usage of the client: bench CONCURRENCY WARM_UP_SECONDS SECONDS PAYLOAD_BYTES
+// worker. Usage of the client: bench CONCURRENCY WARM_UP_SECONDS SECONDS < DOCUMENTS
 package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"log"
 	"os"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -17,7 +17,21 @@ import (
 )
 
 type payload struct {
-	Data string `json:"data"`
+	Data struct {
+		ID       string `json:"id"`
+		Stage    int    `json:"stage"`
+		Customer int    `json:"customer"`
+		Lines    []line `json:"lines"`
+		Note     string `json:"note"`
+	} `json:"data"`
+}
+
+type line struct {
+	SKU      string `json:"sku"`
+	Name     string `json:"name"`
+	Quantity int    `json:"quantity"`
+	Cents    int    `json:"cents"`
+	Gift     bool   `json:"gift"`
 }
 
 func number(index int) int {
@@ -29,6 +43,7 @@ func work() error {
 	worker := pawl.NewWorker(pawl.WorkerOptions{Concurrency: 256})
 	for _, name := range []string{"bench.a", "bench.b", "bench.c"} {
 		pawl.Handle(worker, name, func(_ context.Context, step pawl.Step[payload]) (payload, error) {
+			step.Input.Data.Stage++
 			return step.Input, nil
 		})
 	}
@@ -43,14 +58,19 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	input := payload{strings.Repeat("x", number(4))}
+	var documents []payload
+	if err := json.NewDecoder(os.Stdin).Decode(&documents); err != nil {
+		log.Fatal(err)
+	}
 	var workflows atomic.Int64
 	for i := 0; i < number(1); i++ {
 		go func() {
-			for request := (api.StartRequest{Definition: "steps", Input: input}); ; workflows.Add(1) {
+			for ; ; workflows.Add(1) {
+				input := documents[int(workflows.Load())%len(documents)]
+				request := api.StartRequest{Definition: "steps", Input: input}
 				output, err := pawl.Execute[payload](context.Background(), client, request)
-				if err != nil || output != input {
-					log.Fatalf("got %q, %v", output.Data, err)
+				if err != nil || output.Data.ID != input.Data.ID || output.Data.Stage != 3 {
+					log.Fatalf("got %v, %v", output.Data, err)
 				}
 			}
 		}()
