@@ -145,6 +145,7 @@ export function Diagram(props: DiagramProps) {
           visits={progress.visits.get(task)}
           marks={overlay.marks?.[task.pointer]}
           heat={overlay.heat?.[task.pointer]}
+          runs={overlay.runs?.[task.pointer]}
           shares={overlay.shares?.[task.pointer]}
           isSelected={task === selected}
           isTabStop={task === tabStop}

@@ -1,10 +1,11 @@
 import { memo, type CSSProperties } from 'react';
+import { formatNumber } from '../lib/format';
 import { Icon } from '../ui/Icon';
 import { compensationOf, describeTask, roleOf } from './describe';
 import type { Task } from './graph';
 import { KindIcon } from './KindIcon';
 import { portOffset, type Box } from './layout';
-import type { Heat, Mark, TaskState } from './overlay';
+import type { Heat, Mark, RunCount, TaskState } from './overlay';
 
 interface TaskCardProps {
   box: Box;
@@ -12,12 +13,16 @@ interface TaskCardProps {
   visits?: number;
   marks?: readonly Mark[];
   heat?: Heat;
+  runs?: RunCount;
   shares?: Readonly<Record<string, number>>;
   isSelected: boolean;
   isTabStop: boolean;
   isEditable: boolean;
   drag?: 'moved' | 'target';
 }
+
+/** Where a field comes from. It would fill the row of a case before the field's name. */
+const SOURCE = /\$(workflow\.input|context)\./g;
 
 const STATE_ICONS = {
   visited: 'check',
@@ -41,7 +46,7 @@ function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {
 }
 
 export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
-  const { box, state, visits = 0, marks = [], heat, shares, isEditable } = props;
+  const { box, state, visits = 0, marks = [], heat, runs, shares, isEditable } = props;
   const { task } = box;
   const description = describeTask(task);
   const compensation = compensationOf(task);
@@ -78,7 +83,9 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
         return (
           <div key={index} className="diagram-row">
             <span className="diagram-case truncate">{name}</span>
-            <span className="diagram-detail truncate grow">{when ?? 'otherwise'}</span>
+            <span className="diagram-detail truncate grow" title={when}>
+              {when?.replace(SOURCE, '') ?? 'otherwise'}
+            </span>
             {share !== undefined && <strong>{Math.round(share * 100)}%</strong>}
           </div>
         );
@@ -92,6 +99,12 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
       )}
       <div className="diagram-badges">
         {heat && <span className="diagram-badge">{heat.label}</span>}
+        {runs && runs.open > 0 && (
+          <span className="diagram-badge tone-accent">{formatNumber(runs.open)} open</span>
+        )}
+        {runs && runs.faulted > 0 && (
+          <span className="diagram-badge tone-danger">{formatNumber(runs.faulted)} failed</span>
+        )}
         {severity && (
           <span className={`diagram-badge tone-${severity === 'error' ? 'danger' : 'warning'}`}>
             <Icon name="alert" size={11} />

@@ -19,6 +19,11 @@ export interface Heat {
   label: string;
 }
 
+export interface RunCount {
+  open: number;
+  faulted: number;
+}
+
 /** Tasks are named by their pointers, as in the history: `/do/0/order/try/1/pay`. */
 export interface Overlay {
   /** The tasks in the order in which they ran. Containers and transitions follow from it. */
@@ -28,6 +33,7 @@ export interface Overlay {
   compensated?: readonly string[];
   marks?: Readonly<Record<string, readonly Mark[]>>;
   heat?: Readonly<Record<string, Heat>>;
+  runs?: Readonly<Record<string, RunCount>>;
   /** For each switch, the share of each case from 0 to 1. */
   shares?: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }

@@ -35,10 +35,12 @@ export function readPreference(name: string): string | null {
   }
 }
 
-export function writePreference(name: string, value: string): void {
+/** Returns false if the browser did not store the value. */
+export function writePreference(name: string, value: string): boolean {
   try {
     localStorage.setItem(`pawl.${name}`, value);
+    return true;
   } catch {
-    // The choice then lasts until the page is reloaded.
+    return false;
   }
 }

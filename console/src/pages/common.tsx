@@ -9,7 +9,18 @@ import { capitalize, formatNumber } from '../lib/format';
 import type { Verb } from '../shell/permissions';
 import { workflowLink } from '../shell/links';
 import { useDenial } from '../shell/session';
-import { Badge, Button, Field, Input, Loaded, Table, toast, type Column, type Tone } from '../ui';
+import {
+  Badge,
+  Button,
+  Field,
+  Input,
+  Loaded,
+  Table,
+  toast,
+  type Column,
+  type Selection,
+  type Tone,
+} from '../ui';
 
 export const POLL_MS = 3000;
 
@@ -56,6 +67,7 @@ interface PagedTableProps<Row> {
   rowKey: (row: Row) => string;
   empty: ReactNode;
   holdStill?: boolean;
+  selection?: Selection<Row>;
 }
 
 export function PagedTable<Row>({ list, empty, ...table }: PagedTableProps<Row>) {

@@ -5,7 +5,7 @@ import { api } from '../api/client';
 import { isOutage, queryClient } from '../api/queries';
 import { capitalize } from '../lib/format';
 import { useStore, writePreference } from '../lib/store';
-import { Button, Icon, Loading, toast, type IconName } from '../ui';
+import { Button, Icon, Loading, toast, type IconName, TimeStyleMenu } from '../ui';
 import { inboxLink, pageLink } from './links';
 import { NamespaceSwitch } from './namespaces';
 import { hasOnlyInbox } from './permissions';
@@ -129,7 +129,7 @@ export function Shell() {
   const { namespace = 'default' } = useParams();
   const page = useLocation().pathname.split('/')[3] ?? '';
   const section = LISTS[page] ?? page;
-  useEffect(() => writePreference('namespace', namespace), [namespace]);
+  useEffect(() => void writePreference('namespace', namespace), [namespace]);
   return (
     <NamespaceContext value={namespace}>
       <div className="shell">
@@ -140,6 +140,7 @@ export function Shell() {
         <header className="topbar">
           <NamespaceSwitch page={section} />
           <Outage />
+          <TimeStyleMenu />
           <Link className="button ghost" to={inboxLink()}>
             <Icon name="inbox" />
             Inbox

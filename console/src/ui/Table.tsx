@@ -9,6 +9,13 @@ export interface Column<Row> {
   hideHeader?: boolean;
 }
 
+export interface Selection<Row> {
+  rows: readonly Row[];
+  /** Names a row's checkbox. */
+  nameOf: (row: Row) => string;
+  onChange: (rows: readonly Row[]) => void;
+}
+
 interface TableProps<Row> {
   label: string;
   columns: Column<Row>[];
@@ -18,6 +25,7 @@ interface TableProps<Row> {
   empty?: ReactNode;
   /** Keeps the rows in place under the pointer, for a list that grows at the top. */
   holdStill?: boolean;
+  selection?: Selection<Row>;
 }
 
 /** Returns the held rows with their current content, followed by rows that were appended. */
@@ -29,9 +37,21 @@ function inPlace<Row>(held: readonly Row[], rows: readonly Row[], rowKey: (row: 
   return last < 0 ? current : [...current, ...rows.slice(last + 1)];
 }
 
-export function Table<Row>({ label, columns, rows, rowKey, empty, holdStill }: TableProps<Row>) {
+export function Table<Row>(props: TableProps<Row>) {
+  const { label, columns, rows, rowKey, empty, holdStill, selection } = props;
   const [held, setHeld] = useState<readonly Row[]>();
-  if (rows.length === 0 && empty) return empty;
+  // A selected row stays visible, even if a newer answer no longer has it.
+  const [pinned, setPinned] = useState(selection?.rows);
+  const selected = new Set(selection?.rows.map(rowKey));
+  const kept = selected.size > 0 ? pinned : held;
+  const shown = kept ? inPlace(kept, rows, rowKey) : rows;
+  const isSelected = (row: Row) => selected.has(rowKey(row));
+  const hasAll = selected.size > 0 && shown.every(isSelected);
+  const select = (wanted: (row: Row) => boolean) => {
+    setPinned(shown);
+    selection?.onChange(shown.filter(wanted));
+  };
+  if (rows.length === 0 && selected.size === 0 && empty) return empty;
   return (
     <div
       className="table-scroll"
@@ -46,18 +66,41 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, holdStill }: T
       <table className="table" aria-label={label}>
         <thead>
           <tr>
-            {columns.map(({ header, right, hideHeader }) => (
-              <th key={header} scope="col" className={right ? 'right' : undefined}>
+            {selection && (
+              <th scope="col" className="select">
+                <input
+                  type="checkbox"
+                  aria-label="Select all shown rows"
+                  checked={hasAll}
+                  ref={(box) => {
+                    if (box) box.indeterminate = selected.size > 0 && !hasAll;
+                  }}
+                  onChange={() => select(() => !hasAll)}
+                />
+              </th>
+            )}
+            {columns.map(({ header, right, hideHeader }, index) => (
+              <th key={index} scope="col" className={right ? 'right' : undefined}>
                 {hideHeader ? <span className="visually-hidden">{header}</span> : header}
               </th>
             ))}
           </tr>
         </thead>
         <tbody>
-          {(held ? inPlace(held, rows, rowKey) : rows).map((row) => (
+          {shown.map((row) => (
             <tr key={rowKey(row)}>
-              {columns.map(({ header, cell, right }) => (
-                <td key={header} className={right ? 'right' : undefined}>
+              {selection && (
+                <td className="select">
+                  <input
+                    type="checkbox"
+                    aria-label={`Select ${selection.nameOf(row)}`}
+                    checked={isSelected(row)}
+                    onChange={() => select((other) => isSelected(other) !== (other === row))}
+                  />
+                </td>
+              )}
+              {columns.map(({ cell, right }, index) => (
+                <td key={index} className={right ? 'right' : undefined}>
                   {cell(row)}
                 </td>
               ))}

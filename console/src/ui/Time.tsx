@@ -1,17 +1,35 @@
 import { formatDuration, formatRelative } from '../lib/format';
 import { useNow } from '../lib/hooks';
+import { useStore } from '../lib/store';
+import { formatAbsolute, offsetAt, timeStyle, type TimeStyle } from '../lib/time';
+import { Menu } from './Menu';
 
-/** Shows an RFC 3339 time relative to now, and exactly in its tooltip. */
+const STYLES: Record<TimeStyle, string> = {
+  local: 'Local time',
+  utc: 'UTC',
+  relative: 'Relative time',
+};
+
+export function TimeStyleMenu() {
+  const items = Object.entries(STYLES).map(([style, label]) => ({
+    label,
+    onSelect: () => timeStyle.set(style as TimeStyle),
+  }));
+  return <Menu label={STYLES[useStore(timeStyle)]} items={items} />;
+}
+
+/** Shows an RFC 3339 time in the style that the user chose, and exactly in its tooltip. */
 export function Time({ value }: { value: string | null | undefined }) {
   const now = useNow();
+  const style = useStore(timeStyle);
   if (!value) return <span className="muted">–</span>;
+  const time = Date.parse(value);
+  if (Number.isNaN(time)) return value;
+  const forms = [formatAbsolute(time, offsetAt(time, style)), formatRelative(time, now)];
+  const [shown, other] = style === 'relative' ? forms.reverse() : forms;
   return (
-    <time
-      className="nowrap"
-      dateTime={value}
-      title={`${new Date(value).toLocaleString()} (${value})`}
-    >
-      {formatRelative(Date.parse(value), now)}
+    <time className="nowrap" dateTime={value} title={`${other} (${value})`}>
+      {shown}
     </time>
   );
 }

@@ -2,11 +2,9 @@ import { lazy, Suspense, useState } from 'react';
 import { Link, useSearchParams } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { useDefinition, useVersions } from '../../api/definitions';
-import { Diagram } from '../../diagram/Diagram';
 import { download } from '../../lib/files';
-import { taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
-import { stringifyJson, valueAt, valueAtPointer } from '../../lib/json';
+import { stringifyJson, valueAt } from '../../lib/json';
 import { latestRelease } from '../../lib/versions';
 import { definitionLink, designerLink, pageLink, searchLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
@@ -16,7 +14,6 @@ import {
   Card,
   Empty,
   Icon,
-  JsonView,
   Loaded,
   Loading,
   Notice,
@@ -27,6 +24,7 @@ import {
   Time,
 } from '../../ui';
 import { literal } from '../search/completion';
+import { DiagramTab } from './DiagramTab';
 import { StartDialog } from './StartDialog';
 
 const CodeEditor = lazy(() => import('../../ui/CodeEditor'));
@@ -56,28 +54,6 @@ function VersionSelect({ label, versions, value, onChange }: VersionSelectProps)
         <option key={version}>{version}</option>
       ))}
     </Select>
-  );
-}
-
-function DiagramTab({ definition }: { definition: Definition }) {
-  const [selected, setSelected] = useState<string | null>(null);
-  const task = selected && valueAtPointer(definition.definition, selected);
-  return (
-    <div className="definition-view">
-      <div className="card diagram-card">
-        <Diagram
-          document={definition.definition}
-          selected={selected}
-          onSelect={setSelected}
-          label={`Diagram of ${definition.name}`}
-        />
-      </div>
-      {selected && task !== undefined && (
-        <Card title={taskName(selected)}>
-          <JsonView label="Task" value={task} />
-        </Card>
-      )}
-    </div>
   );
 }
 

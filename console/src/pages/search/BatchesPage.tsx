@@ -127,7 +127,14 @@ const columns: Column<Batch>[] = [
     ),
   },
   { header: 'State', cell: stateOf },
-  { header: 'Query', cell: (row) => <code>{row.query}</code> },
+  {
+    header: 'Query',
+    cell: (row) => (
+      <code className="clamp" title={row.query}>
+        {row.query}
+      </code>
+    ),
+  },
   { header: 'Applied', right: true, cell: (row) => formatNumber(row.applied) },
   { header: 'Rejected', right: true, cell: (row) => formatNumber(row.rejected) },
   { header: 'Started by', cell: (row) => row.actor },

@@ -10,6 +10,7 @@ import { pageLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
 import { Checkbox, ErrorState, Field, Input, Notice, Select } from '../../ui';
 import { ReasonField } from '../common';
+import type { WorkflowRow } from './columns';
 import { useCount } from './count';
 
 type Operation = Schemas['BatchOperation'];
@@ -52,7 +53,28 @@ function useExisting(namespace: string, query: string) {
   });
 }
 
-export function BulkDialog({ query, onClose }: { query: string; onClose: () => void }) {
+/** A query has room for this many run IDs beside the search. */
+const SELECTED_MAX = 50;
+
+/** Returns why no bulk action can start. */
+export function bulkObstacle(search: string, selectedCount: number): string | undefined {
+  if (selectedCount > SELECTED_MAX)
+    return `Select at most ${SELECTED_MAX} workflows, or none to change all that match the search.`;
+  return search || selectedCount
+    ? undefined
+    : 'Select or search for the workflows to change first.';
+}
+
+interface BulkDialogProps {
+  search: string;
+  /** If there are any, only these runs are changed, and only if they still match the search. */
+  selected: readonly WorkflowRow[];
+  onClose: () => void;
+}
+
+export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
+  const runs = `@run in (${selected.map(({ run }) => run).join(', ')})`;
+  const query = selected.length === 0 ? search : search ? `(${search}) and ${runs}` : runs;
   const namespace = useNamespace();
   const navigate = useNavigate();
   const existing = useExisting(namespace, query);
@@ -107,9 +129,15 @@ export function BulkDialog({ query, onClose }: { query: string; onClose: () => v
         <Notice
           role="status"
           tone={isDestructive ? 'warning' : 'accent'}
-          title={count.data === undefined ? 'Counting…' : `The query matches ${subject}`}
+          title={
+            count.data === undefined
+              ? 'Counting…'
+              : selected.length
+                ? `This applies to ${count.data} of ${plural(selected.length, 'selected workflow')}`
+                : `The query matches ${subject}`
+          }
         >
-          <code>{query}</code>
+          <code>{selected.map(({ workflowId }) => workflowId).join(', ') || query}</code>
           <p>
             {isAnywhere
               ? 'Workflows that start from now on are left out. Each of the others is changed if it matches when the batch reaches it.'

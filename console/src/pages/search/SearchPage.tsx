@@ -1,18 +1,23 @@
 import { useState } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router-dom';
-import { api, ApiError } from '../../api/client';
+import { ApiError } from '../../api/client';
 import { useVersions } from '../../api/definitions';
 import { usePages } from '../../api/pages';
 import { refresh } from '../../api/queries';
 import { formatNumber, plural } from '../../lib/format';
-import { pageLink, searchLink } from '../../shell/links';
+import { pageLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import { Badge, Button, Card, Empty, ErrorState, Notice, Page } from '../../ui';
 import { PagedTable, POLL_MS } from '../common';
-import { BulkDialog } from './BulkDialog';
-import { attributesColumn, workflowColumns, type WorkflowRow } from './columns';
+import { ColumnChoice, useChosenColumns } from '../lists/ColumnChoice';
+import { ExportButton } from '../lists/ExportButton';
+import { SavedViews } from '../lists/SavedViews';
+import { ClearSelection, useSelection } from '../lists/selection';
+import { BulkDialog, bulkObstacle } from './BulkDialog';
+import { searchColumns, workflowCells, type WorkflowRow } from './columns';
 import { literal, queryOf, type Vocabulary } from './completion';
 import { useCount } from './count';
+import { workflowPages } from './list';
 import { QueryInput } from './QueryInput';
 
 const PRESETS = {
@@ -55,26 +60,32 @@ function Total({ query, shown, hasMore }: { query: string; shown: number; hasMor
   );
 }
 
+/** Links to another query with the same columns. */
+function withQuery(params: URLSearchParams, query: string) {
+  const next = new URLSearchParams(params);
+  if (query) next.set('q', query);
+  else next.delete('q');
+  return { search: `?${next}` };
+}
+
 export function SearchPage() {
   const namespace = useNamespace();
   const navigate = useNavigate();
-  const query = useSearchParams()[0].get('q') ?? '';
+  const [params] = useSearchParams();
+  const query = params.get('q') ?? '';
   const [isBulkOpen, setBulkOpen] = useState(false);
   const denial = useDenial('control');
+  const selection = useSelection<WorkflowRow>(query, (row) => row.workflowId);
+  const selected = selection.rows;
+  const read = workflowPages(namespace, query);
   const list = usePages(
     ['workflows', namespace, query],
-    async (page, signal) => {
-      const answer = await api.get('/v1/namespaces/{namespace}/workflows', {
-        path: { namespace },
-        query: { ...page, q: query || undefined },
-        signal,
-      });
-      return { ...answer, rows: answer.workflows };
-    },
-    POLL_MS,
+    read,
+    selected.length ? undefined : POLL_MS,
   );
   const vocabulary = useVocabulary(namespace, list.data);
-  const hasAttributes = list.data?.some((row) => row.attributes);
+  const columns = searchColumns(list.data ?? [], params.getAll('column'));
+  const chosen = useChosenColumns(columns);
   const empty = query ? (
     <Empty icon="search" title="No workflow matches this query">
       Compare with <code>=</code>, <code>!=</code>, <code>&lt;</code>, <code>&gt;</code> or{' '}
@@ -92,15 +103,23 @@ export function SearchPage() {
     <Page
       title="Workflows"
       actions={
-        <Button
-          icon="layers"
-          disabledReason={
-            denial ?? (query ? undefined : 'Search for the workflows to change first.')
-          }
-          onClick={() => setBulkOpen(true)}
-        >
-          Bulk action
-        </Button>
+        <>
+          <ClearSelection selection={selection} />
+          <ColumnChoice columns={columns} />
+          <ExportButton
+            file={`${namespace}-workflows.csv`}
+            read={read}
+            selected={selected}
+            cells={workflowCells}
+          />
+          <Button
+            icon="layers"
+            disabledReason={denial ?? bulkObstacle(query, selected.length)}
+            onClick={() => setBulkOpen(true)}
+          >
+            {selected.length ? `Bulk action on ${selected.length}` : 'Bulk action'}
+          </Button>
+        </>
       }
     >
       <div className="stack">
@@ -109,7 +128,7 @@ export function SearchPage() {
           vocabulary={vocabulary}
           invalid={list.error instanceof ApiError && list.error.status === 400}
           onSearch={(text) =>
-            text === query ? void refresh() : navigate(searchLink(namespace, queryOf(text)))
+            text === query ? void refresh() : navigate(withQuery(params, queryOf(text)))
           }
         />
         <div className="row">
@@ -117,12 +136,13 @@ export function SearchPage() {
             <Link
               key={label}
               className="chip"
-              to={searchLink(namespace, preset)}
+              to={withQuery(params, preset)}
               aria-current={preset === query}
             >
               {label}
             </Link>
           ))}
+          <SavedViews scope={`workflows.${namespace}`} />
           <span className="grow" />
           {query && list.first?.fullScan && (
             <span title="No index supports this query, so it is slow among millions of workflows.">
@@ -140,17 +160,16 @@ export function SearchPage() {
             holdStill
             label="Workflows"
             list={list}
-            columns={[
-              ...workflowColumns.slice(0, 3),
-              ...(hasAttributes ? [attributesColumn] : []),
-              ...workflowColumns.slice(3),
-            ]}
+            columns={chosen}
+            selection={selection}
             rowKey={(row) => row.run}
             empty={empty}
           />
         </Card>
       </div>
-      {isBulkOpen && <BulkDialog query={query} onClose={() => setBulkOpen(false)} />}
+      {isBulkOpen && (
+        <BulkDialog search={query} selected={selected} onClose={() => setBulkOpen(false)} />
+      )}
     </Page>
   );
 }

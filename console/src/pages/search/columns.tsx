@@ -1,21 +1,29 @@
 import type { Schemas } from '../../api/client';
-import { displayValue } from '../../lib/json';
-import { Elapsed, Time, type Column } from '../../ui';
+import { taskName } from '../../lib/format';
+import { displayValue, valueAt } from '../../lib/json';
+import type { Cell } from '../../measure/csv';
+import { Elapsed, Time } from '../../ui';
 import { StatusBadge, WorkflowLink } from '../common';
+import type { ListColumn } from '../lists/ColumnChoice';
 
 export type WorkflowRow = Schemas['WorkflowSummary'];
+type WorkflowColumn = ListColumn<WorkflowRow>;
 
-export const workflowColumns: Column<WorkflowRow>[] = [
+const ATTRIBUTE = 'attributes.';
+
+export const workflowColumns: WorkflowColumn[] = [
   {
+    id: 'workflowId',
     header: 'Workflow ID',
     cell: (row) => (
-      <div className="workflow-id truncate" title={row.workflowId}>
+      <div className="workflow-id clamp" title={row.workflowId}>
         <WorkflowLink of={row} />
       </div>
     ),
   },
-  { header: 'Status', cell: (row) => <StatusBadge status={row.status} /> },
+  { id: 'status', header: 'Status', cell: (row) => <StatusBadge status={row.status} /> },
   {
+    id: 'definition',
     header: 'Definition',
     cell: (row) => (
       <span className="nowrap">
@@ -23,24 +31,92 @@ export const workflowColumns: Column<WorkflowRow>[] = [
       </span>
     ),
   },
-  { header: 'Started', right: true, cell: (row) => <Time value={row.startedAt} /> },
   {
+    id: 'startedAt',
+    header: 'Started',
+    right: true,
+    cell: (row) => <Time value={row.startedAt} />,
+  },
+  {
+    id: 'duration',
     header: 'Duration',
     right: true,
     cell: (row) => <Elapsed from={row.startedAt} to={row.finishedAt} />,
   },
 ];
 
-export const attributesColumn: Column<WorkflowRow> = {
-  header: 'Attributes',
-  cell({ attributes = {} }) {
-    const text = Object.entries(attributes)
-      .map(([name, value]) => `${name}: ${displayValue(value)}`)
-      .join(' · ');
+function textColumn(
+  id: string,
+  header: string,
+  textOf: (row: WorkflowRow) => string | undefined,
+): WorkflowColumn {
+  const cell = (row: WorkflowRow) => {
+    const text = textOf(row);
     return (
-      <div className="attributes muted small truncate" title={text}>
-        {text}
-      </div>
+      text && (
+        <div className="clamp small" title={text}>
+          {text}
+        </div>
+      )
     );
-  },
-};
+  };
+  return { id, header, cell };
+}
+
+function attributeColumn(name: string): WorkflowColumn {
+  const column = textColumn(ATTRIBUTE + name, name, ({ attributes }) => {
+    const value = valueAt(attributes, name);
+    return value === undefined ? value : displayValue(value);
+  });
+  return { ...column, isOptional: true };
+}
+
+/** Returns every column of the search, with one for each attribute that is listed or was chosen. */
+export function searchColumns(rows: WorkflowRow[], chosen: string[]): WorkflowColumn[] {
+  const names = new Set([
+    ...rows.flatMap(({ attributes = {} }) => Object.keys(attributes)),
+    ...chosen.filter((id) => id.startsWith(ATTRIBUTE)).map((id) => id.slice(ATTRIBUTE.length)),
+  ]);
+  const attributes = textColumn('attributes', 'Attributes', ({ attributes = {} }) =>
+    Object.entries(attributes)
+      .map(([name, value]) => `${name}: ${displayValue(value)}`)
+      .join(' · '),
+  );
+  return [
+    ...workflowColumns.slice(0, 3),
+    textColumn('tasks', 'Task', (row) => row.tasks?.map(taskName).join(', ')),
+    textColumn('error', 'Error', (row) => row.errorMessage),
+    { ...attributes, isOptional: names.size === 0 },
+    ...[...names].sort().map(attributeColumn),
+    ...workflowColumns.slice(3),
+    {
+      id: 'finishedAt',
+      header: 'Finished',
+      isOptional: true,
+      right: true,
+      cell: (row) => <Time value={row.finishedAt} />,
+    },
+  ];
+}
+
+export function workflowCells(row: WorkflowRow): Record<string, Cell> {
+  const { namespace, workflowId, run, definition, version, status, startedAt, finishedAt } = row;
+  return {
+    namespace,
+    workflowId,
+    run,
+    definition,
+    version,
+    status,
+    startedAt,
+    finishedAt,
+    tasks: row.tasks?.join(', '),
+    errorMessage: row.errorMessage,
+    ...Object.fromEntries(
+      Object.entries(row.attributes ?? {}).map(([name, value]) => [
+        ATTRIBUTE + name,
+        value as Cell,
+      ]),
+    ),
+  };
+}

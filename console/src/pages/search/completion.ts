@@ -40,6 +40,7 @@ const FIELDS = new Map<string, { note: string; values?: string[] }>([
   ['incident', { note: 'has an open incident', values: ['true', 'false'] }],
   ['@task', { note: 'name or path of a current task' }],
   ['@parent', { note: 'workflow ID or run ID of the parent' }],
+  ['@run', { note: 'run ID' }],
 ]);
 
 /** These names are not suggested, but their operators and values are. */

@@ -2,16 +2,21 @@ import { useMemo, useState } from 'react';
 import { download } from '../../lib/files';
 import { plural, sentence, taskName } from '../../lib/format';
 import { stringifyJson } from '../../lib/json';
+import { useStore } from '../../lib/store';
+import { formatAbsolute, formatClock, offsetAt, timeStyle } from '../../lib/time';
 import { Button, Empty, Facts, Input, JsonView, type Tone } from '../../ui';
 import { detailOf, type HistoryEvent } from './history';
 import { Rows } from './Rows';
 
-const clock = new Intl.DateTimeFormat('en-GB', {
-  hour: '2-digit',
-  minute: '2-digit',
-  second: '2-digit',
-  fractionalSecondDigits: 3,
-});
+function Clock({ value }: { value: string }) {
+  const time = Date.parse(value);
+  const offset = offsetAt(time, useStore(timeStyle));
+  return (
+    <time className="muted small" dateTime={value} title={formatAbsolute(time, offset)}>
+      {formatClock(time, offset)}
+    </time>
+  );
+}
 
 function toneOf({ event }: HistoryEvent): Tone {
   if (/failed|faulted|raised|rejected|lost/.test(event)) return 'danger';
@@ -109,9 +114,7 @@ export function HistoryList({ run, events, isComplete }: HistoryListProps) {
           keyOf={keyOf}
           summary={(event) => (
             <>
-              <time className="muted small" dateTime={event.time}>
-                {clock.format(Date.parse(event.time))}
-              </time>
+              <Clock value={event.time} />
               <span className={`event-name tone-${toneOf(event)}`}>{sentence(event.event)}</span>
               <span className="grow truncate">
                 {event.task && taskName(event.task)}{' '}

@@ -1,0 +1,128 @@
+import { useQuery } from '@tanstack/react-query';
+import { useMemo, useState } from 'react';
+import { Link } from 'react-router-dom';
+import { api, type Schemas } from '../../api/client';
+import { usePages } from '../../api/pages';
+import { refetchInterval, refresh } from '../../api/queries';
+import { Diagram } from '../../diagram/Diagram';
+import type { RunCount } from '../../diagram/overlay';
+import { plural, taskName } from '../../lib/format';
+import { valueAtPointer } from '../../lib/json';
+import { searchLink } from '../../shell/links';
+import { useNamespace } from '../../shell/session';
+import { Button, Card, Empty, ErrorState, JsonView } from '../../ui';
+import { PagedTable, POLL_MS } from '../common';
+import { workflowColumns } from '../search/columns';
+import { literal } from '../search/completion';
+import { workflowPages } from '../search/list';
+
+const COLUMNS = workflowColumns.filter(({ id }) =>
+  ['workflowId', 'status', 'duration'].includes(id),
+);
+
+/** Counts the runs in each task. The count scans, so it is polled only if it takes one request. */
+function useRunCounts(namespace: string, q: string) {
+  return useQuery({
+    queryKey: ['api', 'runs-per-task', namespace, q],
+    async queryFn({ signal }) {
+      const runs: Record<string, RunCount> = {};
+      let [total, requests] = [0, 0];
+      let after: string | undefined;
+      do {
+        const page = await api.get('/v1/namespaces/{namespace}/workflow-count', {
+          path: { namespace },
+          query: { q, after, details: true },
+          signal,
+          slow: true,
+        });
+        if (!page.tasks) throw new Error('The leader runs an earlier release. Upgrade all nodes.');
+        for (const { task, open, faulted } of page.tasks) {
+          const sum = (runs[task] ??= { open: 0, faulted: 0 });
+          sum.open += open;
+          sum.faulted += faulted;
+        }
+        total += page.count;
+        requests++;
+        after = page.next ?? undefined;
+      } while (after);
+      return { runs, total, isPolled: requests === 1 };
+    },
+    refetchInterval: (query) =>
+      refetchInterval(query.state.data?.isPolled ? POLL_MS : undefined)(query),
+    refetchOnWindowFocus: false,
+  });
+}
+
+function RunsAtTask({ task, query, pollMs }: { task: string; query: string; pollMs?: number }) {
+  const namespace = useNamespace();
+  const list = usePages(['workflows', namespace, query], workflowPages(namespace, query), pollMs);
+  return (
+    <Card
+      flush
+      title={`Runs at ${taskName(task)}`}
+      actions={<Link to={searchLink(namespace, query)}>Open as a search</Link>}
+    >
+      <PagedTable
+        holdStill
+        label="Runs at the task"
+        list={list}
+        columns={COLUMNS}
+        rowKey={(row) => row.run}
+        empty={<Empty title="No run is at this task" />}
+      />
+    </Card>
+  );
+}
+
+export function DiagramTab({ definition }: { definition: Schemas['Definition'] }) {
+  const { namespace, name, version } = definition;
+  const [selected, setSelected] = useState<string | null>(null);
+  const task = selected && valueAtPointer(definition.definition, selected);
+  const query = `definition = ${literal(name)} and version = ${literal(version)}`;
+  const { data, error, isFetching } = useRunCounts(
+    namespace,
+    `${query} and status in (running, waiting, paused, faulted)`,
+  );
+  const overlay = useMemo(() => ({ runs: data?.runs }), [data?.runs]);
+  return (
+    <div className="stack">
+      {error ? (
+        <ErrorState title="The runs could not be counted" error={error} />
+      ) : (
+        <div className="row muted small">
+          {data
+            ? `This version has ${plural(data.total, 'open or failed run')}. Select a task to list its runs.`
+            : 'Counting the runs…'}
+          {data && !data.isPolled && (
+            <Button small icon="retry" busy={isFetching} onClick={() => void refresh()}>
+              Count again
+            </Button>
+          )}
+        </div>
+      )}
+      <div className="definition-view with-runs">
+        <div className="card diagram-card">
+          <Diagram
+            document={definition.definition}
+            overlay={overlay}
+            selected={selected}
+            onSelect={setSelected}
+            label={`Diagram of ${name}`}
+          />
+        </div>
+        {selected && task !== undefined && (
+          <div key={selected} className="stack task-panel">
+            <RunsAtTask
+              task={selected}
+              query={`${query} and @task = ${literal(selected)}`}
+              pollMs={data?.isPolled ? POLL_MS : undefined}
+            />
+            <Card title={taskName(selected)}>
+              <JsonView label="Task" value={task} />
+            </Card>
+          </div>
+        )}
+      </div>
+    </div>
+  );
+}
