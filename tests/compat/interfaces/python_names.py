@@ -53,7 +53,9 @@ def describe_function(name, function):
     if returned is typing.Any and inspect.isfunction(function) and typing.get_overloads(function):
         # The overloads have the types. The first one is the released form: new ones follow it.
         first = inspect.signature(typing.get_overloads(function)[0]).return_annotation
-        returned = returned if isinstance(first, typing.TypeVar) else first
+        # Released programs name a class without type arguments, so its type variables are Any.
+        owner = function.__globals__.get(function.__qualname__.partition('.')[0])
+        returned = returned if first in getattr(owner, '__parameters__', ()) else first
     for text in alternatives(returned):
         print(f'needs {name}: a caller that expects {text}')
 

@@ -42,9 +42,14 @@ function describeSignatures(path, signatures, supplier, outer) {
     return lines;
   });
   lines = all;
-  // A caller chooses one overload, so an argument needs only what all of them need.
+  // A caller chooses one overload, so an argument needs only what all of them need. Released
+  // programs cannot choose one with another first parameter than the last overload has.
+  const firstType = ({ parameters: [first] }) => first && checker.getTypeOfSymbol(first);
+  const usable = overloads.filter(
+    (_, index) => firstType(signatures[index]) === firstType(signatures.at(-1)),
+  );
   for (const line of overloads.flatMap((each) => [...each]))
-    if (line.startsWith('has ') || overloads.every((each) => each.has(line))) lines.add(line);
+    if (line.startsWith('has ') || usable.every((each) => each.has(line))) lines.add(line);
   for (const signature of signatures)
     describe(`${path}()`, signature.getReturnType(), supplier, outer);
   const required = Math.min(...signatures.map((signature) => signature.minArgumentCount));
