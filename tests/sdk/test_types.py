@@ -41,6 +41,18 @@ LINT = {
             'odd_types.ts']],
     'go': [['sh', '-c', '! gofmt -d odd_types.go | grep .'], ['go', 'vet'], ['go-staticcheck']],
 }
+# The calls that the guide only mentions in comments, and the text before which they are inserted.
+OTHER_CALLS = {
+    'python': ('    workflow = ', '    print(client.execute(PAY, PayInput(total=7))["receiptId"])'),
+    'ts': ('const workflow = ',
+           'console.log((await new Client().execute(PAY, { input: { total: 7 } })).receiptId);'),
+    'go': ('    // Or ', """
+    started, err := PayDefinition.Start(ctx, client, PayInput{Total: 7}, api.StartRequest{})
+    if err != nil { log.Fatal(err) }
+    first, err := PayDefinition.Result(ctx, started)
+    if err != nil { log.Fatal(err) }
+    fmt.Println(first.ReceiptID)"""),
+}
 
 TEXT = 'a */ b /* """ \'\' `` \\u000a \\N @ts-ignore <b> & ü 😀\n+build x\r\u2028\u202e\0 "\\'
 PLAIN = ['class_', 'str', 'list', 'l', 'type', 'func', 'default', 'toString', 'orderId', 'order_id',
@@ -191,8 +203,8 @@ def test_any_text_passes_formatters_and_linters(project, language):
 
 @pytest.mark.parametrize('language, wrong_result, wrong_input', [
     ('python', (') -> Receipt:\n    return', ') -> object:\n    return'),
-     ('PayInput(total=40)', 'Charge(amount=40)')),
-    ('ts', ('({ receiptId:', '({ id:'), ('{ total: 40 }', '{}')),
+     ('PayInput(total=', 'Charge(amount=')),
+    ('ts', ('({ receiptId:', '({ id:'), ('{ total:', '{ amount:')),
     ('go', ('[Charge]) (Receipt, error) {\n    return Receipt{',
             '[Charge]) (any, error) {\n    return Receipt{'), ('PayInput{Total', 'Charge{Amount')),
 ], ids=BUILD)
@@ -200,6 +212,8 @@ def test_the_guide(test, project, language, wrong_result, wrong_input):
     for kind in ('yaml', language):
         name, code = re.search(rf'^```{kind}\n\S+ (\S+)\n(.*?)^```$', GUIDE, re.S | re.M).groups()
         project.write(name, code)
+    anchor, calls = OTHER_CALLS[language]
+    project.replace(name, anchor, f'{calls}\n{anchor}')
     command, written = re.search(rf'^pawl (.* --lang {language}) +# writes (.*)', GUIDE,
                                  re.M).groups()
     assert project.run(test.pawl_path, *command.split()) == f'wrote {written}\n'
@@ -208,12 +222,12 @@ def test_the_guide(test, project, language, wrong_result, wrong_input):
     gateway = Gateway(test).start()
     test.pawl_ok('def', 'deploy', str(project.folder / 'pay.yaml'))
     project.environment |= {'PAWL_URL': gateway.url, 'PAWL_TOKEN': gateway.token}
-    assert project.run(*RUN[language]) == 'r-40\n'
+    assert project.run(*RUN[language]) == 'r-7\nr-40\n'
 
     project.replace(name, *wrong_result)
     project.replace(name, *wrong_input)
     errors = project.run(*BUILD[language], fails=True)
-    assert len(set(re.findall(rf'{name}[:(](\d+)', errors))) == 2, errors
+    assert len(set(re.findall(rf'{name}[:(](\d+)', errors))) == 3, errors
 
 
 def test_the_types_of_the_shop_are_current(test):
