@@ -22,6 +22,7 @@ VERSION = run(f'{ROOT}/scripts/version').strip()
 CHART, GO, OTEL = f'pawl-{VERSION}.tgz', f'pawl-go-{VERSION}.zip', f'pawl-go-otel-{VERSION}.zip'
 WHEEL, SDIST = f'pawl_sdk-{VERSION}-py3-none-any.whl', f'pawl_sdk-{VERSION}.tar.gz'
 NPM, IMAGE = f'pawl-sdk-{VERSION}.tgz', f'pawl-image-{VERSION}.tar'
+JAVA = f'pawl-java-{VERSION}.tar.gz'
 TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl.h', 'package.json', 'packaging', 'scripts', 'sdk',
            'docs/guides/java.md', '*/pom.xml')
@@ -175,7 +176,7 @@ def test_every_artifact(tmp_path):
     architecture = run('dpkg', '--print-architecture').strip()
     packages = [f'{name}_{VERSION}_{architecture}.deb'
                 for name in ('pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev')]
-    check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, IMAGE, *packages])
+    check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, JAVA, IMAGE, *packages])
     check_offline_artifacts(output)
     for package in packages:
         assert run('dpkg-deb', '--field', output / package, 'Version') == f'{VERSION}\n'

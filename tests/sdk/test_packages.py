@@ -220,3 +220,16 @@ def test_java(test, dev):
         (project / path).write_text(text)
     output = run(test, project, *maven, f'-DargLine={quick_start}', 'test')
     assert 'Tests run: 3, Failures: 0, Errors: 0, Skipped: 0' in output
+
+
+@pytest.mark.integration
+def test_the_java_release_is_a_maven_repository(tmp_path):
+    version = subprocess.check_output([f'{ROOT}/scripts/version'], text=True).strip()
+    output, top = tmp_path / 'a release', f'pawl-java-{version}'
+    subprocess.run([f'{ROOT}/scripts/release', '--allow-dirty', '--output', output, 'java'],
+                   check=True)
+    listed = subprocess.check_output(['tar', '-tf', output / f'{top}.tar.gz'], text=True).split()
+    assert {path for path in listed if path.endswith(('.jar', '.pom'))} == {
+        f'{top}/example/pawl/{name}/{version}/{name}-{version}.{kind}'
+        for name in ('pawl', 'pawl-test', 'pawl-spring-boot-starter', 'pawl-parent')
+        for kind in ('jar', 'pom') if (name, kind) != ('pawl-parent', 'jar')}
