@@ -24,7 +24,7 @@ def wait_state(path, state):
 
 
 def test_starts_values_middleware_and_failures(sdk):
-    worker, client = sdk.worker(concurrency=1), sdk.client()
+    worker, client = sdk.worker(concurrency=1, DRIVER_NEW_THREADS='1'), sdk.client()
     client.call('deploy', source=json.dumps(STRICT))
     for name in ('faulted', 'faulted too'):
         started = client.start('strict', name)

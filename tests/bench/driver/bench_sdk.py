@@ -35,6 +35,7 @@ PROGRAMS: dict[str, list[object]] = {
     'python': ['/usr/bin/python3', HERE / 'python_worker.py'],  # scripts/install gives it httpx
 }
 WARM_UP_SECONDS = 3  # as for Restate; JavaScript needs it
+JAVA_WARM_UP_SECONDS = 60  # two JIT compilers share the cores with the cluster
 RESTATE_SECONDS_MIN = 10  # Restate needs several seconds to reach its rate
 
 
@@ -53,7 +54,8 @@ def c_load(options: argparse.Namespace) -> list[object]:
 
 
 def measure_rate(options: argparse.Namespace, language: str) -> Figures:
-    client = [options.concurrency, WARM_UP_SECONDS, options.seconds, options.payload]
+    warm_up = JAVA_WARM_UP_SECONDS if language == 'java' else WARM_UP_SECONDS
+    client = [options.concurrency, warm_up, options.seconds, options.payload]
     load = c_load(options) if language == 'python' else PROGRAMS[language] + client
     with served(language) as (setup, _):
         return dict(json.loads(setup.run(*load, stdin=documents(options.payload))))

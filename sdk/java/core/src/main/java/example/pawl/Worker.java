@@ -62,6 +62,11 @@ public final class Worker implements AutoCloseable {
     return this;
   }
 
+  /** Returns the step types that have a handler. */
+  public synchronized List<String> stepTypes() {
+    return List.copyOf(handlers.keySet());
+  }
+
   /** Adds middleware to all handlers. The first is the outermost. */
   public synchronized Worker use(Middleware added) {
     requireStopped();
@@ -92,7 +97,7 @@ public final class Worker implements AutoCloseable {
       Middleware.Next inner = chain;
       chain = step -> outer.around(step, inner);
     }
-    service = new Service(settings, List.copyOf(handlers.keySet()), chain);
+    service = new Service(settings, stepTypes(), chain);
     service.start();
     return this;
   }
@@ -107,13 +112,20 @@ public final class Worker implements AutoCloseable {
     start();
     Runtime.getRuntime().addShutdownHook(new Thread(this::close, "pawl-shutdown"));
     try {
-      service.awaitEnd();
+      join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       close();
     }
     if (state() == State.FAILED) {
       throw error().orElseThrow();
+    }
+  }
+
+  /** Waits until the worker has stopped or failed. */
+  public void join() throws InterruptedException {
+    if (service != null) {
+      service.awaitEnd();
     }
   }
 
@@ -154,7 +166,7 @@ public final class Worker implements AutoCloseable {
     private String name = "java";
     private String version = "";
     private ThreadFactory threadFactory = task -> Service.thread("pawl-step", task);
-    private boolean reusesThreads;
+    private boolean reusesThreads = true;
 
     private Builder() {}
 
@@ -199,7 +211,10 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** Runs many steps on each thread. That is faster, but a ThreadLocal then outlives its step. */
+    /**
+     * Sets whether a thread runs many steps, as it does by default. A new thread for each step is
+     * slower, but no ThreadLocal then outlives its step.
+     */
     public Builder reuseThreads(boolean value) {
       reusesThreads = value;
       return this;

@@ -83,7 +83,6 @@ class CoreTest {
     try (Worker worker =
         Worker.builder()
             .connection(namespace.connection())
-            .reuseThreads(true)
             .threadFactory(
                 task -> {
                   threads.incrementAndGet();

@@ -21,11 +21,7 @@ public final class Bench {
 
   public static void main(String[] words) throws InterruptedException {
     if (words.length == 0) {
-      Worker worker =
-          Worker.builder()
-              .concurrency(256)
-              .reuseThreads(Boolean.getBoolean("reuseThreads"))
-              .build();
+      Worker worker = Worker.builder().concurrency(256).build();
       for (String name : List.of("bench.a", "bench.b", "bench.c")) {
         worker.handle(new StepType<Payload, Payload>(name) {}, (input, step) -> input);
       }

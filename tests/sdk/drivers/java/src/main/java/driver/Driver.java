@@ -72,6 +72,7 @@ public final class Driver {
               Worker.builder()
                   .connection(connection.build())
                   .concurrency(Integer.parseInt(words[2]))
+                  .reuseThreads(System.getenv("DRIVER_NEW_THREADS") == null)
                   .drainTimeout(Duration.ofMillis(Long.parseLong(words[3])))
                   .build());
       return;

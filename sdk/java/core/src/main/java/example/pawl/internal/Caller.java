@@ -181,7 +181,13 @@ public final class Caller {
       }
       timeout = Math.min(timeout + waitSeconds * 1000, left + ATTEMPT_TIMEOUT_MS_MIN);
       return new Gateways.Attempt(
-          request.method, request.target(), headers, request.body, timeout, waitSeconds * 1000);
+          request.method,
+          request.target(),
+          headers,
+          request.body,
+          timeout,
+          waitSeconds * 1000,
+          request.isCombinable());
     }
 
     private boolean prepareRetry(AttemptException failure) {

@@ -12,11 +12,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Gateway {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  private final String url;
+  final String url;
   private final Connection connection;
   private final @Nullable URI proxy;
   private final AtomicReference<@Nullable HttpClient> pool = new AtomicReference<>();
@@ -71,6 +73,16 @@ final class Gateway {
 
   <T> T exchange(String path, Gateways.Attempt attempt, Responses.Reader<T> reader)
       throws AttemptException {
+    return exchange(path, attempt, reader, response -> null);
+  }
+
+  /** If the function returns a receiver, the reader gets only what follows the last line. */
+  <T> T exchange(
+      String path,
+      Gateways.Attempt attempt,
+      Responses.Reader<T> reader,
+      Function<HttpResponse.ResponseInfo, TimedBody.@Nullable Lines> lines)
+      throws AttemptException {
     if (Thread.currentThread().isInterrupted()) {
       throw failure("CANCELLED", "interrupted", Outcome.NONE, null);
     }
@@ -78,7 +90,10 @@ final class Gateway {
     HttpRequest request = request(path, attempt);
     long deadline = Pacer.now() + attempt.timeoutMs();
     try {
-      return Responses.decode(url, client.send(request, info -> new TimedBody(deadline)), reader);
+      HttpResponse<byte[]> response =
+          client.send(request, info -> new TimedBody(deadline, lines.apply(info)));
+      return Responses.decode(
+          url, response.headers(), response.statusCode(), response.body(), reader);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw failure("CANCELLED", "interrupted", Outcome.UNKNOWN, e);
@@ -124,7 +139,7 @@ final class Gateway {
     }
   }
 
-  private AttemptException failure(
+  AttemptException failure(
       String code, String message, Outcome outcome, @Nullable Throwable cause) {
     return new AttemptException(code, url + ": " + message, outcome, true, cause);
   }

@@ -29,7 +29,8 @@ final class Gateways {
       Map<String, String> headers,
       byte @Nullable [] body,
       long timeoutMs,
-      long waitMs) {}
+      long waitMs,
+      boolean isCombinable) {}
 
   private record WaitLimit(long waitMs, long until) {}
 
@@ -43,6 +44,10 @@ final class Gateways {
   private final String base;
   private final List<Gateway> all = new ArrayList<>();
   private final AtomicInteger current = new AtomicInteger();
+
+  /** Null with the caller's HTTP client, which may add the context of each call to its request. */
+  private final @Nullable Combiner combiner;
+
   private volatile WaitLimit limit = new WaitLimit(0, -1);
 
   /** Completes the connection from the environment, and validates it. */
@@ -65,6 +70,7 @@ final class Gateways {
     }
     namespace = firstOf(connection.namespace(), System.getenv("PAWL_NAMESPACE"), "default");
     base = "/v1/namespaces/" + Request.segment(namespace) + "/";
+    combiner = own == null ? new Combiner(base) : null;
     tokens = Tokens.of(connection);
     codec = connection.codec();
     headers.put("User-Agent", "pawl-java/" + Version.VERSION);
@@ -140,6 +146,9 @@ final class Gateways {
     int index = current.get();
     long sent = Pacer.now();
     try {
+      if (attempt.isCombinable() && combiner != null) {
+        return combiner.exchange(all.get(index), attempt, reader);
+      }
       return all.get(index)
           .exchange(
               attempt.path().startsWith("/") ? attempt.path() : base + attempt.path(),

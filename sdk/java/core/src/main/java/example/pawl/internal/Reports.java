@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** Delivers the results of one session. Only an acknowledgement releases a fence. */
 final class Reports {
   /** Small batches let the gateway and the leader work while further handlers run. */
-  private static final int BATCH_MAX = 64;
+  static final int BATCH_MAX = 64;
+
+  /** A request costs as much as many quick steps, so a batch waits for those that are starting. */
+  private static final long LINGER_NS = 1_000_000;
 
   private static final long TIMEOUT_MS = 10_000;
 
@@ -50,6 +53,9 @@ final class Reports {
     try {
       while (tasks.unsent.isEmpty()) {
         tasks.hasUnsent.await();
+      }
+      if (tasks.isStarting() && tasks.unsent.size() < BATCH_MAX) {
+        tasks.hasUnsent.awaitNanos(LINGER_NS);
       }
       List<Task> batch = new ArrayList<>();
       int bytes = 0;

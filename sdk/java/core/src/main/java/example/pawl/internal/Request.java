@@ -6,6 +6,7 @@ import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,10 @@ public final class Request {
 
   /** The cluster stores the keys of starts in time order if they begin with this and the time. */
   private static final String TIMED_KEY_PREFIX = "pawl.timed.";
+
+  private static final Set<String> COMBINABLE =
+      Set.of("start", "execute", "result", "signal", "signal-and-wait", "signal-with-start");
+  private static final int COMBINABLE_BYTES_MAX = 32 << 10;
 
   final String operation;
   final String method;
@@ -111,6 +116,10 @@ public final class Request {
 
   public @Nullable String key() {
     return key;
+  }
+
+  boolean isCombinable() {
+    return COMBINABLE.contains(operation) && (body == null || body.length <= COMBINABLE_BYTES_MAX);
   }
 
   String target() {

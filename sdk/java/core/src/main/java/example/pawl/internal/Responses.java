@@ -8,7 +8,6 @@ import example.pawl.Api;
 import example.pawl.Outcome;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,24 +59,22 @@ final class Responses {
         : Json.object(body);
   }
 
-  static <T> T decode(String url, HttpResponse<byte[]> response, Reader<T> reader)
+  static <T> T decode(String url, HttpHeaders headers, int status, byte[] body, Reader<T> reader)
       throws AttemptException {
-    int status = response.statusCode();
     AttemptException failure;
     try {
-      T answer =
-          status / 100 == 2 ? reader.read(response.headers(), status, response.body()) : null;
+      T answer = status / 100 == 2 ? reader.read(headers, status, body) : null;
       if (answer != null) {
         return answer;
       }
-      failure = status >= 400 ? problem(response.body()) : null;
+      failure = status >= 400 ? problem(body) : null;
     } catch (IOException e) {
       failure = null;
     }
     if (failure == null) {
-      failure = foreign(url, response);
+      failure = foreign(url, headers, status, body);
     }
-    failure.retryAfterMs = retryAfterMs(response.headers());
+    failure.retryAfterMs = retryAfterMs(headers);
     throw failure;
   }
 
@@ -103,8 +100,8 @@ final class Responses {
     return failure;
   }
 
-  private static AttemptException foreign(String url, HttpResponse<byte[]> response) {
-    byte[] body = response.body();
+  private static AttemptException foreign(
+      String url, HttpHeaders headers, int status, byte[] body) {
     String excerpt =
         new String(body, 0, Math.min(body.length, EXCERPT_BYTES_MAX), UTF_8)
             .replaceAll("[\\s\\p{C}]+", " ")
@@ -112,13 +109,13 @@ final class Responses {
     String message =
         url
             + " answered HTTP "
-            + response.statusCode()
+            + status
             + ", which is not a pawl response"
-            + response.headers().firstValue("Location").map(to -> "; Location: " + to).orElse("")
+            + headers.firstValue("Location").map(to -> "; Location: " + to).orElse("")
             + (excerpt.isEmpty() ? "" : "; body: " + excerpt);
     AttemptException failure =
         new AttemptException("NETWORK", message, Outcome.UNKNOWN, true, null);
-    failure.foreignStatus = response.statusCode();
+    failure.foreignStatus = status;
     return failure;
   }
 

@@ -209,7 +209,8 @@ final class Session {
         Gateways.requestHeaders(gateways.headers, token, "application/json"),
         body,
         timeoutMs,
-        waitMs);
+        waitMs,
+        false);
   }
 
   /** Commits a checkpoint. */

@@ -91,6 +91,11 @@ final class Tasks {
     return running;
   }
 
+  /** Returns whether a step is about to get a thread. The caller holds the lock. */
+  boolean isStarting() {
+    return !starting.isEmpty();
+  }
+
   boolean holdsSteps() {
     return get(() -> !held.isEmpty());
   }
@@ -243,7 +248,7 @@ final class Tasks {
       return;
     }
     unsent.add(task);
-    if (unsent.size() == 1) {
+    if (unsent.size() == 1 || unsent.size() == Reports.BATCH_MAX || running == 0) {
       hasUnsent.signal();
     }
   }

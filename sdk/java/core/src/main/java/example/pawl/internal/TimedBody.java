@@ -1,26 +1,33 @@
 package example.pawl.internal;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Receives a body until a deadline. The timeout of the JDK's client ends with the headers. */
 final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
   /** More than any response of a gateway; it bounds what another server can make us store. */
   private static final int BYTES_MAX = 1 << 28;
 
-  private final CompletableFuture<byte[]> body = new CompletableFuture<>();
-  private final List<ByteBuffer> chunks = new ArrayList<>();
-  private final long deadline;
-  private long size;
+  /** Takes each line of a streamed body as it arrives. It must not block. */
+  interface Lines {
+    void accept(byte[] line) throws IOException;
+  }
 
-  TimedBody(long deadline) {
+  private final CompletableFuture<byte[]> body = new CompletableFuture<>();
+  private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+  private final long deadline;
+  private final @Nullable Lines lines;
+
+  TimedBody(long deadline, @Nullable Lines lines) {
+    this.lines = lines;
     this.deadline = deadline;
   }
 
@@ -32,7 +39,7 @@ final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
     subscription.request(Long.MAX_VALUE);
-    if (!body.isDone()) {
+    if (!body.isDone() || body.isCompletedExceptionally()) {
       body.orTimeout(deadline - Pacer.now(), TimeUnit.MILLISECONDS)
           .exceptionally(
               error -> {
@@ -44,28 +51,40 @@ final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
 
   @Override
   public void onNext(List<ByteBuffer> received) {
-    for (ByteBuffer chunk : received) {
-      size += chunk.remaining();
-      chunks.add(chunk);
+    try {
+      for (ByteBuffer chunk : received) {
+        byte[] bytes = new byte[chunk.remaining()];
+        chunk.get(bytes);
+        append(bytes);
+      }
+    } catch (IOException e) {
+      onError(e);
     }
-    if (size > BYTES_MAX) {
-      onError(new IOException("the response has more than " + BYTES_MAX + " bytes"));
+  }
+
+  private void append(byte[] bytes) throws IOException {
+    if (pending.size() + bytes.length > BYTES_MAX) {
+      throw new IOException("the response has more than " + BYTES_MAX + " bytes");
     }
+    int start = 0;
+    for (int i = 0; lines != null && i < bytes.length; i++) {
+      if (bytes[i] == '\n') {
+        pending.write(bytes, start, i - start);
+        lines.accept(pending.toByteArray());
+        pending.reset();
+        start = i + 1;
+      }
+    }
+    pending.write(bytes, start, bytes.length - start);
   }
 
   @Override
   public void onError(Throwable error) {
-    chunks.clear();
     body.completeExceptionally(error);
   }
 
   @Override
   public void onComplete() {
-    ByteBuffer whole = ByteBuffer.allocate(body.isDone() ? 0 : (int) size);
-    if (!body.isDone()) {
-      chunks.forEach(whole::put);
-    }
-    chunks.clear();
-    body.complete(whole.array());
+    body.complete(pending.toByteArray());
   }
 }
