@@ -11,6 +11,7 @@ import urllib.request
 import pytest
 
 from cluster import ROOT, listens, wait_until
+from gateway import Gateway
 
 
 def effects(output, order):
@@ -19,6 +20,17 @@ def effects(output, order):
 
 def test_the_scenarios_of_the_definition(test):
     test.pawl_ok('def', 'test', f'{ROOT}/examples/shop/order.test.yaml')
+
+
+def test_the_spring_service_exits_with_1_if_its_worker_is_rejected(test):
+    test.cluster(1).form()
+    ended = subprocess.run(
+        ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-jar',
+         f'{ROOT}/examples/shop/notification/target/notification.jar'],
+        env=test.environment | {'PAWL_URL': Gateway(test).start().url, 'PAWL_TOKEN': 'wrong'},
+        capture_output=True, text=True, check=False)
+    assert 'the worker has stopped: UNAUTHENTICATED' in ended.stdout, ended
+    assert ended.returncode == 1
 
 
 @pytest.mark.slow

@@ -1,7 +1,6 @@
 package shop;
 
 import example.pawl.Step;
-import example.pawl.Worker;
 import example.pawl.spring.PawlStep;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,9 +27,6 @@ public class Notifications {
   }
 
   public static void main(String[] words) {
-    Worker worker = SpringApplication.run(Notifications.class, words).getBean(Worker.class);
-    // The JVM would exit with 143 after a clean drain, and with 0 if pawl rejects the worker.
-    SpringApplication.getShutdownHandlers()
-        .add(() -> Runtime.getRuntime().halt(worker.state() == Worker.State.FAILED ? 1 : 0));
+    SpringApplication.run(Notifications.class, words);
   }
 }

@@ -9,7 +9,6 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -18,12 +17,11 @@ final class Instrumentation {
   private Instrumentation() {}
 
   static @Nullable Object withLogFields(Step step, Middleware.Next next) throws Exception {
-    Map<String, Object> fields = step.logFields();
-    fields.forEach((name, value) -> MDC.put(name, value.toString()));
+    step.logFields().forEach((name, value) -> MDC.put(name, value.toString()));
     try {
       return next.call(step);
     } finally {
-      fields.keySet().forEach(MDC::remove);
+      MDC.clear(); // The handler's own fields must not reach the thread's next step either.
     }
   }
 

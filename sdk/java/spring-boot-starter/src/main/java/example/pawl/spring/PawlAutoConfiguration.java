@@ -16,6 +16,7 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnNotWebApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
@@ -112,6 +113,12 @@ public class PawlAutoConfiguration {
           return properties.worker().enabled()
               && StepMethods.register(beans, properties.worker().disabledSteps(), worker);
         });
+  }
+
+  @Bean
+  @ConditionalOnNotWebApplication
+  FailureExit pawlFailureExit(Worker worker) {
+    return new FailureExit(worker);
   }
 
   /** The filter is from PawlTest, and moves the definitions into the namespace of the test. */

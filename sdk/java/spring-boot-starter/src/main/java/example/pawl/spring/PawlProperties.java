@@ -48,7 +48,7 @@ public record PawlProperties(
       @DefaultValue Set<String> disabledSteps,
       @DefaultValue("16") int concurrency,
       @DefaultValue("25s") Duration drainTimeout,
-      @DefaultValue("false") boolean reuseThreads) {}
+      @DefaultValue("true") boolean reuseThreads) {}
 
   /** Omits everything that can contain a secret. */
   @Override

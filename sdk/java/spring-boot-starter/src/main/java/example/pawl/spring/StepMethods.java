@@ -32,7 +32,7 @@ import org.springframework.util.ReflectionUtils;
 final class StepMethods {
   private StepMethods() {}
 
-  /** Returns whether the worker has received a handler. */
+  /** Returns whether the worker has a handler, which a bean may also have registered itself. */
   static boolean register(
       ConfigurableListableBeanFactory beans, Set<String> disabled, Worker worker) {
     Map<String, Method> found = new TreeMap<>();
@@ -65,7 +65,7 @@ final class StepMethods {
               + ", but the step types are "
               + found.keySet());
     }
-    return found.size() > disabled.size();
+    return !worker.stepTypes().isEmpty();
   }
 
   private static Middleware.Next handler(Object bean, Class<?> target, Method method) {

@@ -9,6 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.Step;
+import example.pawl.StepType;
 import example.pawl.Worker;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -175,6 +177,30 @@ class LifecycleTest {
               context.close();
               stuck.interrupted.await();
               assertThat(workflow.show().status()).isEqualTo("running");
+            });
+  }
+
+  static class Registering {
+    Registering(Worker worker) {
+      worker.handle(
+          new StepType<Object, Map<String, Boolean>>("payment.charge") {},
+          (input, step) -> {
+            boolean isClean = MDC.get("tenant") == null;
+            MDC.put("tenant", "a");
+            return Map.of("clean", isClean);
+          });
+    }
+  }
+
+  @Test
+  void aBeanRegistersAHandleWhoseLogFieldsEndWithTheStep(Client client) {
+    application
+        .withBean(Registering.class)
+        .run(
+            context -> {
+              for (int i = 0; i < 5; i++) {
+                assertThat(client.execute(PAY, Map.of())).isEqualTo(Map.of("clean", true));
+              }
             });
   }
 
