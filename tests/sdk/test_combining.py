@@ -7,7 +7,6 @@ import pytest
 from cluster import wait_until
 from proxy import NO_LEADER, Canned, Proxy, script
 
-COMBINING = ('python', 'typescript', 'go')
 NO_ROUTE = Canned(404, json.dumps(NO_LEADER | {'status': 404, 'code': 'NOT_FOUND',
                                                'retryable': False}))
 BURST = 24
@@ -15,8 +14,6 @@ BURST = 24
 
 def busy_client(sdk: Any, plan: Any) -> tuple[Any, Any]:
     """Returns a proxy, and a client with so many calls in flight that it combines further ones."""
-    if sdk.language not in COMBINING:
-        pytest.skip('this SDK sends each call by itself')
     proxy = Proxy(sdk.test, [sdk.environment['PAWL_URL']])
     client = sdk.client(PAWL_URL=proxy.url)
     client.deploy_task('await', listen={'to': {'one': {'with': {'type': 'go'}}}})
