@@ -19,9 +19,11 @@ kafka:
   secrets: web-secrets
   mapping:
     name: test
-    kafka: { bootstrap.servers: localhost, test.mock.num.brokers: 1 } # a mock inside the pod
+    # A mock inside the pod. It cannot create the cursor topic that `out` needs.
+    kafka:
+      { bootstrap.servers: localhost, test.mock.num.brokers: 1, allow.auto.create.topics: true }
     namespace: web
-    out: [{ topic: results, history: [workflow-completed] }]
+    in: [{ topic: news, event: {} }]
 backup: { enabled: true, claim: backups, keep: 2, schedule: '0 0 31 2 *' }
 networkPolicy:
   clients: [{ podSelector: { matchLabels: { role: worker } } }]

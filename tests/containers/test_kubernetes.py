@@ -127,7 +127,8 @@ def enable_everything(test, release):
         'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}})
     test.pawl_ok('auth', 'create', 'connect', '--can', 'serve:http,serve:openapi', '--out',
                  test.path('connect.pawl'), namespace='web')
-    test.pawl_ok('auth', 'create', 'kafka', '--can', '*/read', '--out', test.path('kafka.pawl'))
+    test.pawl_ok('auth', 'create', 'kafka', '--can', '*/read,*/signal,*/start', '--out',
+                 test.path('kafka.pawl'))
     test.pawl_ok('def', 'deploy',
                  test.write('call.yaml', DEFINITION % release.stub.at('/call', ADDRESS)))
     release.shell(f'''
