@@ -55,7 +55,7 @@ def c_load(options: argparse.Namespace) -> list[object]:
 
 def measure_rate(options: argparse.Namespace, language: str) -> Figures:
     warm_up = JAVA_WARM_UP_SECONDS if language == 'java' else WARM_UP_SECONDS
-    client = [options.concurrency, warm_up, options.seconds, options.payload]
+    client = [options.concurrency, warm_up, options.seconds]
     load = c_load(options) if language == 'python' else PROGRAMS[language] + client
     with served(language) as (setup, _):
         return dict(json.loads(setup.run(*load, stdin=documents(options.payload))))
