@@ -134,7 +134,7 @@ static enum pawl_error response_judge(struct collector *collector, long status, 
 enum pawl_error collector_send(struct collector *collector, struct bytes *batch,
                                struct pawl_diag *diag)
 {
-    size_t count_max = otlp_batch_count(*batch);
+    size_t count_max = collector->settings->batch_spans_max;
     while (batch->size > 0) {
         const struct bytes part = bytes_of(batch->data, otlp_batch_prefix_bytes(*batch, count_max));
         const size_t count = otlp_batch_count(part);

@@ -35,7 +35,8 @@ static enum pawl_error page_convert(struct exporter *exporter, struct bytes page
         struct id128 run;
         TRY(value_take(&cursor, &map));
         TRY(history_event_read(map, &event));
-        if (id128_parse(event.run, &run) && otel_is_sampled(&exporter->settings, run))
+        if (id128_parse(event.run, &run) &&
+            (exporter->output.continues_callers || sampler_keeps(&exporter->output.sampler, run)))
             TRY(runs_apply(&exporter->runs, run, &event, &exporter->output, diag));
     }
     return exporter->output.batch.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;

@@ -47,6 +47,7 @@ static enum pawl_error cluster_open(const struct arguments *arguments, struct pa
 static enum pawl_error exporter_run(struct arguments *arguments, struct pawl_diag *diag)
 {
     const char *const *values = arguments->values;
+    const struct otel_settings *settings = &exporter.settings;
     struct feed *feed = &exporter.feed;
     TRY(service_begin(arguments, "PAWL_TRACES", diag));
     (void)signal(SIGTERM, stop);
@@ -63,12 +64,21 @@ static enum pawl_error exporter_run(struct arguments *arguments, struct pawl_dia
     const bool is_resuming = feed->cursor[0] != '\0';
     if (!is_resuming && values[OPTION_AFTER] != NULL)
         snprintf(feed->cursor, sizeof feed->cursor, "%s", values[OPTION_AFTER]);
-    exporter.output.has_payloads = values[OPTION_PAYLOADS] != NULL;
+    exporter.output =
+        (struct span_output){.sampler = settings->sampler,
+                             .value_length_max = settings->value_length_max,
+                             .has_payloads = values[OPTION_PAYLOADS] != NULL,
+                             .continues_callers = values[OPTION_CONTINUE_CALLER] != NULL &&
+                                                  settings->disabled_by == NULL};
     feed_health_init(&feed->health, "traces");
     TRY(monitor_open(&monitor,
                      values[OPTION_LISTEN] != NULL ? values[OPTION_LISTEN] : TRACES_ADDRESS, diag));
-    log_print("info", "listening on %s, and exporting to %s", monitor.listener.address,
-              exporter.settings.public_url);
+    if (settings->disabled_by != NULL)
+        log_print("warn", "listening on %s, and discarding all spans because of %s",
+                  monitor.listener.address, settings->disabled_by);
+    else
+        log_print("info", "listening on %s, and exporting to %s", monitor.listener.address,
+                  settings->public_url);
     const enum pawl_error error = feed_follow(feed, diag);
     if (error == PAWL_E_WRONG_CLUSTER && is_resuming)
         return diag_fail(diag, error,
@@ -83,7 +93,7 @@ static void exporter_close(void)
     pawl_close(exporter.feed.pawl);
     pawl_close(handle);
     runs_clear(&exporter.runs);
-    buffer_done(&exporter.output.batch);
+    span_output_done(&exporter.output);
     collector_close(&exporter.collector);
     otel_settings_done(&exporter.settings);
 }

@@ -92,7 +92,7 @@ static void pair_put(struct buffer *out, unsigned field, struct bytes key, struc
     nested_end(out, pair);
 }
 
-size_t otlp_span_begin(struct buffer *batch, const struct span *span)
+void otlp_span(struct buffer *batch, const struct span *span, struct bytes fields)
 {
     const size_t begin = nested_begin(batch, SCOPE_SPANS_SPANS);
     const struct bytes prefix = bytes_string(span->prefix);
@@ -107,40 +107,36 @@ size_t otlp_span_begin(struct buffer *batch, const struct span *span)
     number_put(batch, SPAN_KIND, SPAN_KIND_INTERNAL);
     time_put(batch, SPAN_START, span->start_us);
     time_put(batch, SPAN_END, span->end_us);
-    return begin;
+    buffer_append(batch, fields.data, fields.size);
+    nested_end(batch, begin);
 }
 
-void otlp_span_text(struct buffer *batch, const char *key, struct bytes text)
+void otlp_span_text(struct buffer *fields, const char *key, struct bytes text)
 {
     if (text.size > 0)
-        pair_put(batch, SPAN_ATTRIBUTES, bytes_string(key), text, NULL);
+        pair_put(fields, SPAN_ATTRIBUTES, bytes_string(key), text, NULL);
 }
 
-void otlp_span_integer(struct buffer *batch, const char *key, int64_t integer)
+void otlp_span_integer(struct buffer *fields, const char *key, int64_t integer)
 {
-    pair_put(batch, SPAN_ATTRIBUTES, bytes_string(key), bytes_of(NULL, 0), &integer);
+    pair_put(fields, SPAN_ATTRIBUTES, bytes_string(key), bytes_of(NULL, 0), &integer);
 }
 
-void otlp_span_link(struct buffer *batch, struct span_context target, const char *relation)
+void otlp_span_link(struct buffer *fields, struct span_context target, const char *relation)
 {
-    const size_t link = nested_begin(batch, SPAN_LINKS);
-    bytes_put(batch, LINK_TRACE_ID, id128_bytes(&target.trace));
-    span_id_put(batch, LINK_SPAN_ID, target.span);
-    pair_put(batch, LINK_ATTRIBUTES, BYTES_LITERAL("pawl.link"), bytes_string(relation), NULL);
-    nested_end(batch, link);
+    const size_t link = nested_begin(fields, SPAN_LINKS);
+    bytes_put(fields, LINK_TRACE_ID, id128_bytes(&target.trace));
+    span_id_put(fields, LINK_SPAN_ID, target.span);
+    pair_put(fields, LINK_ATTRIBUTES, BYTES_LITERAL("pawl.link"), bytes_string(relation), NULL);
+    nested_end(fields, link);
 }
 
-void otlp_span_error(struct buffer *batch, struct bytes message)
+void otlp_span_error(struct buffer *fields, struct bytes message)
 {
-    const size_t status = nested_begin(batch, SPAN_STATUS);
-    bytes_put(batch, STATUS_MESSAGE, message);
-    number_put(batch, STATUS_CODE, STATUS_CODE_ERROR);
-    nested_end(batch, status);
-}
-
-void otlp_span_end(struct buffer *batch, size_t begin)
-{
-    nested_end(batch, begin);
+    const size_t status = nested_begin(fields, SPAN_STATUS);
+    bytes_put(fields, STATUS_MESSAGE, message);
+    number_put(fields, STATUS_CODE, STATUS_CODE_ERROR);
+    nested_end(fields, status);
 }
 
 void otlp_resource_text(struct buffer *resource, struct bytes key, struct bytes text)

@@ -18,15 +18,13 @@ struct span {
     uint64_t start_us, end_us;
 };
 
-/* Appends a span to a batch. The functions below add to it until otlp_span_end, which takes the
- * result of this call. */
-size_t otlp_span_begin(struct buffer *batch, const struct span *span);
+/* Appends a span to a batch. `fields` is what the four functions below have written. */
+void otlp_span(struct buffer *batch, const struct span *span, struct bytes fields);
 /* Adds nothing for an empty text. */
-void otlp_span_text(struct buffer *batch, const char *key, struct bytes text);
-void otlp_span_integer(struct buffer *batch, const char *key, int64_t integer);
-void otlp_span_link(struct buffer *batch, struct span_context target, const char *relation);
-void otlp_span_error(struct buffer *batch, struct bytes message);
-void otlp_span_end(struct buffer *batch, size_t begin);
+void otlp_span_text(struct buffer *fields, const char *key, struct bytes text);
+void otlp_span_integer(struct buffer *fields, const char *key, int64_t integer);
+void otlp_span_link(struct buffer *fields, struct span_context target, const char *relation);
+void otlp_span_error(struct buffer *fields, struct bytes message);
 
 size_t otlp_batch_count(struct bytes batch);
 /* Returns the size of the first `count` spans. */

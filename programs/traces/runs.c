@@ -6,8 +6,8 @@
 
 #include "proto/value/value.h"
 
-/* A page of a history has up to 10,000 events. A step that is open for longer than all these pages
- * loses only the start time of its span. */
+/* A page of a history has up to 10,000 events. What precedes all these pages is unknown: the start
+ * of an open step or wait, and the caller. */
 enum { RUNS_MAX = 200000, HISTORY_PAGES_MAX = 16, PLACE_BYTES = 96 };
 
 static int run_compare(const void *a, const void *b)

@@ -11,6 +11,7 @@
 #include "proto/base/arena.h"
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
+#include "runtime/log.h"
 
 enum { TIMEOUT_MS_DEFAULT = 10000, PAIRS_MAX = 128 };
 
@@ -248,19 +249,19 @@ static enum pawl_error resource_read(struct otel_settings *settings, struct pair
 
 /* Sampling */
 
-/* A trace's root has no parent, so a parent-based sampler is the same as the one that it wraps. */
 static enum pawl_error sampler_read(struct otel_settings *settings, struct pawl_diag *diag)
 {
     static const char prefix[] = "parentbased_";
     const char *given = value_of("OTEL_TRACES_SAMPLER");
     const char *argument = value_of("OTEL_TRACES_SAMPLER_ARG");
-    const char *sampler = given != NULL ? given : "always_on";
+    const char *sampler = given != NULL ? given : "parentbased_always_on";
     char *end = NULL;
-    if (strncasecmp(sampler, prefix, sizeof prefix - 1) == 0)
+    settings->sampler.is_parent_based = strncasecmp(sampler, prefix, sizeof prefix - 1) == 0;
+    if (settings->sampler.is_parent_based)
         sampler += sizeof prefix - 1;
     if (strcasecmp(sampler, "always_on") == 0)
         return PAWL_OK;
-    settings->threshold = THRESHOLD_MAX;
+    settings->sampler.threshold = THRESHOLD_MAX;
     if (strcasecmp(sampler, "always_off") == 0)
         return PAWL_OK;
     if (strcasecmp(sampler, "traceidratio") != 0)
@@ -273,14 +274,59 @@ static enum pawl_error sampler_read(struct otel_settings *settings, struct pawl_
         return diag_fail(diag, PAWL_E_INVALID,
                          "OTEL_TRACES_SAMPLER_ARG is \"%s\"; expected a number from 0 to 1",
                          argument);
-    settings->threshold -= (uint64_t)(ratio * (double)THRESHOLD_MAX);
+    settings->sampler.threshold -= (uint64_t)(ratio * (double)THRESHOLD_MAX);
     return PAWL_OK;
+}
+
+/* Switches and limits. Release 0.2 started with any value of these, so a bad one only warns. */
+
+static void value_ignore(const char *name, const char *expected)
+{
+    log_print("warn", "ignoring %s, which is \"%s\"; expected %s", name, value_of(name), expected);
+}
+
+static bool is_switched_off(const char *name, const char *off, const char *on)
+{
+    const char *value = value_of(name);
+    char expected[32];
+    if (value == NULL || strcasecmp(value, on) == 0)
+        return false;
+    if (strcasecmp(value, off) == 0)
+        return true;
+    snprintf(expected, sizeof expected, "%s or %s", on, off);
+    value_ignore(name, expected);
+    return false;
+}
+
+static size_t limit_read(const char *name, size_t otherwise)
+{
+    const char *value = value_of(name);
+    char *end = NULL;
+    if (value == NULL)
+        return otherwise;
+    const long limit = strtol(value, &end, 10);
+    if (*end == '\0' && limit > 0)
+        return (size_t)limit;
+    value_ignore(name, "a positive integer");
+    return otherwise;
 }
 
 enum pawl_error otel_settings_read(struct otel_settings *settings, struct pawl_diag *diag)
 {
     struct pairs pairs = {0};
     *settings = (struct otel_settings){0};
+    if (is_switched_off("OTEL_SDK_DISABLED", "true", "false"))
+        settings->disabled_by = "OTEL_SDK_DISABLED";
+    else if (is_switched_off("OTEL_TRACES_EXPORTER", "none", "otlp"))
+        settings->disabled_by = "OTEL_TRACES_EXPORTER";
+    if (settings->disabled_by != NULL) {
+        settings->sampler.threshold = THRESHOLD_MAX;
+        return PAWL_OK;
+    }
+    settings->batch_spans_max = limit_read("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", SIZE_MAX);
+    settings->value_length_max =
+        limit_read("OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT",
+                   limit_read("OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT", SIZE_MAX));
     TRY(endpoint_read(settings, diag));
     TRY(transport_read(settings, diag));
     TRY(sampler_read(settings, diag));

@@ -4,7 +4,7 @@
 
 #include <curl/curl.h>
 
-#include "proto/base/bytes.h"
+#include "programs/traces/sampler.h"
 #include "proto/base/error.h"
 
 struct otel_settings {
@@ -15,18 +15,14 @@ struct otel_settings {
     long timeout_ms;
     bool is_compressed;
     struct buffer resource; /* see otlp.h */
-    uint64_t threshold;     /* of the sampler, up to 2^56 */
+    struct sampler sampler;
+    size_t batch_spans_max, value_length_max; /* SIZE_MAX: no limit */
+    const char *disabled_by; /* the variable that turns the export off; then there is no URL */
 };
 
 /* Reads the environment. Returns PAWL_E_INVALID with the name of the variable, and never with a
  * header's value. Call otel_settings_done after any result. */
 MUST_USE enum pawl_error otel_settings_read(struct otel_settings *settings, struct pawl_diag *diag);
 void otel_settings_done(struct otel_settings *settings);
-
-/* OpenTelemetry's consistent probability sampling, which uses the last 56 bits of the trace id. */
-static inline bool otel_is_sampled(const struct otel_settings *settings, struct id128 trace)
-{
-    return (be64_get(trace.byte + 8) & UINT64_MAX >> 8) >= settings->threshold;
-}
 
 #endif

@@ -2,15 +2,12 @@
 
 #include <stdlib.h>
 
-#include "programs/traces/otlp.h"
+#include "programs/common/export/waits.h"
+#include "programs/traces/writer.h"
 #include "proto/base/array.h"
-#include "proto/base/utf8.h"
 #include "proto/messages/traceparent.h"
-#include "proto/text/json.h"
+#include "proto/value/value.h"
 #include "workflow/time/timestamp.h"
-
-/* Step numbers start at 1, so no attempt has the root's id. */
-enum { ROOT_SPAN = 1, PAYLOAD_BYTES_MAX = 16 << 10 };
 
 /* The current attempt of a step. */
 struct attempt {
@@ -20,14 +17,6 @@ struct attempt {
     uint64_t ended_us;  /* if the run faults in this moment, an operator can repeat the step */
     bool was_assigned, is_compensation;
     char *type, *task;
-};
-
-struct fold {
-    struct traced_run *run;
-    const struct history_event *event;
-    struct span_output *output;
-    uint64_t now_us;
-    uint64_t span_count; /* that have an id derived from this event */
 };
 
 /* Events */
@@ -107,100 +96,58 @@ static uint32_t number_of(struct bytes value)
 
 /* Spans */
 
-/* Returns an id that no attempt has: the FNV-1a hash of the event's id, with the top bit set. */
-static uint64_t span_id_derive(struct fold *fold)
+static void run_link(struct buffer *fields, struct bytes run, const char *relation)
 {
-    uint64_t hash = 0xcbf29ce484222325;
-    for (size_t i = 0; i < fold->event->id.size; i++)
-        hash = (hash ^ fold->event->id.data[i]) * 0x100000001b3;
-    return (hash + fold->span_count++) | UINT64_C(1) << 63;
+    struct span_context start = {.span = START_SPAN};
+    if (id128_parse(run, &start.trace))
+        otlp_span_link(fields, start, relation);
 }
 
-static size_t span_begin(struct fold *fold, struct span span)
+static void start_write(struct fold *fold)
 {
     const struct history_event *event = fold->event;
-    struct buffer *batch = &fold->output->batch;
-    span.context.trace = fold->run->id;
-    if (span.start_us == 0 || span.start_us > span.end_us)
-        span.start_us = span.end_us;
-    const size_t begin = otlp_span_begin(batch, &span);
-    otlp_span_text(batch, "pawl.namespace", event->namespace_name);
-    otlp_span_text(batch, "pawl.workflow.id", event->workflow_id);
-    otlp_span_text(batch, "pawl.definition", event->definition);
-    otlp_span_text(batch, "pawl.definition.version", event->version);
-    return begin;
-}
-
-static void payload_add(struct fold *fold, const char *key)
-{
-    struct buffer json = {0}, kept = {0};
-    if (!fold->output->has_payloads || fold->event->value.size == 0)
-        return;
-    json_write(fold->event->value, JSON_COMPACT, &json);
-    utf8_keep_first(buffer_bytes(&json), PAYLOAD_BYTES_MAX, &kept);
-    otlp_span_text(&fold->output->batch, key, buffer_bytes(&kept));
-    buffer_done(&json);
-    buffer_done(&kept);
-}
-
-static void outcome_add(struct fold *fold, const char *outcome)
-{
-    struct buffer *batch = &fold->output->batch;
-    struct bytes error = {0};
-    otlp_span_text(batch, "pawl.outcome", bytes_string(outcome));
-    if (strcmp(outcome, "completed") == 0) {
-        payload_add(fold, "pawl.output");
-    } else if (strcmp(outcome, "failed") == 0 || strcmp(outcome, "faulted") == 0) {
-        /* The title and the detail of a problem can quote the workflow's data. */
-        error = value_map_string(fold->event->value, BYTES_LITERAL("type"));
-        error = error.size > 0 ? error : bytes_string(outcome);
-        payload_add(fold, "pawl.error");
-    } else if (strcmp(outcome, "lease-lost") == 0) {
-        error = bytes_string(outcome);
-    }
-    otlp_span_text(batch, "error.type", error);
-    if (error.size > 0)
-        otlp_span_error(batch, error);
-}
-
-static void run_link(struct buffer *batch, struct bytes run, const char *relation)
-{
-    struct span_context root = {.span = ROOT_SPAN};
-    if (id128_parse(run, &root.trace))
-        otlp_span_link(batch, root, relation);
-}
-
-static void root_write(struct fold *fold)
-{
-    const struct history_event *event = fold->event;
-    struct buffer *batch = &fold->output->batch;
-    struct span_context caller;
-    const size_t begin = span_begin(fold, (struct span){.context.span = ROOT_SPAN,
-                                                        .prefix = "start ",
-                                                        .name = event->definition,
-                                                        .end_us = fold->now_us});
-    if (traceparent_parse(event->traceparent, &caller.trace, &caller.span))
-        otlp_span_link(batch, caller, "caller");
-    run_link(batch, event->parent, "parent");
+    struct buffer *fields = &fold->output->fields;
+    if (fold->run->caller.span != 0)
+        otlp_span_link(fields, fold->run->caller, "caller");
+    run_link(fields, event->parent, "parent");
     if (is_fork(event))
-        run_link(batch, value_map_string(event->value, BYTES_LITERAL("from")), "fork");
+        run_link(fields, value_map_string(event->value, BYTES_LITERAL("from")), "fork");
     else
-        payload_add(fold, "pawl.input");
-    otlp_span_end(batch, begin);
+        span_payload_add(fold, "pawl.input");
+    span_text_add(fold, "pawl.definition.version", event->version);
+    span_write(fold, (struct span){.context.span = START_SPAN,
+                                   .parent = ROOT_SPAN,
+                                   .prefix = "start ",
+                                   .name = event->definition,
+                                   .end_us = fold->now_us});
 }
 
-static size_t step_span_begin(struct fold *fold, const struct attempt *attempt, struct span span)
+/* A span cannot be changed once it is sent, so a run that closes again gets a child of the root. */
+static void run_write(struct fold *fold, const char *outcome)
 {
-    struct buffer *batch = &fold->output->batch;
+    const struct traced_run *run = fold->run;
+    if (strcmp(outcome, "faulted") == 0)
+        span_task_add(fold, bytes_string(run->faulted_task));
+    span_text_add(fold, "pawl.definition.version", fold->event->version);
+    span_outcome_add(fold, outcome);
+    span_write(fold, (struct span){.context.span = run->has_root ? span_id_derive(fold) : ROOT_SPAN,
+                                   .parent = run->has_root ? ROOT_SPAN : 0,
+                                   .prefix = "run ",
+                                   .name = fold->event->definition,
+                                   .start_us = time_of(fold->event->started_at),
+                                   .end_us = fold->now_us});
+}
+
+static void step_span_write(struct fold *fold, const struct attempt *attempt, struct span span)
+{
     span.name = bytes_string(attempt->type);
-    const size_t begin = span_begin(fold, span);
     /* After a migration, the step's own events have its new path. */
     const bool is_own = number_of(fold->event->step) == attempt->step;
-    otlp_span_text(batch, "pawl.task", is_own ? fold->event->task : bytes_string(attempt->task));
-    otlp_span_text(batch, "pawl.step.type", span.name);
-    otlp_span_integer(batch, "pawl.step", attempt->step);
-    otlp_span_integer(batch, "pawl.attempt", attempt->number);
-    return begin;
+    span_task_add(fold, is_own ? fold->event->task : bytes_string(attempt->task));
+    span_text_add(fold, "pawl.step.type", span.name);
+    otlp_span_integer(&fold->output->fields, "pawl.step", attempt->step);
+    otlp_span_integer(&fold->output->fields, "pawl.attempt", attempt->number);
+    span_write(fold, span);
 }
 
 static void queue_write(struct fold *fold, const struct attempt *attempt, uint64_t parent)
@@ -210,7 +157,7 @@ static void queue_write(struct fold *fold, const struct attempt *attempt, uint64
                               .prefix = "queue ",
                               .start_us = attempt->queued_us,
                               .end_us = fold->now_us};
-    otlp_span_end(&fold->output->batch, step_span_begin(fold, attempt, span));
+    step_span_write(fold, attempt, span);
 }
 
 static void attempt_write(struct fold *fold, const struct attempt *attempt, const char *outcome)
@@ -225,10 +172,52 @@ static void attempt_write(struct fold *fold, const struct attempt *attempt, cons
                               .end_us = fold->now_us};
     if (attempt->queued_us != 0)
         queue_write(fold, attempt, id);
-    const size_t begin = step_span_begin(fold, attempt, span);
-    otlp_span_text(&fold->output->batch, "pawl.assignee", fold->event->session);
-    outcome_add(fold, outcome);
-    otlp_span_end(&fold->output->batch, begin);
+    span_text_add(fold, "pawl.assignee", fold->event->session);
+    span_outcome_add(fold, outcome);
+    step_span_write(fold, attempt, span);
+}
+
+/* Waits */
+
+static enum pawl_error wait_write(void *user, const struct wait_period *period)
+{
+    static const char *const prefixes[] = {[WAIT_TIMER] = "wait ",
+                                           [WAIT_LISTEN] = "listen ",
+                                           [WAIT_HUMAN] = "human ",
+                                           [WAIT_RETRY] = "retry "};
+    struct fold *fold = user;
+    if (fold->output == NULL)
+        return PAWL_OK;
+    span_task_add(fold, period->task);
+    span_outcome_add(fold, period->outcome);
+    span_write(fold, (struct span){.context.span = span_id_derive(fold),
+                                   .parent = ROOT_SPAN,
+                                   .prefix = prefixes[period->kind],
+                                   .name = span_task_name(period->task),
+                                   .start_us = period->start_ms * 1000,
+                                   .end_us = period->end_ms * 1000});
+    return PAWL_OK;
+}
+
+static enum pawl_error waits_follow(struct fold fold)
+{
+    const struct history_event *from = fold.event;
+    const struct wait_event event = {from->name,
+                                     from->task,
+                                     from->type,
+                                     from->detail,
+                                     from->due,
+                                     .step = number_of(from->step),
+                                     .now_ms = fold.now_us / 1000,
+                                     .reopened_ms = fold.run->reopened_us / 1000,
+                                     .on_period = wait_write,
+                                     .user = &fold};
+    struct buffer open = {0};
+    fold.span_count = UINT32_MAX; /* apart from the ids of the event's other spans */
+    const enum pawl_error error = waits_apply(buffer_bytes(&fold.run->waits), &event, &open);
+    buffer_done(&fold.run->waits);
+    fold.run->waits = open;
+    return error;
 }
 
 /* Attempts */
@@ -285,16 +274,19 @@ static void attempt_end(struct attempt *attempt, uint64_t now_us)
     attempt->ended_us = now_us;
 }
 
-static void attempts_clear(struct traced_run *run)
+void traced_run_done(struct traced_run *run)
 {
     while (run->attempt_count > 0)
         attempt_remove(run, &run->attempts[run->attempt_count - 1]);
+    free(run->attempts);
+    free(run->faulted_task);
+    buffer_done(&run->waits);
 }
 
-void traced_run_done(struct traced_run *run)
+void span_output_done(struct span_output *output)
 {
-    attempts_clear(run);
-    free(run->attempts);
+    buffer_done(&output->batch);
+    buffer_done(&output->fields);
 }
 
 /* Rules */
@@ -397,11 +389,26 @@ static enum pawl_error on_abandoned(struct fold *fold, const char *outcome)
 
 static enum pawl_error on_started(struct fold *fold, const char *outcome)
 {
+    struct traced_run *run = fold->run;
+    const struct bytes header = traceparent_valid(fold->event->traceparent);
     (void)outcome;
-    attempts_clear(fold->run); /* those of a fork's copied history */
+    traced_run_done(run); /* the state of a fork's copied history */
+    *run = (struct traced_run){
+        .id = run->id, .resumed_us = run->resumed_us, .reopened_us = run->reopened_us};
+    /* The sampled flag is the lowest bit of the last hex digit. */
+    if (traceparent_parse(header, &run->caller.trace, &run->caller.span))
+        run->is_caller_sampled = strchr("13579bdf", header.data[header.size - 1]) != NULL;
     if (fold->output != NULL)
-        root_write(fold);
+        start_write(fold);
     return PAWL_OK;
+}
+
+static enum pawl_error on_task_faulted(struct fold *fold, const char *outcome)
+{
+    (void)outcome;
+    free(fold->run->faulted_task);
+    fold->run->faulted_task = text_copy(fold->event->task);
+    return fold->run->faulted_task != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 static enum pawl_error on_operation(struct fold *fold, const char *outcome)
@@ -433,18 +440,9 @@ static enum pawl_error on_closed(struct fold *fold, const char *outcome)
         if (run->attempts[i].ended_us == 0)
             attempt_remove(run, &run->attempts[i]);
     run->resumed_us = run->reopened_us = 0;
-    run->is_closed = run->has_closed = true;
-    if (fold->output == NULL)
-        return PAWL_OK;
-    const size_t begin =
-        span_begin(fold, (struct span){.context.span = span_id_derive(fold),
-                                       .parent = ROOT_SPAN,
-                                       .prefix = "run ",
-                                       .name = fold->event->definition,
-                                       .start_us = time_of(fold->event->started_at),
-                                       .end_us = fold->now_us});
-    outcome_add(fold, outcome);
-    otlp_span_end(&fold->output->batch, begin);
+    if (fold->output != NULL)
+        run_write(fold, outcome);
+    run->is_closed = run->has_closed = run->has_root = true;
     return PAWL_OK;
 }
 
@@ -460,6 +458,7 @@ static enum pawl_error on_closed(struct fold *fold, const char *outcome)
     NEXT("step-returned", on_returned, NULL)                                                       \
     NEXT("step-handed-over", on_returned, NULL)                                                    \
     NEXT("retry-scheduled", on_retry_scheduled, NULL)                                              \
+    NEXT("task-faulted", on_task_faulted, NULL)                                                    \
     NEXT("workflow-started", on_started, NULL)                                                     \
     NEXT("workflow-completed", on_closed, "completed")                                             \
     NEXT("workflow-faulted", on_closed, "faulted")                                                 \
@@ -472,7 +471,7 @@ static enum pawl_error on_closed(struct fold *fold, const char *outcome)
 #define RULE(name, apply, outcome)       {BYTES_INITIAL(name), apply, outcome},
 /* clang-format on */
 
-const char span_event_types[] = RULES(FIRST_NAME, NEXT_NAME);
+const char span_event_types[] = RULES(FIRST_NAME, NEXT_NAME) "," WAIT_EVENT_TYPES;
 
 static const struct rule {
     struct bytes name;
@@ -480,13 +479,24 @@ static const struct rule {
     const char *outcome;
 } rules[] = {RULES(RULE, RULE)};
 
+/* A history has events that the feed omits, and both must give the same spans. */
+static bool is_wait_event(struct bytes name)
+{
+    static const char types[] = "," WAIT_EVENT_TYPES ",";
+    const char *at =
+        name.size > 0 ? memmem(types + 1, sizeof types - 2, name.data, name.size) : NULL;
+    return at != NULL && at[-1] == ',' && at[name.size] == ',';
+}
+
 enum pawl_error traced_run_apply(struct traced_run *run, const struct history_event *event,
                                  struct span_output *output)
 {
+    struct fold fold = {run, event, output, .now_us = time_of(event->time)};
+    if (is_wait_event(event->name))
+        TRY(waits_follow(fold));
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
         if (!bytes_equal(rules[i].name, event->name))
             continue;
-        struct fold fold = {run, event, output, .now_us = time_of(event->time)};
         run->is_closed = false;
         for (size_t k = run->attempt_count; !run->has_closed && k-- > 0;)
             if (run->attempts[k].ended_us != 0 && run->attempts[k].ended_us != fold.now_us)

@@ -6,7 +6,8 @@
 #ifndef PAWL_TRACES_SPANS_H
 #define PAWL_TRACES_SPANS_H
 
-#include "proto/base/bytes.h"
+#include "programs/traces/otlp.h"
+#include "programs/traces/sampler.h"
 #include "proto/base/error.h"
 
 /* The members of a history event. Those that it lacks are empty. */
@@ -16,20 +17,28 @@ struct history_event {
     struct bytes step, attempt, value;                                  /* values */
 };
 
-/* The open attempts of a run. A zeroed one with `id` set has seen no event. */
+/* The open attempts and waits of a run. A zeroed one with `id` set has seen no event. */
 struct traced_run {
     struct id128 id;
     uint64_t resumed_us;  /* the last operation that can queue a step without an event */
     uint64_t reopened_us; /* when it was forked, or continued after a fault */
     struct attempt *attempts;
     size_t attempt_count, attempt_capacity;
+    struct buffer waits;        /* see waits.h */
+    char *faulted_task;         /* the path of the last task that faulted; may be NULL */
+    struct span_context caller; /* span 0: none */
+    bool is_caller_sampled;
+    bool has_root; /* it has closed at least once */
     bool is_closed;
     bool has_closed; /* and has not continued since */
 };
 
 struct span_output {
-    struct buffer batch; /* see otlp.h */
-    bool has_payloads;
+    struct buffer batch;  /* see otlp.h */
+    struct buffer fields; /* of the span that is being written */
+    struct sampler sampler;
+    size_t value_length_max; /* of an attribute, in characters */
+    bool has_payloads, continues_callers;
 };
 
 /* The names of the history events that matter, separated by commas. */
@@ -45,5 +54,6 @@ bool history_event_is_first(const struct history_event *event);
 MUST_USE enum pawl_error traced_run_apply(struct traced_run *run, const struct history_event *event,
                                           struct span_output *output);
 void traced_run_done(struct traced_run *run);
+void span_output_done(struct span_output *output);
 
 #endif

@@ -16,7 +16,7 @@ from gateway import Gateway
 from releases import WITH_GATEWAY
 from scenario import ask, serve, wait_for_event, write_definitions
 from stats import Stats
-from traces import Receiver, Traces, get
+from traces import ROOT_SPAN, Receiver, Traces, get
 
 pytestmark = pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
 
@@ -162,7 +162,26 @@ def test_trace_cursor_is_continued(test, today, release):
     assert not continued & released
 
     os.remove(os.path.join(exporter.data, 'cursor'))  # without it, the same spans are repeated
-    assert export('repeated') == released | continued
+    # The span of the run is now the root, with a fixed ID.
+    assert export('repeated') == continued | {
+        (trace, ROOT_SPAN if name == 'run quick' else span, name) for trace, span, name in released
+    }
+
+
+def test_trace_of_an_open_run_is_completed(test, today, release):
+    """Today's exporter replaces the released one first, so it also reads a released node."""
+    _released_node(test, release)
+    receiver = Receiver(test).start()
+    ask(test, 'wf start hear --id open')
+    exporter = Traces(test, receiver.url).start().catch_up()
+    exporter.kill()
+    ask(test, 'wf signal open approved')
+    today.use(test)
+    exporter.start().catch_up()
+    start, listen, run = spans = receiver.spans()
+    assert [span['name'] for span in spans] == ['start hear', 'listen approved', 'run hear']
+    assert start['start'] == listen['start'] == run['start']
+    assert listen['parent'] == run['id'] == ROOT_SPAN
 
 
 def test_mappings_remain_valid(test, today, release):

@@ -15,11 +15,13 @@
              OPT_AS(AFTER, "now|CURSOR", "Where to start if the directory has no cursor "          \
                                          "(default: the oldest history event)"),                   \
              OPT(PAYLOADS, "Include inputs, outputs and error details in the spans"),              \
+             OPT(CONTINUE_CALLER, "Also export each run into the trace of its caller"),            \
              OPT(LISTEN, "Address for metrics and health checks (default: " TRACES_ADDRESS ")"),   \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "Spans are sent as OTLP over HTTP to OTEL_EXPORTER_OTLP_ENDPOINT (default:\n"      \
                 "http://localhost:4318). The other OTEL_EXPORTER_OTLP_ variables,\n"               \
                 "OTEL_SERVICE_NAME, OTEL_RESOURCE_ATTRIBUTES and OTEL_TRACES_SAMPLER apply too.\n" \
+                "OTEL_SDK_DISABLED=true or OTEL_TRACES_EXPORTER=none discards all spans.\n"        \
                 "\n"                                                                               \
                 "The credential needs the permission */read, or read on the one --namespace.\n"    \
                 "Each option can also be set in the environment: PAWL_TRACES_DATA for --data,\n"   \

@@ -116,6 +116,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_SSO_KEY] = {"sso-key", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_IDENTITY_KEY] = {"identity-key", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_PAYLOADS] = {"payloads", 0, KIND_FLAG, 0, NULL},
+    [OPTION_CONTINUE_CALLER] = {"continue-caller", 0, KIND_FLAG, 0, NULL},
     [OPTION_KEY] = {"key", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_RETENTION] = {"retention", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_CHECK] = {"check", 0, KIND_FLAG, 0, NULL},

@@ -15,6 +15,8 @@ from stub import Stub
 from traces import (
     OBSERVABILITY,
     OTEL_PYTHON,
+    ROOT_SPAN,
+    START_SPAN,
     Receiver,
     Traces,
     get,
@@ -22,7 +24,6 @@ from traces import (
     traceparent,
 )
 
-ROOT_SPAN = '0000000000000001'
 CALLER = {'trace': '4bf92f3577b34da6a3ce929d0e0e4736', 'id': '00f067aa0ba902b7'}
 SECRET = 'card-4111'
 RETRY = {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 20}}}
@@ -59,9 +60,10 @@ def lines(path):
 
 
 def outline(spans, trace):
-    """Returns the name and the outcome of the trace's spans, except those of queues."""
+    """Returns the name and the outcome of the trace's spans, except those of queues and timers."""
+    omitted = ('queue ', 'wait ', 'retry ')
     return [(span['name'], span['attributes'].get('pawl.outcome')) for span in spans
-            if span['trace'] == trace and not span['name'].startswith('queue ')]
+            if span['trace'] == trace and not span['name'].startswith(omitted)]
 
 
 def assert_trees(spans):
@@ -154,8 +156,8 @@ def case_spans_of_runs(test):
         assert span['is_error'] == (outcome in ('failed', 'faulted', 'lease-lost')), span
     assert {span['name']: span['links'] for span in spans if span['links']} == {
         'start saga': [{**CALLER, 'pawl.link': 'caller'}],
-        'start child': [{'trace': saga, 'id': ROOT_SPAN, 'pawl.link': 'parent'}],
-        'start broken': [{'trace': broken, 'id': ROOT_SPAN, 'pawl.link': 'fork'}]}
+        'start child': [{'trace': saga, 'id': START_SPAN, 'pawl.link': 'parent'}],
+        'start broken': [{'trace': broken, 'id': START_SPAN, 'pawl.link': 'fork'}]}
     assert outline(spans, fork)[0] == ('start broken', None)
 
     assert_attributes([span for span in spans if span['trace'] == saga])
@@ -193,7 +195,8 @@ def case_spans_after_repairs(test):
     test.pawl_ok('wf', 'terminate', 'wide')
     fork = test.pawl_ok('-o', 'json', 'wf', 'fork', 'wide', '--from', 'last').json['run']
     test.pawl_ok('wf', 'terminate', 'wide')
-    start(test, 'wide', 'a span after every cursor')
+    deploy(test, 'quick', QUICK)
+    start(test, 'quick', 'a span after every cursor')
 
     exporter.catch_up()
     spans = receiver.spans('/live')
@@ -206,7 +209,151 @@ def case_spans_after_repairs(test):
                                              ('run wide', 'terminated')]
     assert {span['attributes']['pawl.task'] for span in spans if span['name'] == 'left'} == {
         '/do/1/all/fork/branches/0/left'}
+    assert [span['attributes']['pawl.task.name'] for span in spans
+            if span['name'] == 'run late' and span['is_error']] == ['hasty'] * 3
+    assert [span['attributes']['pawl.task'] for span in spans if span['name'] == 'wait rest'] == [
+        '/do/0/all/fork/branches/1/right/do/0/rest']
     assert_any_cursor_gives_the_same_spans(test, receiver, spans)
+
+
+def on_event(name):
+    return {'listen': {'to': {'one': {'with': {'type': name}}}}}
+
+
+def wait_for_event(test, workflow, name):
+    wait_until(name, lambda: name in test.pawl_ok('-o', 'json', 'wf', 'history', workflow).out)
+
+
+def case_a_waiting_run_has_no_blank(test):
+    test.cluster(1).form()
+    receiver = Receiver(test).start()
+    exporter = Traces(test, f'{receiver.url}/live').start()
+    deploy(test, 'checkout', [
+        {'cool off': {'wait': 'PT0.02S'}},
+        {'payment': on_event('paid')},
+        {'approve': {'call': 'pawl.human', 'with': {'title': 'Ship?', 'groups': ['all']}}},
+        {'remind': {'try': [{'reply': {**on_event('never'), 'timeout': {'after': 'PT0.02S'}}}],
+                    'catch': {'retry': {**RETRY, 'limit': {'attempt': {'count': 1}}},
+                              'do': QUICK}}},
+        {'race': {'fork': {'compete': True, 'branches': [{'hare': {'wait': 'PT0.02S'}},
+                                                         {'tortoise': {'wait': 'P1D'}}]}}},
+        {'divide': {'set': {'x': '${ 1 / {} }'}}}])
+    trace = start(test, 'checkout')
+    wait_for_event(test, 'checkout', 'listen-started')
+    exporter.catch_up().kill()
+    assert [span['name'] for span in receiver.spans()] == ['start checkout', 'wait cool off']
+    test.pawl_ok('wf', 'signal', 'checkout', 'paid')
+    exporter.start().catch_up().kill()
+    [task] = test.pawl_ok('-o', 'json', 'task', 'ls').json['tasks']
+    test.pawl_ok('task', 'complete', task['id'], '--data', '{}')
+    assert test.pawl('wf', 'result', 'checkout').code == 7
+    exporter.start().catch_up()
+
+    spans = receiver.spans()
+    assert_trees(spans)
+    _, *waits, root = (span for span in spans if 'pawl.step' not in span['attributes'])
+    assert [(span['name'], span['attributes']['pawl.outcome']) for span in waits] == [
+        ('wait cool off', 'completed'), ('listen payment', 'completed'),
+        ('human approve', 'completed'), ('listen reply', 'timed-out'),
+        ('retry remind', 'completed'), ('listen reply', 'timed-out'),
+        ('wait hare', 'completed'), ('wait tortoise', 'abandoned')]
+    assert {span['name'] for span in spans if span['is_error']} == {'listen reply', 'run checkout'}
+    assert ('pawl.human', 'completed') in outline(spans, trace)
+    assert waits[0]['attributes']['pawl.task'] == '/do/0/cool off'
+    assert (root['parent'], root['attributes']['pawl.task']) == ('', '/do/5/divide')
+    covered = root['start']
+    for span in waits:
+        assert root['start'] <= span['start'] <= covered, span
+        covered = span['end']
+    assert covered == root['end'] > root['start']
+    Traces(test, f'{receiver.url}/whole').start().catch_up()
+    assert receiver.spans('/whole') == spans
+
+
+def case_a_forks_wait_starts_with_the_fork(test):
+    test.cluster(1).form()
+    receiver = Receiver(test).start()
+    deploy(test, 'both', [{'both': {'fork': {'branches': [{'payment': on_event('paid')},
+                                                          {'pack': {'call': 'pack'}}]}}}])
+    start(test, 'both')
+    exporter = Traces(test, receiver.url, '--after', 'now').start().catch_up()
+    test.pawl_ok('wf', 'fork', 'both', '--from', 'pack', '--id', 'fork')
+    exporter.catch_up().kill()
+    test.pawl_ok('wf', 'signal', 'fork', 'paid')
+    test.pawl_ok('wf', 'terminate', 'fork')
+    exporter.start().catch_up()
+    spans = receiver.spans()
+    assert [(span['name'], span['start']) for span in spans] == [
+        (name, spans[0]['start'])
+        for name in ('start both', 'listen payment', 'queue pack', 'pack', 'run both')]
+
+
+def case_the_callers_trace_is_continued(test):
+    test.cluster(1).form()
+    gateway, receiver = Gateway(test).start(), Receiver(test).start()
+    deploy(test, 'order', [{'pay': {'call': 'pay'}}, {'rest': {'wait': 'PT0.01S'}}])
+    headers = {'a': traceparent(CALLER), 'b': traceparent(CALLER), 'invalid': '00-1-2-01',
+               'unsampled': f'00-{"7" * 32}-{"7" * 16}-02'}
+    for workflow, header in headers.items():
+        gateway.post('/v1/namespaces/default/workflows',
+                     {'definition': 'order', 'workflowId': workflow},
+                     headers={'traceparent': header})
+    exporter = Traces(test, f'{receiver.url}/both', '--continue-caller').start()
+    exporter.catch_up().kill()
+    test.spawn('worker', test.words('run', '--type', 'pay', '--', 'cat'))
+    wait_for_all(test)
+    test.pawl_ok('wf', 'fork', 'a', '--from', '1', '--id', 'fork')
+    wait_for_all(test)
+    exporter.start().catch_up()
+
+    def export(name, *options, **variables):
+        Traces(test, f'{receiver.url}/{name}', *options, **variables).start().catch_up().kill()
+        return receiver.spans(f'/{name}/')
+    spans, own = receiver.spans('/both'), export('own')
+    assert [span for span in spans if span['trace'] != CALLER['trace']] == own
+    copies = [span for span in spans if span['trace'] == CALLER['trace']]
+    originals = [span for span in own if span['attributes']['pawl.workflow.id'] in ('a', 'b')]
+    assert len(copies) == 10
+    ids = {(span['trace'], span['id']): copy['id']
+           for span, copy in zip(originals, copies, strict=True)}
+    for span, copy in zip(originals, copies, strict=True):
+        is_top = span['id'] in (START_SPAN, ROOT_SPAN)
+        link = {'trace': span['trace'], 'id': span['id'], 'pawl.link': 'original'}
+        assert copy == {**span, **CALLER, 'id': copy['id'], 'links': [*span['links'], link],
+                        'parent': CALLER['id'] if is_top else ids[span['trace'], span['parent']]}
+
+    assert export('only', '--continue-caller', OTEL_TRACES_SAMPLER='parentbased_always_off') == [
+        {**copy, 'links': copy['links'][:-1]} for copy in copies]
+    assert '7' * 32 in {span['trace'] for span in export(
+        'all', '--continue-caller', OTEL_TRACES_SAMPLER='always_on')}
+    assert export('off', '--continue-caller', OTEL_TRACES_SAMPLER='always_off') == []
+    assert export('disabled', '--continue-caller', OTEL_SDK_DISABLED='true') == []
+
+
+def case_switches_and_limits(test):
+    test.cluster(1).form()
+    receiver = Receiver(test).start()
+    deploy(test, 'quick', QUICK)
+    start(test, 'quick', 'Köln-Süd')
+    for name, value in (('OTEL_SDK_DISABLED', 'TRUE'), ('OTEL_TRACES_EXPORTER', 'none')):
+        off = Traces(test, receiver.url, OTEL_EXPORTER_OTLP_PROTOCOL='grpc', **{name: value})
+        assert f'discarding all spans because of {name}' in off.start().catch_up().log()
+        wait_until('readiness', lambda address=off.address: get(address, '/readyz')[0] == 200)
+        off.terminate()
+        assert off.wait() == 0
+    assert receiver.requests() == []
+
+    wrong = {'OTEL_SDK_DISABLED': 'yes', 'OTEL_TRACES_EXPORTER': 'zipkin',
+             'OTEL_BSP_MAX_EXPORT_BATCH_SIZE': '0', 'OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT': '4k'}
+    limited = {'OTEL_SDK_DISABLED': 'false', 'OTEL_TRACES_EXPORTER': 'otlp',
+               'OTEL_BSP_MAX_EXPORT_BATCH_SIZE': '1', 'OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT': '4'}
+    for number, (variables, requests) in enumerate((
+            (wrong, [['Köln-Süd'] * 2]), (limited, [['Köln']] * 2),
+            ({**limited, 'OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT': '2'}, [['Kö']] * 2))):
+        log = Traces(test, f'{receiver.url}/{number}', **variables).start().catch_up().log()
+        assert [[span['attributes']['pawl.workflow.id'] for span in request['spans']]
+                for request in receiver.requests(f'/{number}')] == requests
+        assert all((f'ignoring {name}' in log) == (variables is wrong) for name in variables)
 
 
 def assert_attributes(spans):
@@ -218,11 +365,15 @@ def assert_attributes(spans):
     last = {span['name']: span['attributes'] for span in spans}
     assert last['start saga'] == {**common, 'pawl.definition.version': '1.0.0'}
     assert last['run saga'] == {**last['start saga'], 'pawl.outcome': 'faulted',
+                                'pawl.task': '/do/6/fail', 'pawl.task.name': 'fail',
                                 'error.type': 'https://example.com/no'}
     assert last['charge'] == {**common, 'pawl.task': '/do/0/charge', 'pawl.step.type': 'charge',
                               'pawl.step': 1, 'pawl.attempt': 1, 'pawl.outcome': 'completed',
+                              'pawl.task.name': 'charge',
                               'pawl.assignee': last['flaky']['pawl.assignee']}
     assert last['flaky']['pawl.attempt'] == 3
+    assert [span['name'] for span in spans if span['name'].startswith('retry ')] == [
+        'retry flaky', 'retry flaky', 'retry charge']
 
 
 def assert_handlers_saw_their_spans(test, spans, seen):

@@ -10,6 +10,7 @@ from failpoints import Failpoints
 
 OTEL_PYTHON = os.path.join(ROOT, 'build', 'tools', 'otel', 'bin', 'python')
 OBSERVABILITY = os.path.join(ROOT, 'tests', 'process', 'observability')
+START_SPAN, ROOT_SPAN = '0000000000000001', '0000000000000002'
 
 
 def get(address, path):
