@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "node/replica/admin/demand.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
 #include "node/replica/consensus/window.h"
@@ -285,10 +286,34 @@ static struct bytes gates_of(const struct partition *partition)
                           BYTES_LITERAL("limits"));
 }
 
+static void write_demand(const char *name, const struct partition *partition,
+                         enum demand_count count, struct buffer *out)
+{
+    struct demand demand;
+    if (demand_list(partition, deployed_of(partition).step_types, &demand) != PAWL_OK)
+        out->is_failed = true;
+    for (size_t i = 0; i < demand.count; i++) {
+        const struct type_demand *type = &demand.types[i];
+        if (count == DEMAND_WAITING && type->counts[count] == 0 && !demand.has_all_queues)
+            continue;
+        print(out, "pawl_%s", name);
+        print_row(type->name, "type", out);
+        print(out, "}");
+        print_value(out, (double)type->counts[count]);
+    }
+    arena_done(&demand.arena);
+}
+
 static void write_queue_steps(const char *name, const struct partition *partition,
                               struct buffer *out)
 {
-    write_types(name, queues_of(partition), "waiting", out);
+    write_demand(name, partition, DEMAND_WAITING, out);
+}
+
+static void write_busy_slots(const char *name, const struct partition *partition,
+                             struct buffer *out)
+{
+    write_demand(name, partition, DEMAND_BUSY_SLOTS, out);
 }
 
 static void write_queue_age(const char *name, const struct partition *partition, struct buffer *out)

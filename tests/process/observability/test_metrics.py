@@ -6,6 +6,7 @@ import json
 import os
 import re
 import subprocess
+import sys
 import threading
 import time
 import urllib.parse
@@ -26,6 +27,15 @@ ORDER = '''document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0
 do: [pay: { call: pay, with: { ok: '${ .ok }' } }]
 '''
 STUCK = ORDER.replace('order', 'stuck').replace('pay', 'ship')
+HOLDING_WORKER = '''import os, sys, time, pawl
+def hold(step):
+    while os.path.exists(sys.argv[1]):
+        time.sleep(0.2)
+worker = pawl.Worker(concurrency=2)
+for name in ('pay', 'ship'):
+    worker.step(name)(hold)
+worker.run()
+'''
 
 
 def read(*path):
@@ -172,6 +182,64 @@ class Prometheus:
 
     def alerts(self):
         return {result['metric']['alertname'] for result in self.now('ALERTS')}
+
+
+def case_the_autoscaling_query_counts_waiting_and_running_steps(test):
+    [manifest] = re.findall(r'```yaml\n(.*?)```', read('docs/operating/autoscaling.md'), re.DOTALL)
+    query = yaml.safe_load(manifest)['spec']['triggers'][0]['metadata']['query']
+    cluster = test.watched(3).form()
+    gateway = Gateway(test).start()
+    prometheus = Prometheus(test, {'pawl': [node.http for node in cluster.nodes]})
+
+    def wait_demand(steps, busy):
+        """Both values come from the same scrape."""
+        exact = f'({query}) == {steps} and max(pawl_queue_busy_slots) == {busy}'
+        wait_until(f'{steps} steps, {busy} of them running', lambda: prometheus.now(exact))
+    for text in (ORDER, STUCK, ORDER.replace('shop', 'other')):
+        test.pawl_ok('def', 'deploy', '-', stdin=text)
+    wait_demand(0, busy=0)
+    test.pawl_ok('wf', 'start', 'order', namespace='other')
+    for name in ('order', 'order', 'order', 'stuck', 'stuck'):
+        test.pawl_ok('wf', 'start', name, namespace='shop')
+    wait_demand(5, busy=0)
+
+    hold = test.write('hold', '')
+    script = 'while [ -e "$0" ]; do sleep 0.2; done; cat'
+    test.spawn('native', test.words('run', '--type', 'pay,ship', '--concurrency', '1', '--', 'sh',
+                                    '-c', script, hold, namespace='shop'))
+    test.spawn('sdk', [sys.executable, '-c', HOLDING_WORKER, hold], dict(
+        test.environment, PAWL_URL=gateway.url, PAWL_TOKEN=gateway.token, PAWL_NAMESPACE='shop',
+        PYTHONPATH=f'{ROOT}/sdk/python/src'))
+    wait_demand(5, busy=3)
+    old = cluster.leader()
+    old.kill()
+    wait_until('the series of the old leader to end',
+               lambda: not prometheus.now(f'pawl_queue_steps{{instance="{old.http}"}}'))
+    wait_demand(5, busy=3)
+    os.remove(hold)
+    wait_demand(0, busy=0)
+
+    cluster.leader().kill()
+    [last] = cluster.running()
+    assert 'pawl_queue_steps{' not in last.metrics()
+    wait_until('no value without a leader', lambda: not prometheus.now(query))
+
+
+def case_an_uncounted_queue_is_not_reported_as_empty(test):
+    """The scan stops after 1,000 types, before it reaches `pay`."""
+    [node] = test.watched(1).form().nodes
+    test.pawl_ok('def', 'deploy', '-', stdin=ORDER)
+    series = 'pawl_queue_steps{namespace="shop",type="pay"}'
+    wait_until('the empty queue', lambda: f'{series} 0\n' in node.metrics())
+    for name in (f'wide{number}' for number in range(20)):
+        branches = [{f'b{number}': {'call': f'a.{name}.b{number}'}} for number in range(50)]
+        wide = yaml.safe_load(ORDER.replace('order', name))
+        wide['do'] = [{'all': {'fork': {'branches': branches}}}]
+        test.pawl_ok('def', 'deploy', '-', stdin=json.dumps(wide))
+        test.pawl_ok('wf', 'start', name, namespace='shop')
+    test.pawl_ok('wf', 'start', 'order', namespace='shop')
+    wait_until('the series to end', lambda: series not in node.metrics())
+    assert metric(node, 'pawl_queue_busy_slots{namespace="shop",type="pay"}') == 0
 
 
 def panel_queries(prometheus, variables):
