@@ -10,14 +10,18 @@ import pytest
 from cluster import ROOT, listens, wait_until
 
 # One process each, so that it ends with the case.
-CONFIGURATIONS = {
-    'nginx': """
-daemon off; master_process off; pid {name}.pid;
+NGINX = """
+daemon off; master_process off; pid nginx-{port}.pid;
 events {{}}
 http {{
     access_log off;
     client_body_temp_path temp; proxy_temp_path temp;
     fastcgi_temp_path temp; uwsgi_temp_path temp; scgi_temp_path temp;
+{text}
+}}
+"""
+CONFIGURATIONS = {
+    'nginx': """
     client_max_body_size 8m;
     gzip on; gzip_types application/json application/problem+json;
     upstream gateways {{ server {backend} max_fails=0; keepalive 16; }}
@@ -32,7 +36,6 @@ http {{
             proxy_read_timeout {timeout_s}s;
         }}
     }}
-}}
 """,
     'haproxy': """
 global
@@ -56,11 +59,18 @@ def behind(test, route, url, timeout_s=360):
     """Start the proxy that `route` names in front of `url`, and return the URL for clients."""
     if route == 'direct':
         return url
-    program, address = f'{ROOT}/build/tools/{route}', test.unused_address()
+    address = test.unused_address()
+    return start_proxy(test, route, address, CONFIGURATIONS[route].format(
+        address=address, backend=urllib.parse.urlsplit(url).netloc, timeout_s=timeout_s))
+
+
+def start_proxy(test, route, address, text):
+    """Return the proxy's URL. For nginx, `text` is the content of the `http` block."""
+    program, port = f'{ROOT}/build/tools/{route}', address.rpartition(':')[2]
     assert os.access(program, os.X_OK), f'{route} is missing; scripts/install --tests installs it'
-    name = f'{route}-{address.rpartition(":")[2]}'
-    path = test.write(f'{name}.conf', CONFIGURATIONS[route].format(
-        name=name, address=address, backend=urllib.parse.urlsplit(url).netloc, timeout_s=timeout_s))
+    name = f'{route}-{port}'
+    text = NGINX.format(port=port, text=text) if route == 'nginx' else text
+    path = test.write(f'{name}.conf', text)
     options = ['-p', test.directory, '-e', 'stderr', '-c'] if route == 'nginx' else ['-db', '-f']
     test.spawn(name, [program, *options, path])
     wait_until(f'{route} to listen', lambda: listens(address))
