@@ -19,8 +19,10 @@ from traces import (
     START_SPAN,
     Receiver,
     Traces,
+    assert_trees,
     get,
     metric,
+    outline,
     traceparent,
 )
 
@@ -57,23 +59,6 @@ def start(test, name, workflow=None):
 def lines(path):
     with open(path) as file:
         return file.read().split()
-
-
-def outline(spans, trace):
-    """Returns the name and the outcome of the trace's spans, except those of queues and timers."""
-    omitted = ('queue ', 'wait ', 'retry ')
-    return [(span['name'], span['attributes'].get('pawl.outcome')) for span in spans
-            if span['trace'] == trace and not span['name'].startswith(omitted)]
-
-
-def assert_trees(spans):
-    by_id = {(span['trace'], span['id']): span for span in spans}
-    for span in spans:
-        assert (span['parent'] == '') == (span['id'] == ROOT_SPAN), span
-        parent = by_id[span['trace'], span['parent'] or ROOT_SPAN]
-        if span['name'].startswith('queue '):
-            assert parent['start'] <= span['start'] and span['end'] <= parent['end'], span
-            assert parent['attributes']['pawl.attempt'] == span['attributes']['pawl.attempt']
 
 
 def run_saga(test, gateway, url):
