@@ -3,7 +3,7 @@
 #ifndef PAWL_NODE_REPLICA_DEMAND_H
 #define PAWL_NODE_REPLICA_DEMAND_H
 
-#include "workflow/query/scan/deployed.h"
+#include "workflow/engine.h"
 
 struct partition;
 

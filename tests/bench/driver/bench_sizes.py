@@ -73,8 +73,6 @@ def used_bytes(nodes: Cluster) -> int:
 def measure(size: int, count: int) -> Figures:
     """Finishes `count` workflows, a few at a time. Then starts as many that stay open."""
     source, worker, sequence = random.Random(size), f'workers/{uuid.uuid4()}', itertools.count(1)
-    document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': 'order', 'version': '1.0.0'}
-    tasks = [{name[-1]: {'call': name}} for name in STEP_TYPES]
 
     def start(amount: int) -> None:
         orders = [order(source, size) for _ in range(amount)]
@@ -95,7 +93,7 @@ def measure(size: int, count: int) -> Figures:
                 amount -= sum(result['code'] == 'OK' for result in results)
 
     with gateway_cluster(1) as nodes:
-        nodes.run(PAWL, 'def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
+        nodes.deploy('order', [{name[-1]: {'call': name}} for name in STEP_TYPES])
         empty = used_bytes(nodes)
         for done in range(0, count, CONCURRENCY):
             start(amount := min(CONCURRENCY, count - done))
