@@ -1,7 +1,7 @@
 """Measure the bytes that a workflow of three steps takes in the store and in a backup.
 
 The input and the output of each step are different JSON orders, with random IDs, words and numbers.
-The figures do not depend on the machine or its load."""
+Nothing is timed."""
 
 import argparse
 import concurrent.futures
