@@ -168,7 +168,7 @@ static int64_t error_code(const struct reply *reply)
     return value_integer(member_of(member_of(reply->message, "error"), "code"), &code) ? code : 0;
 }
 
-static enum pawl_error result_take(const struct session *session, const struct rpc *rpc,
+static enum pawl_error result_take(const struct session *session, struct bytes method,
                                    const struct reply *reply, struct bytes *result_out)
 {
     struct call *call = session->call;
@@ -178,12 +178,11 @@ static enum pawl_error result_take(const struct session *session, const struct r
     if (value_kind_of(error) == VALUE_NULL && value_kind_of(*result_out) == VALUE_MAP)
         return PAWL_OK;
     if (value_kind_of(error) != VALUE_MAP)
-        return rpc_invalid(session, rpc,
-                           call_fail(call, "communication", "the response of %s has no result: %s",
-                                     session->server,
-                                     call_quote(call, json_text_of(&call->arena, reply->message))));
+        return call_fail(call, "communication", "the response of %s has no result: %s",
+                         session->server,
+                         call_quote(call, json_text_of(&call->arena, reply->message)));
     (void)call_fail(call, "communication", "%s rejected %.*s with the error %lld: %s%s%s",
-                    session->server, TEXT_OF(rpc->method), (long long)code,
+                    session->server, TEXT_OF(method), (long long)code,
                     call_quote(call, value_map_string(error, KEY("message"))),
                     data.size > 0 ? "; data: " : "",
                     data.size > 0 ? call_quote(call, json_text_of(&call->arena, data)) : "");
@@ -209,7 +208,7 @@ static enum pawl_error handshake(struct session *session)
                             .params = arena_take(&call->arena, &params),
                             .id = ++session->last_id};
     TRY(rpc.params.data != NULL ? session->send(session, &rpc, &reply) : PAWL_E_NO_MEMORY);
-    TRY(result_take(session, &rpc, &reply, &result));
+    TRY(result_take(session, rpc.method, &reply, &result));
     const struct bytes offered = value_map_string(result, KEY("protocolVersion"));
     if (handshake_version(offered) == NULL)
         return call_refuse(call, "communication", "%s offers the unknown protocol version '%s'",
@@ -231,7 +230,7 @@ static enum pawl_error input_schema_find(struct session *session, struct bytes n
         struct reply reply;
         struct bytes result, tool;
         TRY(request_send(session, rpc, &reply));
-        TRY(result_take(session, &rpc, &reply, &result));
+        TRY(result_take(session, rpc.method, &reply, &result));
         for (struct value_cursor tools = elements_of(member_of(result, "tools"));
              element_next(&tools, &tool);)
             if (bytes_equal(value_map_string(tool, KEY("name")), name))
@@ -278,7 +277,7 @@ static enum pawl_error converse(struct session *session, struct rpc rpc, struct 
         TRY(input_schema_find(session, name, &rpc.input_schema));
     if (rpc.input_schema.size > 0)
         TRY(request_send(session, rpc, &reply));
-    TRY(result_take(session, &rpc, &reply, result_out));
+    TRY(result_take(session, rpc.method, &reply, result_out));
     const struct bytes type = value_map_string(*result_out, KEY("resultType"));
     if (type.size > 0 && !bytes_equal(type, KEY("complete")))
         return call_refuse(call, "runtime",

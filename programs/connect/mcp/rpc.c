@@ -34,30 +34,21 @@ enum rpc_kind rpc_classify(struct bytes message, uint32_t awaited_id)
     return is_awaited ? RPC_RESPONSE : RPC_IGNORED;
 }
 
-enum pawl_error rpc_invalid(const struct session *session, const struct rpc *rpc,
-                            enum pawl_error error)
-{
-    session->call->problem.is_final =
-        rpc->is_step && assignment_is_at_most_once(session->call->task);
-    return error;
-}
-
-enum pawl_error rpc_receive(const struct session *session, struct bytes text, const struct rpc *rpc,
+enum pawl_error rpc_receive(const struct session *session, struct bytes text, uint32_t awaited_id,
                             enum rpc_kind *kind_out, struct bytes *message_out)
 {
     struct call *call = session->call;
     struct pawl_diag diag = {0};
     struct buffer message = {0};
     const enum pawl_error error = json_read(text, &response_limits, &message, &diag);
-    *kind_out = error == PAWL_OK ? rpc_classify(buffer_bytes(&message), rpc->id) : RPC_IGNORED;
+    *kind_out = error == PAWL_OK ? rpc_classify(buffer_bytes(&message), awaited_id) : RPC_IGNORED;
     if (*kind_out == RPC_IGNORED)
         buffer_done(&message);
     else if ((*message_out = arena_take(&call->arena, &message)).data == NULL)
         return PAWL_E_NO_MEMORY;
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
-        return rpc_invalid(session, rpc,
-                           call_fail(call, "communication", "a message of %s is not valid JSON: %s",
-                                     session->server, diag.text));
+        return call_fail(call, "communication", "a message of %s is not valid JSON: %s",
+                         session->server, diag.text);
     if (*kind_out == RPC_REQUEST)
         return call_refuse(call, "runtime", "%s asks for input (%s), which a step cannot give",
                            session->server,

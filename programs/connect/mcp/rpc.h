@@ -47,12 +47,8 @@ enum rpc_kind rpc_classify(struct bytes message, uint32_t awaited_id);
 /* Parses a message of the server. Keeps it in the call's arena unless it is RPC_IGNORED. Fails the
  * call if it is not JSON, or if it is an RPC_REQUEST, which a step cannot answer. */
 MUST_USE enum pawl_error rpc_receive(const struct session *session, struct bytes text,
-                                     const struct rpc *rpc, enum rpc_kind *kind_out,
+                                     uint32_t awaited_id, enum rpc_kind *kind_out,
                                      struct bytes *message_out);
-/* Returns `error`, with which the call has failed because the server accepted the request and its
- * response is invalid. An at-most-once step is then not retried. */
-enum pawl_error rpc_invalid(const struct session *session, const struct rpc *rpc,
-                            enum pawl_error error);
 /* Fails the call because a request was sent and its response will not arrive. `why` continues a
  * sentence about the server. */
 enum pawl_error rpc_lost(const struct session *session, const struct rpc *rpc, const char *why);

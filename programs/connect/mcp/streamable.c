@@ -135,7 +135,7 @@ static enum pawl_error events_read(const struct session *session, const struct r
     enum pawl_error error = PAWL_OK;
     for (struct bytes data;
          error == PAWL_OK && kind != RPC_RESPONSE && event_stream_next(&stream, body, &data);)
-        error = rpc_receive(session, data, rpc, &kind, message_out);
+        error = rpc_receive(session, data, rpc->id, &kind, message_out);
     buffer_done(&stream.data);
     return error == PAWL_OK && kind != RPC_RESPONSE
                ? rpc_lost(session, rpc, "closed its event stream without a response")
@@ -162,10 +162,8 @@ static enum pawl_error answer_read(const struct session *session, const struct r
     }
     if (has_failed)
         return exchange_refused(call, request, answer);
-    return rpc_invalid(session, rpc,
-                       call_fail(call, "communication",
-                                 "the response of %s is not an MCP response: %s", session->server,
-                                 call_quote(call, answer->body)));
+    return call_fail(call, "communication", "the response of %s is not an MCP response: %s",
+                     session->server, call_quote(call, answer->body));
 }
 
 /* ---- the transport ---- */

@@ -142,8 +142,7 @@ static void pong_queue(struct subprocess *server, struct bytes ping)
 
 /* Takes complete lines up to the response. A line that is not an object, such as a banner, is
  * skipped. */
-static enum pawl_error lines_take(struct subprocess *server, const struct rpc *rpc,
-                                  struct reply *reply)
+static enum pawl_error lines_take(struct subprocess *server, uint32_t id, struct reply *reply)
 {
     const struct bytes output = buffer_bytes(&server->output);
     const uint8_t *end;
@@ -155,7 +154,7 @@ static enum pawl_error lines_take(struct subprocess *server, const struct rpc *r
         struct bytes message = {0};
         at += line.size + 1;
         if (bytes_have_prefix(line, KEY("{")))
-            TRY(rpc_receive(&server->session, line, rpc, &kind, &message));
+            TRY(rpc_receive(&server->session, line, id, &kind, &message));
         if (kind == RPC_PING)
             pong_queue(server, message);
         if (kind == RPC_RESPONSE)
@@ -177,7 +176,7 @@ static enum pawl_error message_send(struct session *session, const struct rpc *r
     session->call->has_effect |= rpc->is_step && assignment_is_at_most_once(session->call->task);
     while (rpc->id != 0 && reply_out->message.size == 0) {
         TRY(streams_pump(server, rpc));
-        TRY(lines_take(server, rpc, reply_out));
+        TRY(lines_take(server, rpc->id, reply_out));
     }
     return PAWL_OK;
 }

@@ -168,6 +168,24 @@ def case_a_failure_is_never_data(test):
     stop(shop)
 
 
+def case_at_most_once_is_not_retried_after_an_accepted_request(test):
+    shop, provider = start(test)
+    once = {**ask(schema=QUEUE), 'metadata': {'pawl': {'atMostOnce': True}}}
+    for replies, expected in (
+            ([(200, {}, '<html>')], 'communication'),
+            ([(200, {}, {'choices': []})], 'communication'),
+            ([failure(200, 'overloaded')], 'communication'),
+            ([text('So', 'abort')], 'communication'), ([text('')], 'runtime'),
+            ([text('{}'), text('{}')], 'validation'),
+            ([text('{}'), failure(503, 'busy')], 'communication'),
+            ([failure(503, 'busy'), text('')], 'runtime')):
+        provider.stub.asked.clear()
+        provider.replies[:] = [*replies, text('{"queue": "billing"}')]
+        error = shop.error(retried(once))
+        assert (kind(error), len(provider.requests)) == (expected, len(replies)), error
+    stop(shop)
+
+
 def case_a_lost_or_late_response(test):
     shop, provider = start(test)
     provider.script(failure(429, 'later', {'Retry-After': '1'}), text('Hi'))
