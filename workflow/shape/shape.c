@@ -375,6 +375,12 @@ static const struct shape *unite(struct shapes *shapes, const struct shape *a,
         .element = shape_union(shapes, a->element, b->element),
         .schema = bytes_equal(a->schema, b->schema) ? a->schema : bytes_of(NULL, 0),
     };
+    /* A fallback with known fields, as in a `catch`, must not hide that a step replaced data. */
+    const struct shape *result = a->is_step_result ? a : b, *other = result == a ? b : a;
+    if (result->is_step_result && other->rest != REST_OPEN) {
+        draft.is_step_result = true;
+        draft.origin = result->origin;
+    }
     if ((a->kinds & b->kinds & KIND_ARRAY) != 0) {
         if (b->position_count < a->position_count)
             draft.position_count = b->position_count;

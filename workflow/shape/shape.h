@@ -38,7 +38,7 @@ struct shape {
     unsigned kinds;
     enum shape_rest rest;
     uint32_t origin;     /* 1 + the index of the task that made the value; 0: none */
-    bool is_step_result; /* the undeclared result of a step, on every path */
+    bool is_step_result; /* on every path, the undeclared result of a step or a known shape */
     uint32_t field_count, position_count;
     const struct shape_field *fields;
     const struct shape *const *positions; /* the first elements, which exist */

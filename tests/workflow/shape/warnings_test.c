@@ -41,6 +41,7 @@
 #define MINE              "{ with: { type: t, subject: '${ $workflow.id }' } }"
 #define MCP(method)       "call: mcp, with: { method: " method ", parameters: { name: n }," \
                           " transport: { http: { endpoint: 'https://a.example' } } }"
+#define GET_OR(value)     "try: [ { g: { " GET " } } ], catch: { do: [ " SET(value) " ] }"
 #define ANYONES           "{ with: { type: t } }"
 /* clang-format on */
 
@@ -106,6 +107,10 @@ static void test_replaced_data(void **state)
          "replaced-data: '.amount' reads the result of 'a', which has replaced the data that had "
          "this field; keep the data with 'output: { as: $input }' on 'a'"},
         {THEN_IF(GET, "$workflow.input.amount > 500"), NULL},
+        {THEN_IF(GET_OR("{ rate: 1 }"), ".amount > 500"),
+         "replaced-data: '.amount' reads the result of 'g'"},
+        {THEN_IF(GET_OR("{ amount: 0 }"), ".amount > 500"), NULL},
+        {THEN_IF(GET_OR("tojson | fromjson"), ".amount > 500"), NULL},
         {THEN_IF(GET, ".rate > 1"), NULL},
         {THEN_SET(GET, ".amount"), NULL},
         {THEN_IF(GET ", output: { as: $input }", ".amount > 500"), NULL},
