@@ -13,6 +13,8 @@ document:
   version: '1.0.0'
 do:
   - greet: { set: { text: 'Hello \${ .name // "you" }' }, then: ${then} }
+input:
+  schema: { document: { type: object, required: [name], properties: { name: { type: string } } } }
 \`\`\``);
 
 const description = (page: Page) => page.getByLabel('Describe the process, or the change');
@@ -43,6 +45,7 @@ test('a description becomes a corrected and tested draft', async ({ page, cluste
     expect.stringMatching(/error in line 7: .*nowhere/),
   ]);
   await expect(dialog.getByLabel('Changes in the text')).toContainText(/untitled.*greeting/);
+  await expect(dialog.getByLabel('Input of the test run')).toHaveValue(/"name"/);
   await dialog.getByLabel('Input of the test run').fill('name: Ada');
   await expect(dialog.getByRole('region', { name: 'Test result' })).toContainText('Hello Ada');
   await expect(yaml(page)).toContainText('untitled');

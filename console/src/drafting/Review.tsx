@@ -2,6 +2,7 @@ import { useMemo, useState } from 'react';
 import { useDesigner } from '../designer/context';
 import { TextDiff } from '../designer/DefinitionDiff';
 import { parseSource } from '../designer/edit/source';
+import { inputText } from '../designer/testing/setup';
 import { TestOutcome } from '../designer/testing/TestOutcome';
 import { useTestRun } from '../designer/testing/useTestRun';
 import { capitalize, plural } from '../lib/format';
@@ -20,7 +21,7 @@ function TestRun({ text }: { text: string }) {
           <TextArea
             className="mono"
             rows={1}
-            value={setup.input}
+            value={inputText(source.value, setup)}
             onChange={({ target }) => setSetup({ ...setup, input: target.value })}
           />
         </Field>
