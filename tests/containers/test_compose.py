@@ -145,6 +145,7 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
         assert {status(project, 'node', name)['cluster'] for name in NODES} == {cluster}
 
         codes = project.down()
+        assert codes.pop('shop-notification') == 143  # a JVM's status after SIGTERM
         test.check('every service stops cleanly on SIGTERM', set(codes.values()) == {0}, codes)
         project.up('shop')  # every container has a new address
         web.request(f'{SHOP}/orders/piano-0/approval', {'approved': True})
