@@ -210,6 +210,20 @@ static void test_a_document_is_stored_once_and_a_fork_has_its_own(void **state)
     assert_string_equal(driver_history("copy", stages), "[1,2000,\"three\",\"three\"]");
 }
 
+static void test_a_run_with_a_corrupt_patch_can_be_terminated(void **state)
+{
+    (void)state;
+    driver_deploy(GROWING("$context.list"));
+    driver_start("grow", "w", "{}");
+    complete(10);
+    driven.is_checked_inside = false;
+    for (size_t i = 0; i < driven.shelf.count; i++)
+        if (driven.shelf.row[i].table == TABLE_VALUE && row_is_patch(driven.shelf.row[i].value))
+            world_put(&driven, TABLE_VALUE, arena_copy(&driven.lasting, driven.shelf.row[i].key),
+                      BYTES_LITERAL("\xc1"));
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_TERMINATE}), PAWL_OK);
+}
+
 #define DRIVEN(name) cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)
 
 int main(void)
@@ -219,6 +233,7 @@ int main(void)
         DRIVEN(test_the_stored_format_is_read_and_damage_is_rejected),
         DRIVEN(test_a_growing_context_is_not_written_again),
         DRIVEN(test_patches_begin_when_the_cluster_is_upgraded),
+        DRIVEN(test_a_run_with_a_corrupt_patch_can_be_terminated),
         DRIVEN(test_replaced_parts_are_deleted),
         DRIVEN(test_a_document_is_stored_once_and_a_fork_has_its_own),
     };

@@ -67,7 +67,13 @@ enum pawl_error wf_value_delete(struct decide *decide, struct run *run, const st
     struct patch patch;
     if (!slot->is_patch)
         return row_delete(decide, run, slot->number, slot->value.size);
-    TRY(patch_get(decide, run, slot->number, &patch));
+    const enum pawl_error error = patch_get(decide, run, slot->number, &patch);
+    if (error == PAWL_E_CORRUPT) /* the run can still be terminated; retention deletes the rest */
+        return row_delete(decide, run, slot->number, 0);
+    for (size_t i = 0; error == PAWL_E_NOT_LOADED && i < run->slot_count; i++)
+        if (run->slots[i].is_patch && !run->slots[i].is_named) /* one load brings them all */
+            (void)patch_get(decide, run, run->slots[i].number, &patch);
+    TRY(error);
     return owned_delete(decide, run, &patch, NULL);
 }
 
