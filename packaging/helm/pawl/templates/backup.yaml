@@ -1,3 +1,8 @@
+{{- with .Values.backup }}
+{{- if and (or .enabled .restore) (not .claim) (not (.s3 | default dict).bucket) }}
+{{- fail "backups need a location; set backup.claim or backup.s3.bucket" }}
+{{- end }}
+{{- end }}
 {{- if .Values.backup.enabled }}
 {{- $backup := .Values.backup }}
 {{- $this := list . "backup" $backup }}
