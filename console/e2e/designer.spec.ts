@@ -397,3 +397,86 @@ do:
       .replace("@'", "@${ $workflow.startedBy | @html }'"),
   );
 });
+
+test('fields are picked for search attributes, the output and the results of a loop', async ({
+  page,
+  cluster,
+}) => {
+  await page.goto('/n/edges/designer');
+  await importFile(
+    page,
+    `document: { dsl: '1.0.3', namespace: edges, name: edges, version: '1.0.0' }
+input:
+  schema: { document: { type: object, required: [city], properties: { city: { type: string } } } }
+do:
+  - each:
+      for: { in: '[1, 2]' }
+      do: [ { double: { set: { twice: '\${ $item * 2 }' }, then: exit } } ]
+  - sum: { set: { total: '\${ add }' }, then: end }
+`,
+  );
+  const dialog = page.getByRole('dialog');
+  await task(page, 'sum').waitFor();
+  await section(page, 'Output and search').click();
+  await button(page, 'Add a field').click();
+  await expect(dialog.getByRole('heading', { level: 3 })).toHaveText(['Start form', 'This run']);
+  await button(dialog, /^City/).click();
+  await button(page, 'Add a field').click();
+  await button(dialog, /^Workflow ID/).click();
+  await button(page, 'Pick a field for Transform the output').click();
+  await button(dialog.getByRole('group', { name: 'Result of sum' }), /^Total/).click();
+  await task(page, 'each').click();
+  await button(page, 'Pick a field for Collect').click();
+  await expect(dialog.getByRole('group', { name: 'Error' })).toContainText('Status');
+  await button(dialog, /^Twice Number 2/).click();
+  await expect(field(page, 'Collect')).toHaveValue('.twice');
+
+  const path = '/v1/namespaces/edges';
+  await cluster.api('POST', `${path}/definitions`, await downloaded(page));
+  const start = { definition: 'edges', workflowId: 'edge', input: { city: 'Oslo' } };
+  await cluster.api('POST', `${path}/workflows`, start);
+  await expect
+    .poll(() => cluster.api('GET', `${path}/workflows/edge`))
+    .toMatchObject({ output: 6, attributes: { city: 'Oslo', workflowId: 'edge' } });
+});
+
+test('a text is not ordered, and a date serves in a condition and as a deadline', async ({
+  page,
+  cluster,
+}) => {
+  await page.goto('/n/edges/designer');
+  await fill(page, { 'New field': 'Due' });
+  await field(page, 'Type').selectOption('Date');
+  await fill(page, { 'New field': 'Amount' });
+  await palette(page, 'Switch').click();
+  await button(page, 'Add a case').click();
+  const when = page.getByRole('group', { name: 'Case case' });
+  await button(when, 'Add a condition').click();
+  await button(page.getByRole('dialog'), /^Amount/).click();
+  await expect(button(when, 'Amount Start form')).toBeEnabled();
+  await expect(field(when, 'Comparison')).not.toContainText('greater');
+  await fill(page, { Value: '500' });
+  await expect(when).toContainText('make the field a number');
+  await button(when, 'Amount Start form').click();
+  await button(page.getByRole('dialog'), /^Due/).click();
+  await field(when, 'Comparison').selectOption('is less than');
+  await fill(page, { Value: '31.12.2030' });
+  await expect(when).toContainText('Enter a date');
+  await fill(page, { Value: '2030-12-31' });
+  await palette(page, 'Approval').click();
+  await button(page, 'Pick a field for Deadline').click();
+  await button(page.getByRole('dialog'), /^Due/).click();
+
+  const source = await downloaded(page);
+  expect(source).toContain('$workflow.input.due < "2030-12-31"');
+  for (const [due, durationMs] of Object.entries({ '2030-01-02': 3_600_000, '2029-01-01': 1000 })) {
+    const scenario = {
+      now: '2030-01-01T23:00:00Z',
+      input: { due, amount: '' },
+      steps: { approval: { after: 'never' } },
+    };
+    expect(await cluster.api('POST', '/v1/authoring/test', { source, scenario })).toMatchObject({
+      results: [{ status: 'failed', durationMs }],
+    });
+  }
+});

@@ -6,6 +6,8 @@ import {
   comparisonsFor,
   conditionText,
   hasValue,
+  isDate,
+  isOrdering,
   isPath,
   parseCondition,
   type Clause,
@@ -43,18 +45,22 @@ function newClause(field: DataField): Clause {
 }
 
 /** jq compares a string with a number without an error, so the value gets the field's type. */
-function operandOf(text: string, type: string | undefined): string {
+function operandOf(text: string, type: string | undefined, format?: string): string {
   const path = /^\$\{ (.*) \}$/.exec(text)?.[1];
   if (path !== undefined && isPath(path)) return path;
   const value = type === 'string' ? text : parseLiteral(text);
   if (type === 'number' && typeof value !== 'number' && typeof value !== 'bigint')
     throw new EditError('Enter a number, such as 1200.5.');
+  if (isDate(format) && !/^\d{4}-(0[1-9]|1[0-2])-[0-3]\d($|T)/.test(text))
+    throw new EditError('Enter a date, such as 2030-12-31.');
   return stringifyJson(value);
 }
 
 function Operand({ place, clause, toAction, field }: ClauseProps & { field?: DataField }) {
   const literal = tryParseJson(clause.value).value;
-  const type = ['contains', 'starts with'].includes(clause.comparison)
+  const isPartial = ['contains', 'starts with'].includes(clause.comparison);
+  const format = isPartial ? undefined : field?.format;
+  const type = isPartial
     ? 'string'
     : (field?.type ?? (typeof literal === 'number' ? 'number' : undefined));
   const choices = type === 'boolean' ? [true, false] : field?.choices;
@@ -75,7 +81,7 @@ function Operand({ place, clause, toAction, field }: ClauseProps & { field?: Dat
     <TextField
       label="Value"
       value={isPath(clause.value) ? `\${ ${clause.value} }` : text}
-      toAction={(typed) => toAction({ ...clause, value: operandOf(typed.trim(), type) })}
+      toAction={(typed) => toAction({ ...clause, value: operandOf(typed.trim(), type, format) })}
       picking={{ place, types: type ? [type] : undefined, replaces: true }}
     />
   );
@@ -87,7 +93,9 @@ function ClauseRow(props: ClauseProps) {
   const { data, isPending } = useFields(task, place);
   const field = data?.fields.find(({ path }) => path === clause.field);
   const replace = (next: DataField) =>
-    next.type === field?.type && !next.choices ? { ...clause, field: next.path } : newClause(next);
+    next.type === field?.type && next.format === field?.format && !next.choices
+      ? { ...clause, field: next.path }
+      : newClause(next);
   return (
     <fieldset className="builder-row clause" disabled={isPending}>
       <FieldPicker
@@ -104,7 +112,7 @@ function ClauseRow(props: ClauseProps) {
       <ChoiceField
         label="Comparison"
         value={clause.comparison}
-        options={comparisonsFor(field?.type).map((each) => [each, each])}
+        options={comparisonsFor(field?.type, field?.format).map((each) => [each, each])}
         toAction={(chosen) =>
           toAction({
             ...clause,
@@ -114,7 +122,13 @@ function ClauseRow(props: ClauseProps) {
         }
       />
       {hasValue(clause.comparison) && <Operand {...props} field={field} />}
-      {field?.isOptional && /than|at (least|most)/.test(clause.comparison) && (
+      {/^"-?\d[\d., ]*"$/.test(clause.value) && !isDate(field?.format) && !field?.choices && (
+        <div className="field-hint">
+          This value is a text. To compare amounts, make the field a number and enter the value
+          again.
+        </div>
+      )}
+      {field?.isOptional && isOrdering(clause.comparison) && (
         <div className="field-hint">If this field is missing, it is less than every value.</div>
       )}
     </fieldset>

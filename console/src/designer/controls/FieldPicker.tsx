@@ -5,11 +5,12 @@ import { displayValue, isObject } from '../../lib/json';
 import { Button, Dialog, ErrorState, Field, Input, Loading } from '../../ui';
 import type { ButtonProps } from '../../ui/Button';
 import type { DataField } from '../data/available';
+import type { Boundary } from '../data/boundaries';
 import { useFields } from '../data/useFields';
 import type { Place } from '../inspector/sample';
 
 export interface Picking {
-  place: Place;
+  place: Place | Boundary;
   /** Offers only these JSON Schema types, and the fields whose type is unknown. */
   types?: readonly string[];
   /** Further fields to offer. */
@@ -17,7 +18,8 @@ export interface Picking {
 }
 
 interface PickerProps {
-  task: Task;
+  /** Absent in the form of the workflow. */
+  task?: Task;
   picking: Picking;
   onPick: (field: DataField) => void;
 }
@@ -90,7 +92,7 @@ function PickerDialog({ task, picking, onPick, onClose }: PickerProps & { onClos
   );
 }
 
-/** A button that opens the list of the data that is available at a place of a task. */
+/** A button that opens the list of the data that is available at a place. */
 export function FieldPicker({ task, picking, onPick, ...button }: PickerProps & ButtonProps) {
   const [isOpen, setOpen] = useState(false);
   return (

@@ -73,7 +73,7 @@ export function MapField({ entries = 'literal', ...props }: CollectionProps) {
               />
             </>
           )}
-          {name === undefined && task && place && (
+          {name === undefined && place && (
             <FieldPicker
               task={task}
               picking={{ ...picking, place }}

@@ -78,12 +78,19 @@ export function conditionText({ join, clauses }: Condition): string {
     .join(` ${join} `);
 }
 
+export const isOrdering = (comparison: Comparison) => /[<>]/.test(COMPARISONS[comparison]);
+
+export const isDate = (format?: string) => format === 'date' || format === 'date-time';
+
 /** Lists the comparisons that suit a JSON Schema type, the most common one first. */
-export function comparisonsFor(type: string | undefined): Comparison[] {
+export function comparisonsFor(type: string | undefined, format?: string): Comparison[] {
   const presence: Comparison[] = ['is not empty', 'is empty'];
   if (type === 'array' || type === 'object') return presence;
   if (type === 'boolean') return ['is', 'is not', ...presence];
-  if (type !== 'number') return Object.keys(COMPARISONS) as Comparison[];
+  const all = Object.keys(COMPARISONS) as Comparison[];
+  // A new field is a text, and as a text "1000" is less than "500".
+  if (type === 'string' && !isDate(format)) return all.filter((each) => !isOrdering(each));
+  if (type !== 'number') return all;
   return [
     'is greater than',
     'is at least',

@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
-import { buildGraph, valueAt, type Graph, type Members, type Task } from '../../diagram/graph';
+import { buildGraph, valueAt, type Members, type Task } from '../../diagram/graph';
 import { useDebounced } from '../../lib/hooks';
 import { stringifyJson } from '../../lib/json';
 import { useDesigner } from '../context';
@@ -10,9 +10,14 @@ import { findSample, type Place } from '../inspector/sample';
 import { inputText, START_FORM, type TestSetup } from '../testing/setup';
 import { TYPING_PAUSE_MS } from '../useLint';
 import { availableFields, type DataField } from './available';
+import { isBoundary, PASS, withTaskAt, type Boundary } from './boundaries';
 import { resultsBefore } from './results';
 
-const PASS = { wait: 'PT0S' };
+const TEXT = { type: 'string' };
+const ITEM_ERROR = {
+  type: 'object',
+  properties: { type: TEXT, status: { type: 'integer' }, title: TEXT, detail: TEXT },
+};
 
 /** A new loop is invalid while it has no task, but its list is chosen first. */
 function withFilledLists(document: unknown): unknown {
@@ -45,14 +50,20 @@ async function inferScope(document: unknown, task: Task, place: Place, signal: A
 }
 
 async function findFields(
-  document: unknown,
-  graph: Graph,
-  task: Task,
-  place: Place,
+  original: unknown,
+  owner: Task | undefined,
+  where: Place | Boundary,
   setup: TestSetup,
   signal: AbortSignal,
 ): Promise<{ fields: DataField[]; note?: string }> {
-  const results = resultsBefore(graph, task);
+  const { document, pointer } = isBoundary(where)
+    ? withTaskAt(original, where, owner)
+    : { document: original, pointer: owner?.pointer ?? '' };
+  const place = isBoundary(where) ? 'start' : where;
+  const graph = buildGraph(document);
+  const task = graph.tasks.get(pointer) as Task;
+  // Collect gets no result from inside its loop: a failed item would report that of the last one.
+  const results = resultsBefore(graph, graph.tasks.get(owner?.pointer ?? '') ?? task);
   const copy = withFilledLists(
     results.flatMap(({ changes }) => changes).reduce(applyToValue, document),
   );
@@ -63,11 +74,13 @@ async function findFields(
   ]);
   const form = valueAt(document, START_FORM);
   const input = parseSource(inputText(document, setup)).value;
+  const { root, shapes } = scope ?? { root: form, shapes: { '$workflow.input': form } };
   const fields = availableFields({
-    ...(scope ?? { root: form, shapes: { '$workflow.input': form } }),
+    root,
+    shapes: where === 'item-end' ? { ...shapes, $error: ITEM_ERROR } : shapes,
     sample: sample ?? { input: undefined, variables: { workflow: { input } } },
     results,
-    isOwnData: ['error', 'output', 'export'].includes(place),
+    isOwnData: ['error', 'output', 'export', 'item-end'].includes(where),
   });
   if (!scope)
     return {
@@ -80,13 +93,13 @@ async function findFields(
   };
 }
 
-/** Returns the fields at a place of a task. With `isPlaceholderData`, they may be stale. */
-export function useFields(task: Task, place: Place) {
-  const { source, graph, setup } = useDesigner();
+/** Returns the fields at a place. With `isPlaceholderData`, they may be stale. */
+export function useFields(task: Task | undefined, place: Place | Boundary) {
+  const { source, setup } = useDesigner();
   const settled = useDebounced(source, TYPING_PAUSE_MS);
   return useQuery({
-    queryKey: ['designer', 'fields', source.text, task.pointer, place, setup],
-    queryFn: ({ signal }) => findFields(source.value, graph, task, place, setup, signal),
+    queryKey: ['designer', 'fields', source.text, task?.pointer, place, setup],
+    queryFn: ({ signal }) => findFields(source.value, task, place, setup, signal),
     enabled: settled === source,
     placeholderData: keepPreviousData,
     structuralSharing: false,

@@ -5,7 +5,7 @@ import { roleOf } from '../../diagram/describe';
 import { KindIcon } from '../../diagram/KindIcon';
 import { Button, Field, Select } from '../../ui';
 import { useDesigner } from '../context';
-import { ListField } from '../controls/collections';
+import { ListField, MapField } from '../controls/collections';
 import { ConditionField } from '../controls/ConditionField';
 import { SchemaField } from '../controls/SchemaField';
 import { definitionName } from '../data/literals';
@@ -16,7 +16,7 @@ import { escalationOf } from '../edit/escalation';
 import { EditError } from '../edit/source';
 import { labelOf } from '../templates';
 import { START_FORM } from '../testing/setup';
-import { FlagField, FormContext, Section, TextField, ValueField } from './fields';
+import { AS_ATTRIBUTE, FlagField, FormContext, Section, TextField, ValueField } from './fields';
 import { HumanForm } from './HumanForm';
 import { KIND_FORMS } from './kinds';
 import { CompensationSection, RetrySection, ThenField, TimeoutField } from './policies';
@@ -87,13 +87,14 @@ function WorkflowForm() {
           base={[]}
           path={['output', 'as']}
           type="expression"
+          place="workflow-end"
         />
-        <ValueField
+        <MapField
           label="Search attributes"
           base={base}
           path={['metadata', 'pawl', 'attributes']}
-          type="yaml"
-          placeholder="customer: ${ .customer }"
+          place="workflow-start"
+          picking={AS_ATTRIBUTE}
         />
       </Section>
       <Section title="Schedule" isUsed={has('schedule')}>

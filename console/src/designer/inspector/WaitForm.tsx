@@ -1,6 +1,6 @@
 import { stringAt, type Task } from '../../diagram/graph';
 import { localTimeOf } from '../../forms/controls';
-import type { DataField } from '../data/available';
+import { timestampOfField } from '../data/literals';
 import { setValue } from '../edit/actions';
 import { EditError } from '../edit/source';
 import { tomorrow } from '../templates';
@@ -10,8 +10,7 @@ const picking = {
   place: 'task',
   types: ['string'],
   replaces: true,
-  toExpression: ({ path, format }: DataField) =>
-    format === 'date' ? `${path} + "T00:00:00Z"` : path,
+  toExpression: timestampOfField,
 } as const;
 
 function timestampOf(text: string): string {

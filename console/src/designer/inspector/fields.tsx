@@ -15,6 +15,7 @@ import { useDesigner } from '../context';
 import { Chips } from '../controls/Chips';
 import { FieldPicker, type Picking } from '../controls/FieldPicker';
 import type { DataField } from '../data/available';
+import { isBoundary, type Boundary } from '../data/boundaries';
 import { isPath } from '../data/conditions';
 import { durationText, literalText, parseDuration, parseLiteral } from '../data/literals';
 import { clearValue, setValue, type Action } from '../edit/actions';
@@ -49,6 +50,9 @@ export const AS_TEXT = {
   toExpression: ({ path, type }: DataField, before: string) =>
     before === '' && type !== 'string' ? `${path} | tostring` : path,
 };
+
+/** For a search attribute, which cannot be a list or a group. */
+export const AS_ATTRIBUTE = { types: ['string', 'number', 'boolean'] };
 
 export function withField(field: DataField, action: Action): Action {
   return { ...action, changes: [...field.changes, ...action.changes] };
@@ -144,7 +148,7 @@ export function TextField({
     form.previewed === id && text.trim() !== '' ? preview?.toProgram(text) : undefined;
   return (
     <Field label={label} hint={props.hint} error={pending?.error}>
-      <div className={picking && form.task ? 'with-picker' : 'field'}>
+      <div className={picking ? 'with-picker' : 'field'}>
         {isMultiline ? (
           <TextArea
             {...control}
@@ -155,7 +159,7 @@ export function TextField({
           <Input {...control} type={props.inputType} list={suggestions && id} />
         )}
         {picking && !isMultiline && <Chips text={text} />}
-        {picking && form.task && (
+        {picking && (
           <FieldPicker
             task={form.task}
             picking={picking}
@@ -189,8 +193,8 @@ export interface ValueFieldProps extends Pick<
   base: Path;
   path: Path;
   type?: 'text' | 'prose' | 'url' | 'literal' | 'expression' | 'duration' | 'number' | 'yaml';
-  /** Enables the preview and the field picker. */
-  place?: Place;
+  /** Enables the field picker and, in a task, the preview. */
+  place?: Place | Boundary;
   picking?: Omit<TextPicking, 'place'>;
   /** Clearing the field sets an empty string. */
   keepsEmpty?: boolean;
@@ -266,7 +270,7 @@ export function ValueField({
       toAction={toAction}
       isCode={type === 'expression' || type === 'yaml'}
       isMultiline={type === 'yaml' || type === 'prose' || undefined}
-      preview={place && { place, toProgram }}
+      preview={place && !isBoundary(place) ? { place, toProgram } : undefined}
     />
   );
 }

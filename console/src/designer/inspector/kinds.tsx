@@ -11,7 +11,7 @@ import { childPath } from '../data/literals';
 import { resourceOf } from '../data/resources';
 import { addCase, clearValue, renameCase, setValue, type Action } from '../edit/actions';
 import { STANDARD_ERRORS } from '../templates';
-import { ChoiceField, FlagField, TextField, ValueField } from './fields';
+import { AS_ATTRIBUTE, ChoiceField, FlagField, TextField, ValueField } from './fields';
 import { HttpForm } from './HttpForm';
 import { RetryFields, ThenField } from './policies';
 import { RESOURCE_FORMS } from './resources';
@@ -46,7 +46,15 @@ function Arguments({ task }: FormProps) {
   const member = { label: 'Arguments', base: task.path, path: ['with'], place: 'task' } as const;
   if (task.body.call === 'http') return <HttpForm task={task} />;
   if (task.body.call === 'pawl.attributes')
-    return <MapField {...member} label="Attributes" isRequired hint="null removes an attribute." />;
+    return (
+      <MapField
+        {...member}
+        label="Attributes"
+        picking={AS_ATTRIBUTE}
+        isRequired
+        hint="null removes an attribute."
+      />
+    );
   if (!resource)
     return <MapField {...member} hint="Without arguments, the step gets the current data." />;
   const Form = RESOURCE_FORMS[resource];
@@ -307,6 +315,7 @@ function ForForm({ task }: FormProps) {
         base={path}
         path={['metadata', 'pawl', 'collect']}
         type="expression"
+        place="item-end"
         hint="The results of each item. $error is set if the item failed."
       />
     </>

@@ -4,11 +4,21 @@ import { isObject } from '../../lib/json';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
 import { MapField } from '../controls/collections';
+import type { DataField } from '../data/available';
+import { isDate } from '../data/conditions';
+import { timestampOfField } from '../data/literals';
 import { addRetries, clearValue, DEFAULT_RETRY, setValue, type Action } from '../edit/actions';
 import { applyToValue } from '../edit/changes';
 import { ChoiceField, FlagField, Section, ValueField, type ValueFieldProps } from './fields';
 
 const DURATION_EXAMPLE = '30 seconds, 2 days or 1h30m';
+
+/** A timeout is a duration, so a date becomes the time that is left until then. */
+function timeoutOf(field: DataField): string {
+  if (!isDate(field.format)) return field.path;
+  const left = `(${timestampOfField(field)} | fromdate) - $task.startedAt.epoch.seconds`;
+  return `{ seconds: ([${left}, 1] | max | ceil) }`;
+}
 
 function useNames(kind: 'retries' | 'timeouts'): string[] {
   const named = valueAt(useDesigner().source.value, ['use', kind]);
@@ -69,6 +79,8 @@ export function TimeoutField({ base, ...props }: Partial<ValueFieldProps> & { ba
           path={['timeout', 'after']}
           type="duration"
           placeholder={DURATION_EXAMPLE}
+          place={base.length > 0 ? 'task' : undefined}
+          picking={{ types: ['string'], replaces: true, toExpression: timeoutOf }}
           {...props}
         />
       )}
