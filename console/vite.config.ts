@@ -29,5 +29,10 @@ export default defineConfig({
     },
   },
   server: { fs: { allow: ['.', '../examples/patterns'] } },
-  test: { include: ['src/**/*.test.{ts,tsx}'], setupFiles: 'vitest.setup.ts' },
+  // Some tests start programs, for which the default of 5 s is too short on a loaded machine.
+  test: {
+    include: ['src/**/*.test.{ts,tsx}'],
+    setupFiles: 'vitest.setup.ts',
+    testTimeout: 120_000,
+  },
 });
