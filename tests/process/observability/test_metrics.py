@@ -221,7 +221,7 @@ def case_the_autoscaling_query_counts_waiting_and_running_steps(test):
 
     cluster.leader().kill()
     [last] = cluster.running()
-    assert 'pawl_queue_steps{' not in last.metrics()
+    wait_until('no series without a quorum', lambda: 'pawl_queue_steps{' not in last.metrics())
     wait_until('no value without a leader', lambda: not prometheus.now(query))
 
 
