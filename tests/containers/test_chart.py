@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 import web
-from chart import ALL_VALUES, CHART, KUBERNETES, render
+from helm_chart import ALL_VALUES, CHART, KUBERNETES, render
 from cluster import ROOT, wait_until
 from images import cluster_tool, run, tool
 from services import PERMISSIONS, chart_values

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from chart import ALL_VALUES, pods, render
+from helm_chart import ALL_VALUES, pods, render
 from cluster import DEADLINE_S, Test
 from images import run, tool
 

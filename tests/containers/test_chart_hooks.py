@@ -6,7 +6,7 @@ from pathlib import Path
 
 import yaml
 
-from chart import ALL_VALUES, CHART, pods, render
+from helm_chart import ALL_VALUES, CHART, pods, render
 from cluster import ROOT
 from services import chart_values
 
