@@ -27,10 +27,10 @@ add_test(NAME sim_failing_seeds
 set_tests_properties(sim_failing_seeds PROPERTIES LABELS seeds TIMEOUT 1800)
 
 # A batch has to be large enough for the check that every kind of fault occurs.
-foreach(first 1 251)
-  add_test(NAME sim_seeds_from_${first} COMMAND sim --seeds 250 --from ${first})
-  set_tests_properties(sim_seeds_from_${first} PROPERTIES LABELS search TIMEOUT 3600 COST 1000)
-endforeach()
+add_test(NAME sim_seeds_from_1 COMMAND sim --seeds 250 --from 1)
+set_tests_properties(sim_seeds_from_1 PROPERTIES LABELS search TIMEOUT 3600 COST 1000)
+add_test(NAME sim_seeds_from_251 CONFIGURATIONS long COMMAND sim --seeds 250 --from 251)
+set_tests_properties(sim_seeds_from_251 PROPERTIES LABELS long TIMEOUT 3600)
 # Seeds from QUEUE_SEED_FIRST (plan.h) on have queued starts.
 add_test(NAME sim_seeds_queued_starts COMMAND sim --seeds 20 --from 270000000000)
 set_tests_properties(sim_seeds_queued_starts PROPERTIES LABELS search TIMEOUT 3600 COST 100)

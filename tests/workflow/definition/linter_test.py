@@ -11,6 +11,7 @@ import copy
 import functools
 import json
 import pathlib
+import pickle
 import re
 import subprocess
 import sys
@@ -169,7 +170,7 @@ def nodes_of(value, path=()):
 
 def changed(document, path, change):
     """A copy in which `change(container, key)` was done to the place."""
-    whole = [copy.deepcopy(document)]
+    whole = [pickle.loads(pickle.dumps(document))]  # several times faster than deepcopy
     at, key = whole, 0
     for part in path:
         at, key = at[key], part
@@ -206,8 +207,9 @@ def changes(documents):
     seen = set()
     for document in documents:
         for path, value in nodes_of(document):
+            place, has_expression = place_of(path), "${" in json.dumps(value)
             for word, change in changes_of(path, value):
-                what = (place_of(path), word, "${" in json.dumps(value))
+                what = (place, word, has_expression)
                 if what not in seen:
                     seen.add(what)
                     yield f"{what[0] or 'the document'} {word}", changed(document, path, change)
