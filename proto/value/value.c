@@ -2,6 +2,7 @@
 
 #include "proto/base/limits.h"
 #include "proto/value/value_head.h"
+#include "proto/value/value_scalar.h"
 
 const struct value_limits value_limits_default = {
     .bytes_max = VALUE_BYTES_MAX, .depth_max = VALUE_DEPTH_MAX, .nodes_max = VALUE_NODES_MAX};
@@ -25,6 +26,7 @@ enum pawl_error value_skip(struct value_cursor *cursor)
             pending += head.count;
         else if (head.kind == VALUE_MAP)
             pending += 2 * (uint64_t)head.count;
+        pending -= short_scalars_skip(&ahead, pending);
         if (pending > (size_t)(ahead.end - ahead.at))
             return PAWL_E_INVALID;
     }

@@ -10,11 +10,14 @@
 #include "proto/value/value.h"
 #include "proto/value/value_head.h"
 #include "proto/value/value_keys.h"
+#include "proto/value/value_scalar.h"
 
 struct frame {
-    uint64_t left;      /* heads still to come: elements, or keys and values */
-    uint32_t key_first; /* the map's first key in check.keys */
-    bool is_map;        /* its keys come while an even number is left */
+    uint64_t left;          /* heads still to come: elements, or keys and values */
+    uint32_t key_first;     /* the map's first key in check.keys */
+    bool is_map;            /* its keys come while an even number is left */
+    uint64_t key_bits;      /* a hash of each key so far */
+    uint64_t repeated_bits; /* 0: the keys differ, and need not be compared */
 };
 
 struct check {
@@ -40,6 +43,15 @@ static enum pawl_error fail_past(const struct check *check, size_t limit, const 
     return diag_fail(check->diag, PAWL_E_LIMIT, "the value has more than %zu %s", limit, what);
 }
 
+static inline void key_note(struct frame *frame, struct bytes key)
+{
+    const size_t hash =
+        key.size == 0 ? 0 : key.size * 11 + key.data[0] + (size_t)key.data[key.size - 1] * 5;
+    const uint64_t bit = (uint64_t)1 << (hash & 63);
+    frame->repeated_bits |= frame->key_bits & bit;
+    frame->key_bits |= bit;
+}
+
 static enum pawl_error key_check(struct check *check, const struct value_head *head)
 {
     if (head->kind != VALUE_STRING)
@@ -50,6 +62,7 @@ static enum pawl_error key_check(struct check *check, const struct value_head *h
     const struct value_key key = {offset, (uint32_t)head->bytes.size, offset};
     if (value_keys_push(&check->keys, key) != PAWL_OK)
         return fail(check, PAWL_E_NO_MEMORY, "no memory for the keys");
+    key_note(check->top, head->bytes);
     return PAWL_OK;
 }
 
@@ -105,8 +118,11 @@ static enum pawl_error frame_close(struct check *check)
 {
     const struct frame *frame = check->top--;
     struct value_key duplicate;
-    if (!frame->is_map ||
-        value_keys_close(&check->keys, frame->key_first, check->begin, &duplicate))
+    if (frame->repeated_bits == 0) {
+        check->keys.count = frame->key_first;
+        return PAWL_OK;
+    }
+    if (value_keys_close(&check->keys, frame->key_first, check->begin, &duplicate))
         return PAWL_OK;
     const struct bytes shown =
         utf8_cut(bytes_of(check->begin + duplicate.offset, duplicate.size), 64);
@@ -114,11 +130,63 @@ static enum pawl_error frame_close(struct check *check)
                      duplicate.offset, (int)shown.size, (const char *)shown.data);
 }
 
+/* Reads up to 8 bytes past the text. */
+static inline bool is_ascii(const uint8_t *text, size_t size)
+{
+    uint64_t bits = 0;
+    for (; size >= 8; size -= 8, text += 8)
+        bits |= le64_get(text);
+    bits |= le64_get(text) & (((uint64_t)1 << 8 * size) - 1);
+    return (bits & UINT64_C(0x8080808080808080)) == 0;
+}
+
+/* Returns 0 unless it is a short scalar, and ASCII if it is a string. */
+static inline size_t simple_bytes(const uint8_t *at)
+{
+    const size_t size = short_scalar_bytes(*at);
+    return is_short_string(*at) && !is_ascii(at + 1, size - 1) ? 0 : size;
+}
+
+/* Passes the next elements or pairs of the open container while they are simple and far from every
+ * limit. That is most of a document. Anything else, and every error, is left to head_check. */
+static void simple_pass(struct check *check)
+{
+    enum { MARGIN_BYTES = 2 * SHORT_SCALAR_BYTES_MAX + 8 };
+    struct frame frame = *check->top;
+    const uint8_t *at = check->cursor.at;
+    const size_t size = (size_t)(check->cursor.end - check->begin);
+    const uint8_t *end =
+        check->begin + (size < check->limits.bytes_max ? size : check->limits.bytes_max);
+    if (check->node_count + frame.left > check->limits.nodes_max)
+        return;
+    while (frame.left > 0 && end - at >= MARGIN_BYTES) {
+        if (frame.is_map && frame.left % 2 == 0) {
+            const uint32_t offset = (uint32_t)(at + 1 - check->begin);
+            const struct value_key key = {offset, *at & 0x1fU, offset};
+            if (!is_short_string(*at) || !is_ascii(at + 1, key.size) ||
+                value_keys_push(&check->keys, key) != PAWL_OK)
+                break;
+            key_note(&frame, bytes_of(at + 1, key.size));
+            at += 1 + key.size;
+            frame.left--;
+        }
+        const size_t bytes = simple_bytes(at);
+        if (bytes == 0)
+            break;
+        at += bytes;
+        frame.left--;
+    }
+    check->node_count += (uint32_t)(check->top->left - frame.left);
+    check->cursor.at = at;
+    *check->top = frame;
+}
+
 /* The value at the cursor, which has check->limits already within what this file can hold. */
 static enum pawl_error value_walk(struct check *check)
 {
     do {
         TRY(head_check(check));
+        simple_pass(check);
         while (check->top->left == 0 && check->top > check->frames)
             TRY(frame_close(check));
     } while (check->top > check->frames);

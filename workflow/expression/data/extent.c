@@ -1,6 +1,7 @@
 #include "workflow/expression/data/extent.h"
 
 #include "proto/value/value_head.h"
+#include "proto/value/value_scalar.h"
 
 enum { REMEMBERED_NODES_MIN = 128, NESTED_NODES_MIN = 1024, NESTED_LEVELS_MAX = 3 };
 
@@ -59,7 +60,9 @@ static bool extent_read(struct extents *extents, struct value_cursor cursor,
             open[++level] = (struct open){.extent = {.encoded = at, .node_count = node_count},
                                           .left = head.count << (head.kind == VALUE_MAP)};
         }
-        node_count++;
+        const uint32_t skipped = (uint32_t)short_scalars_skip(&cursor, open[level].left);
+        open[level].left -= skipped;
+        node_count += 1 + skipped;
     }
     *extent_out = open[0].extent;
     extent_out->size = (uint32_t)(cursor.at - extent_out->encoded);
