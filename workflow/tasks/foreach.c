@@ -6,6 +6,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/sharing.h"
 
 /* A shorter list is cheap to keep, and an operator who repairs the run can still see it. */
 enum { UNREAD_BYTES_MAX = 4096 };
@@ -92,42 +93,87 @@ static bool discards(const struct decide *decide, struct run *run, const struct 
     return true;
 }
 
-/* Behind those of earlier rounds; the frame knows where it begins. */
-enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token *token,
-                            const struct foreach_spec *spec, struct bytes value)
+static uint32_t nodes_count(const uint8_t *begin, const uint8_t *end)
 {
-    struct task_frame *frame = wf_token_top(token);
-    struct buffer *out = decide->scratch;
-    const size_t begin = out->size;
-    struct bytes items;
-    struct value_cursor cursor;
-    struct pawl_diag diag;
+    struct value_cursor cursor = {begin, end};
+    struct value_head head;
+    uint32_t count = 0;
+    while (value_next(&cursor, &head) == PAWL_OK)
+        count++;
+    return count;
+}
+
+/* Finds the first `count` elements of the frame's list. */
+static enum pawl_error elements_find(const struct task_frame *frame, struct bytes items,
+                                     uint32_t count, struct bytes *elements_out)
+{
+    struct value_cursor cursor = value_cursor_of(items);
     struct value_head head = {.count = 0};
-    TRY(wf_value_get(decide, run, frame->items, &items));
-    const bool is_alone = spec->is_endless || discards(decide, run, frame, items.size + value.size);
-    const uint32_t kept = is_alone ? 0 : frame->round;
-    cursor = value_cursor_of(items);
-    if (frame->items != 0)
-        TRY(value_next(&cursor, &head));
-    pack_array(out, kept + 1);
+    TRY(value_next(&cursor, &head));
     const uint8_t *first = cursor.at;
-    if (kept > 0 && kept == head.count)
+    if (count > 0 && count == head.count)
         cursor.at = cursor.end;
+    else if (count > 0 && count + 1 == head.count && frame->phase == PHASE_ROUND)
+        cursor.at = items.data + frame->at;
     else
-        for (uint32_t i = 0; i < kept; i++)
+        for (uint32_t i = 0; i < count; i++)
             TRY(value_skip(&cursor));
-    buffer_append(out, first, (size_t)(cursor.at - first));
-    frame->at = (uint32_t)(out->size - begin);
-    pack_value(out, value);
-    TRY(wf_scratch_take(decide, begin, &items));
-    const enum pawl_error error = value_check(items, NULL, &diag);
+    *elements_out = bytes_of(first, (size_t)(cursor.at - first));
+    return PAWL_OK;
+}
+
+/* The earlier elements were valid, so the whole list is read only to explain a failure. */
+static enum pawl_error list_check(struct decide *decide, struct bytes list, uint32_t node_count,
+                                  struct bytes last)
+{
+    struct value_limits limits = value_limits_default;
+    struct pawl_diag diag;
+    limits.depth_max--;
+    if (list.size <= limits.bytes_max && node_count <= limits.nodes_max &&
+        value_check(last, &limits, NULL) == PAWL_OK)
+        return PAWL_OK;
+    const enum pawl_error error = value_check(list, NULL, &diag);
     if (error == PAWL_E_LIMIT)
         return wf_fault(decide, PROBLEM_EXPRESSION,
                         "the task has gathered too much: %s; if its output is not needed, give it "
                         "\"output: { as: 'null' }\"",
                         diag.text);
-    TRY(error);
-    return wf_value_add(decide, run, items, &frame->items);
+    return error;
+}
+
+/* Behind those of earlier rounds; the frame knows where it begins. */
+enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token *token,
+                            const struct foreach_spec *spec, struct bytes value)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const size_t begin = decide->scratch->size;
+    struct bytes items, head, kept;
+    uint32_t node_count;
+    TRY(wf_value_get(decide, run, frame->items, &items));
+    const bool is_alone = spec->is_endless || discards(decide, run, frame, items.size + value.size);
+    const uint32_t kept_count = is_alone ? 0 : frame->round;
+    TRY(elements_find(frame, items, kept_count, &kept));
+    TRY(wf_value_nodes_get(decide, run, frame->items, &node_count));
+    if (node_count > 0)
+        node_count -= nodes_count(kept.data + kept.size, items.data + items.size);
+    else
+        node_count = 1 + nodes_count(kept.data, kept.data + kept.size);
+    node_count += nodes_count(value.data, value.data + value.size);
+
+    pack_array(decide->scratch, kept_count + 1);
+    TRY(wf_scratch_take(decide, begin, &head));
+    frame->at = (uint32_t)(head.size + kept.size);
+    uint8_t *list = arena_room(decide->arena, frame->at + value.size);
+    if (list == NULL)
+        return PAWL_E_NO_MEMORY;
+    memcpy(list, head.data, head.size);
+    memcpy(list + head.size, kept.data, kept.size);
+    memcpy(list + frame->at, value.data, value.size);
+    items = bytes_of(list, frame->at + value.size);
+    TRY(list_check(decide, items, node_count, value));
+    TRY(wf_value_add(decide, run, items, &frame->items));
+    wf_value_nodes_set(run, node_count);
+    return PAWL_OK;
 }
 
 enum pawl_error foreach_end(struct decide *decide, struct run *run, struct token *token,

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include <cmocka.h>
 
@@ -47,14 +48,15 @@ static void test_every_version_reads_back_from_bounded_sources(void **state)
             for (size_t edits = number % 50 == 0 ? 100 : 1 + draw(2); edits > 0; edits--)
                 size = edit(text, size, letter_count);
             if (number > 1)
-                assert_int_equal(patch_encode(&patch, value, bytes_of(text, size), &arena, &row),
-                                 0);
+                assert_int_equal(
+                    patch_encode(&patch, value, bytes_of(text, size), number % 2, &arena, &row), 0);
             row = row.size > 0 ? row : arena_copy(&arena, bytes_of(text, size));
             const struct bytes key = key_run_number(&arena, world_id(1), number);
             assert_int_equal(changes_put_new(&rows, TABLE_VALUE, key, row), PAWL_OK);
             assert_int_equal(stored_value_get(&rows, world_id(1), number, &value), PAWL_OK);
             assert_true(bytes_equal(value, bytes_of(text, size)));
             assert_int_equal(patch_decode(row, number, &patch), PAWL_OK);
+            assert_int_equal(patch.node_count, row_is_patch(row) ? number % 2 : 0);
             for (size_t i = 1; i < patch.source_count; i++)
                 source_bytes += patch.sources[i].size;
             assert_true(source_bytes * 3 <= size * 4);
@@ -224,6 +226,82 @@ static void test_a_run_with_a_corrupt_patch_can_be_terminated(void **state)
     assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_TERMINATE}), PAWL_OK);
 }
 
+#define GATHERING(each)                                                                            \
+    DRIVER_HEAD("all", "1.0.0", "")                                                                \
+    "do:\n"                                                                                        \
+    "- all:\n"                                                                                     \
+    "    listen: { to: { any: [{ with: { type: e } }], until: 'length == 1000' } }\n"              \
+    "    foreach: { output: { as: '" each "' } }\n"
+
+static void signal_send(int number)
+{
+    char event[80];
+    snprintf(event, sizeof event, "{\"type\":\"e\",\"data\":%d}", number);
+    driver_signal("w", event);
+}
+
+static void assert_gathered_too_much(const char *wanted)
+{
+    assert_string_equal(driver_history("w", "tojson | contains(\"has gathered too much\")"),
+                        wanted);
+}
+
+static void test_a_gathered_list_reaches_the_limit_of_nodes_exactly(void **state)
+{
+    (void)state;
+    driver_deploy(GATHERING("[range(. - 1)]"));
+    driver_start("all", "w", "{}");
+    for (int i = 0; i < 40; i++)
+        signal_send(3000);
+    assert_true(value_use().patch_count > 0);
+    signal_send(VALUE_NODES_MAX - 40 * 3000 - 1);
+    assert_gathered_too_much("false");
+    signal_send(1);
+    assert_gathered_too_much("true");
+}
+
+static void test_a_gathered_list_counts_as_a_level(void **state)
+{
+    (void)state;
+    driver_deploy(GATHERING("reduce range(.) as $i (0; [.])"));
+    driver_start("all", "w", "{}");
+    signal_send(VALUE_DEPTH_MAX - 1);
+    assert_gathered_too_much("false");
+    signal_send(VALUE_DEPTH_MAX);
+    assert_gathered_too_much("true");
+}
+
+static void test_gathered_results_keep_their_order_through_merges(void **state)
+{
+    (void)state;
+    driver_deploy(GATHERING(
+        "[range(.; . + 30)]") "    output: { as: '. == [range(1000) | [range(.; . + 30)]]' }\n");
+    driver_start("all", "w", "{}");
+    driven.is_checked_inside = false;
+    for (int i = 0; i < 1000; i++)
+        signal_send(i);
+    assert_string_equal(driver_show("w", ".output"), "true");
+}
+
+/* The world repeats each decision with rows that are not loaded, which makes it read ahead. */
+static void test_a_backlog_is_gathered_in_order(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD(
+        "all", "1.0.0",
+        "") "do:\n"
+            "- each:\n"
+            "    for: { in: '[range(200)]' }\n"
+            "    do:\n"
+            "    - one: { emit: { event: { with: { type: e, data: { n: '${ $item }' } } } } }\n"
+            "- all:\n"
+            "    listen: { to: { any: [{ with: { type: e } }], until: 'length == 200' } }\n"
+            "    metadata: { pawl: { since: run } }\n"
+            "    output: { as: 'map(.n) == [range(200)]' }\n");
+    driver_start("all", "w", "{}");
+    assert_string_equal(driver_show("w", ".output"), "true");
+}
+
 #define DRIVEN(name) cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)
 
 int main(void)
@@ -234,6 +312,10 @@ int main(void)
         DRIVEN(test_a_growing_context_is_not_written_again),
         DRIVEN(test_patches_begin_when_the_cluster_is_upgraded),
         DRIVEN(test_a_run_with_a_corrupt_patch_can_be_terminated),
+        DRIVEN(test_a_gathered_list_reaches_the_limit_of_nodes_exactly),
+        DRIVEN(test_a_gathered_list_counts_as_a_level),
+        DRIVEN(test_gathered_results_keep_their_order_through_merges),
+        DRIVEN(test_a_backlog_is_gathered_in_order),
         DRIVEN(test_replaced_parts_are_deleted),
         DRIVEN(test_a_document_is_stored_once_and_a_fork_has_its_own),
     };

@@ -14,8 +14,9 @@ static size_t least(size_t a, size_t b)
 static size_t equal_after(const uint8_t *a, const uint8_t *b, size_t most)
 {
     size_t size = 0;
-    while (size + BLOCK_BYTES <= most && memcmp(a + size, b + size, BLOCK_BYTES) == 0)
-        size += BLOCK_BYTES;
+    for (size_t block = (size_t)16 * BLOCK_BYTES; block > 1; block /= 16)
+        while (size + block <= most && memcmp(a + size, b + size, block) == 0)
+            size += block;
     while (size < most && a[size] == b[size])
         size++;
     return size;

@@ -9,6 +9,7 @@ enum {
     HEAD_BYTES = 3,
     ITEM_BYTES = 9, /* of a source or an extent */
     EXTENT_BYTES_MIN = 32,
+    HAS_NODE_COUNT = 0x80,
 };
 
 enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *patch)
@@ -17,12 +18,18 @@ enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *pa
     patch->extents[0] = (struct patch_extent){0, 0, (uint32_t)row.size};
     patch->source_count = patch->extent_count = 1;
     patch->value_bytes = row.size;
+    patch->node_count = 0;
     if (!row_is_patch(row))
         return PAWL_OK;
-    if (row.size < HEAD_BYTES || row.data[1] > PATCH_SOURCES_MAX ||
-        row.size < HEAD_BYTES + ITEM_BYTES * ((size_t)row.data[1] + row.data[2]))
+    if (row.size < HEAD_BYTES + ITEM_BYTES)
         return PAWL_E_CORRUPT;
-    patch->source_count += row.data[1];
+    const size_t other_count = row.data[1] % HAS_NODE_COUNT;
+    if (other_count > PATCH_SOURCES_MAX ||
+        row.size < HEAD_BYTES + ITEM_BYTES * (other_count + row.data[2]))
+        return PAWL_E_CORRUPT;
+    if (row.data[1] >= HAS_NODE_COUNT)
+        patch->node_count = be32_get(row.data + row.size - sizeof patch->node_count);
+    patch->source_count += other_count;
     patch->extent_count = row.data[2];
     patch->value_bytes = 0;
     const uint8_t *at = row.data + HEAD_BYTES;
@@ -136,12 +143,35 @@ static void shared_find(const struct patch *base, const struct matches *matches,
     }
 }
 
-/* The bytes of any other source are copied. That bounds the number of sources, merges small ones
- * as a value grows, and keeps all sources together within 4/3 of the value's size. */
-static bool is_worth_keeping(const struct patch_source *source, size_t used, size_t value_bytes)
+/* Gives up the two smallest sources, and then each that has at most about half of the bytes so far. A
+ * growing value thus copies its bytes only a few times. */
+static void smallest_drop(size_t *used_bytes, size_t count)
 {
-    return used > VALUE_REPEATED_BYTES_MAX && used * PATCH_SOURCES_MAX >= value_bytes &&
-           used * 4 >= (size_t)source->size * 3;
+    for (size_t dropped = 0, bytes = 0; dropped < count; dropped++) {
+        size_t *smallest = used_bytes;
+        for (size_t i = 0; i < count; i++)
+            if (used_bytes[i] != 0 && (*smallest == 0 || used_bytes[i] < *smallest))
+                smallest = &used_bytes[i];
+        if (dropped >= 2 && *smallest * 2 > bytes + bytes / 8)
+            return;
+        bytes += *smallest;
+        *smallest = 0;
+    }
+}
+
+/* Clears `used_bytes` of the sources whose bytes are to be copied. The others together stay within
+ * 4/3 of the value's size. */
+static void sources_choose(const struct patch *base, size_t *used_bytes)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < base->source_count; i++)
+        if (used_bytes[i] > VALUE_REPEATED_BYTES_MAX &&
+            used_bytes[i] * 4 >= (size_t)base->sources[i].size * 3)
+            kept++;
+        else
+            used_bytes[i] = 0;
+    if (kept > PATCH_SOURCES_MAX)
+        smallest_drop(used_bytes, base->source_count);
 }
 
 static void literal_add(struct patch *patch, size_t end)
@@ -161,7 +191,7 @@ static void patch_plan(const struct patch *base, const struct shared *shared, si
 {
     uint32_t indexes[1 + PATCH_SOURCES_MAX] = {0};
     for (size_t i = 0; i < base->source_count; i++)
-        if (is_worth_keeping(&base->sources[i], shared->used_bytes[i], value_bytes)) {
+        if (shared->used_bytes[i] > 0) {
             assert(patch->source_count <= PATCH_SOURCES_MAX);
             indexes[i] = (uint32_t)patch->source_count;
             patch->sources[patch->source_count++] = base->sources[i];
@@ -203,7 +233,7 @@ static void patch_write(const struct patch *patch, struct bytes value, size_t li
 }
 
 enum pawl_error patch_encode(const struct patch *base, struct bytes base_value, struct bytes value,
-                             struct arena *arena, struct bytes *row_out)
+                             uint32_t node_count, struct arena *arena, struct bytes *row_out)
 {
     struct matches matches;
     struct shared shared = {.count = 0};
@@ -212,16 +242,22 @@ enum pawl_error patch_encode(const struct patch *base, struct bytes base_value, 
     *row_out = bytes_of(NULL, 0);
     matches_find(base_value, value, &matches);
     shared_find(base, &matches, &shared);
+    sources_choose(base, shared.used_bytes);
     patch_plan(base, &shared, value.size, &patch);
     const size_t literals_at =
         HEAD_BYTES + ITEM_BYTES * (patch.source_count - 1 + patch.extent_count);
-    const size_t size = literals_at + patch.sources[0].size;
+    const size_t size =
+        literals_at + patch.sources[0].size + (node_count > 0 ? sizeof node_count : 0);
     if (size * 4 > value.size * 3)
         return PAWL_OK;
     uint8_t *row = arena_room(arena, size);
     if (row == NULL)
         return PAWL_E_NO_MEMORY;
     patch_write(&patch, value, literals_at, row);
+    if (node_count > 0) {
+        row[1] |= HAS_NODE_COUNT;
+        be32_put(row + size - sizeof node_count, node_count);
+    }
     *row_out = bytes_of(row, size);
     return PAWL_OK;
 }

@@ -6,6 +6,7 @@
  *   each other source: its number (4 bytes), the size of its row (4), whether it is owned (1)
  *   each extent: the index of its source (1; 0 is this row), its offset (4), its size (4)
  *   the bytes that no other source has
+ *   if the top bit of the second byte is set: the number of nodes in the value (4)
  *
  * Integers are big-endian. An owned source is deleted with the patch, unless the patch that
  * replaces this one takes it over. Any other source lasts as long as the run.
@@ -31,6 +32,7 @@ struct patch {
     struct patch_source sources[1 + PATCH_SOURCES_MAX];
     struct patch_extent extents[PATCH_EXTENTS_MAX];
     size_t source_count, extent_count, value_bytes;
+    uint32_t node_count; /* 0: unknown */
 };
 
 static inline bool row_is_patch(struct bytes row)
@@ -44,7 +46,7 @@ MUST_USE enum pawl_error patch_decode(struct bytes row, uint32_t number, struct 
 /* Encodes `value` as a patch on the sources of `base`, which describes `base_value`. The sources
  * keep their `is_owned`. Returns no bytes if a patch would save less than a quarter. */
 MUST_USE enum pawl_error patch_encode(const struct patch *base, struct bytes base_value,
-                                      struct bytes value, struct arena *arena,
+                                      struct bytes value, uint32_t node_count, struct arena *arena,
                                       struct bytes *row_out);
 
 /* Reads a value of a run from its row, and from the sources if that is a patch. Returns the errors

@@ -23,6 +23,9 @@
 enum {
     LOOKS_MAX = 64, /* at events that nobody wants, in one decision */
     HAD_MANY = 16,  /* events that are passed over before it is noted where they end */
+    AHEAD_ROUNDS_MIN = 128,
+    AHEAD_EVENTS = 64,
+    AHEAD_EVENT_BYTES_MAX = 2048,
 };
 
 /* ---- taking ---- */
@@ -216,6 +219,38 @@ static enum pawl_error topic_take(struct decide *decide, struct run *run,
     return is_wanted ? arrive(decide, run, event, number, &nobody, has_had_out) : PAWL_OK;
 }
 
+/* Asks for the rows that taking an event needs. Returns false if it is known to be large. */
+static bool event_preload(struct decide *decide, const struct run *run, struct event_number number)
+{
+    struct event_id_row id;
+    struct bytes event, key;
+    bool has_had;
+    if (wf_event_get(decide, run->row.namespace_name, number, &event) != PAWL_OK)
+        return true;
+    (void)had_find(decide, run, event, &key, &has_had);
+    (void)!wf_event_id_get(decide, run->row.namespace_name, event, &id);
+    return event.size <= AHEAD_EVENT_BYTES_MAX;
+}
+
+/* The decision waits for a load. A task that has taken many events may have a backlog, so the same
+ * load brings the rows of its next events. */
+static void backlog_preload(struct decide *decide, const struct run *run,
+                            const struct listeners *listeners, struct event_number number)
+{
+    struct coming coming = {.number = number};
+    struct bytes event;
+    bool has_taken_many = false;
+    for (size_t i = 0; i < listeners->count; i++)
+        has_taken_many |= listeners->all[i].frame->round >= AHEAD_ROUNDS_MIN;
+    if (!has_taken_many || wf_event_get(decide, run->row.namespace_name, number, &event) != PAWL_OK)
+        return;
+    for (int i = 0; i < AHEAD_EVENTS && event_preload(decide, run, coming.number); i++)
+        if (wf_coming_find(decide, run, listeners, coming.number, EVENT_NOWHERE, &coming) !=
+                PAWL_OK ||
+            coming.number.index == EVENT_NOWHERE.index || coming.place > 0)
+            return;
+}
+
 /* Records what follows from the consumption of a signal that is not plain. */
 static enum pawl_error mode_apply(struct decide *decide, struct run *run,
                                   const struct listeners *listeners, struct bytes event,
@@ -329,9 +364,13 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
             TRY(seen_note(decide, run, &listeners, seen, had_count));
             return next.index == EVENT_NOWHERE.index ? PAWL_OK : wf_coming_expect(decide, run);
         }
-        TRY(coming.place > 0
+        const enum pawl_error error =
+            coming.place > 0
                 ? arrival_take(decide, run, &listeners, coming.place - 1, &is_taken)
-                : topic_take(decide, run, &listeners, coming.number, &is_taken, &has_had));
+                : topic_take(decide, run, &listeners, coming.number, &is_taken, &has_had);
+        if (error == PAWL_E_NOT_LOADED && coming.place == 0)
+            backlog_preload(decide, run, &listeners, coming.number);
+        TRY(error);
         seen = coming.number;
         had_count += has_had;
         if (!is_taken && !has_had)

@@ -77,6 +77,27 @@ enum pawl_error wf_value_delete(struct decide *decide, struct run *run, const st
     return owned_delete(decide, run, &patch, NULL);
 }
 
+enum pawl_error wf_value_nodes_get(struct decide *decide, const struct run *run, uint32_t number,
+                                   uint32_t *count_out)
+{
+    struct patch patch;
+    *count_out = 0;
+    for (size_t i = 0; i < run->slot_count; i++) {
+        const struct slot *slot = &run->slots[i];
+        if (slot->number != number)
+            continue;
+        if (slot->is_patch)
+            TRY(patch_get(decide, run, number, &patch));
+        *count_out = slot->is_patch ? patch.node_count : slot->node_count;
+    }
+    return PAWL_OK;
+}
+
+void wf_value_nodes_set(struct run *run, uint32_t count)
+{
+    run->slots[run->slot_count - 1].node_count = count;
+}
+
 static void base_add(struct sharing *sharing, uint32_t number, size_t size, struct slot *slot)
 {
     if (size >= SHARED_BYTES_MIN && sharing->base_count < BASES_MAX)
@@ -148,7 +169,7 @@ static enum pawl_error patch_try(struct sharing *sharing, struct slot *slot, str
     struct bytes base_value, row;
     base->tried_for = slot->number;
     TRY(base_read(sharing, base, &old, &base_value));
-    TRY(patch_encode(&old, base_value, slot->value, decide->arena, &row));
+    TRY(patch_encode(&old, base_value, slot->value, slot->node_count, decide->arena, &row));
     if (row.size == 0)
         return PAWL_OK;
     TRY(changes_put_new(&decide->changes, TABLE_VALUE,

@@ -23,4 +23,10 @@ MUST_USE enum pawl_error wf_values_share(struct decide *decide, struct run *run)
 MUST_USE enum pawl_error wf_value_delete(struct decide *decide, struct run *run,
                                          const struct slot *slot);
 
+/* Sets the number of nodes of the value that was added last. A patch stores it. */
+void wf_value_nodes_set(struct run *run, uint32_t count);
+/* Returns that number, or 0 if it is unknown. */
+MUST_USE enum pawl_error wf_value_nodes_get(struct decide *decide, const struct run *run,
+                                            uint32_t number, uint32_t *count_out);
+
 #endif

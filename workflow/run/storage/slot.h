@@ -10,6 +10,7 @@ struct slot {
     struct bytes value;           /* data NULL: not loaded yet, or deferred */
     const struct datum *deferred; /* a result of run->series that is encoded on demand */
     uint32_t element_bytes;       /* the size of that element; 0: none was read */
+    uint32_t node_count;          /* of the value; 0: unknown */
     bool is_named;                /* the header refers to it, as of the last sweep */
     bool is_stored;               /* it has a row already */
     bool is_inlined;              /* it is in the header, and has no row */
