@@ -7,6 +7,7 @@ import json
 import time
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from figures import Figures, median, progress, table
@@ -27,6 +28,7 @@ from harness import (
 from options import add_json, add_number, add_shared
 
 FLUSH_SECONDS = 1.5  # longer than the nodes' flush interval
+IDLE_SECONDS = 3  # until the nodes have released the memory of an earlier load
 TURNS = 100
 FIVE_KB = '${ [range(500) | (. + 200) * ($item + 100) * 7919 | tostring] | join(" ") }'
 TURN = {
@@ -44,6 +46,16 @@ ALL_DONE = {
 
 def repeated(task: dict[str, Any]) -> dict[str, Any]:
     return {'each': {'for': {'in': '[range(.count)]'}, 'do': [{'one': task}]}}
+
+
+def bytes_submitted(nodes: Cluster) -> int:
+    """Returns the bytes in the write calls of all log and store threads, which are whole blocks."""
+    return sum(
+        int((task / 'io').read_text().partition('wchar:')[2].split()[0])
+        for pid in nodes.node_pids
+        for task in Path(f'/proc/{pid}/task').iterdir()
+        if (task / 'comm').read_text().strip() in ('log', 'store')
+    )
 
 
 def run_counting(nodes: Cluster, name: str, count: int) -> tuple[float, int]:
@@ -81,13 +93,18 @@ def steps(payload: int, workers: int, nodes: Cluster, options: argparse.Namespac
 def context(nodes: Cluster, _: argparse.Namespace) -> Figures:
     nodes.deploy('context', [repeated(TURN), {'count': {'set': '${ $context.turns | length }'}}])
     with background([PROGRAMS / 'serve'], nodes.environment):
+        time.sleep(FLUSH_SECONDS)
+        before = bytes_submitted(nodes)
         written = run_counting(nodes, 'context', TURNS)[1]
-    return {'mb_written_per_node': round(written / len(nodes.node_pids) / 1e6, 1)}
+        sizes = {'written': written, 'submitted': bytes_submitted(nodes) - before}
+    count = len(nodes.node_pids)
+    return {f'mb_{name}_per_node': round(size / count / 1e6, 1) for name, size in sizes.items()}
 
 
 def gather(nodes: Cluster, options: argparse.Namespace) -> Figures:
     listen = {'listen': {'to': ALL_DONE}, 'output': {'as': 'map(.id) | unique | length'}}
     nodes.deploy('gather', [repeated({'emit': {'event': {'with': DONE}}}), {'all': listen}])
+    time.sleep(IDLE_SECONDS)
     tenth = run_counting(nodes, 'gather', max(1, options.events // 10))[0]
     cpu, written = run_counting(nodes, 'gather', options.events)
     return {
@@ -100,9 +117,10 @@ def gather(nodes: Cluster, options: argparse.Namespace) -> Figures:
 CASES: dict[str, Callable[[Cluster, argparse.Namespace], Figures]] = {
     'small': partial(steps, 200, 1),
     'workers': partial(steps, 200, 16),
-    'large': partial(steps, 10_000, 1),
+    'least': partial(steps, 1, 1),
     'context': context,
     'gather': gather,
+    'large': partial(steps, 10_000, 1),  # last, because the logs replace their spares after it
 }
 
 
