@@ -1,6 +1,6 @@
 /* JSON text to a value: a state per thing that may come next, no recursion.
  *
- * A string is walked twice: once to check it and to know its size, once to write it behind its
+ * A string with escapes is walked twice: once to check it and to know its size, once to write it behind its
  * head.
  */
 #include "proto/base/text_place.h"
@@ -8,6 +8,12 @@
 #include "proto/text/json_build.h"
 #include "proto/text/json_plain.h"
 #include "proto/value/number.h"
+#include "proto/value/pack_at.h"
+
+enum {
+    SHORT_STRING_BYTES_MAX = 31, /* its head is one byte */
+    SAFE_DIGITS_MAX = 19,        /* always fit into 64 bits */
+};
 
 enum expect {
     EXPECT_VALUE,
@@ -49,7 +55,7 @@ static uint8_t peek(const struct reader *reader)
     return reader->at < reader->text.size ? reader->text.data[reader->at] : 0;
 }
 
-static void skip_space(struct reader *reader)
+static inline void skip_space(struct reader *reader)
 {
     for (;; reader->at++) {
         const uint8_t c = peek(reader);
@@ -184,19 +190,33 @@ static void string_unescape(struct bytes raw, uint8_t *out)
     }
 }
 
-static enum pawl_error string_read(struct reader *reader, size_t *size_out)
+static enum pawl_error escaped_read(struct reader *reader, size_t *size_out)
 {
     struct buffer *out = reader->builder->out;
-    struct bytes raw;
+    struct bytes raw = {NULL, 0};
     TRY(string_scan(reader, &raw, size_out));
-    if (raw.size == *size_out) {
-        pack_string(out, raw);
-        return PAWL_OK;
-    }
     pack_string_head(out, (uint32_t)*size_out);
     uint8_t *content = buffer_extend(out, *size_out);
     if (content != NULL)
         string_unescape(raw, content);
+    return PAWL_OK;
+}
+
+static inline enum pawl_error string_read(struct reader *reader, size_t *size_out)
+{
+    const size_t begin = reader->at + 1, end = json_plain_end(reader->text, begin);
+    if (end == reader->text.size || reader->text.data[end] != '"')
+        return escaped_read(reader, size_out);
+    const struct bytes text = bytes_of(reader->text.data + begin, end - begin);
+    uint8_t *at = text.size <= SHORT_STRING_BYTES_MAX
+                      ? buffer_extend(reader->builder->out, 1 + text.size)
+                      : NULL;
+    if (at != NULL)
+        memcpy(pack_at_string_head(at, text.size), text.data, text.size);
+    else
+        pack_string(reader->builder->out, text);
+    reader->at = end + 1;
+    *size_out = text.size;
     return PAWL_OK;
 }
 
@@ -237,7 +257,13 @@ static enum pawl_error number_take(struct reader *reader)
     const size_t begin = reader->at;
     TRY(number_scan(reader));
     const struct bytes literal = bytes_of(reader->text.data + begin, reader->at - begin);
-    if (!number_read(literal, reader->builder->out))
+    uint64_t integer = 0;
+    size_t count = 0;
+    while (count < literal.size && count < SAFE_DIGITS_MAX && is_digit(literal.data[count]))
+        integer = integer * 10 + (uint64_t)(literal.data[count++] - '0');
+    if (count == literal.size)
+        pack_unsigned(reader->builder->out, integer);
+    else if (!number_read(literal, reader->builder->out))
         return fail_at(reader, begin, PAWL_E_INVALID, "the number is too large");
     return PAWL_OK;
 }
@@ -268,7 +294,7 @@ static enum pawl_error word_read(struct reader *reader)
 static enum pawl_error scalar_read(struct reader *reader)
 {
     const uint8_t c = peek(reader);
-    size_t size;
+    size_t size = 0;
     const enum pawl_error error = value_builder_node(reader->builder, (uint32_t)reader->at);
     if (error != PAWL_OK)
         return builder_fail(reader, error);
@@ -308,7 +334,7 @@ static enum pawl_error value_read(struct reader *reader)
 static enum pawl_error key_read(struct reader *reader)
 {
     const uint32_t mark = (uint32_t)reader->at;
-    size_t size;
+    size_t size = 0;
     if (peek(reader) != '"')
         return fail(reader, "expected a key, which is a string");
     enum pawl_error error = value_builder_node(reader->builder, mark);

@@ -5,6 +5,7 @@
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
 #include "proto/text/json_plain.h"
+#include "proto/value/value_head.h"
 
 struct frame {
     uint32_t left; /* elements, or pairs, still to be written */
@@ -49,7 +50,7 @@ static void put_escape(struct buffer *out, uint8_t c)
     put_text(out, text);
 }
 
-static void put_string(struct buffer *out, struct bytes text)
+static void put_escaped(struct buffer *out, struct bytes text)
 {
     put_byte(out, '"');
     for (size_t i = 0, plain; i < text.size; i = plain) {
@@ -59,6 +60,23 @@ static void put_string(struct buffer *out, struct bytes text)
             put_escape(out, text.data[plain++]);
     }
     put_byte(out, '"');
+}
+
+/* Most strings are short and plain. The scan may continue for a word into the rest of the value,
+ * which spares it the loop over the last bytes. */
+static inline void put_string(struct writer *writer, struct bytes text)
+{
+    const size_t readable = (size_t)(writer->cursor.end - text.data);
+    const size_t rounded = (text.size + 7) & ~(size_t)7;
+    if (rounded > readable || json_plain_end(bytes_of(text.data, rounded), 0) < text.size) {
+        put_escaped(writer->out, text);
+        return;
+    }
+    uint8_t *at = buffer_extend(writer->out, text.size + 2);
+    if (at == NULL)
+        return;
+    at[0] = at[text.size + 1] = '"';
+    memcpy(at + 1, text.data, text.size);
 }
 
 static void put_base64(struct buffer *out, struct bytes binary)
@@ -130,7 +148,7 @@ static bool put_head(struct writer *writer, const struct value_head *head)
         put_float(writer->out, head->real);
         return true;
     case VALUE_STRING:
-        put_string(writer->out, head->bytes);
+        put_string(writer, head->bytes);
         return true;
     case VALUE_BINARY:
         put_base64(writer->out, head->bytes);
@@ -145,9 +163,9 @@ static bool put_head(struct writer *writer, const struct value_head *head)
 static bool put_key(struct writer *writer)
 {
     struct value_head key;
-    if (value_next(&writer->cursor, &key) != PAWL_OK || key.kind != VALUE_STRING)
+    if (head_next(&writer->cursor, &key) != PAWL_OK || key.kind != VALUE_STRING)
         return false;
-    put_string(writer->out, key.bytes);
+    put_string(writer, key.bytes);
     put_byte(writer->out, ':');
     if (writer->layout == JSON_INDENTED)
         put_byte(writer->out, ' ');
@@ -177,7 +195,7 @@ static bool put_next(struct writer *writer)
     if (frame->is_map && !put_key(writer))
         return false;
     frame->left--;
-    if (value_next(&writer->cursor, &head) != PAWL_OK || !put_head(writer, &head))
+    if (head_next(&writer->cursor, &head) != PAWL_OK || !put_head(writer, &head))
         return false;
     if (writer->depth == depth)
         put_between(writer);

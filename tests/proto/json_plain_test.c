@@ -2,8 +2,11 @@
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 
 #include <cmocka.h>
+
+#include "proto/text/json.h"
 
 /* Every pair of neighbouring bytes, across the end of a word and in the tail. */
 static void test_plain_end_agrees_with_a_scan_by_bytes(void **state)
@@ -29,11 +32,37 @@ static void test_plain_end_starts_at_the_offset(void **state)
     assert_int_equal(json_plain_end(bytes_of(NULL, 0), 0), 0);
 }
 
+static void round_trip_check(const char *text)
+{
+    struct buffer value = {0}, written = {0};
+    assert_int_equal(json_read(bytes_string(text), NULL, &value, NULL), PAWL_OK);
+    json_write(buffer_bytes(&value), JSON_COMPACT, &written);
+    buffer_append(&written, "", 1);
+    assert_string_equal((const char *)written.data, text);
+    buffer_done(&value);
+    buffer_done(&written);
+}
+
+/* In a value, the number 34 is the byte of a quote. */
+static void test_strings_of_each_size_survive_with_and_without_an_escape(void **state)
+{
+    static const char *const ends[] = {"", "\\\"", "\\n", "\\u007f"};
+    (void)state;
+    for (int size = 0; size < 42; size++)
+        for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
+            char text[256];
+            snprintf(text, sizeof text, "[\"%*s%s\",34,\"%*s%s\"]", size, "", ends[i], size, "",
+                     ends[i]);
+            round_trip_check(text);
+        }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_plain_end_agrees_with_a_scan_by_bytes),
         cmocka_unit_test(test_plain_end_starts_at_the_offset),
+        cmocka_unit_test(test_strings_of_each_size_survive_with_and_without_an_escape),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
