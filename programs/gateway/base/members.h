@@ -17,6 +17,7 @@ struct members {
     struct bytes value;
 };
 
+/* `container` must have no bytes after its value. */
 static inline struct members members_of(struct bytes container)
 {
     struct members members = {.cursor = value_cursor_of(container)};
@@ -37,7 +38,12 @@ static inline bool members_next(struct members *members)
         return false;
     members->taken++;
     members->key = key.bytes;
-    return value_take(&members->cursor, &members->value) == PAWL_OK;
+    if (members->taken < members->count)
+        return value_take(&members->cursor, &members->value) == PAWL_OK;
+    /* The last member, which is often the payload, needs no scan. */
+    members->value =
+        bytes_of(members->cursor.at, (size_t)(members->cursor.end - members->cursor.at));
+    return members->value.size > 0;
 }
 
 /* Returns the value at a key of a map, or the empty view. */

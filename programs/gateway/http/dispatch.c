@@ -300,6 +300,7 @@ void request_forward(struct request *request, const struct forward *forward, str
     exchange->forward = kept;
     exchange->route = forward->route;
     exchange->query = forward->query;
+    exchange->input.parsed = forward->parsed;
     request->operation = forward->route.operation;
     request->raw_body = bytes_of(exchange->received.data, exchange->received.size - 1);
     request->state = NULL;

@@ -21,7 +21,8 @@ enum { FORWARD_HEADERS_MAX = 4 };
 /* Strings must live in the request's arena. */
 struct forward {
     struct route route;
-    struct bytes query; /* percent-encoded */
+    struct bytes query;  /* percent-encoded */
+    struct bytes parsed; /* optional: the body as a value, which request_forward copies */
     /* They replace all headers of the request. Those without a value are absent. */
     struct {
         const char *name, *value;

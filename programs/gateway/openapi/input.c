@@ -205,7 +205,12 @@ static enum pawl_error body_read(const struct operation *operation, const struct
         return media_type_reject(operation, input, diag);
     if (content->is_raw)
         return PAWL_OK;
-    TRY(input_json_read(body, input, diag));
+    if (input->parsed.size > 0)
+        pack_value(&input->body, input->parsed);
+    else
+        TRY(input_json_read(body, input, diag));
+    if (input->body.is_failed)
+        return PAWL_E_NO_MEMORY;
     return shape_validate(content->shape, buffer_bytes(&input->body), "the body", arena, diag);
 }
 

@@ -16,8 +16,9 @@ struct message {
 struct input {
     const char **parameters; /* in the operation's order; NULL if absent */
     const char *media_type;
-    struct buffer body; /* the JSON body as a value; empty if there is none */
-    unsigned status;    /* after a failure: its HTTP status, or 0 for that of the error */
+    struct bytes parsed; /* if the caller sets it, input_read copies it instead of parsing */
+    struct buffer body;  /* the JSON body as a value; empty if there is none */
+    unsigned status;     /* after a failure: its HTTP status, or 0 for that of the error */
 };
 
 /* Call input_done also after a failure. */

@@ -24,7 +24,7 @@ struct validation {
     struct regex_search search;
 };
 
-enum { PATH_BYTES = 200, REGEX_STEPS = 1 << 24 };
+enum { PATH_BYTES = 200, REGEX_STEPS = 1 << 24, CHARACTER_BYTES_MAX = 4 };
 
 static void position_write(const struct position *position, char path[PATH_BYTES])
 {
@@ -110,13 +110,15 @@ static enum pawl_error number_check(const struct validation *validation, const s
 static enum pawl_error string_check(struct validation *validation, const struct shape *shape,
                                     const struct position *position, struct bytes text)
 {
-    size_t length = 0;
     bool is_found = false;
     if (shape->type == SHAPE_STRING && text.size > 0 && memchr(text.data, '\0', text.size) != NULL)
         return reject(validation, position, "must not contain a NUL character");
-    for (size_t i = 0; i < text.size; i++)
-        length += (text.data[i] & 0xc0) != 0x80;
-    TRY(size_check(validation, shape, position, length, "characters"));
+    if (text.size > shape->size_max || text.size / CHARACTER_BYTES_MAX < shape->size_min) {
+        size_t length = 0;
+        for (size_t i = 0; i < text.size; i++)
+            length += (text.data[i] & 0xc0) != 0x80;
+        TRY(size_check(validation, shape, position, length, "characters"));
+    }
     if (shape->pattern.size == 0)
         return PAWL_OK;
     /* As in ECMA-262, a final $ does not match before a trailing newline. */
@@ -200,7 +202,9 @@ static enum pawl_error object_check(struct validation *validation, const struct 
     const struct position inner = {position, &at};
     uint32_t required_count = 0;
     TRY(size_check(validation, shape, position, at.count, "members"));
-    while (members_next(&at)) {
+    const bool has_rules =
+        shape->property_count > 0 || shape->additional != NULL || shape->is_closed;
+    while (has_rules && members_next(&at)) {
         const struct shape_property *property = shape->properties;
         const struct shape_property *const end = property + shape->property_count;
         while (property < end && !bytes_equal(property->name, at.key))

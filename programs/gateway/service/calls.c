@@ -132,6 +132,7 @@ static void call_run(struct exchange *call, struct bytes item, struct share_clai
              (unsigned)(request_member_integer(item, "waitMs", 0) + 999) / 1000);
     struct forward forward = {
         .query = call->query,
+        .parsed = value,
         .headers = {{"Content-Type", "application/json"},
                     {"Idempotency-Key", request_member_text(request, item, "idempotencyKey")},
                     {"traceparent", request_member_text(request, item, "traceparent")},

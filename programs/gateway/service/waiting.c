@@ -215,9 +215,24 @@ static void started(struct request *request, struct pawl_answer *answer)
     }
 }
 
+/* Returns the body with null as its input, so that looking up an option does not scan the input. */
+static struct bytes options_of(struct request *request, struct bytes input)
+{
+    const struct bytes body = request->body;
+    const size_t size = body.size - input.size + 1;
+    uint8_t *copy = input.size > 0 ? request_alloc(request, size) : NULL;
+    if (copy == NULL)
+        return body;
+    const size_t offset = (size_t)(input.data - body.data);
+    memcpy(copy, body.data, offset);
+    copy[offset] = value_null.data[0];
+    memcpy(copy + offset + 1, input.data + input.size, size - offset - 1);
+    return bytes_of(copy, size);
+}
+
 void service_start(struct request *request)
 {
-    const struct bytes body = request->body, input = member_of(body, "input");
+    const struct bytes input = member_of(request->body, "input"), body = options_of(request, input);
     const struct bytes conflict = value_map_string(body, BYTES_LITERAL("onConflict"));
     const struct bytes reuse = value_map_string(body, BYTES_LITERAL("onReuse"));
     const struct pawl_start start = {

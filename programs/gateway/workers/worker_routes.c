@@ -226,7 +226,10 @@ static enum pawl_error reports_send(struct request *request, struct report_repai
     TRY(reports_parse(request, repairs, value));
     if (!request_validate(request, buffer_bytes(value)))
         return PAWL_OK; /* it has been answered */
-    struct members at = members_of(value_map_part(buffer_bytes(value), BYTES_LITERAL("reports")));
+    struct members body = members_of(buffer_bytes(value));
+    while (members_next(&body) && !text_is(body.key, "reports"))
+        continue;
+    struct members at = members_of(body.value);
     struct pawl_remote_report *reports =
         arena_array(&request->arena, at.count + 1, sizeof *reports);
     if (reports == NULL)
