@@ -79,10 +79,12 @@ interface Prepared {
 }
 
 function queryText(query: RequestOptions['query'] = {}): string {
-  const pairs = Object.entries(query).flatMap(([name, value]) =>
-    value === undefined || value === '' ? [] : `${segment(name)}=${encodeURIComponent(value)}`,
-  );
-  return pairs.length > 0 ? `?${pairs.join('&')}` : '';
+  let text = '';
+  for (const [name, value] of Object.entries(query)) {
+    if (value === undefined || value === '') continue;
+    text += `${text ? '&' : '?'}${segment(name)}=${encodeURIComponent(value)}`;
+  }
+  return text;
 }
 
 function bodyText({ yaml, body }: CallOptions): string | undefined {

@@ -13,7 +13,7 @@ import {
 
 /** In flight, before further ones are combined. */
 const SINGLE_CALLS_MAX = 8;
-const BODY_LENGTH_MAX = 32 << 10;
+const BODY_BYTES_MAX = 32 << 10;
 const GROUP_CALLS_MAX = 128;
 const GROUP_LENGTH_MAX = 512 << 10;
 const GROUP_DELAY_MS = 1;
@@ -42,6 +42,12 @@ interface Group {
   waiting: Set<Member>;
   /** Set once the group is sent. Ends its request unless that is about to end. */
   release?: () => void;
+}
+
+/** A UTF-16 code unit takes one to three bytes. */
+function isSmall(body = ''): boolean {
+  if (3 * body.length <= BODY_BYTES_MAX) return true;
+  return body.length <= BODY_BYTES_MAX && new TextEncoder().encode(body).length <= BODY_BYTES_MAX;
 }
 
 /** Returns the call as JSON, and the headers that its group must share. */
@@ -85,7 +91,7 @@ export class Combiner {
     const base = BASE.exec(call.path)?.[0] ?? '';
     const isCombinable =
       (call.method === 'GET' ? READ : WRITE).test(call.path.slice(base.length)) &&
-      (call.body?.length ?? 0) <= BODY_LENGTH_MAX;
+      isSmall(call.body);
     if (!isCombinable || !transport.canCombine) return transport.send(call);
     const now = performance.now();
     try {

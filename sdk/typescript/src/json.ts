@@ -7,8 +7,10 @@ import { randomId } from './platform.js';
 let generatedMark: string | undefined;
 const mark = (): string => (generatedMark ??= `${randomId()}:`);
 
-const LONG_NUMBER = /(?:^|[\s:,[-])\d{16}/;
+// It must not match the digits in a traceparent, which every step has.
+const LONG_NUMBER = /(?:^|[\s:,[])-?\d{16}/;
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const PLAIN_DEPTH_MAX = 32;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 function isUnsafeInteger(token: string): boolean {
@@ -21,6 +23,7 @@ export function parse(text: string): unknown {
   const marked = text.replace(TOKEN, (token) =>
     isUnsafeInteger(token) ? `"${mark()}${token}"` : token,
   );
+  if (marked.length === text.length) return JSON.parse(text);
   return JSON.parse(marked, (_, value: unknown) =>
     typeof value === 'string' && value.startsWith(mark())
       ? BigInt(value.slice(mark().length))
@@ -77,8 +80,27 @@ function objection(value: unknown): string | undefined {
   }
 }
 
+/** Whether the value needs no replacement and, apart from its strings, no check. */
+function isPlain(value: unknown, depth: number): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (value === null || value === undefined) return true;
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
+  if (depth === PLAIN_DEPTH_MAX || (value as { toJSON?: unknown }).toJSON) return false;
+  if (Array.isArray(value)) return value.every((item) => isPlain(item, depth + 1));
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  if (Object.prototype.toString.call(value) !== '[object Object]') return false;
+  for (const key in value) {
+    if (!isPlain((value as Record<string, unknown>)[key], depth + 1)) return false;
+  }
+  return true;
+}
+
 /** Like `JSON.stringify`, but a `bigint` is a number, bytes are base64 and `undefined` is `null`. */
 export function stringify(root: unknown): string {
+  if (isPlain(root, 0)) {
+    const plain = JSON.stringify(root ?? null); // much faster without a replacer
+    if (!plain.includes('\\ud')) return plain; // the escape of a lone surrogate
+  }
   const large: bigint[] = [];
   function replace(this: Record<string, unknown>, key: string, given: unknown): unknown {
     const value = typeof given === 'object' ? replacement(this, key, given) : given;

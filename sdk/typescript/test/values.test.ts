@@ -5,6 +5,9 @@ import { Client, parseJson, stringifyJson, Worker } from '../dist/index.js';
 describe('JSON', () => {
   test.each([
     '9007199254740993',
+    '-9007199254740993',
+    '{"a":-9007199254740993}',
+    '["x 9007199254740993","C:\\\\ud800"]',
     '[-9223372036854775808,9223372036854775807,9007199254740991,0.1234567890123456]',
     '{"a":"x 9007199254740993 \\" 9007199254740993","b":9007199254740993,"__proto__":1}',
   ])('%s survives', (text) => {
@@ -21,6 +24,9 @@ describe('JSON', () => {
   cycle.push(cycle);
   test.each([
     [NaN, 'NaN'],
+    [[{ toJSON: () => NaN }], 'NaN'],
+    [Object.assign([], { toJSON: () => NaN }), 'NaN'],
+    [[{ a: [Symbol()] }], 'symbol'],
     [2n ** 63n, '64 bits'],
     [new Map([[1, 2]]), 'Map'],
     [Promise.resolve(), 'Promise'],
