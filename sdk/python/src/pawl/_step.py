@@ -21,6 +21,27 @@ else:
 _creating = threading.Lock()
 
 
+class _Cancellation:
+    """Creates its `threading.Event` on demand: an event is expensive, and few handlers wait."""
+
+    _is_set = False
+    _event: threading.Event | None = None
+
+    def is_set(self) -> bool:
+        return self._is_set
+
+    def set(self) -> None:
+        with _creating:
+            self._is_set = True
+        if self._event:
+            self._event.set()
+
+    def wait(self, seconds: float) -> bool:
+        with _creating:
+            self._event = self._event or threading.Event()
+        return self._is_set or self._event.wait(seconds)
+
+
 @dataclass(eq=False, slots=True)
 class Step(Generic[Input]):
     """One attempt of a step. Annotate the parameter as `Step[Order]` to convert the input."""
@@ -47,7 +68,7 @@ class Step(Generic[Input]):
         default=None, init=False, repr=False
     )
     _number: int = field(default=0, init=False, repr=False)
-    _cancellation: threading.Event = field(default_factory=threading.Event, init=False, repr=False)
+    _cancellation: _Cancellation = field(default_factory=_Cancellation, init=False, repr=False)
     _is_detached: bool = field(default=False, init=False, repr=False)
 
     @property

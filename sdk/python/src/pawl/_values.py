@@ -9,7 +9,6 @@ import enum
 import functools
 import json
 import math
-import re
 import reprlib
 import types
 import typing
@@ -18,7 +17,9 @@ from collections.abc import Collection
 from typing import Any
 
 _INTEGERS = range(-(2**63), 2**64)
-_LONG_NUMBER = re.compile(r"\d{19}")
+# Together, these find 19 digits in a row several times faster than a regular expression.
+_DIGITS_TO_ZEROS = bytes.maketrans(b"123456789", b"0" * 9)
+_LONG_NUMBER = b"0" * 19
 _NOT_FINITE = "JSON has no NaN or infinity"
 _FROM_STRING: dict[Any, Any] = {
     datetime.datetime: datetime.datetime.fromisoformat,
@@ -71,10 +72,10 @@ _encode = json.JSONEncoder(
 def encode(value: Any) -> bytes:
     """Return `value` as JSON. Raises ValueError if pawl could not store it unchanged."""
     try:
-        text = _encode(value)
-        if _LONG_NUMBER.search(text):
+        text = _encode(value).encode()
+        if _LONG_NUMBER in text.translate(_DIGITS_TO_ZEROS):
             json.loads(text, parse_int=_check_integer)
-        return text.encode()
+        return text
     except UnicodeEncodeError:
         reason = "a string contains a lone surrogate"
     except (TypeError, ValueError, RecursionError) as error:
