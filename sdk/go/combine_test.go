@@ -79,3 +79,50 @@ func TestCombinedCallsKeepTheirContexts(t *testing.T) {
 	expect(cancel[3], "CANCELLED unknown")
 	<-ended
 }
+
+func TestOnlySmallStartsSignalsAndWaitsReachTheCombiner(t *testing.T) {
+	var client *Client
+	reached := make(chan bool, 1)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.ReadAll(r.Body)
+		reached <- client.gateways.combiner.inFlight.Load() > 0
+		w.WriteHeader(http.StatusNotFound)
+		fmt.Fprint(w, `{"code":"NOT_FOUND","outcome":"none","retryable":false}`)
+	}))
+	defer server.Close()
+	options := ClientOptions{Connection: Connection{URL: "http://" + server.Listener.Addr().String(), Token: "t"}}
+	client, err := NewClient(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server.Start()
+	for _, each := range []struct {
+		method, path string
+		bytes        int
+		members      []string
+		want         bool
+	}{
+		{"POST", "workflows?timedKey=true", 32768, receiptMembers, true},
+		{"POST", "workflows?timedKey=true", 32769, receiptMembers, false},
+		{"POST", "runs/r/signals", 2, receiptMembers, true},
+		{"POST", "workflows/w/signal-with-start", 2, receiptMembers, true},
+		{"GET", "workflows/w/result", 0, receiptMembers, true},
+		{"GET", "workflows", 0, receiptMembers, false},
+		{"GET", "workflows/result", 0, receiptMembers, false},
+		{"POST", "workflows/signals/cancel", 2, receiptMembers, false},
+		{"POST", "events", 2, receiptMembers, false},
+		{"POST", "workflows", 2, nil, false}, // Client.Request needs the response's headers
+	} {
+		failure := client.gateways.send(context.Background(), attempt{
+			method: each.method, path: each.path, body: make([]byte, each.bytes),
+			members: each.members, headers: http.Header{}, timeout: time.Hour,
+		}, nil)
+		if failure == nil || failure.Code != "NOT_FOUND" || <-reached != each.want {
+			t.Fatalf("%+v: %v", each, failure)
+		}
+	}
+	options.HTTPClient = &http.Client{}
+	if own, err := NewClient(options); err != nil || own.gateways.combiner != nil {
+		t.Errorf("a client with the caller's HTTP client must not combine calls: %v", err)
+	}
+}

@@ -3,21 +3,55 @@ package pawl
 import (
 	"context"
 	"runtime"
+	"time"
 )
 
-const reportBytesTypical = 160 // without the output or the problem
+const (
+	reportBytesTypical = 160 // without the output or the problem
+	gatherTimeout      = time.Millisecond
+)
 
 // report sends batches of reports until ctx is done.
 func (s *session) report(ctx context.Context) {
-	for {
+	for ctx.Err() == nil {
+		s.deliver(ctx, s.gather(ctx))
+	}
+}
+
+// gather waits for the next batch, which may be empty. The senders take turns, so that they do not
+// split the reports of one poll into small requests.
+func (ts *tasks) gather(ctx context.Context) []*task {
+	ts.gathering.Lock()
+	defer ts.gathering.Unlock()
+	select {
+	case <-ts.reportable:
+	case <-ctx.Done():
+		return nil
+	}
+	if gathered := ts.expectReports(); gathered != nil {
+		timer := time.NewTimer(gatherTimeout)
+		defer timer.Stop()
 		select {
-		case <-s.reportable:
-			runtime.Gosched() // handlers that are about to return join this batch
-			s.deliver(ctx, s.takeReports())
-		case <-ctx.Done():
-			return
+		case <-gathered:
+		case <-timer.C:
 		}
 	}
+	runtime.Gosched() // handlers that are about to return join this batch
+	return ts.takeReports()
+}
+
+// isGathered reports whether the batch is full, or no handler is about to start. The caller holds
+// the lock.
+func (ts *tasks) isGathered() bool { return len(ts.starting) == 0 || len(ts.unsent) >= reportsMax }
+
+// expectReports returns a channel that receives a value once isGathered, or nil if it already is.
+func (ts *tasks) expectReports() chan struct{} {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	if ts.gathered = nil; !ts.isGathered() {
+		ts.gathered = make(chan struct{}, 1)
+	}
+	return ts.gathered
 }
 
 // deliver sends reports until each is acknowledged or set aside. Only an acknowledgement releases a

@@ -14,9 +14,8 @@ import (
 )
 
 const (
-	defaultLease = 10 * time.Second
-	// Small batches let the gateway and the leader work while further handlers run.
-	reportsMax        = 64
+	defaultLease      = 10 * time.Second
+	reportsMax        = 256
 	reportRequestsMax = 4
 	// After the drain timeout: the time for cancelled handlers, the last reports and the leave.
 	cancelGrace  = time.Second

@@ -68,6 +68,8 @@ type tasks struct {
 	reportable chan struct{}
 	// hasAside receives a value when aside is not empty.
 	hasAside chan struct{}
+	// gathering is held by the sender that takes the next batch.
+	gathering sync.Mutex
 
 	mu   sync.Mutex
 	held map[string]*task
@@ -78,8 +80,9 @@ type tasks struct {
 	starting   []*task // counted as running; each is about to get a goroutine
 	hasSpare   bool    // a goroutine has been started, and has not taken its task yet
 	unsent     []*task
-	aside      []*task // reports that a proxy has rejected
-	delayed    int     // the held tasks with isDelayed
+	gathered   chan struct{} // see expectReports
+	aside      []*task       // reports that a proxy has rejected
+	delayed    int           // the held tasks with isDelayed
 	running    int
 	leaseUntil time.Time
 	draining   bool
@@ -188,6 +191,9 @@ func (ts *tasks) takeStarting() *task {
 	ts.starting[0] = nil
 	ts.starting, ts.hasSpare = ts.starting[1:], false
 	ts.keepSpare()
+	if ts.isGathered() {
+		notify(ts.gathered)
+	}
 	return t
 }
 
