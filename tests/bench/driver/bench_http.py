@@ -1,11 +1,11 @@
 """Measure the gateway against libpawl: throughput, latency, and the cost of waiting requests."""
 
 import argparse
-import resource
 import statistics
 import time
 
 from figures import Figures, report
+from gateway_load import measure_load, measure_native, warm_up
 from harness import (
     HTTP_LOAD,
     NAMESPACE,
@@ -14,7 +14,6 @@ from harness import (
     GatewayCluster,
     background,
     build,
-    cluster,
     cpu_seconds,
     gateway_cluster,
     status_number,
@@ -28,35 +27,13 @@ IDLE_SECONDS = 10  # two periods of the workers' polls
 PARKING_DEADLINE_SECONDS = 40
 
 
-def children_cpu_seconds() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
-
-
 def measure_steps(options: argparse.Namespace) -> Figures:
-    with cluster() as nodes:
-        native = nodes.native_steps(options.concurrency, options.seconds, options.payload)
+    native = measure_native(options)
     with gateway_cluster() as setup:
-
-        def cpu() -> tuple[float, float, float]:
-            servers = sum(map(cpu_seconds, setup.node_pids))
-            return servers, cpu_seconds(setup.gateway_pid), children_cpu_seconds()
-
-        before = cpu()
+        warm_up(setup, options)
         load = (options.concurrency, options.workers, options.seconds, options.payload)
-        http = setup.run_json(HTTP_LOAD, 'steps', *load)
-        servers_us, gateway_us, client_us = (
-            (end - begin) * 1e6 / http['steps'] for begin, end in zip(before, cpu(), strict=True)
-        )
-    return {
-        'steps_per_s': http['steps_per_s'],
-        'native_steps_per_s': native['steps_per_s'],
-        'p50_ms': http['p50_ms'],
-        'p99_ms': http['p99_ms'],
-        'servers_cpu_us_per_step': servers_us,
-        'gateway_cpu_us_per_step': gateway_us,
-        'client_cpu_us_per_step': client_us,
-    }
+        http = measure_load(setup, [HTTP_LOAD, 'steps', *load], options.payload)
+    return http | {f'native_{name}': value for name, value in native.items()}
 
 
 def is_parked(setup: GatewayCluster) -> bool:
@@ -91,12 +68,14 @@ def measure_parked(setup: GatewayCluster) -> Figures:
 REPORT = """\
 {concurrency} open workflows (medians of {runs} runs)
   HTTP    {steps_per_s:.0f} steps/s; workflow p50 {p50_ms:.1f} ms, p99 {p99_ms:.1f} ms
-  native  {native_steps_per_s:.0f} steps/s
-  CPU us/step: servers {servers_cpu_us_per_step:.1f}, gateway {gateway_cpu_us_per_step:.1f}, \
+          CPU us/step: servers {servers_cpu_us_per_step:.1f}, gateway {gateway_cpu_us_per_step:.1f}, \
 load and worker {client_cpu_us_per_step:.1f}
+  native  {native_steps_per_s:.0f} steps/s on the nodes of 0.2.0
+          CPU us/step: servers {native_servers_cpu_us_per_step:.1f}, \
+load and worker {native_client_cpu_us_per_step:.1f}
 one request on an idle cluster, median
-  start   {start_ms:.2f} ms; native {native_start_ms:.2f} ms
-  show    {show_ms:.2f} ms; native {native_show_ms:.2f} ms
+  start   {start_ms:.2f} ms; libpawl {native_start_ms:.2f} ms
+  show    {show_ms:.2f} ms; libpawl {native_show_ms:.2f} ms
 {parked_requests} parked requests and {polling_workers} polling workers
   gateway {parked_memory_mb:.0f} MB, {parked_threads} threads, \
 {parked_cpu_percent:.2f} % of a core"""
@@ -108,7 +87,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def main(options: argparse.Namespace) -> None:
-    build('programs', 'steps', 'http_load')
+    build('programs', 'steps', 'http_load', 'documents')
     runs = [measure_steps(options) for _ in range(options.runs)]
     figures: Figures = {'concurrency': options.concurrency, 'runs': options.runs}
     figures |= {name: statistics.median(run[name] for run in runs) for name in runs[0]}

@@ -21,6 +21,7 @@ from harness import (
     build,
     cluster,
     cpu_seconds,
+    documents,
     free_ports,
     require,
     server,
@@ -59,9 +60,8 @@ def wait_applied(address: str, count: int) -> int:
 
 def topic_fill(kafka: Any, topic: str, layout: Layout, count: int, payload: int) -> None:
     kafka.create(topic, layout.partition_count)
-    records = (
-        {'key': f'{topic}-{n}', 'value': {'data': 'x' * payload}} for n in range(count)
-    )
+    values = json.loads(documents(payload))
+    records = ({'key': f'{topic}-{n}', 'value': values[n % len(values)]} for n in range(count))
     kafka.produce(
         topic,
         (record | {'partition': n % layout.partition_count} for n, record in enumerate(records)),
@@ -130,7 +130,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def main(options: argparse.Namespace) -> None:
     require('mvn', 'scripts/install --integration')
-    build('programs', 'steps')
+    build('programs', 'steps', 'documents')
     brokers = runpy.run_path(str(ROOT / 'tests' / 'process' / 'support' / 'brokers.py'))
     with cluster() as nodes:
         steps_per_s = nodes.native_steps(64, options.seconds, options.payload)['steps_per_s']

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
 from figures import Figures, report
-from harness import NAMESPACE, PAWL, BenchError, build, gateway_cluster
+from harness import NAMESPACE, PAWL, BenchError, build, documents, gateway_cluster
 from options import add_json, add_number
 
 ROOT = f'/v1/namespaces/{NAMESPACE}'
@@ -20,7 +20,7 @@ DEFINITION = {
     'document': DOCUMENT | {'metadata': {'pawl': {'tool': True}}},
     'do': [{'answer': {'set': {'echo': '${ . }'}}}],
 }
-INPUT = {'payload': 'x' * 200}
+PAYLOAD_BYTES = 200
 PAUSE_SECONDS = 0.002
 REPORT = """\
 medians of {calls} calls on an idle cluster of three nodes
@@ -34,6 +34,11 @@ class Request:
     path: str
     body: object = None
     headers: dict[str, str] = field(default_factory=dict)
+
+
+def start(**members: object) -> Request:
+    body = {'definition': 'tool', **members}
+    return Request('POST', f'{ROOT}/workflows', body, {'Prefer': 'wait=45'})
 
 
 def tool_call(name: str, arguments: object) -> Request:
@@ -70,30 +75,23 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def main(options: argparse.Namespace) -> None:
-    build('programs')
-    start = {'definition': 'tool', 'input': INPUT}
-    wait = {'Prefer': 'wait=45'}
-    pairs = {
-        'show': (
-            Request('GET', f'{ROOT}/workflows/shown'),
-            tool_call('show_workflow', {'workflowId': 'shown'}),
-        ),
-        'run': (
-            Request('POST', f'{ROOT}/workflows', start, wait),
-            tool_call('tool', {'input': INPUT}),
-        ),
-    }
+    build('programs', 'documents')
+    inputs = json.loads(documents(PAYLOAD_BYTES))
+    show = (
+        Request('GET', f'{ROOT}/workflows/shown'),
+        tool_call('show_workflow', {'workflowId': 'shown'}),
+    )
+    runs = [(start(input=each), tool_call('tool', {'input': each})) for each in inputs]
     figures: Figures = {'calls': options.calls}
     with gateway_cluster() as setup:
         setup.run(PAWL, 'def', 'deploy', '-', stdin=json.dumps(DEFINITION))
         address, token = urlsplit(setup.environment['PAWL_URL']), setup.environment['PAWL_TOKEN']
         with contextlib.closing(http.client.HTTPConnection(address.netloc)) as connection:
-            first = Request('POST', f'{ROOT}/workflows', start | {'workflowId': 'shown'}, wait)
-            time_ms(connection, token, first)
-            for name, pair in pairs.items():
+            time_ms(connection, token, start(input=inputs[0], workflowId='shown'))
+            for name, pairs in (('show', [show]), ('run', runs)):
                 times = [
-                    [time_ms(connection, token, request) for request in pair]
-                    for _ in range(options.calls)
+                    [time_ms(connection, token, request) for request in pairs[n % len(pairs)]]
+                    for n in range(options.calls)
                 ]
                 plain, tool = map(statistics.median, zip(*times, strict=True))
                 figures[f'{name}_http_ms'], figures[f'{name}_mcp_ms'] = plain, tool

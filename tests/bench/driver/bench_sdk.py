@@ -5,12 +5,13 @@ import contextlib
 import dataclasses
 import json
 import statistics
+import timeit
 from collections.abc import Callable, Iterator
 from functools import partial
 
 import bench_restate
-import bench_steps
 from figures import Figures, alternate
+from gateway_load import measure_load, measure_native, warm_up
 from harness import (
     HTTP_LOAD,
     NAMESPACE,
@@ -40,9 +41,10 @@ RESTATE_SECONDS_MIN = 10  # Restate needs several seconds to reach its rate
 
 
 @contextlib.contextmanager
-def served(language: str) -> Iterator[tuple[GatewayCluster, int]]:
+def served(options: argparse.Namespace, language: str) -> Iterator[tuple[GatewayCluster, int]]:
     """Starts a cluster, a gateway and one worker. Yields the set-up and the worker's pid."""
     with gateway_cluster() as setup:
+        warm_up(setup, options)
         added = {'PAWL_NAMESPACE': NAMESPACE, 'PYTHONPATH': str(ROOT / 'sdk' / 'python' / 'src')}
         setup = dataclasses.replace(setup, environment=setup.environment | added)
         with background(PROGRAMS[language], setup.environment) as worker:
@@ -53,17 +55,23 @@ def c_load(options: argparse.Namespace) -> list[object]:
     return [HTTP_LOAD, 'steps', options.concurrency, 0, options.seconds, options.payload]
 
 
+def measure_python_codec(payload: int) -> Figures:
+    values = json.loads(documents(payload))[:256]
+    passes = timeit.repeat(lambda: [json.loads(json.dumps(v)) for v in values], repeat=50, number=1)
+    return {'codec_us_per_document': min(passes) * 1e6 / len(values)}
+
+
 def measure_rate(options: argparse.Namespace, language: str) -> Figures:
-    warm_up = JAVA_WARM_UP_SECONDS if language == 'java' else WARM_UP_SECONDS
-    client = [options.concurrency, warm_up, options.seconds]
+    uncounted = JAVA_WARM_UP_SECONDS if language == 'java' else WARM_UP_SECONDS
+    client = [options.concurrency, uncounted, options.seconds]
     load = c_load(options) if language == 'python' else PROGRAMS[language] + client
-    with served(language) as (setup, _):
-        return dict(json.loads(setup.run(*load, stdin=documents(options.payload))))
+    codec = measure_python_codec(options.payload) if language == 'python' else {}
+    with served(options, language) as (setup, pid):
+        return measure_load(setup, load, options.payload, worker=pid) | codec
 
 
 def measure_rates(options: argparse.Namespace, languages: list[str]) -> Figures:
-    load = (options.concurrency, options.seconds, options.payload, 1)
-    systems: dict[str, Callable[[], Figures]] = {'native': partial(bench_steps.measure, *load)}
+    systems: dict[str, Callable[[], Figures]] = {'native': partial(measure_native, options)}
     systems |= {language: partial(measure_rate, options, language) for language in languages}
     if bench_restate.is_installed() and 'typescript' in languages:
         build('restate_steps')
@@ -74,15 +82,17 @@ def measure_rates(options: argparse.Namespace, languages: list[str]) -> Figures:
     if errors.keys() - {'restate'}:
         raise BenchError('a run of pawl failed')
     return {
-        f'{name}_steps_per_s': statistics.median(figures['steps_per_s'] for figures in runs)
+        f'{name}_{key}': statistics.median(figures[key] for figures in runs)
         for name, runs in results.items()
+        for key in runs[0]
+        if key.endswith(('steps_per_s', '_cpu_us_per_step', '_us_per_document'))
     }
 
 
 def measure_memory(options: argparse.Namespace, language: str) -> Figures:
     """Returns the worker's resident size after a third of the steps, and after all of them."""
     steps, figures = 0, {}
-    with served(language) as (setup, pid):
+    with served(options, language) as (setup, pid):
         for name, target in (('early', options.memory // 3), ('final', options.memory)):
             while steps < target:
                 steps += setup.run_json(*c_load(options))['steps']
@@ -92,10 +102,10 @@ def measure_memory(options: argparse.Namespace, language: str) -> Figures:
 
 def describe(figures: Figures, name: str) -> str:
     if not name.endswith('_steps_per_s'):
-        return f'{name:<28}{figures[name]:8.0f}'
+        return f'{name:<36}{figures[name]:8.1f}'
     bases = [base for base in ('native', 'restate') if f'{base}_steps_per_s' in figures]
     ratios = (f'{figures[name] / figures[f"{base}_steps_per_s"]:6.2f} x {base}' for base in bases)
-    return f'{name:<28}{figures[name]:8.0f}  ' + '  '.join(ratios)
+    return f'{name:<36}{figures[name]:8.0f}  ' + '  '.join(ratios)
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -114,6 +124,6 @@ def main(options: argparse.Namespace) -> None:
     for language in languages if options.memory else ():
         figures |= measure_memory(options, language)
     if options.json:
-        print(json.dumps({name: round(value) for name, value in figures.items()}))
+        print(json.dumps({name: round(value, 1) for name, value in figures.items()}))
     else:
         print('\n'.join(describe(figures, name) for name in figures))

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "proto/value/value.h"
+#include "tests/bench/load/documents.h"
 #include "tests/bench/load/fill.h"
 #include "tests/bench/load/load.h"
 
@@ -49,7 +50,7 @@ struct bench {
     struct pawl *pawl;
     _Atomic uint64_t next_key, published, lost, open;
     _Atomic bool is_stopping;
-    char padding[DATA_BYTES_MAX];
+    char *documents[DOCUMENT_COUNT];
 };
 
 struct consumer {
@@ -106,8 +107,8 @@ static void consumer_continue(struct consumer *consumer)
                                        .id = consumer->bench->options.has_random_ids ? id : NULL};
     snprintf(id, sizeof id, "%016" PRIx64 "-%019" PRIu64, consumer->key * 0x9e3779b97f4a7c15u,
              consumer->key);
-    snprintf(data, sizeof data, "{\"key\":%" PRIu64 ",\"text\":\"%s\"}", consumer->key,
-             consumer->bench->padding);
+    snprintf(data, sizeof data, "{\"key\":%" PRIu64 ",%s", consumer->key,
+             consumer->bench->documents[consumer->key % DOCUMENT_COUNT] + strlen("{"));
     const enum pawl_error error =
         consumer->key < consumer->end
             ? pawl_publish(consumer->scope, &event, NULL, &diag)
@@ -330,7 +331,8 @@ int main(int argc, char **argv)
     static struct runs waiting;
     struct sample samples[SAMPLES + 1];
     bench.options = options_read(argc, argv);
-    memset(bench.padding, 'x', bench.options.load.payload_bytes);
+    for (unsigned i = 0; i < DOCUMENT_COUNT; i++)
+        bench.documents[i] = document_new(i, bench.options.load.payload_bytes);
     bench.pawl = namespace_prepare();
     fill_start(bench.pawl, "waiting", bench.options.waiting, &waiting);
     const struct rate steps = steps_measure(&bench);

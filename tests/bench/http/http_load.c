@@ -148,6 +148,8 @@ static void steps_measure(unsigned concurrency, unsigned worker_count, unsigned 
     }
     steps.concurrency = concurrency;
     run_for(WARM_UP_US);
+    puts(""); /* the driver starts to count CPU time */
+    fflush(stdout);
     const uint64_t begin_us = load_now_us();
     steps.is_counting = true;
     run_for((uint64_t)seconds * 1000000);

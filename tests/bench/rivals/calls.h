@@ -23,7 +23,7 @@ struct calls_kind {
     void (*body_number)(uint8_t *body, uint64_t number);
 };
 
-enum { CALLS_OVERHEAD_MAX = 64 };
+enum { CALLS_OVERHEAD_MAX = 128 };
 
 /* Per second and per call. */
 struct calls_figures {

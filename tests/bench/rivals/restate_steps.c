@@ -13,15 +13,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/base/bytes.h"
+#include "tests/bench/load/documents.h"
 #include "tests/bench/rivals/calls.h"
 
-/* A JSON string. */
+static char *documents[DOCUMENT_COUNT];
+static size_t body_bytes; /* of the largest document */
+
+static void input_choose(uint8_t *body, uint64_t number)
+{
+    const struct bytes document = bytes_string(documents[number % DOCUMENT_COUNT]);
+    memcpy(body, document.data, document.size);
+    memset(body + document.size, ' ', body_bytes - document.size);
+}
+
 static size_t input_write(uint8_t *body, unsigned payload_bytes)
 {
-    body[0] = '"';
-    memset(body + 1, 'x', payload_bytes);
-    body[1 + payload_bytes] = '"';
-    return payload_bytes + 2;
+    for (unsigned i = 0; i < DOCUMENT_COUNT && documents[i] == NULL; i++) {
+        documents[i] = document_new(i, payload_bytes);
+        if (strlen(documents[i]) > body_bytes)
+            body_bytes = strlen(documents[i]);
+    }
+    input_choose(body, 0);
+    return body_bytes;
 }
 
 static void report(const struct calls_figures *figures)
@@ -42,7 +56,8 @@ int main(int argc, char **argv)
                                                  .good_value = "200",
                                                  .payload_bytes = 200,
                                                  .warm_up_s = 3,
-                                                 .body_write = input_write};
+                                                 .body_write = input_write,
+                                                 .body_number = input_choose};
     const struct calls_figures figures = calls_measure(&invocation, argc, argv);
     if (figures.server_count != 2)
         load_die("a server and a worker are expected", "--pids");

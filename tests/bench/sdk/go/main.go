@@ -50,6 +50,24 @@ func work() error {
 	return worker.Run(context.Background())
 }
 
+// codecMicroseconds returns the time in which encoding/json alone writes and reads one document,
+// in the fastest of 50 passes.
+func codecMicroseconds(documents []payload) float64 {
+	best := time.Hour
+	for pass := 0; pass < 50; pass++ {
+		start := time.Now()
+		for _, document := range documents[:256] {
+			if text, _ := json.Marshal(document); json.Unmarshal(text, new(payload)) != nil {
+				log.Fatalf("cannot read %s", text)
+			}
+		}
+		if elapsed := time.Since(start); elapsed < best {
+			best = elapsed
+		}
+	}
+	return best.Seconds() * 1e6 / 256
+}
+
 func main() {
 	if len(os.Args) == 1 {
 		log.Fatal(work())
@@ -62,6 +80,7 @@ func main() {
 	if err := json.NewDecoder(os.Stdin).Decode(&documents); err != nil {
 		log.Fatal(err)
 	}
+	codec := codecMicroseconds(documents)
 	var workflows atomic.Int64
 	for i := 0; i < number(1); i++ {
 		go func() {
@@ -76,8 +95,9 @@ func main() {
 		}()
 	}
 	time.Sleep(time.Duration(number(2)) * time.Second)
+	fmt.Println() // the driver starts to count CPU time
 	before, start := workflows.Load(), time.Now()
 	time.Sleep(time.Duration(number(3)) * time.Second)
 	rate := float64(3*(workflows.Load()-before)) / time.Since(start).Seconds()
-	fmt.Printf("{\"steps_per_s\":%.0f}\n", rate)
+	fmt.Printf("{\"steps_per_s\":%.0f,\"codec_us_per_document\":%.2f}\n", rate, codec)
 }

@@ -61,6 +61,7 @@ public final class Bench {
           .start();
     }
     TimeUnit.SECONDS.sleep(Long.parseLong(words[1]));
+    System.out.println(); // the driver starts to count CPU time
     long before = workflows.sum();
     long start = System.nanoTime();
     TimeUnit.SECONDS.sleep(Long.parseLong(words[2]));
