@@ -1,7 +1,7 @@
 /* JSON text to a value: a state per thing that may come next, no recursion.
  *
- * A string with escapes is walked twice: once to check it and to know its size, once to write it behind its
- * head.
+ * A string with escapes is walked twice: once to check it and to know its size, once to write it
+ * behind its head.
  */
 #include "proto/base/text_place.h"
 #include "proto/text/json.h"

@@ -57,12 +57,19 @@ static void test_strings_of_each_size_survive_with_and_without_an_escape(void **
         }
 }
 
+static void test_the_longest_integers_stay_exact(void **state)
+{
+    (void)state;
+    round_trip_check("[0,9999999999999999999,10000000000000000001,-9223372036854775807]");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_plain_end_agrees_with_a_scan_by_bytes),
         cmocka_unit_test(test_plain_end_starts_at_the_offset),
         cmocka_unit_test(test_strings_of_each_size_survive_with_and_without_an_escape),
+        cmocka_unit_test(test_the_longest_integers_stay_exact),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
