@@ -9,7 +9,6 @@ enum {
     HEAD_BYTES = 3,
     ITEM_BYTES = 9, /* of a source or an extent */
     EXTENT_BYTES_MIN = 32,
-    HAS_NODE_COUNT = 0x80,
 };
 
 enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *patch)
@@ -21,18 +20,14 @@ enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *pa
     patch->node_count = 0;
     if (!row_is_patch(row))
         return PAWL_OK;
-    if (row.size < HEAD_BYTES + ITEM_BYTES)
+    if (row.size < HEAD_BYTES || row.data[1] > PATCH_SOURCES_MAX ||
+        row.size < HEAD_BYTES + ITEM_BYTES * ((size_t)row.data[1] + row.data[2]))
         return PAWL_E_CORRUPT;
-    const size_t other_count = row.data[1] % HAS_NODE_COUNT;
-    if (other_count > PATCH_SOURCES_MAX ||
-        row.size < HEAD_BYTES + ITEM_BYTES * (other_count + row.data[2]))
-        return PAWL_E_CORRUPT;
-    if (row.data[1] >= HAS_NODE_COUNT)
-        patch->node_count = be32_get(row.data + row.size - sizeof patch->node_count);
-    patch->source_count += other_count;
+    patch->source_count += row.data[1];
     patch->extent_count = row.data[2];
     patch->value_bytes = 0;
     const uint8_t *at = row.data + HEAD_BYTES;
+    size_t literal_bytes = 0;
     for (size_t i = 1; i < patch->source_count; i++, at += ITEM_BYTES)
         patch->sources[i] = (struct patch_source){be32_get(at), be32_get(at + 4), at[8] != 0};
     for (size_t i = 0; i < patch->extent_count; i++, at += ITEM_BYTES) {
@@ -42,7 +37,10 @@ enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *pa
             return PAWL_E_CORRUPT;
         patch->extents[i] = extent;
         patch->value_bytes += extent.size;
+        literal_bytes += extent.source == 0 ? extent.size : 0;
     }
+    if ((size_t)(at - row.data) + literal_bytes + sizeof patch->node_count == row.size)
+        patch->node_count = be32_get(at + literal_bytes);
     return patch->value_bytes > 0 ? PAWL_OK : PAWL_E_CORRUPT;
 }
 
@@ -254,10 +252,8 @@ enum pawl_error patch_encode(const struct patch *base, struct bytes base_value, 
     if (row == NULL)
         return PAWL_E_NO_MEMORY;
     patch_write(&patch, value, literals_at, row);
-    if (node_count > 0) {
-        row[1] |= HAS_NODE_COUNT;
+    if (node_count > 0)
         be32_put(row + size - sizeof node_count, node_count);
-    }
     *row_out = bytes_of(row, size);
     return PAWL_OK;
 }

@@ -6,7 +6,7 @@
  *   each other source: its number (4 bytes), the size of its row (4), whether it is owned (1)
  *   each extent: the index of its source (1; 0 is this row), its offset (4), its size (4)
  *   the bytes that no other source has
- *   if the top bit of the second byte is set: the number of nodes in the value (4)
+ *   optionally, the number of nodes in the value (4)
  *
  * Integers are big-endian. An owned source is deleted with the patch, unless the patch that
  * replaces this one takes it over. Any other source lasts as long as the run.
