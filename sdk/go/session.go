@@ -17,6 +17,9 @@ const (
 	defaultLease      = 10 * time.Second
 	reportsMax        = 256
 	reportRequestsMax = 4
+	// Larger reports gain little from a long batch, which a proxy might reject.
+	largeReportsMax = 64
+	smallBatchBytes = 256 << 10
 	// After the drain timeout: the time for cancelled handlers, the last reports and the leave.
 	cancelGrace  = time.Second
 	flushTimeout = 2 * time.Second

@@ -284,7 +284,9 @@ func (ts *tasks) takeReports() []*task {
 	defer ts.mu.Unlock()
 	count, size := 0, 0
 	for _, t := range ts.unsent {
-		if size += len(t.value); count == reportsMax || (count > 0 && size > reportBytesMax) {
+		size += len(t.value)
+		isFull := count == reportsMax || (count >= largeReportsMax && size > smallBatchBytes)
+		if isFull || (count > 0 && size > reportBytesMax) {
 			notify(ts.reportable)
 			break
 		}
