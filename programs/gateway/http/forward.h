@@ -22,7 +22,7 @@ enum { FORWARD_HEADERS_MAX = 4 };
 struct forward {
     struct route route;
     struct bytes query;  /* percent-encoded */
-    struct bytes parsed; /* optional: the body as a value, which request_forward copies */
+    struct bytes parsed; /* optional, in addition to the text: the body as a value; it is copied */
     /* They replace all headers of the request. Those without a value are absent. */
     struct {
         const char *name, *value;

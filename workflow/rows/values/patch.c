@@ -141,8 +141,8 @@ static void shared_find(const struct patch *base, const struct matches *matches,
     }
 }
 
-/* Gives up the two smallest sources, and then each that has at most about half of the bytes so far. A
- * growing value thus copies its bytes only a few times. */
+/* Gives up the two smallest sources, and then each that has at most about half of the bytes so far.
+ * A growing value thus copies its bytes only a few times. */
 static void smallest_drop(size_t *used_bytes, size_t count)
 {
     for (size_t dropped = 0, bytes = 0; dropped < count; dropped++) {
