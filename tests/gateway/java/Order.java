@@ -35,7 +35,8 @@ public final class Order {
         System.out.println("status " + workflows.getWorkflow("shop", id).getStatus());
         var events = workflows.getWorkflowHistory("shop", id, null, null).getEvents();
         System.out.println("last " + events.get(events.size() - 1).getEvent());
-        var page = workflows.listWorkflows("-", "status = completed", null, null, 10, null);
+        var search = WorkflowsApi.APIListWorkflowsRequest.newBuilder();
+        var page = workflows.listWorkflows(search.namespace("-").q("status = completed").build());
         System.out.println("found " + page.getWorkflows().get(0).getWorkflowId());
 
         var event = new CloudEvent().type("order.paid").id("payment-1").data(List.of(1));

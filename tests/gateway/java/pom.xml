@@ -54,6 +54,7 @@
               <generateModelTests>false</generateModelTests>
               <configOptions>
                 <enumUnknownDefaultCase>true</enumUnknownDefaultCase>
+                <useSingleRequestParameter>true</useSingleRequestParameter>
               </configOptions>
             </configuration>
           </execution>
