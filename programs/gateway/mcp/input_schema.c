@@ -16,7 +16,7 @@ static const struct keyword *keyword_kept(struct bytes key)
     if (text_is(key, "$id") || text_is(key, "$schema"))
         return NULL;
     for (size_t i = 0; i < schema_keyword_count; i++)
-        if (text_is(key, schema_keywords[i].name))
+        if (bytes_equal(bytes_string(schema_keywords[i].name), key))
             return &schema_keywords[i];
     return NULL;
 }
