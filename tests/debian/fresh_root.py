@@ -101,6 +101,7 @@ class FreshRoot:
         path = '/usr/local/bin:/usr/bin:/bin' if self.uid else '/usr/sbin:/usr/bin:/sbin:/bin'
         return self._enter(
             'setpriv', f'--reuid={self.uid}', f'--regid={self.uid}', '--clear-groups',
+            '--pdeathsig=keep',  # a change of user would cancel unshare's --kill-child
             'env', '-i', f'HOME={self.home}', f'PATH={path}', f'NODE_EXTRA_CA_CERTS={BUNDLE}',
             f'PIP_CERT={BUNDLE}', f'npm_config_cache={self.home}/.cache/npm',
             f'GOMODCACHE={self.home}/.cache/go-modules',
