@@ -96,11 +96,21 @@ def repeat_on_workflows(repeat, api, by):
 
 def repeat_administration(repeat, api):
     node, worker = {'node': api.getCluster()['leader']}, str(uuid.uuid4())
-    api.pollSteps({'sequence': 1, 'types': ['no.such'], 'slots': 1, 'waitMs': 0}, workerId=worker)
+    sequences = iter(range(1, 100))
+
+    def worker_state():
+        """A second after its last poll, a worker is shown as disconnected, drained or not."""
+        for sequence in sequences:
+            poll = {'sequence': sequence, 'types': ['no.such'], 'slots': 1, 'waitMs': 0}
+            api.pollSteps(poll, workerId=worker)
+            if (state := api.listWorkers(worker=worker)['workers'][0]['state']) != 'disconnected':
+                return state
+        raise AssertionError('the worker stays disconnected')
+
+    assert worker_state() == 'serving'
     for kind, where, observe in (
             ('Node', node, lambda: api.getNode(**node)['drained']),
-            ('Worker', {'worker': worker},
-             lambda: api.listWorkers(worker=worker)['workers'][0]['state'])):
+            ('Worker', {'worker': worker}, worker_state)):
         for one, other in (('drain', 'resume'), ('resume', 'drain')):
             if (one, kind) != ('drain', 'Node'):  # the only voter remains the leader
                 repeat(one + kind, None, lambda name=other + kind, w=where: api.request(name, **w),
