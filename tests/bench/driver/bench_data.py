@@ -3,6 +3,7 @@
 The first use builds that release from the git history."""
 
 import argparse
+import contextlib
 import json
 import time
 from collections.abc import Callable
@@ -10,7 +11,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from figures import Figures, median, progress, table
+from figures import Figures, median, median_ratios, progress, table
+from gateway_load import warm_up
 from harness import (
     BUILD,
     NAMESPACE,
@@ -31,11 +33,6 @@ FLUSH_SECONDS = 1.5  # longer than the nodes' flush interval
 IDLE_SECONDS = 3  # until the nodes have released the memory of an earlier load
 TURNS = 100
 FIVE_KB = '${ [range(500) | (. + 200) * ($item + 100) * 7919 | tostring] | join(" ") }'
-TURN = {
-    'call': 'bench.item',
-    'with': {'text': FIVE_KB},
-    'export': {'as': '{turns: ($context.turns + [.])}'},
-}
 DONE = {'type': 'done', 'data': '${ {id: $item, ok: true, parent: $workflow.id} }'}
 OWN = {'parent': {'from': '.data.parent', 'expect': '${ $workflow.id }'}}
 ALL_DONE = {
@@ -90,15 +87,17 @@ def steps(payload: int, workers: int, nodes: Cluster, options: argparse.Namespac
     }
 
 
-def context(nodes: Cluster, _: argparse.Namespace) -> Figures:
-    nodes.deploy('context', [repeated(TURN), {'count': {'set': '${ $context.turns | length }'}}])
+def context(name: str, appended: str, nodes: Cluster, _: argparse.Namespace) -> Figures:
+    export = {'as': f'{{turns: ($context.turns + [{appended}])}}'}
+    turn = {'call': 'bench.item', 'with': {'text': FIVE_KB}, 'export': export}
+    nodes.deploy(name, [repeated(turn), {'count': {'set': '${ $context.turns | length }'}}])
     with background([PROGRAMS / 'serve'], nodes.environment):
         time.sleep(FLUSH_SECONDS)
         before = bytes_submitted(nodes)
-        written = run_counting(nodes, 'context', TURNS)[1]
+        written = run_counting(nodes, name, TURNS)[1]
         sizes = {'written': written, 'submitted': bytes_submitted(nodes) - before}
     count = len(nodes.node_pids)
-    return {f'mb_{name}_per_node': round(size / count / 1e6, 1) for name, size in sizes.items()}
+    return {f'mb_{kind}_per_node': round(size / count / 1e6, 1) for kind, size in sizes.items()}
 
 
 def gather(nodes: Cluster, options: argparse.Namespace) -> Figures:
@@ -118,7 +117,8 @@ CASES: dict[str, Callable[[Cluster, argparse.Namespace], Figures]] = {
     'small': partial(steps, 200, 1),
     'workers': partial(steps, 200, 16),
     'least': partial(steps, 1, 1),
-    'context': context,
+    'context': partial(context, 'context', '.'),
+    'results': partial(context, 'results', '0'),
     'gather': gather,
     'large': partial(steps, 10_000, 1),  # last, because the logs replace their spares after it
 }
@@ -131,22 +131,36 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_json(parser)
 
 
+def measure_pair(builds: list[tuple[str, Path]], options: argparse.Namespace) -> Figures:
+    """Measures each case on both builds before the next, because the machine's speed drifts."""
+    with contextlib.ExitStack() as stack:
+        clusters = {label: stack.enter_context(cluster(programs=path)) for label, path in builds}
+        for nodes in clusters.values():
+            warm_up(nodes, options)
+        pair: Figures = {label: {} for label in clusters}
+        for name in (name for name in CASES if name in (options.only or CASES)):
+            for label, nodes in clusters.items():
+                pair[label][name] = CASES[name](nodes, options)
+    return pair
+
+
 def main(options: argparse.Namespace) -> None:
     build('programs', 'steps', 'serve')
-    builds = {'baseline': baseline_build(), 'current': BUILD}
-    names = options.only or list(CASES)
-    runs: dict[str, list[Figures]] = {label: [] for label in builds}
+    builds = [('baseline', baseline_build()), ('current', BUILD)]
+    pairs = []
     for number in range(1, options.runs + 1):
-        for label, directory in builds.items():
-            with cluster(programs=directory) as nodes:
-                nodes.native_steps(options.concurrency, 2, 200)  # until the logs recycle segments
-                runs[label].append({name: CASES[name](nodes, options) for name in names})
-            progress(f'run {number} of {options.runs}: {label}, {runs[label][-1]}')
-    old, new = median(runs['baseline']), median(runs['current'])
+        pairs.append(measure_pair(builds, options))
+        progress(f'run {number} of {options.runs}: {pairs[-1]}')
+        builds.reverse()
+    old, new = (median([pair[label] for pair in pairs]) for label in ('baseline', 'current'))
+    ratios = {
+        name: median_ratios([(pair['current'][name], pair['baseline'][name]) for pair in pairs])
+        for name in pairs[0]['current']
+    }
     rows = [
-        [name, key, value, new[name][key], f'{new[name][key] / value:.2f}' if value else '-']
-        for name in names
+        [name, key, value, new[name][key], ratios[name].get(key, '-')]
+        for name in ratios
         for key, value in old[name].items()
     ]
-    text = table([['case', 'figure', '0.2.0', 'this build', 'ratio'], *rows])
-    print(json.dumps({'baseline': old, 'current': new}) if options.json else text)
+    text = table([['case', 'figure', '0.2.0', 'this build', 'median ratio'], *rows])
+    print(json.dumps({'baseline': old, 'current': new, 'ratios': ratios}) if options.json else text)

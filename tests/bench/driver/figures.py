@@ -31,6 +31,15 @@ def median(runs: Sequence[Figures]) -> Figures:
     return figures | {'runs': len(runs)}
 
 
+def median_ratios(pairs: Sequence[tuple[Figures, Figures]]) -> Figures:
+    """Returns each number's median ratio within the pairs, unless one of its divisors is zero."""
+    return {
+        name: round(statistics.median(own[name] / base[name] for own, base in pairs), 2)
+        for name in pairs[0][0]
+        if all(base[name] for _, base in pairs)
+    }
+
+
 def report(options: argparse.Namespace, figures: Figures, template: str) -> None:
     """Prints the figures, and fails if they show a lost workflow."""
     print(json.dumps(figures) if options.json else template.format(**figures))

@@ -8,7 +8,7 @@ import xml.etree.ElementTree as ET
 import bench_budget
 import bench_compare
 import pytest
-from figures import median
+from figures import median, median_ratios
 from harness import ROOT, BenchError
 
 
@@ -60,6 +60,12 @@ def test_a_failed_peer_is_reported_and_the_comparison_continues(capsys):
 def test_medians_are_taken_per_figure_and_losses_are_added():
     runs = [{'a': a, 'cpu': {'b': b}, 'lost': n} for a, b, n in [(1, 9, 0), (3, 8, 2), (2, 7, 0)]]
     assert median(runs) == {'a': 2, 'cpu': {'b': 8}, 'lost': 2, 'runs': 3}
+
+
+def test_ratios_are_taken_within_each_pair():
+    pairs = [({'a': own, 'b': 1}, {'a': base, 'b': base - 1})
+             for own, base in [(2, 1), (3, 6), (16, 8)]]
+    assert median_ratios(pairs) == {'a': 2}
 
 
 def test_the_budget_rejects_excess_unlisted_and_missing_figures():
