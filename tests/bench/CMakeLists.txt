@@ -46,7 +46,7 @@ pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 add_executable(budget
   budget/actor.c budget/budget.c budget/cluster.c budget/cluster_client.c budget/mailbox.c
   budget/memory_disk.c budget/meter.c ../sim/world/random.c)
-target_link_libraries(budget PRIVATE pawl_replica pawl_store_lmdb pawl_client PkgConfig::LMDB)
+target_link_libraries(budget PRIVATE pawl_replica pawl_store_lmdb bench_load PkgConfig::LMDB)
 foreach(function malloc calloc realloc mdb_put mdb_cursor_put mdb_del mdb_cursor_del mdb_get
   mdb_cursor_get
                  mdb_txn_commit)

@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/text/json.h"
 #include "proto/value/value.h"
+#include "tests/bench/load/documents.h"
 #include "tests/sim/must.h"
 
 enum { BODIES_BYTES_MAX = 1 << 28, TOKEN_KINDS = 256, STEP_TYPES = 3 };
@@ -79,6 +81,7 @@ static void await_result(struct cluster_client *client, const struct client_outp
 
 static void report(struct cluster_client *client, const struct msg_handout *handout)
 {
+    const size_t begin = client->bodies.size;
     const struct msg_report message = {.run = handout->run,
                                        .step = handout->step,
                                        .fence = handout->fence,
@@ -88,6 +91,8 @@ static void report(struct cluster_client *client, const struct msg_handout *hand
         (struct client_request){
             .kind = REQUEST_REPORT, .request = random_id(&client->random), .fence = handout->fence},
         &schema_report, &message);
+    if (client->sends_document)
+        document_advance(client->bodies.data + begin, client->bodies.size - begin);
 }
 
 static void answered(struct cluster_client *client, const struct client_output *answer)
@@ -251,6 +256,16 @@ static void fill_input(struct cluster_client *client, unsigned payload_bytes)
     memset(data, 'x', payload_bytes);
 }
 
+static void fill_document(struct cluster_client *client, unsigned payload_bytes)
+{
+    struct pawl_diag diag;
+    char *text = document_new(0, payload_bytes);
+    const enum pawl_error error = json_read(bytes_string(text), NULL, &client->input, &diag);
+    free(text);
+    if (error != PAWL_OK)
+        die("cannot read the document", error, bytes_string(diag.text));
+}
+
 void cluster_client_begin(struct cluster_client *client, unsigned concurrency,
                           unsigned payload_bytes)
 {
@@ -264,7 +279,10 @@ void cluster_client_begin(struct cluster_client *client, unsigned concurrency,
     offer.worker.credit = concurrency;
     offer.worker.namespace_name = BYTES_LITERAL("bench");
     input(client, offer);
-    fill_input(client, payload_bytes);
+    if (client->sends_document)
+        fill_document(client, payload_bytes);
+    else
+        fill_input(client, payload_bytes);
     ask(client, (struct client_request){.kind = REQUEST_DEPLOY, .request = request_id(client)},
         &schema_deploy, &deploy);
 }

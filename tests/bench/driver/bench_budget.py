@@ -24,6 +24,18 @@ TUNABLES = 'glibc.cpu.hwcaps=-AVX2,-AVX_Fast_Unaligned_Load,-ERMS,-SSSE3,-SSE4_1
 LENGTH_OF_RUN = re.compile(r'^(steps|workflows|rounds)$|\.calls$|\.flushes$')
 ACTOR_LINE = re.compile(r'^ *([\d,]+) (?!.*=>).*actor\.c:budget_(\w+)', re.MULTILINE)
 
+# The second load that has limits, and those of its figures that depend on the payload.
+DOCUMENT_LOAD: list[object] = ['--document', '--payload', 10_000, '--workflows', 200]
+DOCUMENT_FIGURES = (
+    'rows',
+    'entry_bytes',
+    'leader.log_bytes',
+    'leader.peer_bytes',
+    'leader.turn.instructions',
+    'leader.store.instructions',
+    'client.instructions',
+)
+
 NODES = ('leader', 'follower1', 'follower2')
 DETAILS = {
     'turn': '{peer_bytes:.0f} bytes in {peer_frames:.3f} frames to peers, '
@@ -89,11 +101,24 @@ def violations(measured: dict[str, float], limits: Counts) -> list[str]:
     return found
 
 
-def check(counts: Counts, output: str, words: list[object]) -> None:
+def measure(words: list[object], profile: Path | None, twice: bool) -> Counts:
+    with work_directory() as directory:
+        profile = profile or directory / 'profile'
+        output = run(
+            *('valgrind', '--tool=callgrind', '--toggle-collect=budget_measured*'),
+            *(f'--callgrind-out-file={profile}', PROGRAMS / 'budget', *words),
+            environment={**os.environ, 'GLIBC_TUNABLES': TUNABLES},
+        )
+        annotated = run('callgrind_annotate', '--inclusive=yes', '--threshold=100', profile)
     # Without callgrind the program is thirty times faster, so equal counts do not depend on time.
-    again = run(PROGRAMS / 'budget', *words)
+    again = run(PROGRAMS / 'budget', *words) if twice else output
     if difference := list(difflib.unified_diff(output.splitlines(), again.splitlines(), n=0)):
         raise BenchError('\n'.join(['two runs counted differently', *difference]))
+    counts = parse(output)
+    return counts | instructions(counts, annotated)
+
+
+def check(counts: Counts) -> None:
     if found := violations(costs(counts), parse(LIMITS.read_text())):
         remedy = 'If that is intended, run scripts/bench budget --write-limits and commit the file'
         raise BenchError('\n'.join([f'a step costs more than {LIMITS} allows', *found, remedy]))
@@ -114,6 +139,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=None, payload=None)
     add_number(parser, 'workflows', None, 'workflows to count')
     add_number(parser, 'running', None, 'concurrency limit on each step type (default: none)')
+    parser.add_argument('--document', action='store_true', help='send an order, not one string')
     parser.add_argument('--profile', type=Path, metavar='FILE', help="keep callgrind's output")
     form = parser.add_mutually_exclusive_group()
     form.add_argument('--json', action='store_true', help='print the figures as JSON')
@@ -125,19 +151,13 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def main(options: argparse.Namespace) -> None:
     require('valgrind', 'scripts/install --tests')
     build('budget')
-    words = given(options, 'concurrency', 'payload', 'workflows', 'running')
-    with work_directory() as directory:
-        profile = options.profile or directory / 'profile'
-        output = run(
-            *('valgrind', '--tool=callgrind', '--toggle-collect=budget_measured*'),
-            *(f'--callgrind-out-file={profile}', PROGRAMS / 'budget', *words),
-            environment={**os.environ, 'GLIBC_TUNABLES': TUNABLES},
-        )
-        annotated = run('callgrind_annotate', '--inclusive=yes', '--threshold=100', profile)
-    counts = parse(output)
-    counts |= instructions(counts, annotated)
+    words = given(options, 'concurrency', 'payload', 'workflows', 'running', 'document')
+    counts = measure(words, options.profile, twice=options.check)
+    if options.check or options.write_limits:
+        document = measure(DOCUMENT_LOAD, None, twice=options.check)
+        counts |= {f'document.{name}': document[name] for name in DOCUMENT_FIGURES}
     if options.check:
-        check(counts, output, words)
+        check(counts)
     elif options.write_limits:
         write_limits(counts)
     elif options.json:

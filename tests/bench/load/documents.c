@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "tests/bench/load/load.h"
 
@@ -41,4 +42,11 @@ char *document_new(unsigned number, unsigned bytes)
         text[size++] = (char)('a' + draw(random, 26));
     snprintf(text + size, capacity - size, "\"}}");
     return text;
+}
+
+void document_advance(void *packed, size_t size)
+{
+    unsigned char *stage = memmem(packed, size, "\xa5stage", 6);
+    if (stage != NULL)
+        stage[6]++;
 }

@@ -65,9 +65,7 @@ enum pawl_task_state load_complete(struct pawl_task *task, void *user)
     uint8_t *output = malloc(size);
     if (output == NULL)
         load_die("out of memory", "");
-    uint8_t *stage = memmem(memcpy(output, input, size), size, "\xa5stage", 6);
-    if (stage != NULL)
-        stage[6]++;
+    document_advance(memcpy(output, input, size), size);
     if (pawl_task_complete_msgpack(task, output, size, NULL) != PAWL_OK)
         load_die("a step cannot be completed", pawl_task_type(task));
     free(output);
