@@ -64,6 +64,19 @@ def test_each_call_has_its_own_key_permission_and_error(test: Any) -> None:
     assert statuses(gateway, *many[:256]) == [201] * 256
 
 
+def test_each_call_is_logged_and_counted_under_its_operation(test: Any) -> None:
+    gateway = open_shop(test, '--log-format', 'json')
+    send(gateway, starting('await', 'a'), signalling('absent'), waiting('absent'))
+    wanted = [('getWorkflowResult', 404), ('sendCalls', 200), ('signalWorkflow', 404),
+              ('startWorkflow', 201)]
+    for name, status in wanted:
+        metric = f'requests_total{{operation="{name}",status="{status}"'
+        wait_until(f'{name} to be counted', lambda metric=metric: gateway.metric(metric) == 1)
+    assert gateway.stop() == 0
+    records = map(json.loads, gateway.log().splitlines())
+    assert sorted((r['operation'], r['status']) for r in records if r['msg'] == 'request') == wanted
+
+
 def test_waits_end_one_by_one_or_with_the_client_or_the_gateway(test: Any) -> None:
     gateway = open_shop(test)
     send(gateway, starting('await', 'slow'), starting('await', 'quick'))

@@ -39,6 +39,16 @@ def test_a_changed_file_starts_only_its_new_lines(test: Any) -> None:
     assert count(test) == 5
 
 
+def test_options_apply_to_every_line(test: Any) -> None:
+    deploy(test)
+    test.pawl_ok('def', 'deploy', '-', stdin=DEFINITION.replace('1.0.0', '2.0.0'))
+    options = ('--version', '1.0.0', '--priority', '1', '--attributes', '{"month":"may"}')
+    rows = start(test, '{"rests":1}\n{"rests":2}\n', *options)
+    shown = [test.pawl_ok('-o', 'json', 'wf', 'show', row['workflowId']).json for row in rows]
+    assert [(run['version'], run['priority'], run['attributes']) for run in shown] == [
+        ('1.0.0', 1, {'month': 'may'})] * 2
+
+
 def test_a_killed_command_can_be_repeated(test: Any) -> None:
     deploy(test)
     test.write('rows', ''.join(f'{{"n":{n}}}\n' for n in range(600)))

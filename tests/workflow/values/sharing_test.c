@@ -260,6 +260,19 @@ static void test_a_gathered_list_reaches_the_limit_of_nodes_exactly(void **state
     assert_gathered_too_much("true");
 }
 
+static void test_a_gathered_list_reaches_the_limit_of_bytes_exactly(void **state)
+{
+    enum { LIST_HEAD_BYTES = 1, STRING_HEAD_BYTES = 5, FIRST_BYTES = 900000 };
+    (void)state;
+    driver_deploy(GATHERING("if . > 0 then \"x\" * . else 0 end"));
+    driver_start("all", "w", "{}");
+    signal_send(FIRST_BYTES);
+    signal_send((int)VALUE_BYTES_MAX - LIST_HEAD_BYTES - 2 * STRING_HEAD_BYTES - FIRST_BYTES);
+    assert_gathered_too_much("false");
+    signal_send(0);
+    assert_gathered_too_much("true");
+}
+
 static void test_a_gathered_list_counts_as_a_level(void **state)
 {
     (void)state;
@@ -313,6 +326,7 @@ int main(void)
         DRIVEN(test_patches_begin_when_the_cluster_is_upgraded),
         DRIVEN(test_a_run_with_a_corrupt_patch_can_be_terminated),
         DRIVEN(test_a_gathered_list_reaches_the_limit_of_nodes_exactly),
+        DRIVEN(test_a_gathered_list_reaches_the_limit_of_bytes_exactly),
         DRIVEN(test_a_gathered_list_counts_as_a_level),
         DRIVEN(test_gathered_results_keep_their_order_through_merges),
         DRIVEN(test_a_backlog_is_gathered_in_order),

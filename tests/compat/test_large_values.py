@@ -1,0 +1,70 @@
+"""Large values keep growing while a cluster is upgraded to the version that stores patches."""
+import hashlib
+import json
+from pathlib import Path
+
+import pytest
+from cluster import SHIPPED, wait_until
+from releases import RELEASES
+
+HEAD = 'document: {dsl: 1.0.3, namespace: default, name: %s, version: 1.0.0}\n'
+DEFINITIONS = {
+    'context': """
+do:
+- take:
+    listen: {to: {one: {with: {type: part}}}}
+    export: {as: '{parts: ($context.parts + .)}'}
+- again: {switch: [{more: {when: '$context.parts[-1].last | not', then: take}}]}
+- all: {set: '${ $context.parts }'}
+""",
+    'list': """
+do:
+- all: {listen: {to: {any: [{with: {type: part}}], until: '.[-1].last == true'}}}
+""",
+}
+
+
+@pytest.mark.slow
+def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today):
+    old = RELEASES[-1].programs()
+    old.use(test)
+    cluster = test.cluster(3, **SHIPPED).form()
+    today.use(test)
+    for name, tasks in DEFINITIONS.items():
+        test.pawl_ok('def', 'deploy', '-', stdin=HEAD % name + tasks)
+        test.pawl_ok('wf', 'start', name, '--id', name)
+    parts = []
+
+    def send(last=False):
+        parts.append({'text': hashlib.shake_128(bytes(len(parts))).hexdigest(2500), 'last': last})
+        for name in DEFINITIONS:
+            test.pawl_ok('wf', 'signal', name, 'part', '--data', json.dumps(parts[-1]))
+
+    def grow_under(node):
+        def leads():
+            return test.pawl('cluster', 'transfer', node.name).code == 0
+        wait_until(f'{node.name} to lead', leads)
+        send()
+        send()
+
+    def restart(node, programs):
+        node.kill()
+        node.pawld = programs.pawld
+        node.start()
+
+    first, second, third = cluster.nodes
+    grow_under(first)
+    for node, programs in ((second, today), (second, old), (second, today), (third, today)):
+        restart(node, programs)
+        grow_under(node)
+    grow_under(first)
+    restart(first, today)
+    identities = [Path(node.path('identity.json')) for node in cluster.nodes]
+    wait_until('the cluster version to rise',
+               lambda: all(json.loads(path.read_text())['level'] >= 11 for path in identities))
+    for node in (second, third):
+        grow_under(node)
+        restart(node, today)
+    send(last=True)
+    for name in DEFINITIONS:
+        assert json.loads(test.pawl_ok('wf', 'result', name).out) == parts
