@@ -2,6 +2,12 @@ import { readFileSync } from 'node:fs';
 import { expect, expectAccessible, test } from './fixtures';
 import { button, task } from './support/pages';
 
+interface Report {
+  groups: object[];
+  tasks: object[];
+  freshness: object;
+}
+
 const quote = (version: string) => `
 document: { dsl: '1.0.3', namespace: measure, name: quote, version: '${version}' }
 do:
@@ -70,6 +76,54 @@ test('statistics lead to their workflows and download as CSV', async ({ page, cl
     restart();
   }
   await expect(page.getByRole('link', { name: 'Started 5' })).toBeVisible();
+});
+
+test('inexact figures are marked, times add up, and each figure downloads', async ({
+  page,
+  cluster,
+}) => {
+  const base = '/v1/namespaces/inexact';
+  await cluster.api('POST', `${base}/definitions`, quote('1.0.0').replace('measure', 'inexact'));
+  await cluster.api('POST', `${base}/workflows`, {
+    definition: 'quote',
+    input: { total: 1 },
+    attributes: { customer: 'acme' },
+  });
+  const mean = (meanMs: number) => ({ count: 1, meanMs, p50Ms: 1, p90Ms: 1, p95Ms: 1, p99Ms: 1 });
+  const times = { queueTime: mean(100), workTime: mean(20), waitTime: mean(3) };
+  await page.route(/\/v1\/namespaces\/inexact\/statistics\/quote/, async (route) => {
+    const response = await route.fetch();
+    if (!response.ok()) return route.fulfill({ response });
+    const report = (await response.json()) as Report;
+    const json = {
+      ...report,
+      maxUncounted: 7,
+      groups: report.groups.map((group) => ({ ...group, maxUncounted: 3 })),
+      tasks: report.tasks.map((each) => ({ ...each, ...times })),
+      freshness: { ...report.freshness, incompleteBefore: new Date().toISOString() },
+    };
+    return route.fulfill({ response, json });
+  });
+  await page.goto('/n/inexact/statistics?name=quote&tab=attributes');
+  await expect(page.getByRole('row', { name: /acme/ })).toContainText('Up to 3 more');
+  await expect(page.getByText('up to 7 workflows of any one value')).toBeVisible();
+  await expect(page.getByText('These statistics may be incomplete')).toBeVisible();
+  await page.getByRole('tab', { name: 'Tasks' }).click();
+  await expect(task(page, 'accept').locator('.diagram-badge')).toHaveText('123ms');
+
+  const buttons = page.getByRole('button', { name: /as CSV$/ });
+  for (const [name, count] of [
+    ['Tasks', 3],
+    ['Trends', 4],
+  ] as const) {
+    await page.getByRole('tab', { name }).click();
+    await expect(buttons).toHaveCount(count);
+    for (const each of await buttons.all()) {
+      const [download] = await Promise.all([page.waitForEvent('download'), each.click()]);
+      expect(readFileSync(await download.path(), 'utf8')).toMatch(/\n.*\d/);
+    }
+  }
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
 const EXPENSE = `

@@ -112,6 +112,7 @@ def test_sums_are_exact_across_kills_and_repairs(test):
     assert tasks['size']['branches'] == [{'name': 'large', 'count': 2},
                                          {'name': 'usual', 'count': 18}]
     assert (tasks['reject']['failures'], tasks['done']['count']) == (2, 18)
+    assert tasks['reject']['count'] == 0
     assert report['freshness']['incompleteBefore'] is report['freshness']['problem'] is None
 
     api.deploy(ORDER.replace('1.0.0', '2.0.0'))

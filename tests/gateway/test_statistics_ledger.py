@@ -108,6 +108,8 @@ def test_waiting_times_agree_with_a_ledger(test):
         "never": (RUNS, 100, tail - 300),
     }
     assert {name for name, task in tasks.items() if task["waitTime"]} == set(ledger)
+    assert {name for name, task in tasks.items() if task["count"]} == {*ledger, "mark", "done"}
+    assert tasks["never"]["failures"] == RUNS
     for name, (count, low, high) in ledger.items():
         task = tasks[name]
         assert task["count"] == task["waitTime"]["count"] == count, name

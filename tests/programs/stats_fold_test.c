@@ -68,6 +68,53 @@ static void test_a_retried_run_has_one_outcome(void **state)
            "\"completed\":12.5}]}]");
 }
 
+#define HOLD "\"task\":\"/do/0/hold\""
+
+static void test_a_retry_delay_is_wait_time_even_if_it_ends_early(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 10, "retry-scheduled", HOLD ",\"due\":\"2024-10-04T00:00:00.110Z\"");
+    event(0, 110, "timer-fired", HOLD ",\"detail\":\"retry\"");
+    event(0, 200, "retry-scheduled", HOLD ",\"due\":\"2024-10-04T00:30:00Z\"");
+    fold_and_ask();
+    EXPECT("tasks.0.waitTime.meanMs", "100");
+    event(0, 500, "workflow-terminated", V1);
+    fold_and_ask();
+    EXPECT("tasks.0.count", "0");
+    EXPECT("tasks.0.waitTime.count", "2");
+    EXPECT("tasks.0.waitTime.meanMs", "200");
+}
+
+static void test_a_listen_counts_once_and_not_while_its_run_is_failed(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 0, "listen-started", HOLD);
+    event(0, 100, "workflow-faulted", V1);
+    event(0, 9000, "workflow-resumed", "");
+    event(0, 9300, "event-taken", HOLD);
+    event(0, 9300, "workflow-completed", V1);
+    fold_and_ask();
+    int64_t count = 0, mean_ms = 0;
+    EXPECT("tasks.0.count", "1");
+    assert_true(value_integer(part_at("tasks.0.waitTime.count"), &count));
+    assert_true(value_integer(part_at("tasks.0.waitTime.meanMs"), &mean_ms));
+    assert_int_equal(count * mean_ms, 400);
+}
+
+static void test_queue_time_includes_a_pause(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 0, "step-scheduled", CHARGE);
+    event(0, 10, "workflow-paused", "");
+    event(0, 700, "workflow-resumed", "");
+    event(0, 750, "step-handed-out", CHARGE);
+    fold_and_ask();
+    EXPECT("tasks.0.queueTime.meanMs", "750");
+}
+
 static void test_forks_and_compensated_children(void **state)
 {
     (void)state;
@@ -417,6 +464,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_steps_have_queue_and_work_times, teardown),
         cmocka_unit_test_teardown(test_a_retried_run_has_one_outcome, teardown),
+        cmocka_unit_test_teardown(test_a_retry_delay_is_wait_time_even_if_it_ends_early, teardown),
+        cmocka_unit_test_teardown(test_a_listen_counts_once_and_not_while_its_run_is_failed,
+                                  teardown),
+        cmocka_unit_test_teardown(test_queue_time_includes_a_pause, teardown),
         cmocka_unit_test_teardown(test_forks_and_compensated_children, teardown),
         cmocka_unit_test_teardown(test_a_run_counts_for_its_latest_attributes, teardown),
         cmocka_unit_test_teardown(test_the_retention_deletes_sums_and_runs, teardown),

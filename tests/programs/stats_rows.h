@@ -19,7 +19,7 @@
 
 #define EPOCH_MS (20000 * DAY_MS)
 
-enum { ROWS_MAX = 4096 };
+enum { ROWS_MAX = 32768 };
 
 static struct row {
     struct buffer key, value;
@@ -87,7 +87,7 @@ static int teardown(void **state)
 {
     (void)state;
     while (row_count > 0)
-        (void)row_remove(NULL, buffer_bytes(&table[0].key));
+        (void)row_remove(NULL, buffer_bytes(&table[row_count - 1].key));
     buffer_done(&events);
     buffer_done(&report);
     buffer_done(&fork_run);

@@ -99,6 +99,30 @@ static void test_the_largest_of_too_many_values_are_kept(void **state)
     assert_in_range(rows_in(TABLE_MINUTES), 1, 2 * (VALUE_ROWS_MAX + 6));
 }
 
+static void test_a_range_is_exact_up_to_20000_values(void **state)
+{
+    enum { EXACT_MAX = 20000 };
+    int64_t uncounted = 0;
+    (void)state;
+    freshness.now_ms = EPOCH_MS + 4 * DAY_MS;
+    event(4 * DAY_MS, 4 * DAY_MS, "workflow-started", V1); /* the others get no sums by minute */
+    assert_int_equal(page_fold("null"), PAWL_OK);
+    for (unsigned i = 0; i < EXACT_MAX; i++) {
+        const uint64_t run = i / VALUE_ROWS_MAX * HOUR_MS + i;
+        customer_event(run, "workflow-started", i, 1);
+        customer_event(run, "workflow-completed", i, 1);
+        if (i % VALUE_ROWS_MAX == 0)
+            assert_int_equal(page_fold("null"), PAWL_OK);
+    }
+    fold_and_ask();
+    EXPECT("maxUncounted", "0");
+    EXPECT("groups.100.started", "19900");
+    customer_event(3 * DAY_MS, "workflow-started", EXACT_MAX, 1);
+    fold_and_ask();
+    assert_true(value_integer(part_at("maxUncounted"), &uncounted) && uncounted > 0);
+    EXPECT("groups.100.started", "19901");
+}
+
 /* Release 0.2 has no row for the split of hours, and labels the rest of the values with null. */
 static void test_rows_of_release_0_2_are_continued(void **state)
 {
@@ -194,6 +218,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_a_late_value_is_listed_and_exact, teardown),
         cmocka_unit_test_teardown(test_the_largest_of_too_many_values_are_kept, teardown),
+        cmocka_unit_test_teardown(test_a_range_is_exact_up_to_20000_values, teardown),
         cmocka_unit_test_teardown(test_rows_of_release_0_2_are_continued, teardown),
         cmocka_unit_test_teardown(test_weeks_and_months_follow_the_zone_and_its_summer_time,
                                   teardown),
