@@ -24,9 +24,13 @@ do:
 }
 
 
+def allows_patches(node):
+    return json.loads(Path(node.path('identity.json')).read_text()).get('level', 0) >= 11
+
+
 @pytest.mark.slow
 def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today):
-    old = RELEASES[-1].programs()
+    old = RELEASES[1].programs()  # 0.2.0
     old.use(test)
     cluster = test.cluster(3, **SHIPPED).form()
     today.use(test)
@@ -41,9 +45,9 @@ def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today):
             test.pawl_ok('wf', 'signal', name, 'part', '--data', json.dumps(parts[-1]))
 
     def grow_under(node):
-        def leads():
+        def is_leader():
             return test.pawl('cluster', 'transfer', node.name).code == 0
-        wait_until(f'{node.name} to lead', leads)
+        wait_until(f'{node.name} to be the leader', is_leader)
         send()
         send()
 
@@ -58,10 +62,9 @@ def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today):
         restart(node, programs)
         grow_under(node)
     grow_under(first)
+    assert not any(map(allows_patches, cluster.nodes))
     restart(first, today)
-    identities = [Path(node.path('identity.json')) for node in cluster.nodes]
-    wait_until('the cluster version to rise',
-               lambda: all(json.loads(path.read_text())['level'] >= 11 for path in identities))
+    wait_until('the cluster version to rise', lambda: all(map(allows_patches, cluster.nodes)))
     for node in (second, third):
         grow_under(node)
         restart(node, today)

@@ -149,6 +149,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def main(options: argparse.Namespace) -> None:
+    if options.document and (options.check or options.write_limits):
+        raise BenchError('--check and --write-limits include a document; omit --document')
     require('valgrind', 'scripts/install --tests')
     build('budget')
     words = given(options, 'concurrency', 'payload', 'workflows', 'running', 'document')

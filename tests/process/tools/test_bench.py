@@ -64,7 +64,7 @@ def test_medians_are_taken_per_figure_and_losses_are_added():
 
 def test_ratios_are_taken_within_each_pair():
     pairs = [({'a': own, 'b': 1}, {'a': base, 'b': base - 1})
-             for own, base in [(2, 1), (3, 6), (16, 8)]]
+             for own, base in [(4, 1), (16, 8), (3, 6)]]
     assert median_ratios(pairs) == {'a': 2}
 
 
