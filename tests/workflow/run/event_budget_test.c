@@ -33,14 +33,16 @@ static struct cost {
 /* With is_cold, a row of TABLE_EVENT_ID or an empty range of TABLE_TOPIC must be loaded first. */
 static struct cache {
     bool is_cold;
+    bool has_cold_events; /* so must a row of TABLE_EVENT or TABLE_TAKEN */
     struct shelf loaded, missed;
 } cache;
 
 static enum pawl_error cache_read(enum row_table table, struct bytes key)
 {
     struct bytes value;
-    if (!cache.is_cold || (table != TABLE_EVENT_ID && table != TABLE_TOPIC) ||
-        shelf_get(&cache.loaded, table, key, &value))
+    const bool is_cold = (cache.is_cold && (table == TABLE_EVENT_ID || table == TABLE_TOPIC)) ||
+                         (cache.has_cold_events && (table == TABLE_EVENT || table == TABLE_TAKEN));
+    if (!is_cold || shelf_get(&cache.loaded, table, key, &value))
         return PAWL_OK;
     shelf_write(&cache.missed, &(struct row_write){.table = (uint8_t)table, .key = key});
     return PAWL_E_NOT_LOADED;
@@ -62,7 +64,7 @@ static enum pawl_error counted_get(void *self, enum row_table table, struct byte
 {
     const struct view *view = self;
     cost.rows_read++;
-    if (table == TABLE_EVENT_ID)
+    if (table != TABLE_TOPIC)
         TRY(cache_read(table, key));
     return view->get(view->self, table, key, value_out);
 }
@@ -537,6 +539,23 @@ static void test_rows_of_many_events_are_loaded_together(void **state)
     assert_in_range(cost.loads, 1, COUNT / 16);
 }
 
+static void test_a_long_listen_loads_its_backlog_in_groups(void **state)
+{
+    enum { COUNT = 1000 };
+    (void)state;
+    deploy(HEAD("all") "do: [ { pause: { wait: PT1S } }, { all: { listen: { to: { any: [ { with: "
+                       "{ type: paid } } ], until: 'length == 1000' } }, "
+                       "metadata: { pawl: { since: run } } } } ]");
+    start("all", "w");
+    for (size_t i = 0; i < COUNT; i++)
+        assert_int_equal(publish(name_of("e", i), 100), PAWL_OK);
+    cache.has_cold_events = true;
+    cost.loads = 0;
+    pass(2);
+    assert_int_equal(status_of("w"), RUN_COMPLETED);
+    assert_in_range(cost.loads, 1, COUNT / 2);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -557,6 +576,7 @@ int main(void)
         cmocka_unit_test(test_cost_is_independent_of_other_events_and_listeners),
         TEST(test_backlog_of_expiries_does_not_postpone_itself_forever),
         TEST(test_rows_of_many_events_are_loaded_together),
+        TEST(test_a_long_listen_loads_its_backlog_in_groups),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
