@@ -22,8 +22,15 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -165,6 +172,37 @@ class CoreTest {
         HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build());
     fails("INVALID", Outcome.NONE, () -> new Client(connection.build()));
     assertFalse(connection.build().toString().contains(namespace.connection().token()));
+  }
+
+  @Test
+  void theCallersHttpClientSendsConcurrentCallsAlone(TestNamespace namespace) throws Exception {
+    deploy(namespace, "1.0.0", "a: {set: {done: true}}");
+    Set<String> routes = ConcurrentHashMap.newKeySet();
+    CookieManager recorder =
+        new CookieManager() {
+          @Override
+          public Map<String, List<String>> get(URI uri, Map<String, List<String>> headers) {
+            routes.add(uri.getPath().replaceAll(".*/", ""));
+            return Map.of();
+          }
+        };
+    Connection connection =
+        Connection.builder()
+            .url(namespace.connection().url())
+            .token(namespace.connection().token())
+            .namespace(namespace.name())
+            .httpClient(HttpClient.newBuilder().cookieHandler(recorder).build())
+            .build();
+    ExecutorService callers = Executors.newFixedThreadPool(32);
+    try (Client client = new Client(connection)) {
+      Callable<Object> start = () -> client.start(ONLY, Map.of());
+      for (Future<Object> started : callers.invokeAll(Collections.nCopies(128, start))) {
+        started.get();
+      }
+    } finally {
+      callers.shutdown();
+    }
+    assertEquals(Set.of("workflows"), routes);
   }
 
   @Test
