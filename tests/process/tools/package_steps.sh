@@ -85,6 +85,17 @@ step_install() {
         /usr/share/fish/vendor_completions.d/pawl.fish
 }
 
+# The gateway reaches the reader with the address and the key that the package has set.
+expect_statistics() {
+    local socket
+    exec {socket}<>/dev/tcp/127.0.0.1/4780
+    printf '%s\r\n' 'GET /v1/namespaces/default/statistics/hello HTTP/1.0' 'Host: 127.0.0.1:4780' \
+        "Authorization: Bearer $(pawl auth token)" '' >&$socket
+    cat <&$socket | tee statistics
+    exec {socket}>&-
+    grep -q '"freshness"' statistics
+}
+
 # Follows the instructions in the settings files.
 check_services() {
     (in_unit pawl-stats ExecCondition) >skipped || echo "exit $?" >>skipped
@@ -101,6 +112,7 @@ check_services() {
     sed -i "s/^#\(PAWL_CONNECTION=.*\)KEY/\1$key/" /etc/pawl/gateway.env
     start pawl-gateway pawl health gateway
     pawl health http://127.0.0.1:4780/third-party-licenses.txt
+    expect_statistics
     pawl auth create kafka --can admin --out kafka.pawl
     echo "PAWL_CONNECTION=$(cat kafka.pawl)" >>/etc/pawl/kafka.env
     pawl kafka --help | sed -n '/^  name:/,/^$/s/^  //p' >/etc/pawl/kafka.yaml
