@@ -146,7 +146,7 @@ static enum pawl_error item_find(struct decide *decide, struct run *run, const s
     struct bytes items;
     *next_out = *wf_token_top(token);
     TRY(for_item_next(decide, run, last, next_out));
-    TRY(wf_value_get(decide, run, next_out->items, &items));
+    TRY(wf_value_get_lazily(decide, run, next_out->items, &items));
     *exists_out = next_out->at < items.size;
     return PAWL_OK;
 }

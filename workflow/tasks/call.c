@@ -143,10 +143,9 @@ static enum pawl_error arguments_make(struct decide *decide, struct run *run, st
                                       const struct task *task, struct bytes *arguments_out)
 {
     struct place place;
-    TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
-    *arguments_out = place.dot;
     if (task->spec == NULL)
-        return PAWL_OK;
+        return wf_value_get(decide, run, wf_token_top(token)->input, arguments_out);
+    TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     return wf_render(decide, run, &place, task->spec, arguments_out);
 }
 

@@ -31,7 +31,7 @@ enum pawl_error for_continues(struct decide *decide, struct run *run, const stru
     const struct for_spec *spec = task->spec;
     struct place place = {.token = token, .frame = frame};
     struct bytes items;
-    TRY(wf_value_get(decide, run, frame->items, &items));
+    TRY(wf_value_get_lazily(decide, run, frame->items, &items));
     *continues_out = frame->at < items.size && task->first != 0;
     if (!*continues_out || spec->condition == NULL)
         return PAWL_OK;
@@ -56,7 +56,7 @@ enum pawl_error for_item_is_last(struct decide *decide, struct run *run,
 {
     struct task_frame next = *frame;
     struct bytes items;
-    TRY(wf_value_get(decide, run, frame->items, &items));
+    TRY(wf_value_get_lazily(decide, run, frame->items, &items));
     if (frame->at < items.size)
         TRY(for_item_next(decide, run, frame, &next));
     *is_last_out = next.at >= items.size;

@@ -122,9 +122,8 @@ static enum pawl_error subflow_run(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     TRY(wf_child_choose(decide, run, task->pointer, subflow->child, &step.type));
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
-    input = place.dot;
-    if (subflow->input != NULL)
-        TRY(wf_render(decide, run, &place, subflow->input, &input));
+    TRY(subflow->input != NULL ? wf_render(decide, run, &place, subflow->input, &input)
+                               : wf_value_get(decide, run, place.frame->input, &input));
     return subflow->is_awaited ? subflow_await(decide, run, token, &step, input)
                                : subflow_detach(decide, run, token, task, step.type, input);
 }

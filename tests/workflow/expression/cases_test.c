@@ -56,6 +56,8 @@ static void run(const char *program, struct bytes input, struct outcome *outcome
         arena_done(&code);
         return;
     }
+    if (!expression_reads_input(expression)) /* the engine then omits a large input */
+        input = value_null;
     const struct expression_context context = {
         .input = input, .now_us = 1700000000250000, .fuel = &fuel, .arena = &arena};
     const enum pawl_error error =

@@ -52,6 +52,8 @@ static void run_ours(const char *program, struct bytes input, struct result *res
     uint64_t fuel = 20 * (uint64_t)EXPRESSION_FUEL;
     if (expression_compile(bytes_string(program), NULL, &arena, &compiled, &diag) != PAWL_OK)
         fail_msg("%s: %s", program, diag.text);
+    if (!expression_reads_input(compiled)) /* the engine then omits a large input */
+        input = value_null;
     const struct expression_context context = {.input = input, .fuel = &fuel, .arena = &arena};
     const enum pawl_error error =
         expression_evaluate_each(compiled, &context, take_output, &outputs, NULL, &diag);

@@ -75,7 +75,11 @@ static enum pawl_error read_as_second(struct bytes row, struct bytes *value_out)
     TRY(changes_put(&rows, TABLE_VALUE, key_run_number(rows.arena, world_id(1), 1),
                     BYTES_LITERAL("source")));
     TRY(changes_put(&rows, TABLE_VALUE, key_run_number(rows.arena, world_id(1), 2), row));
-    return stored_value_get(&rows, world_id(1), 2, value_out);
+    const enum pawl_error error = stored_value_get(&rows, world_id(1), 2, value_out);
+    struct bytes extent = {NULL, 0};
+    assert_int_equal(stored_value_extent(&rows, world_id(1), 2, 1, &extent), error);
+    assert_true(error != PAWL_OK || bytes_equal(extent, BYTES_LITERAL("ur")));
+    return error;
 }
 
 static void test_the_stored_format_is_read_and_damage_is_rejected(void **state)

@@ -46,20 +46,26 @@ enum pawl_error patch_decode(struct bytes row, uint32_t number, struct patch *pa
 
 /* ---- reading ---- */
 
+static enum pawl_error source_get(const struct changes *rows, struct id128 run,
+                                  const struct patch_source *source, struct bytes *row_out)
+{
+    const struct bytes key = key_run_number(rows->arena, run, source->number);
+    const enum pawl_error error = changes_get(rows, TABLE_VALUE, key, row_out);
+    TRY(error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error);
+    return row_out->size == source->size ? PAWL_OK : PAWL_E_CORRUPT;
+}
+
 /* Asks for every source even if one is not loaded, so that one load brings them all. */
 static enum pawl_error sources_get(const struct changes *rows, struct id128 run,
                                    const struct patch *patch, struct bytes *sources)
 {
     enum pawl_error result = PAWL_OK;
     for (size_t i = 1; i < patch->source_count; i++) {
-        const struct bytes key = key_run_number(rows->arena, run, patch->sources[i].number);
-        const enum pawl_error error = changes_get(rows, TABLE_VALUE, key, &sources[i]);
+        const enum pawl_error error = source_get(rows, run, &patch->sources[i], &sources[i]);
         if (error == PAWL_E_NOT_LOADED)
             result = error;
         else if (error != PAWL_OK)
-            return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
-        else if (sources[i].size != patch->sources[i].size)
-            return PAWL_E_CORRUPT;
+            return error;
     }
     return result;
 }
@@ -101,6 +107,26 @@ enum pawl_error stored_value_copy(const struct changes *rows, struct id128 run, 
     struct bytes row;
     TRY(changes_get(rows, TABLE_VALUE, key_run_number(rows->arena, run, number), &row));
     return assemble(rows, run, row, value_out);
+}
+
+enum pawl_error stored_value_extent(const struct changes *rows, struct id128 run, uint32_t number,
+                                    size_t at, struct bytes *bytes_out)
+{
+    struct patch patch;
+    struct bytes row;
+    TRY(changes_get(rows, TABLE_VALUE, key_run_number(rows->arena, run, number), &row));
+    TRY(patch_decode(row, number, &patch));
+    for (size_t i = 0; i < patch.extent_count; i++) {
+        const struct patch_extent *extent = &patch.extents[i];
+        if (at < extent->size) {
+            TRY(source_get(rows, run, &patch.sources[extent->source], &row));
+            *bytes_out = bytes_of(row.data + extent->at + at, extent->size - at);
+            return PAWL_OK;
+        }
+        at -= extent->size;
+    }
+    *bytes_out = bytes_of(row.data, 0);
+    return PAWL_OK;
 }
 
 /* ---- writing ---- */

@@ -56,5 +56,8 @@ MUST_USE enum pawl_error stored_value_get(const struct changes *rows, struct id1
 /* The same, but the value is always in the arena, and so outlives the view. */
 MUST_USE enum pawl_error stored_value_copy(const struct changes *rows, struct id128 run,
                                            uint32_t number, struct bytes *value_out);
+/* Returns, without copying, the bytes of a value from offset `at` to the end of their extent. */
+MUST_USE enum pawl_error stored_value_extent(const struct changes *rows, struct id128 run,
+                                             uint32_t number, size_t at, struct bytes *bytes_out);
 
 #endif

@@ -258,7 +258,10 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
 {
     struct series_value input = {.bytes = place->dot};
     TRY(series_open(decide, run));
-    if (place->dot.data == NULL)
+    if (place->dot.data == NULL && wf_value_is_lazy(run, place->dot_number) &&
+        !expression_reads_input(asked->expression))
+        input.bytes = value_null;
+    else if (place->dot.data == NULL)
         TRY(wf_value_peek(decide, run, place->dot_number, &input));
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
@@ -570,6 +573,6 @@ enum pawl_error wf_duration_read(struct decide *decide, struct bytes value, uint
 enum pawl_error wf_place_of_input(struct decide *decide, struct run *run, const struct token *token,
                                   const struct task_frame *frame, struct place *place_out)
 {
-    *place_out = (struct place){.token = token, .frame = frame};
-    return wf_value_get(decide, run, frame->input, &place_out->dot);
+    *place_out = (struct place){.token = token, .frame = frame, .dot_number = frame->input};
+    return wf_value_get_lazily(decide, run, frame->input, &place_out->dot);
 }

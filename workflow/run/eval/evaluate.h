@@ -8,6 +8,8 @@
 
 /* Expressions over an input or a variable of this size are evaluated in the run's series. */
 enum { SERIES_BYTES_MIN = 4096 };
+_Static_assert((int)LAZY_BYTES_MIN >= (int)SERIES_BYTES_MIN,
+               "only a series takes a deferred input");
 
 /* Where something is evaluated. */
 struct place {
@@ -21,7 +23,7 @@ struct place {
     uint32_t error_slot;            /* variable that holds it; 0: none does */
 };
 
-/* `.` is the frame's input. */
+/* `.` is the frame's input. It may stay deferred, as with wf_place_dot. */
 MUST_USE enum pawl_error wf_place_of_input(struct decide *decide, struct run *run,
                                            const struct token *token,
                                            const struct task_frame *frame, struct place *place_out);
@@ -32,7 +34,7 @@ MUST_USE static inline enum pawl_error wf_place_dot(struct decide *decide, struc
 {
     place->dot = bytes_of(NULL, 0);
     place->dot_number = number;
-    return run->series == NULL ? wf_value_get(decide, run, number, &place->dot) : PAWL_OK;
+    return run->series == NULL ? wf_value_get_lazily(decide, run, number, &place->dot) : PAWL_OK;
 }
 /* Renders a template as a new value of the run, which may be deferred. */
 MUST_USE enum pawl_error wf_render_value(struct decide *decide, struct run *run,

@@ -172,7 +172,7 @@ static enum pawl_error large_input_find(struct decide *decide, struct run *run,
     if (output_as->kind != TEMPLATE_EXPRESSION ||
         !expression_is_slot(output_as->expression, SLOT_INPUT))
         return PAWL_OK;
-    TRY(wf_value_get(decide, run, frame->input, &input));
+    TRY(wf_value_get_lazily(decide, run, frame->input, &input));
     *number_out = input.size >= SERIES_BYTES_MIN ? frame->input : 0;
     return PAWL_OK;
 }
@@ -268,8 +268,8 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     if (error == PAWL_E_EXPRESSION)
         return output_fail(decide, run, token);
     TRY(error);
-    if (run->series == NULL || task->compensation != NULL || task->output_schema.size > 0 ||
-        task->export_as != NULL)
+    if (task->compensation != NULL || task->output_schema.size > 0 || task->export_as != NULL ||
+        (run->series == NULL && !wf_value_is_lazy(run, number)))
         TRY(wf_value_get(decide, run, number, &output));
     if (task->compensation != NULL) {
         TRY(undo_note(decide, run, token, output));

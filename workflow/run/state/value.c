@@ -37,22 +37,50 @@ static enum pawl_error slot_fill(struct decide *decide, struct run *run, struct 
     return stored_value_get(&decide->changes, run->id, slot->number, &slot->value);
 }
 
-enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
-                             struct bytes *value_out)
+static inline struct slot *slot_find(const struct run *run, uint32_t number)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (run->slots[i].number == number)
+            return &run->slots[i];
+    return NULL;
+}
+
+static inline bool slot_is_lazy(const struct slot *slot)
+{
+    return slot->is_patch && slot->value.data == NULL && slot->value.size >= LAZY_BYTES_MIN;
+}
+
+static inline enum pawl_error value_get(struct decide *decide, struct run *run, uint32_t number,
+                                        bool may_be_lazy, struct bytes *value_out)
 {
     *value_out = value_null;
     if (number == 0)
         return PAWL_OK;
-    for (size_t i = 0; i < run->slot_count; i++) {
-        struct slot *slot = &run->slots[i];
-        if (slot->number != number)
-            continue;
-        if (slot->value.data == NULL)
-            TRY(slot_fill(decide, run, slot));
-        *value_out = slot->value;
-        return PAWL_OK;
-    }
-    return PAWL_E_CORRUPT;
+    struct slot *slot = slot_find(run, number);
+    if (slot == NULL)
+        return PAWL_E_CORRUPT;
+    if (slot->value.data == NULL && !(may_be_lazy && slot_is_lazy(slot)))
+        TRY(slot_fill(decide, run, slot));
+    *value_out = slot->value;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
+                             struct bytes *value_out)
+{
+    return value_get(decide, run, number, false, value_out);
+}
+
+enum pawl_error wf_value_get_lazily(struct decide *decide, struct run *run, uint32_t number,
+                                    struct bytes *value_out)
+{
+    return value_get(decide, run, number, true, value_out);
+}
+
+bool wf_value_is_lazy(const struct run *run, uint32_t number)
+{
+    const struct slot *slot = slot_find(run, number);
+    return slot != NULL && slot_is_lazy(slot);
 }
 
 enum pawl_error wf_value_peek(struct decide *decide, struct run *run, uint32_t number,
@@ -67,24 +95,34 @@ enum pawl_error wf_value_peek(struct decide *decide, struct run *run, uint32_t n
     return wf_value_get(decide, run, number, &value_out->bytes);
 }
 
+/* `rest` begins with the element at offset `at`. PAWL_E_INVALID if it ends too early. */
+static enum pawl_error element_take(struct slot *slot, uint32_t at, struct bytes rest,
+                                    struct bytes *element_out)
+{
+    if (slot->element_bytes == 0 || slot->element_at != at) {
+        struct value_cursor cursor = value_cursor_of(rest);
+        TRY(value_take(&cursor, element_out));
+        slot->element_at = at;
+        slot->element_bytes = (uint32_t)element_out->size;
+    }
+    *element_out = bytes_of(rest.data, slot->element_bytes);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
                                  uint32_t at, struct bytes *element_out)
 {
-    struct slot *slot = run->slots;
-    struct bytes array, element;
-    if (number == 0)
+    struct slot *slot = slot_find(run, number);
+    struct bytes array, extent;
+    if (slot == NULL)
         return wf_value_get(decide, run, number, element_out);
-    TRY(wf_value_get(decide, run, number, &array));
-    while (slot->number != number)
-        slot++;
-    if (slot->element_bytes == 0 || slot->element_at != at) {
-        struct value_cursor cursor = {array.data + at, array.data + array.size};
-        TRY(value_take(&cursor, &element));
-        slot->element_at = at;
-        slot->element_bytes = (uint32_t)element.size;
+    if (slot_is_lazy(slot)) { /* only an element that spans extents needs the assembled array */
+        TRY(stored_value_extent(&decide->changes, run->id, number, at, &extent));
+        if (element_take(slot, at, extent, element_out) == PAWL_OK)
+            return PAWL_OK;
     }
-    *element_out = bytes_of(array.data + at, slot->element_bytes);
-    return PAWL_OK;
+    TRY(wf_value_get(decide, run, number, &array));
+    return element_take(slot, at, bytes_of(array.data + at, array.size - at), element_out);
 }
 
 enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,

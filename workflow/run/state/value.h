@@ -12,6 +12,13 @@ MUST_USE enum pawl_error wf_value_get(struct decide *decide, struct run *run, ui
 /* The same without encoding a deferred value. */
 MUST_USE enum pawl_error wf_value_peek(struct decide *decide, struct run *run, uint32_t number,
                                        struct series_value *value_out);
+/* Like wf_value_get, but a large patch that is not assembled yet gives its size and data NULL.
+ * Assembling copies the value, which a loop must not do for each of its items. */
+MUST_USE enum pawl_error wf_value_get_lazily(struct decide *decide, struct run *run,
+                                             uint32_t number, struct bytes *value_out);
+/* Returns true for such a patch. */
+bool wf_value_is_lazy(const struct run *run, uint32_t number);
+enum { LAZY_BYTES_MIN = 4096 };
 /* The element of an array that begins at that byte. Its end is looked for once, however many
  * expressions name it. */
 MUST_USE enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_t number,
