@@ -19,6 +19,7 @@ static const char *const producer_defaults[] = {
     NULL};
 static const char *const consumer_defaults[] = {
     "auto.offset.reset", "earliest",
+    "check.crcs", "true", /* else a corrupt batch is applied, or fetched forever without an error */
     "session.timeout.ms", "10000",
     "queued.max.messages.kbytes", "2048", /* for each partition */
     "topic.metadata.refresh.interval.ms", "5000", /* to notice a new or deleted topic */

@@ -42,6 +42,14 @@ static void cursor_load(struct outbound *outbound, const rd_kafka_message_t *rec
     bridge_fail(bridge, PAWL_E_CONFLICT, diag.text);
 }
 
+static void corruption_fail(struct bridge *bridge, const rd_kafka_message_t *event)
+{
+    struct pawl_diag diag;
+    (void)diag_fail(&diag, PAWL_OK, "the cursor in %s is corrupt: %s; write a new cursor",
+                    bridge->mapping.cursor_topic, rd_kafka_message_errstr(event));
+    bridge_fail(bridge, PAWL_E_CORRUPT, diag.text);
+}
+
 static void loading_end(struct outbound *outbound, int64_t end_offset)
 {
     const bool has_cursor = outbound->stored[0] != '\0';
@@ -118,6 +126,8 @@ static void group_serve(struct outbound *outbound, int wait_ms)
             bridge_fail(outbound->bridge, PAWL_E_IO, rd_kafka_message_errstr(event));
         else if (event->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
             cursor_topic_create(outbound);
+        else if (event->err == RD_KAFKA_RESP_ERR__BAD_MSG)
+            corruption_fail(outbound->bridge, event);
         else if (event->err != RD_KAFKA_RESP_ERR_NO_ERROR && !is_end)
             bridge_log(outbound->bridge, "warn", "%s", rd_kafka_message_errstr(event));
         else if (is_loading && is_end)

@@ -54,10 +54,11 @@ static void the_mapping_overrides_defaults_but_not_guarantees(void **state)
            1);
     mapping_load(&bridge.mapping, HEAD,
                  "  log_level: 0\n  message.timeout.ms: 700\n  auto.offset.reset: latest\n"
-                 "  client.id: { env: PAWL_TEST_CLIENT }\n  check.crcs: true");
+                 "  client.id: { env: PAWL_TEST_CLIENT }\n  check.crcs: false\n"
+                 "  socket.keepalive.enable: true");
     assert_int_equal(consumer_open(&client, &options, NULL), PAWL_OK);
     assert_properties(&client, NAMES("auto.offset.reset", "largest", "client.id", "from-variable",
-                                     "check.crcs", "true"));
+                                     "check.crcs", "false", "socket.keepalive.enable", "true"));
     assert_int_equal(producer_open(&client, false, NULL), PAWL_OK);
     assert_properties(&client, NAMES("message.timeout.ms", "700"));
     assert_int_equal(producer_open(&client, true, NULL), PAWL_OK);

@@ -6,7 +6,8 @@ import time
 import pytest
 
 from bridge import PLAIN, Bridge, both_brokers, deploy, kafka_start, shop, started, wait_committed
-from cluster import wait_until
+from brokers import batch_of
+from cluster import Test, wait_until
 from gateway import Gateway
 
 pytestmark = pytest.mark.kafka
@@ -237,3 +238,25 @@ def test_lost_and_unreadable_records_are_counted_and_stop_only_their_partition(t
                  'partition_stopped{topic="bulky",partition="0"} 1', 'ready 0',
                  'consumer_lag{topic="bulky",partition="0"} 2'):
         assert f'pawl_kafka_{line}' in metrics
+
+
+def test_a_corrupt_batch_an_unknown_codec_and_a_missing_offset_stop_a_partition(test: Test) -> None:
+    test.cluster(1).form()
+    batch = batch_of(b'{"id": "a"}')
+    batches = {'intact': batch, 'altered': batch.replace(b'"a"', b'"b"'),
+               'malformed': batch.replace(b'\x16{', b'\x7e{'),  # the length of the value
+               'codec': batch_of(b'{"id": "c"}', codec=7), 'truncated': batch}
+    kafka = kafka_start(test, False, dict.fromkeys(batches, 1))
+    deploy(test, 'plain', PLAIN)
+    offsets = {**dict.fromkeys(batches, 0), 'truncated': 9}
+    for topic, first in batches.items():
+        kafka.append(topic, first)
+        kafka.append(topic, batch_of(b'{"id": "%b"}' % topic.encode()))
+        kafka.commit('shop', topic, offsets[topic])
+    bridge = Bridge(test, kafka, f'in: [ {", ".join(START % topic for topic in batches)} ]',
+                    **{'auto.offset.reset': 'error'}).start()
+    bridge.wait_metric('partition_stopped', len(batches) - 1)
+    wait_committed(kafka, 'intact', [2])
+    assert bridge.stop() == 0 and started(test) == ['a', 'intact']
+    assert {topic: kafka.committed('shop', topic)[0] for topic in batches} == {
+        **offsets, 'intact': 2}

@@ -15,13 +15,14 @@ from bridge import (
     wait_committed,
     wait_records,
 )
-from brokers import NOT_AUTHORIZED, TOO_LARGE
+from brokers import NOT_AUTHORIZED, TOO_LARGE, batch_of
 from cluster import wait_until
 
 pytestmark = pytest.mark.kafka
 
-# A producer notices soon that a topic is allowed again.
-REFRESH = {'topic.metadata.refresh.interval.ms': 500, 'metadata.max.age.ms': 900_000}
+# A producer notices soon that a topic is allowed again. The interval does not divide the 3 seconds
+# for which the mock delays a join: a refresh at that time can make a consumer join again.
+REFRESH = {'topic.metadata.refresh.interval.ms': 700, 'metadata.max.age.ms': 900_000}
 HOLD = 'do: [ { hold: { listen: { to: { one: { with: { type: never } } } } } } ]'
 STRICT = 'input: { schema: { document: { type: string } } }\n' + PLAIN
 RULES = '''
@@ -111,7 +112,8 @@ def test_a_missing_permission_ends_the_bridge_and_loses_nothing(test):
 
 def test_the_export_starts_at_its_cursor_and_waits_for_its_topics(test):
     test.cluster(1).form()
-    cursors = {'now': 'now', 'index': None, 'foreign': 'now', 'invalid': 'yesterday'}
+    cursors = {'now': 'now', 'index': None, 'foreign': 'now', 'invalid': 'yesterday',
+               'corrupt': 'now'}
     kafka = kafka_start(test, False, {
         **dict.fromkeys(cursors, 1), **{f'cursor-of-{name}': 1 for name in cursors}, 'audit': 1})
     deploy(test, 'plain', PLAIN)
@@ -128,11 +130,13 @@ def test_the_export_starts_at_its_cursor_and_waits_for_its_topics(test):
             test, kafka, f'out: [ {{ topic: {name}, history: [ workflow-started ] }}{more} ]', name,
             '*/read', **REFRESH, **{'topic.metadata.propagation.max.ms': 500})
         bridge.head = f'name: {name}\nnamespace: shop\ncursorTopic: cursor-of-{name}\n'
+    kafka.append('cursor-of-corrupt', batch_of(b'1000').replace(b'1000', b'9000'))
     kafka.hide('audit')
     for bridge in bridges.values():
         bridge.start()
     assert bridges['foreign'].wait() != 0 and 'its own cursorTopic' in bridges['foreign'].log()
     assert bridges['invalid'].wait() != 0 and 'cursor-of-invalid' in bridges['invalid'].log()
+    assert bridges['corrupt'].wait() != 0 and 'write a new cursor' in bridges['corrupt'].log()
     wait_records(kafka, 'cursor-of-index', lambda records: len(records) > 2)
     assert [record['key'] for record in kafka.consume('index')] == ['second']
     assert bridges['index'].stop() == 0

@@ -5,6 +5,8 @@ import functools
 import json
 import os
 import pathlib
+import socket
+import struct
 import subprocess
 from ctypes import c_char_p, c_int, c_int32, c_int64, c_size_t, c_void_p
 
@@ -65,6 +67,22 @@ def _bytes(value):
 
 def _memory(data):
     return (ctypes.cast(data, c_void_p).value or 0, len(data or b''))
+
+
+def _crc32c(data: bytes) -> int:
+    crc = 0xffffffff
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = (crc >> 1) ^ (0x82f63b78 if crc & 1 else 0)
+    return crc ^ 0xffffffff
+
+
+def batch_of(value: bytes, codec: int = 0) -> bytes:
+    """Encodes one record of up to 57 bytes. The batch names `codec`, but is not compressed."""
+    record = bytes([0, 0, 0, 1, 2 * len(value), *value, 0])  # lengths are zigzag varints
+    body = struct.pack('>hiqqqhiiB', codec, 0, 0, 0, -1, -1, -1, 1, 2 * len(record)) + record
+    return struct.pack('>qiibI', 0, 9 + len(body), 0, 2, _crc32c(body)) + body
 
 
 class Kafka:
@@ -136,6 +154,16 @@ class MockKafka(Kafka):
 
     def create(self, topic, partition_count=1):
         assert _call('mock_topic_create', self.mock, topic, partition_count, 1, returns=c_int) == 0
+
+    def append(self, topic: str, batch: bytes) -> None:
+        """Stores a batch in partition 0. Unlike Kafka, the mock accepts a corrupt one."""
+        request = (struct.pack('>hhih', PRODUCE_REQUEST, 3, 0, 0)  # version 3, no client ID
+                   + struct.pack('>hhiih', -1, 1, TIMEOUT_MS, 1, len(topic)) + topic.encode()
+                   + struct.pack('>iii', 1, 0, len(batch)) + batch)
+        host, port = self.address.split(':')
+        with socket.create_connection((host, int(port)), TIMEOUT_MS / 1000) as connection:
+            connection.sendall(struct.pack('>i', len(request)) + request)
+            assert connection.recv(4096)
 
     def hide(self, topic, is_hidden=True):
         """Clients notice at their next request for metadata. With any other error, the mock lists
