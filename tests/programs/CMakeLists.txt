@@ -15,6 +15,8 @@ add_dependencies(client_cli_test pawl_command)
 
 pawl_test(stats_fold_test SOURCES stats_fold_test.c ROOMS stats)
 pawl_test(stats_report_test SOURCES stats_report_test.c ROOMS stats)
+pawl_test(stats_store_test SOURCES stats_store_test.c
+  ${PROJECT_SOURCE_DIR}/tests/node/store/scratch.c ROOMS stats)
 pawl_test(stats_values_test SOURCES stats_values_test.c ROOMS stats)
 pawl_test(waits_test SOURCES waits_test.c ROOMS stats)
 pawl_test(channel_test SOURCES channel_test.c ROOMS stats)

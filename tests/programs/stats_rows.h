@@ -81,7 +81,8 @@ static enum pawl_error row_put(void *self, struct bytes key, struct bytes value)
     return PAWL_OK;
 }
 
-static const struct rows rows = {NULL, row_seek, row_put, row_remove};
+/* A test can substitute the rows of a real store. */
+static struct rows rows = {NULL, row_seek, row_put, row_remove};
 
 static int teardown(void **state)
 {

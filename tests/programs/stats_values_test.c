@@ -42,6 +42,19 @@ static void test_a_late_value_is_listed_and_exact(void **state)
     EXPECT("groups.101", "null");
 }
 
+static void test_the_first_attribute_can_rank_the_values(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1 ",\"attributes\":{\"amount\":5,\"country\":\"DE\"}");
+    event(1, 1, "workflow-started", V1 SWISS);
+    event(2, 2, "workflow-started", V1 SWISS);
+    fold_and_ask();
+    EXPECT("attributes.0", "\"amount\"");
+    EXPECT("groups.0.value", "\"CH\"");
+    assert_int_equal(ask("\"attribute\":\"country\",\"sortBy\":\"amount\""), PAWL_OK);
+    EXPECT("groups.0.value", "\"DE\"");
+}
+
 /* Every listed count is within its stated bound, and all groups add up to the total. */
 static void assert_groups_agree(const unsigned ledger[CUSTOMERS])
 {
@@ -217,6 +230,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_a_late_value_is_listed_and_exact, teardown),
+        cmocka_unit_test_teardown(test_the_first_attribute_can_rank_the_values, teardown),
         cmocka_unit_test_teardown(test_the_largest_of_too_many_values_are_kept, teardown),
         cmocka_unit_test_teardown(test_a_range_is_exact_up_to_20000_values, teardown),
         cmocka_unit_test_teardown(test_rows_of_release_0_2_are_continued, teardown),

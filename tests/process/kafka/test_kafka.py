@@ -301,8 +301,7 @@ asyncapi: { 'https://example.com/3': three.yaml, 'https://example.com/2': two.ya
     assert len(kafka.consume('mail')) == len(calls)
     metrics = bridge.get('/metrics')[1]
     assert '_total{outcome="completed"} 4\n' in metrics and '{outcome="failed"} 10\n' in metrics
-    unauthorized = Bridge(test, kafka, bridge.rules, 'unauthorized', 'shop/serve:other')
-    assert unauthorized.start().wait() == 6
+    assert Bridge(test, kafka, bridge.rules, 'unauthorized', 'shop/serve:other').start().wait() == 6
 
     assert bridge.stop() == 0
     kafka.kill()
@@ -310,6 +309,7 @@ asyncapi: { 'https://example.com/3': three.yaml, 'https://example.com/2': two.ya
     bridge.start()
     assert fault(*calls[0])['type'].endswith('/communication')
     assert fault('once', {'doc': 3})['type'].endswith('/outcome-unknown')
+    assert 'steps_total{outcome="failed"} 2\n' in bridge.get('/metrics')[1]
     bridge.wait_not_ready('cannot reach Kafka')
     assert bridge.get('/livez')[0] == 200
     kafka.start()
