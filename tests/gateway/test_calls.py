@@ -65,16 +65,23 @@ def test_each_call_has_its_own_key_permission_and_error(test: Any) -> None:
 
 
 def test_each_call_is_logged_and_counted_under_its_operation(test: Any) -> None:
-    gateway = open_shop(test, '--log-format', 'json')
-    send(gateway, starting('await', 'a'), signalling('absent'), waiting('absent'))
-    wanted = [('getWorkflowResult', 404), ('sendCalls', 200), ('signalWorkflow', 404),
+    gateway = open_shop(test, '--log-format', 'json', '--proxies', '1')
+    run = 'runs/019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42'
+    send(gateway, starting('await', 'a'), signalling('absent'), waiting('absent'),
+         signalling('', path=f'{run}/signals'), {'method': 'GET', 'path': f'{run}/result'},
+         signalling('', path='workflows/b/signal-with-start',
+                    body={'definition': 'absent', 'event': {'type': 'go'}}),
+         headers={'X-Forwarded-For': '192.0.2.1'})
+    wanted = [('getRunResult', 404), ('getWorkflowResult', 404), ('sendCalls', 200),
+              ('signalRun', 404), ('signalWithStart', 404), ('signalWorkflow', 404),
               ('startWorkflow', 201)]
     for name, status in wanted:
         metric = f'requests_total{{operation="{name}",status="{status}"'
         wait_until(f'{name} to be counted', lambda metric=metric: gateway.metric(metric) == 1)
     assert gateway.stop() == 0
-    records = map(json.loads, gateway.log().splitlines())
-    assert sorted((r['operation'], r['status']) for r in records if r['msg'] == 'request') == wanted
+    records = [r for r in map(json.loads, gateway.log().splitlines()) if r['msg'] == 'request']
+    assert sorted((r['operation'], r['status']) for r in records) == wanted
+    assert {r['client'] for r in records} == {'192.0.2.1'}
 
 
 def test_waits_end_one_by_one_or_with_the_client_or_the_gateway(test: Any) -> None:

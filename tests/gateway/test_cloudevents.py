@@ -67,6 +67,9 @@ def test_binary_mode(test):
               ({}, b'[1, {"a": 2}]', {'data': [1, {'a': 2}]}),
               ({}, b'[INFO] text\n', {'data': '[INFO] text\n'}),
               ({}, b'\0\1', {'data_base64': 'AAE='})]
+    cases += [({'Content-Type': media_type}, body, {'data': data}) for media_type, body, data in (
+        ('application/xml', b'<a/>', '<a/>'), ('application/atom+xml', b'<a/>', '<a/>'),
+        ('text/csv', b'1', '1'), ('application/ld+json', b'1', 1))]
     required = {'ce-specversion': '"1.0"', 'ce-type': 'ping'}
 
     def signal(path):
@@ -80,6 +83,8 @@ def test_binary_mode(test):
     for headers, body, detail in (
             ({'ce-subject': '%C0%A0'}, None, 'UTF-8'),
             ({'Content-Type': 'application/json'}, b'text', 'line 1'),
+            ({'Content-Type': 'application/json; charset=utf-8'}, b'"a', 'line 1'),
+            ({'Content-Type': 'application/json; charset=utf-8'}, b'[1', 'line 1'),
             ({'Content-Type': 'application/json; charset=utf-8'}, b'{"a"', 'line 1')):
         check_problem(gateway.post(f'{SHOP}/events', body=body, headers={**required, **headers}),
                       400, 'INVALID', detail)

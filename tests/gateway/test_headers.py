@@ -31,6 +31,9 @@ def test_repeated_lines_and_cookies(test):
                             (['Content-Type: application/json; charset=utf-8'], 201),
                             (['Content-Type: text/plain'], 400),
                             (['Last-Event-ID: 1', 'Last-Event-ID: 2'], 400),
+                            (['Last-Event-ID: 1', 'Last-Event-ID: 12'], 400),
+                            (['Last-Event-ID: 12', 'Last-Event-ID: 1'], 400),
+                            (['Content-Type: application/json-seq'], 400),
                             ([f'X-{i:02}: {"x" * 72}' for i in range(95)], 201)):
         assert start(*headers).status == status, headers
 

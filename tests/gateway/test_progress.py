@@ -75,7 +75,9 @@ def test_only_the_holder_of_a_step_reports(test):
     name = {key: step[key] for key in ('fence', 'run', 'step')}
     poll(other, slots=0)
     update = {'fence': step['fence'], 'progress': {'says': 1}, 'log': 'é' * 5000 + '!'}
-    assert post(holder, 'progress', steps=[update]).status == 204
+    full = [{'fence': step['fence'], 'progress': 'replaced'}] * 63 + [update]
+    assert post(holder, 'progress', steps=[*full, update]).status == 400
+    assert post(holder, 'progress', steps=full).status == 204
     assert post(other, 'progress', steps=[{**update, 'progress': 2}]).status == 204
     rejected = post(holder, 'progress', steps=[{**update, 'progress': 'x' * 1023}])
     assert 'the limit is 1024' in rejected.json['detail']

@@ -186,9 +186,9 @@ def check_only_a_returned_step_may_start_again_at_most_once(shop):
 
 def check_an_error_decides_about_the_next_attempt(shop):
     worker = shop.serve('error', catch={'retry': {'limit': {'attempt': {'count': 2}}}})
-    shop.start('error', 3)
-    errors = [{}, {'retryAfterMs': 2**32 + 1}, {'retryable': False}]
-    steps = sorted(worker.take(3), key=lambda step: step['workflowId'])
+    shop.start('error', 4)
+    errors = [{}, {'retryAfterMs': 2**32 + 1}, {'retryable': False}, {'retryAfterMs': 7_200_000}]
+    steps = sorted(worker.take(4), key=lambda step: step['workflowId'])
     assert steps[0].items() >= {'deadline': None, 'timeoutMs': None, 'atMostOnce': False}.items()
     for step, error in reversed(list(zip(steps, errors, strict=True))):
         assert worker.report(report_of(step, 'failed', error=error)) == ['OK']
@@ -200,6 +200,9 @@ def check_an_error_decides_about_the_next_attempt(shop):
     assert shop.result('error-2')['error']['type'].endswith('/runtime')
     [delayed] = shop.gateway.get(f'{SHOP}/workflows/error-1/why').json['waits']
     assert delayed['dueAt'] > (datetime.date.today() + datetime.timedelta(days=1)).isoformat()
+    [delayed] = shop.gateway.get(f'{SHOP}/workflows/error-3/why').json['waits']
+    left = datetime.datetime.fromisoformat(delayed['dueAt']) - datetime.datetime.now(datetime.UTC)
+    assert round(left / datetime.timedelta(hours=1)) == 2
 
 
 def check_slots_limit_the_steps(shop):

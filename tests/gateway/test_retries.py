@@ -2,6 +2,7 @@
 import base64
 import hashlib
 import json
+import os
 import uuid
 
 import pytest
@@ -291,6 +292,26 @@ def test_a_response_that_is_not_stored_says_so(test):
     assert api.request('drainWorker', worker='h').headers.get('Pawl-Replayable') is None
     add_workers(15)
     assert not is_stored('large')
+    wait_until('a warning for each response that was not stored',
+               lambda: api.gateway.log().count('level=warn msg="drainWorker succeeded, but') == 2)
+
+
+def test_a_retry_is_not_applied_if_its_key_cannot_be_looked_up(test):
+    [node] = test.cluster(1, worker_lease='10m').form().nodes
+    api, hasty = Api(Gateway(test).start()), Api(Gateway(test, '--timeout', '1s').start())
+    worker, key = str(uuid.uuid4()), {'Idempotency-Key': 'k'}
+    api.pollSteps({'sequence': 1, 'types': ['a.b'], 'slots': 1, 'waitMs': 0}, workerId=worker)
+    api.drainWorker(worker=worker, headers=key)
+    api.resumeWorker(worker=worker)
+    audited = api.listAuditRecords()
+    wait_until('a connection', lambda: hasty.request('listAuditRecords').status == 200)
+    node.pause()
+    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
+    assert hasty.request('drainWorker', worker=worker, headers=key).status in (503, 504)
+    node.resume()
+    wait_until('a later write through the same gateway',
+               lambda: hasty.request('publishEvent', EVENT).status == 200)
+    assert api.listAuditRecords() == audited
 
 
 def test_other_content_under_a_known_key(test):
@@ -317,9 +338,11 @@ def test_other_content_under_a_known_key(test):
         send('setRunData', 'k', f'{{"variables": {{"a": {value}}}}}', run=run)
         assert api.getRun(run=run)['variables'] == {'a': value}
     send('terminateRun', 'k', '{}', run=other)
+    cursor = api.getRunHistory(run=other)['next']
     deleted = send('deleteRun', 'k', '', run=other)
     assert deleted.status == 200
     assert send('deleteRun', 'k', '', run=other, dryRun=False).json == deleted.json  # a default
+    assert send('deleteRun', 'k', '', run=other, unchangedSince=cursor).status == 404
     assert len({send('createCredential', key, f'{{"permissions": ["{verb}"]}}').json['token']
                 for key, verb in (('k', 'read'), ('k', 'start'), ('k' * 999, 'read'),
                                   ('', 'read'), ('', 'read'))}) == 5

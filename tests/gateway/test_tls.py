@@ -61,9 +61,12 @@ def test_certificates(test):
         certify(test, f'{authority}-server', authority, 'serverAuth')
         certify(test, f'{authority}-client', authority, 'clientAuth')
     files = mount(test, 'old-server')
-    gateway = open_shop(test, *files, tls=client(test, 'old'))
+    cookie_key = test.write('cookie-key', 'k' * 32)
+    gateway = open_shop(test, *files, '--cookie-key', cookie_key, tls=client(test, 'old'))
     assert start(gateway, 'echo', wait=60, input='x' * 100000).response().status == 200
-    assert '; Secure' in gateway.post('/v1/login', {'token': gateway.token}).headers['Set-Cookie']
+    cookie = gateway.post('/v1/login', {'token': gateway.token}).headers['Set-Cookie']
+    assert '; Secure' in cookie
+    session = {'Cookie': cookie.split(';')[0]}
     check_problem(gateway.get('/livez', headers={'X-Large': 'x' * 9000}), 431, 'LIMIT')
     assert gateway.get('/metrics', headers={'Host': 'example.org'}).status == 200
     assert {version: handshakes(gateway, version) for version in VERSIONS} == VERSIONS
@@ -75,13 +78,16 @@ def test_certificates(test):
 
     os.remove(test.path('tls.key'))
     os.symlink('new-server.key', test.path('tls.key'))
+    os.replace(test.write('next', 'n' * 32), cookie_key)
     reload(gateway, 'reload failed')
     assert gateway.get('/livez').status == 200, 'a key that does not match changes nothing'
+    assert gateway.get('/v1/whoami', token=None, headers=session).status == 200
     mount(test, 'new-server')
     wait_until('a reload without a signal', lambda: 'reloaded' in gateway.log())
     with pytest.raises(ssl.SSLCertVerificationError):
         gateway.get('/livez')
     gateway.tls = client(test, 'new')
+    assert gateway.get('/v1/whoami', token=None, headers=session).status == 401
     start(gateway, 'echo', 'after').response()
     assert stream.next_message()['data']['workflowId'] == 'after', 'a connection outlasts a reload'
 
