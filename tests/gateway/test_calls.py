@@ -26,6 +26,7 @@ def waiting(name: str) -> dict[str, Any]:
 def send(gateway: Any, *calls: Any, **named: Any) -> list[Any]:
     response = gateway.post(CALLS, {'calls': calls}, **named)
     assert response.status == 200, response
+    assert response.headers['Pawl-Api'] == '1'
     lines = sorted(map(json.loads, response.body.splitlines()[1:]), key=lambda line: line['index'])
     assert [line['index'] for line in lines] == list(range(len(calls)))
     return lines
@@ -49,6 +50,11 @@ def test_each_call_has_its_own_key_permission_and_error(test: Any) -> None:
     assert lines[0]['body'] == single
     assert lines[1]['body'] == start(gateway, 'await', 'a/b').response().json
     assert lines[4]['body']['output'] == {'echo': value}
+    key = 'pawl.timed.019b76daa800-a'
+    timed = starting('await', 't', idempotencyKey=key, path='workflows?timedKey=true')
+    [line] = send(gateway, timed)
+    alone = gateway.post(f'{SHOP}/{timed["path"]}', timed['body'], headers={'Idempotency-Key': key})
+    assert (line['status'], line['body']) == (201, alone.json)
 
     calls = starting('echo', 'g'), signalling('a%2Fb', idempotencyKey='s'), waiting('a%2Fb')
     foreign = token_of(test, 'foreign', 'start,signal,read', 'other')

@@ -66,6 +66,10 @@ def test_binary_mode(test):
     cases += [(form, b'From=1&Body=hi', {'data': 'From=1&Body=hi'}),
               ({}, b'[1, {"a": 2}]', {'data': [1, {'a': 2}]}),
               ({}, b'[INFO] text\n', {'data': '[INFO] text\n'}),
+              ({}, b'12', {'data': 12}),
+              ({}, b'\xe9', {'data_base64': '6Q=='}),
+              ({'Content-Type': 'application/octet-stream'}, b'12', {'data_base64': 'MTI='}),
+              (form, b'12', {'data': '12'}),
               ({}, b'\0\1', {'data_base64': 'AAE='})]
     cases += [({'Content-Type': media_type}, body, {'data': data}) for media_type, body, data in (
         ('application/xml', b'<a/>', '<a/>'), ('application/atom+xml', b'<a/>', '<a/>'),
@@ -83,6 +87,7 @@ def test_binary_mode(test):
     for headers, body, detail in (
             ({'ce-subject': '%C0%A0'}, None, 'UTF-8'),
             ({'Content-Type': 'application/json'}, b'text', 'line 1'),
+            ({'Content-Type': 'application/json; charset=utf-8; v=1'}, b'text', 'line 1'),
             ({'Content-Type': 'application/json; charset=utf-8'}, b'"a', 'line 1'),
             ({'Content-Type': 'application/json; charset=utf-8'}, b'[1', 'line 1'),
             ({'Content-Type': 'application/json; charset=utf-8'}, b'{"a"', 'line 1')):

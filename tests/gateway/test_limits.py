@@ -14,7 +14,9 @@ LIVE = ('GET /livez HTTP/1.1', 'Host: localhost')
 
 def test_sizes(test):
     gateway = open_shop(test)
+    call = {'method': 'GET', 'path': 'workflows/absent/result'}
     for path, value, limit, status in ((f'{SHOP}/workflows', {'definition': 'echo'}, 8 * MIB, 201),
+                                       (f'{SHOP}/calls', {'calls': [call]}, 8 * MIB, 200),
                                        ('/v1/login', {'token': gateway.token}, 16 * KIB, 204)):
         body = json.dumps(value).encode().ljust(limit)
         # http.client sends an iterator in chunks.

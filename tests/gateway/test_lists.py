@@ -74,6 +74,10 @@ def test_details_agree_with_the_search_by_task(api: Api) -> None:
 def test_a_batch_by_run_id_spares_other_runs_of_the_workflow(api: Api) -> None:
     api.deploy(HEAD + BRANCHES)
     first, second = (api.start('order', 'same', {'problem': 'x'}) for _ in range(2))
+    for operation in ('get_', 'explain_', 'get_History', 'get_Result'):
+        newest = api.request(operation.replace('_', 'Workflow'), workflowId='same')
+        exact = api.request(operation.replace('_', 'Run'), run=first)
+        assert (newest.json['run'], exact.json['run']) == (second, first), operation
     query = f'@run in ({first.upper()}, 018c0d6e-2f60-7a31-9d2b-5a0c6d1f7e42)'
     assert api.countWorkflows(q=query) == {'count': 1, 'next': None, 'fullScan': False}
     assert api.countWorkflows(q=query, namespace='other')['count'] == 0

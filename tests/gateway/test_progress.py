@@ -83,10 +83,16 @@ def test_only_the_holder_of_a_step_reports(test):
     assert 'the limit is 1024' in rejected.json['detail']
     assert reported() == {'progress': {'says': 1}, 'log': 'é' * 4095 + '!'}
     wait_until('the pool to be used', lambda: pool_bytes()[0] > 8192)
+    for entry in ({'progress': 3}, {'log': 'only'}):
+        assert post(holder, 'progress', steps=[{'fence': step['fence'], **entry}]).status == 204
+        assert reported() == {'progress': None, 'log': None, **entry}
 
     largest = 'x' * 16382
+    assert [post(holder, 'checkpoint', **name, sequence=n, value=0).status
+            for n in (0, 1)] == [400, 204]
     assert post(holder, 'checkpoint', **name, sequence=2, value=largest).status == 204
-    assert post(holder, 'checkpoint', **name, sequence=1, value='overtaken').status == 204
+    for number in (1, 2):
+        assert post(holder, 'checkpoint', **name, sequence=number, value='overtaken').status == 204
     assert post(other, 'checkpoint', **name, sequence=3, value=0).json['code'] == 'STALE'
     rejected = post(holder, 'checkpoint', **name, sequence=3, value=largest + 'x')
     assert 'the limit is 16384' in rejected.json['detail']

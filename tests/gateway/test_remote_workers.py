@@ -92,6 +92,7 @@ class Shop:
 
 
 AT_MOST_ONCE = {'metadata': {'pawl': {'atMostOnce': True}}}
+RETRY = {'retry': {'limit': {'attempt': {'count': 2}}}}
 
 
 def check_a_step_is_resent_until_it_is_held(shop):
@@ -101,6 +102,8 @@ def check_a_step_is_resent_until_it_is_held(shop):
     assert (step['input'], step['attempt'], step['atMostOnce']) == ({'n': 0}, 1, True)
     assert [step['namespace'], step['workflowId']] == ['shop', 'resend-0']
     assert 0 < step['timeoutMs'] <= 3600_000
+    left = datetime.datetime.fromisoformat(step['deadline']) - datetime.datetime.now(datetime.UTC)
+    assert (step['type'], round(left / datetime.timedelta(hours=1))) == ('resend.work', 1)
     assert step['traceparent'].split('-')[1] == step['run'].replace('-', '')
     assert [(again['fence'], again['attempt']) for again in worker.take()] == [(step['fence'], 1)]
     nothing = {'steps': [], 'revoked': [], 'leaseMs': 10000}
@@ -128,6 +131,8 @@ def check_a_parked_poll_is_replaced_or_cancelled(shop):
     wait_until('the poll to arrive', lambda: shop.listed(worker)['places'] == 5)
     abandoned.hang_up()
     shop.wait_state(worker, 'away')
+    table = shop.test.pawl_ok('worker', 'ls', namespace='shop').out.splitlines()
+    assert ['disconnected' in row for row in table if worker.type in row] == [True]
     assert worker.report(report_of(step)) == ['OK']
 
 
@@ -185,7 +190,7 @@ def check_only_a_returned_step_may_start_again_at_most_once(shop):
 
 
 def check_an_error_decides_about_the_next_attempt(shop):
-    worker = shop.serve('error', catch={'retry': {'limit': {'attempt': {'count': 2}}}})
+    worker = shop.serve('error', catch=RETRY)
     shop.start('error', 4)
     errors = [{}, {'retryAfterMs': 2**32 + 1}, {'retryable': False}, {'retryAfterMs': 7_200_000}]
     steps = sorted(worker.take(4), key=lambda step: step['workflowId'])
@@ -280,6 +285,35 @@ def check_one_bad_report_does_not_affect_the_others(shop):
     assert shop.result(misnamed['workflowId'])['error']['type'].endswith('outcome-unknown')
 
 
+def check_an_undeliverable_result_is_final_and_keeps_its_compensation(shop):
+    metadata = {'pawl': {'compensate': {'call': 'lost.undo'}}}
+    worker = shop.serve('lost', catch=RETRY, metadata=metadata)
+    shop.start('lost', 3)
+    large, invalid, unsent = worker.take(3)
+    oversized = {'reports': [report_of(unsent, output='x' * (8 << 20))]}
+    assert worker.post('reports', json=oversized).status == 413
+    error = {'title': 'Undeliverable result', 'retryable': False}
+    for report in (
+        report_of(large, output='x' * (2 << 20)),
+        report_of(invalid, output=float('nan')),
+        report_of(unsent, 'failed', error=error),
+    ):
+        assert worker.report(report) == ['OK']
+        run = shop.gateway.get(f'{SHOP}/runs/{report["run"]}').json
+        assert (run['status'], len(run['compensations'])) == ('faulted', 1)
+
+
+def check_a_report_for_the_wrong_run_spends_the_attempt(shop):
+    worker = shop.serve('wrong')
+    shop.start('wrong', 2)
+    step, other = worker.take(2)
+    for run, code, attempt in ((str(uuid.uuid4()), 'NOT_FOUND', 2), (other['run'], 'STALE', 3)):
+        assert worker.report({**report_of(step), 'run': run}) == [code]
+        [step] = worker.take(held=[other['fence']])
+        assert step['attempt'] == attempt
+    assert worker.report(report_of(step), report_of(other)) == ['OK', 'OK']
+
+
 def check_mistakes_are_named(shop):
     worker = Worker(shop.gateways, 'any.work')
     report = {'fence': '0-1-2-0', 'run': str(uuid.uuid4()), 'step': 1, 'outcome': 'completed'}
@@ -312,6 +346,7 @@ def check_a_session_belongs_to_its_credential(shop):
     assert other.report(report_of(step)) == ['STALE']
     assert other.leave().status == 204
     assert worker.poll(types=['payment.charge']).status == 403
+    assert worker.poll(types=[worker.type, 'payment.charge']).status == 403
     assert [again['fence'] for again in worker.take()] == [step['fence']]
     shop.test.pawl_ok('auth', 'delete', 'one')
     assert worker.poll().status == 401

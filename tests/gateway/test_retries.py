@@ -314,6 +314,32 @@ def test_a_retry_is_not_applied_if_its_key_cannot_be_looked_up(test):
     assert api.listAuditRecords() == audited
 
 
+def test_a_failure_between_an_operation_and_storing_its_response(test):
+    [node] = test.cluster(1, worker_lease='10m').form().nodes
+    gateway = Gateway(test, '--timeout', '10m').start()
+    api, worker, key = Api(gateway), str(uuid.uuid4()), {'Idempotency-Key': 'k'}
+    api.pollSteps({'sequence': 1, 'types': ['a.b'], 'slots': 1, 'waitMs': 0}, workerId=worker)
+    test.failpoints.exit_at('before-receipt')
+    with pytest.raises(ConnectionError):
+        api.drainWorker(worker=worker, headers=key)
+    gateway.wait()
+    gateway.start()
+    api.resumeWorker(worker=worker)
+
+    test.failpoints.pause_at('before-receipt')
+    retry = gateway.send('POST', f'{SHOP}/workers/{worker}/drain', headers=key)
+    wait_until('the retry to take effect', lambda: test.failpoints.is_reached('before-receipt'))
+    node.pause()
+    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
+    test.failpoints.resume('before-receipt')
+    response = retry.response()
+    node.resume()
+    assert (response.status, response.headers['Pawl-Replayable']) == (200, 'false')
+    audited = [record['operation'] for record in api.listAuditRecords()['records']]
+    assert [name for name in audited if name.startswith('worker')] == [
+        'worker-drained', 'worker-resumed', 'worker-drained']
+
+
 def test_other_content_under_a_known_key(test):
     repeat = Retrier(test)
     api, send = repeat.api, repeat.send
@@ -325,12 +351,26 @@ def test_other_content_under_a_known_key(test):
         assert (conflict.status, conflict.json['run']) == (409, first['run'])
         assert conflict.json['workflowId'] == first['workflowId']
         assert conflict.json['detail'].endswith(f'the run {first["run"]}; nothing was changed')
+    same = json.loads(start % '[1, 2]')
+    for member in ({'definition': 'echo'}, {'version': '1.0.0'}, {'workflowId': 'w'}):
+        conflict = send('startWorkflow', 'a"b', json.dumps(same | member))
+        assert (conflict.status, conflict.json['run']) == (409, first['run']), member
+    ignored = {'attributes': {'n': 1}, 'priority': 1, 'onConflict': 'terminate',
+               'onReuse': 'reject'}
+    assert send('startWorkflow', 'a"b', json.dumps(same | ignored)).json == first
+    assert api.countWorkflows(q='n = 1')['count'] == 0
     assert send('startWorkflow', '"a"b"', start % '[1, 2]').json['run'] != first['run']
     timed = 'pawl.timed.019b76daa800-a'
     assert len({send('startWorkflow', key, start % 1, timedKey=flag).json['run'] for key, flag in (
         (timed, True), (f'"{timed}"', True), (f'"{timed}"', False))}) == 1
     sent = send('publishEvent', 'k', '{"type": "a"}').json
     assert sent['id'] in send('publishEvent', 'k', '{"type": "b"}').json['detail']
+
+    # The key is new in another namespace, and for another operation.
+    for operation, where in (('publishEvent', {'namespace': 'bank'}),
+                             ('signalRun', {'run': first['run']}),
+                             ('signalWorkflow', {'workflowId': first['workflowId']})):
+        assert send(operation, 'k', '{"type": "go.on"}', **where).status == 200, operation
 
     # Any other change with other content, or for another target, is new.
     other = api.start('await', 'other')

@@ -40,6 +40,9 @@ def test_resuming_after_a_deletion(test):
             resumed = read_until(EventStream(gateway, EVENTS, last_id), 'last')
             assert data_of(resumed) == expected, last_id
             assert (resumed[0]['event'] == 'gap') == (event['data']['workflowId'] != 'last')
+    gap = read_until(EventStream(gateway, EVENTS, events[0]['id']), 'last')[0]['data']
+    indexes = {data['workflowId']: int(data['id'].split('-')[0]) for data in data_of(events)}
+    assert int(gap['missingUpToIndex']) == indexes['deleted']
     for last_id in ('1~x', '1~0-0-1', '1~1-0-1-x', f'1~{"9" * 30}-0-1', f'1~{"9" * 19}-0-1'):
         check_problem(gateway.get(EVENTS, headers={'Accept': 'text/event-stream',
                                                    'Last-Event-ID': last_id}), 400, 'INVALID')

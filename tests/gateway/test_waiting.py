@@ -1,5 +1,6 @@
 """Requests that wait or stream: results, the event feed and backups."""
 import http.client
+import re
 
 import pytest
 
@@ -56,6 +57,22 @@ def test_starting_and_waiting(test):
     assert runs[0] == runs[1]
     assert start(gateway, 'echo', key='k', input=1, token=starter).response().json['run'] != runs[0]
     assert start(gateway, 'echo', key='k', input=2).response().status // 100 == 4
+
+
+def test_archiving_a_history_of_several_pages(test):
+    gateway = open_shop(test)
+    path = start(gateway, 'await').response().headers['Location']
+    for i in range(20):
+        event = {'type': 'other', 'data': f'<{i}>' + 'x' * 250_000}
+        assert gateway.post(f'{path}/signals', event).status == 200
+    assert gateway.post(f'{path}/terminate').status == 200
+    pages = [gateway.get(f'{path}/history').json]
+    while previous := pages[0]['previous']:
+        pages.insert(0, gateway.get(f'{path}/history?before={previous}').json)
+        assert pages[0]['previous'] != previous
+    assert re.findall(r'<(\d+)>', str(pages)) == [str(i) for i in range(20)]
+    assert [gateway.delete(f'{path}?unchangedSince={page["next"]}').status
+            for page in (pages[0], pages[-1])] == [409, 200]
 
 
 def test_the_event_stream_resumes_after_any_event(test):

@@ -32,6 +32,8 @@ static const struct {
     {PAWL_E_NOT_FOUND, 40, "NOT_FOUND", 404},
     {PAWL_E_EXISTS, 41, "EXISTS", 409},
     {PAWL_E_STALE, 43, "STALE", 409},
+    {PAWL_E_QUOTA, 46, "QUOTA", 429},
+    {PAWL_E_VERSION, 62, "VERSION", 426},
     {PAWL_E_CORRUPT, 81, "CORRUPT", 500},
     {PAWL_E_INTERNAL, 99, "INTERNAL", 500},
 };

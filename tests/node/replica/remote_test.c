@@ -89,6 +89,55 @@ static struct single_answer *poll(struct single *single, uint64_t gateway, uint3
     return &single->answers[sequence];
 }
 
+static struct bytes response_member(const struct single *single, const char *key)
+{
+    return value_map_part(bytes_of(single->value, single->value_size), bytes_string(key));
+}
+
+static int64_t integer_of(struct bytes value)
+{
+    int64_t integer = 0;
+    assert_true(value_integer(value, &integer));
+    return integer;
+}
+
+/* That array of the last response must have one item. */
+static struct bytes item_member(const struct single *single, const char *array, const char *key)
+{
+    const struct bytes items = response_member(single, array);
+    assert_true(items.size > 1);
+    return value_map_part(bytes_of(items.data + 1, items.size - 1), bytes_string(key));
+}
+
+static struct msg_fence step_fence(const struct single *single)
+{
+    struct bytes text = {NULL, 0};
+    struct msg_fence fence = {0};
+    assert_true(value_string(item_member(single, "steps", "fence"), &text) &&
+                fence_parse(text, &fence));
+    return fence;
+}
+
+/* Polls as worker 1. */
+static bool is_revoked(struct single *single, uint64_t sequence, struct msg_fence fence)
+{
+    const struct msg_poll message = {
+        .worker.id = id_of_number(1), .sequence = sequence, .held = {&fence, 1}};
+    single->value_size = 0;
+    single_request(single, GATEWAY, 1, sequence, 0, REQUEST_POLL, &schema_poll, &message);
+    const struct bytes revoked = response_member(single, "revoked");
+    assert_true(revoked.size > 0);
+    return revoked.size > 1;
+}
+
+static void restart(struct single *single, uint32_t lease_ms)
+{
+    single_sleep(single, SECOND_US); /* flushes */
+    single->lease_ms = lease_ms;
+    single_restart(single);
+    connect_all(single);
+}
+
 static uint64_t slots_taken(const struct single *single)
 {
     return dispatch_load(single->replica->partition.dispatch).taken;
@@ -109,11 +158,31 @@ static void test_a_silent_worker_loses_what_it_was_sent(void **state)
     assert_false(parked->is_here);
     start(single);
     assert_true(parked->is_here);
+    const struct msg_fence fence = step_fence(single);
     pass(single, 10); /* the gateway's heartbeats renew nothing */
     assert_int_equal(slots_taken(single), 1);
     assert_int_equal(poll(single, GATEWAY, 1, 1, 0)->error, PAWL_E_STALE); /* nor does this */
     pass(single, 2);
     assert_false(is_step_offered(single));
+    assert_true(is_revoked(single, 2, fence));
+}
+
+static void test_a_step_is_revoked_when_its_time_has_passed(void **state)
+{
+    struct single *single = *state;
+    single_deploy(single, 2,
+                  "document: { dsl: '1.0.3', namespace: default, name: once, version: '2.0.0' }\n"
+                  "do: [ work: { call: a.work, timeout: { after: PT6S } } ]\n");
+    start(single);
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    pass(single, 2);
+    assert_true(poll(single, GATEWAY, 1, 2, 0)->is_here);
+    assert_in_range(integer_of(item_member(single, "steps", "timeoutMs")), 3000, 4000);
+    const struct msg_fence fence = step_fence(single);
+    pass(single, 3);
+    assert_false(is_revoked(single, 3, fence));
+    pass(single, 1);
+    assert_true(is_revoked(single, 4, fence));
 }
 
 static void test_a_poll_and_a_report_renew_the_lease(void **state)
@@ -149,6 +218,27 @@ static void test_polls_return_within_a_second_while_a_revoked_step_is_held(void 
     assert_int_equal(single->answers[2].error, PAWL_OK);
 }
 
+static void test_a_report_to_an_overloaded_leader_can_be_sent_again(void **state)
+{
+    struct single *single = *state;
+    start(single);
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    struct msg_report report = {.step = 1, .fence = step_fence(single), .outcome = REPORT_RETURNED};
+    const struct msg_reports reports = {.worker.id = id_of_number(1), .reports = {&report, 1}};
+    struct bytes text = {NULL, 0};
+    bool is_retryable = false;
+    assert_true(value_string(item_member(single, "steps", "run"), &text));
+    assert_true(id128_parse(text, &report.run));
+    single->replica->partition.window.head_bytes += 17 << 20;
+    single_request(single, GATEWAY, 1, 2, 0, REQUEST_REPORTS, &schema_reports, &reports);
+    single->replica->partition.window.head_bytes -= 17 << 20;
+    assert_true(value_boolean(item_member(single, "results", "retryable"), &is_retryable));
+    assert_true(is_retryable);
+    single_request(single, GATEWAY, 1, 3, 0, REQUEST_REPORTS, &schema_reports, &reports);
+    assert_true(value_string(item_member(single, "results", "code"), &text));
+    assert_true(bytes_equal(text, BYTES_LITERAL("OK")));
+}
+
 static void test_a_short_lease_shortens_the_wait(void **state)
 {
     struct single *single = *state;
@@ -158,12 +248,34 @@ static void test_a_short_lease_shortens_the_wait(void **state)
     assert_false(parked->is_here);
     pass(single, 1);
     assert_true(parked->is_here);
+    assert_int_equal(integer_of(response_member(single, "leaseMs")), 4000);
+    parked = poll(single, GATEWAY, 1, 2, 1000);
+    single_sleep(single, 900000);
+    assert_false(parked->is_here);
+    single_sleep(single, 100000);
+    assert_true(parked->is_here);
+}
+
+static void test_a_long_lease_applies_but_does_not_lengthen_the_wait(void **state)
+{
+    struct single *single = *state;
+    single->replica->options.session_lease_ms = 32000;
+    const struct single_answer *parked = poll(single, GATEWAY, 1, 1, 60000);
+    pass(single, 5);
+    assert_true(parked->is_here);
+    start(single);
+    assert_true(poll(single, GATEWAY, 1, 2, 0)->is_here);
+    pass(single, 35);
+    assert_int_equal(slots_taken(single), 1);
+    pass(single, 1);
+    assert_false(is_step_offered(single));
 }
 
 static void test_a_step_that_was_never_sent_is_not_lost(void **state)
 {
     struct single *single = *state;
     assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    single_sleep(single, 900000);
     start(single);
     assert_int_equal(slots_taken(single), 1);
     pass(single, 12);
@@ -174,7 +286,7 @@ static void test_a_worker_without_a_poll_gets_nothing(void **state)
 {
     struct single *single = *state;
     assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
-    pass(single, 2);
+    pass(single, 1);
     const struct single_answer *cancelled = poll(single, GATEWAY, 2, 2, 5000);
     single_frame(single, GATEWAY, FRAME_CANCEL, &schema_cancel,
                  &(struct msg_cancel){.correlation = 2});
@@ -198,17 +310,40 @@ static void test_a_newer_poll_replaces_the_parked_one(void **state)
     assert_int_equal(newer->error, PAWL_OK);
 }
 
-static void test_a_new_leader_waits_for_a_whole_lease(void **state)
+static void check_a_new_leader_waits(struct single *single, uint32_t lease_ms, unsigned seconds)
 {
-    struct single *single = *state;
     start(single);
     assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
-    single_sleep(single, SECOND_US); /* flushes */
-    single_restart(single);
-    connect_all(single);
-    pass(single, 10);
+    restart(single, lease_ms);
+    pass(single, seconds);
     assert_int_equal(slots_taken(single), 1);
     pass(single, 2);
+    assert_false(is_step_offered(single));
+}
+
+static void test_a_new_leader_waits_for_a_whole_lease(void **state)
+{
+    check_a_new_leader_waits(*state, 14000, 14);
+}
+
+static void test_a_new_leader_waits_for_at_least_ten_seconds(void **state)
+{
+    check_a_new_leader_waits(*state, 4000, 10);
+}
+
+static void test_only_the_same_leader_rejects_polls_after_a_leave(void **state)
+{
+    struct single *single = *state;
+    const struct msg_leave leave = {.worker.id = id_of_number(1), .sequence = 2};
+    const struct single_answer *parked = poll(single, GATEWAY, 1, 1, 5000);
+    single_request(single, GATEWAY, 1, 2, 0, REQUEST_LEAVE, &schema_leave, &leave);
+    assert_int_equal(parked->error, PAWL_E_STALE);
+    assert_int_equal(poll(single, GATEWAY, 1, 3, 0)->error, PAWL_E_CONFLICT);
+    restart(single, 0);
+    start(single);
+    assert_int_equal(poll(single, GATEWAY, 1, 3, 5000)->error, PAWL_OK);
+    assert_int_equal(slots_taken(single), 1);
+    pass(single, 12);
     assert_false(is_step_offered(single));
 }
 
@@ -263,13 +398,18 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_a_silent_worker_loses_what_it_was_sent),
+        TEST(test_a_step_is_revoked_when_its_time_has_passed),
         TEST(test_a_poll_and_a_report_renew_the_lease),
         TEST(test_polls_return_within_a_second_while_a_revoked_step_is_held),
+        TEST(test_a_report_to_an_overloaded_leader_can_be_sent_again),
         TEST(test_a_short_lease_shortens_the_wait),
+        TEST(test_a_long_lease_applies_but_does_not_lengthen_the_wait),
         TEST(test_a_step_that_was_never_sent_is_not_lost),
         TEST(test_a_worker_without_a_poll_gets_nothing),
         TEST(test_a_newer_poll_replaces_the_parked_one),
         TEST(test_a_new_leader_waits_for_a_whole_lease),
+        TEST(test_a_new_leader_waits_for_at_least_ten_seconds),
+        TEST(test_only_the_same_leader_rejects_polls_after_a_leave),
         TEST(test_the_number_of_workers_is_limited),
         cmocka_unit_test_setup_teardown(test_a_poll_needs_the_cluster_version_and_a_quorum,
                                         begin_with_followers, end),

@@ -146,6 +146,10 @@ static bool client_send(void *self, uint64_t connection, uint8_t type, struct by
             snprintf(single->detail, sizeof single->detail, "%.*s", (int)response.detail.size,
                      (const char *)response.detail.data);
         answer->at_us = single->now_us;
+        single->value_size =
+            response.answer.size <= sizeof single->value ? response.answer.size : 0;
+        if (single->value_size > 0)
+            memcpy(single->value, response.answer.data, single->value_size);
     }
     arena_done(&arena);
     return true;
@@ -326,6 +330,7 @@ static void boot(struct single *single, const struct replica_restored *restored,
         .links = {single, peer_send, client_send, client_close, client_dial},
         .jobs = {single, submit},
         .clean_bytes_max = single->clean_bytes_max,
+        .session_lease_ms = single->lease_ms,
     };
     for (size_t i = 0; i < member_count; i++)
         options.members[i] = (struct msg_member){.node = i + 1, .name = BYTES_LITERAL("n")};

@@ -23,6 +23,7 @@ struct single {
     bool holds_query_thread; /* queries, and the background scans that share their thread */
     uint32_t wait_ms;        /* sent with each request */
     size_t clean_bytes_max;  /* of its options, from the next restart on; 0: as shipped */
+    uint32_t lease_ms;       /* likewise */
     uint64_t random;
     struct rows_size store_size; /* as flushes find it */
     uint32_t compaction_count;   /* begun */
@@ -38,6 +39,8 @@ struct single {
         uint64_t at_us;
     } answers[SINGLE_ANSWERS_MAX]; /* by correlation */
     char detail[256];              /* of the last error */
+    uint8_t value[1024];           /* of the last response */
+    size_t value_size;             /* 0 if it does not fit */
     struct single_handouts {
         uint64_t connection, attachment; /* of the last */
         struct id128 run;                /* of the last */
