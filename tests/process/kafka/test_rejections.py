@@ -120,6 +120,8 @@ def test_the_export_starts_at_its_cursor_and_waits_for_its_topics(test):
     run(test, 'plain', 'first', 1)
     cursors['index'] = feed(test, 'workflow-completed')[0]['id'].split('-')[0]
     run(test, 'plain', 'second', 1)
+    corrupt = batch_of(b'1000').replace(b'1000', b'9000')
+    kafka.append('cursor-of-index', corrupt)  # a newer cursor replaces it
     bridges = {}
     for name, cursor in cursors.items():
         kafka.produce(f'cursor-of-{name}', [
@@ -130,14 +132,14 @@ def test_the_export_starts_at_its_cursor_and_waits_for_its_topics(test):
             test, kafka, f'out: [ {{ topic: {name}, history: [ workflow-started ] }}{more} ]', name,
             '*/read', **REFRESH, **{'topic.metadata.propagation.max.ms': 500})
         bridge.head = f'name: {name}\nnamespace: shop\ncursorTopic: cursor-of-{name}\n'
-    kafka.append('cursor-of-corrupt', batch_of(b'1000').replace(b'1000', b'9000'))
+    kafka.append('cursor-of-corrupt', corrupt)
     kafka.hide('audit')
     for bridge in bridges.values():
         bridge.start()
     assert bridges['foreign'].wait() != 0 and 'its own cursorTopic' in bridges['foreign'].log()
     assert bridges['invalid'].wait() != 0 and 'cursor-of-invalid' in bridges['invalid'].log()
     assert bridges['corrupt'].wait() != 0 and 'write a new cursor' in bridges['corrupt'].log()
-    wait_records(kafka, 'cursor-of-index', lambda records: len(records) > 2)
+    wait_records(kafka, 'cursor-of-index', lambda records: len(records) > 3)
     assert [record['key'] for record in kafka.consume('index')] == ['second']
     assert bridges['index'].stop() == 0
 
