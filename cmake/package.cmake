@@ -106,7 +106,7 @@ install(DIRECTORY packaging/prometheus packaging/grafana DESTINATION share/pawl 
 # The manual keeps its place relative to the examples and the header, to which it links.
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
   PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE
-  PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
+  PATTERN target EXCLUDE PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
 install(FILES README.md CONTRIBUTING.md SECURITY.md DESTINATION share/doc/pawl COMPONENT node)
 install(FILES client/pawl.h DESTINATION share/doc/pawl/client COMPONENT node)
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
