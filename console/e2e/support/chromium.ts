@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-const onPath = (process.env.PATH ?? '')
-  .split(delimiter)
-  .flatMap((folder) => ['chromium', 'chromium-browser'].map((name) => join(folder, name)))
+const folders = (process.env.PATH ?? '').split(delimiter);
+// The full browser also renders its own windows and toolbars for each test.
+const onPath = ['chromium-headless-shell', 'chromium', 'chromium-browser']
+  .flatMap((name) => folders.map((folder) => join(folder, name)))
   .find((path) => existsSync(path));
 
 /** The system's Chromium, so that Playwright downloads no browser. */
