@@ -138,6 +138,7 @@ def test_failover_and_outcomes(test, sdk):
 
     unreachable = sdk.client(1000, PAWL_URL=down).send('start', definition='instant')
     hasty, key = sdk.client(3000, PAWL_URL=proxy.url), str(uuid.uuid4())
+    hasty.error('show', workflowId='any')  # a JVM's first call may use up the timeout
     proxy.plan = script('workflows', then='unavailable')
     error = hasty.error('start', definition='instant')
     assert (error.code, error.outcome) == ('NO_LEADER', 'none')

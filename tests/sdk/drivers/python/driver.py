@@ -239,9 +239,12 @@ async def serve_commands(timeout_ms):
     for client in clients:
         client.use(name_operation)
     async with asyncio.TaskGroup() as tasks:
-        while line := await call(sys.stdin.readline):
-            command = json.loads(line)
-            tasks.create_task(answer(clients[command['id'] % 2], command))
+        # Commands that arrive together start in one iteration of the loop, however slow it is.
+        rest = b''
+        while chunk := await call(sys.stdin.buffer.read1, 1 << 20):
+            *lines, rest = (rest + chunk).split(b'\n')
+            for command in map(json.loads, lines):
+                tasks.create_task(answer(clients[command['id'] % 2], command))
 
 
 if sys.argv[1] == 'worker':
