@@ -5,7 +5,7 @@ jobs=$(nproc)
 export jobs
 # The tests import Debian's Python packages, which another python3 on the path would not find.
 # Debian's Go is the one that its staticcheck understands.
-export PATH=/usr/bin:$PATH PYTHONDONTWRITEBYTECODE=1
+export PATH=/usr/bin:$PATH
 unset GOROOT
 
 # usage [PROBLEM]: print the calling script's header comment and exit.

@@ -29,7 +29,7 @@ def run_schemathesis(test, *options):
     api.deploy(pathlib.Path(SUPPORT, 'mended.yaml').read_text())
     hooks = pathlib.Path(__file__).with_name('schemathesis_hooks.py')
     environment = {**test.environment, 'PAWL_URL': gateway.url, 'PAWL_TOKEN': gateway.token,
-                   'SCHEMATHESIS_HOOKS': str(hooks), 'PYTHONDONTWRITEBYTECODE': '1'}
+                   'SCHEMATHESIS_HOOKS': str(hooks)}
 
     def run(*selection):
         result = subprocess.run(

@@ -43,7 +43,7 @@ def run(test, folder, *words):
 
 def write_examples(test, guide, name):
     """Write the code blocks that start with a file name into a new project. Return its path."""
-    text = pathlib.Path(ROOT, 'docs/guides', guide).read_text()
+    text = pathlib.Path(ROOT, 'docs', 'guides', guide).read_text()
     project = pathlib.Path(test.path(name))
     for path, code in re.findall(r'^```\w+\n// (\S+)\n(.*?)^```$', text, re.S | re.M):
         (project / path).parent.mkdir(parents=True, exist_ok=True)
@@ -179,7 +179,8 @@ def test_go(test, dev):
     # scripts/build-sdks --check has downloaded OpenTelemetry.
     downloads = run(test, ROOT, 'go', 'env', 'GOMODCACHE').strip() + '/cache/download'
     test.environment.update(
-        GOMODCACHE=test.path('modules'), GOFLAGS='-modcacherw -buildvcs=false', GOSUMDB='off',
+        GOFLAGS='-modcacherw -buildvcs=false -trimpath',  # temporary paths would defeat the cache
+        GOMODCACHE=test.path('modules'), GOSUMDB='off',
         GOPROXY=f'file://{test.path("proxy")},file://{downloads}', GOPRIVATE='git.example',
         GIT_CONFIG_COUNT='1', GIT_CONFIG_KEY_0=f'url.file://{test.directory}/.insteadOf',
         GIT_CONFIG_VALUE_0='https://git.example/', GIT_ALLOW_PROTOCOL='file:https')

@@ -221,7 +221,13 @@ static void turn(struct single *single, const struct replica_input *inputs, size
     single->now_us += 1000;
     single->wall_us += 1000;
     replica_turn(single->replica, inputs, count);
-    replica_check(single->replica);
+    /* The full check reads every row, so it runs less often as the rows grow in number. */
+    enum { ROWS_PER_TURN = 500 };
+    const size_t period = 1 + replica_status(single->replica).memory.row_count / ROWS_PER_TURN;
+    if (++single->turn_count % period == 0)
+        replica_check(single->replica);
+    else
+        replica_check_turn(single->replica);
 }
 
 /* What followers have said is taken in a turn of its own; false: they have said nothing. */

@@ -13,7 +13,7 @@ struct single {
     struct replica *replica;
     struct rows_map *rows;
     struct engine *engine;
-    uint64_t now_us, wall_us;
+    uint64_t now_us, wall_us, turn_count;
     uint64_t look_us;                  /* so much passes with each look at the clock */
     uint64_t free_bytes;               /* of its disk, as each flush says */
     bool holds_loads;                  /* loads stay undone */

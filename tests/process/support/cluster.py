@@ -32,6 +32,8 @@ DEADLINE_S = 60
 STALL_S = 3  # the longest that a busy machine is assumed to delay a process
 SHIPPED = {'election_timeout': None}  # timing for cases that hold whenever the leader changes
 PR_SET_PDEATHSIG = 1
+# With die_with_parent() as preexec_fn, Python forks its whole memory, which costs more than a node.
+DIES_WITH_PARENT = ('/usr/bin/setpriv', '--pdeathsig=KILL', '--')
 STALLED = re.compile(r'loop .*for a second')
 SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: runtime error: '
                               r'|msg="contained a failed assertion(?!.*planted defect)'
@@ -137,8 +139,8 @@ class Program:
     def __init__(self, name, words, log_path, environment=None):
         self.name, self.log_path = name, log_path
         with open(log_path, 'ab') as log:
-            self.process = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                            preexec_fn=die_with_parent, env=environment)
+            self.process = subprocess.Popen([*DIES_WITH_PARENT, *words], stdin=subprocess.DEVNULL,
+                                            stdout=log, stderr=log, env=environment)
 
     @property
     def pid(self):

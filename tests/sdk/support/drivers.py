@@ -9,7 +9,7 @@ import threading
 import types
 
 import ledger
-from cluster import ROOT, Failed, die_with_parent, wait_until
+from cluster import DIES_WITH_PARENT, ROOT, Failed, wait_until
 
 # These options make a short-lived JVM start sooner. scripts/build-java writes the class archive.
 JAVA = ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-Xshare:auto',
@@ -87,9 +87,9 @@ class Pending:
 class Client:
     def __init__(self, test, name, words, environment, namespace):
         with open(test.path(f'{name}.log'), 'w') as log:
-            self.process = subprocess.Popen(words, env=environment, stdin=subprocess.PIPE,
-                                            stdout=subprocess.PIPE, stderr=log, encoding='utf-8',
-                                            preexec_fn=die_with_parent)
+            self.process = subprocess.Popen([*DIES_WITH_PARENT, *words], env=environment,
+                                            stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                            stderr=log, encoding='utf-8')
         self.log = pathlib.Path(log.name).read_text
         self.namespace, self.numbers = namespace, itertools.count()
         self.answers, self.changed, self.has_exited = {}, threading.Condition(), False

@@ -9,6 +9,7 @@ Usage: linter_test.py PAWL SOURCE_DIR
 """
 import copy
 import functools
+import gc
 import json
 import pathlib
 import pickle
@@ -204,6 +205,7 @@ def changes_of(path, value):
 
 def changes(documents):
     """Every change of every document, once for each place, with and without expressions."""
+    gc.disable()  # the collector would scan the growing list of copies again and again
     seen = set()
     for document in documents:
         for path, value in nodes_of(document):
