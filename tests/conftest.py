@@ -24,6 +24,8 @@ def pytest_addoption(parser):
     group.addoption('--seconds', type=float, default=10,
                     help='duration of the cases that inject faults for a given time')
     group.addoption('--keep', action='store_true', help='keep the directories of passed cases too')
+    group.addoption('--costs', action='store_true', help='print the time and CPU time of each case')
+    group.addoption('--may-be-empty', action='store_true', help='pass if no case is selected')
 
 
 def pytest_configure():
@@ -68,6 +70,18 @@ def pytest_runtest_makereport(item):
         report.sections.append((f'seed {case.seed}; logs in {case.directory}', case.log_tails()))
 
 
+def pytest_terminal_summary(terminalreporter, config):
+    if config.option.costs:
+        for report in terminalreporter.getreports(''):
+            if cost := dict(report.user_properties).get('cost'):
+                terminalreporter.write_line(f'cost: {cost}, {report.nodeid}')
+
+
+def pytest_sessionfinish(session, exitstatus):
+    if session.config.option.may_be_empty and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
+        session.exitstatus = pytest.ExitCode.OK
+
+
 def _options(request):
     option = request.config.option
     is_release = request.node.get_closest_marker('release') is not None
@@ -81,6 +95,15 @@ def _options(request):
             pytest.fail(f'{program} does not exist; build the target "programs" in {build}',
                         pytrace=False)
     return options
+
+
+@pytest.fixture(autouse=True)
+def _cost(request):
+    """Measures each case. Its CPU time includes the processes that it has waited for."""
+    before = os.times()
+    yield
+    *cpu, elapsed = (end - start for start, end in zip(before, os.times(), strict=True))
+    request.node.user_properties.append(('cost', f'{elapsed:.1f} s, {sum(cpu):.1f} s CPU'))
 
 
 @pytest.fixture

@@ -35,4 +35,4 @@ jobs:
         run: |
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
-      - run: scripts/test
+      - run: .ci/run

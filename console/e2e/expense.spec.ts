@@ -196,7 +196,7 @@ test('a query, a loop, a wait and a request body are built from picked fields', 
   await type(page, 'SQL', 'select total from invoices where due = $1', 'Tab');
   await pick(picker(page, 'Parameters 1'), 'Start form', 'Due');
   await addField(page, 'total', 'Number');
-  await screenshot(page, 'sql');
+  await screenshot(page, 'sql-task');
   await add(page, 'For each');
   await pick(picker(page, 'List'), 'Result of query', 'Results › Item 1 › Rows');
   await button(page, 'Add a task in loop').click();

@@ -267,7 +267,8 @@ def judge_system_header(room, header):
 
 def check_includes(build, source):
     errors, count = [], 0
-    for path in sorted(source.glob("[!.b]*/**/*.[ch]")):
+    tops = {room.partition("/")[0] for room in ARROWS}
+    for path in sorted(path for top in tops for path in (source / top).rglob("*.[ch]")):
         name = path.relative_to(source).as_posix()
         room = room_of(name)
         for header in re.findall(r'^#include "(.+)"', path.read_text(), re.M) if room else []:

@@ -85,17 +85,23 @@ def check_can_fail():
     return [] if len(found) == 4 else [f"the wrong fixtures gave {found}"]
 
 
+def written_files(top, endings):
+    """Skips the output of builds, which may be running."""
+    for folder, folders, names in os.walk(top):
+        folders[:] = [name for name in folders
+                      if name[0] != "." and name not in ("build", "dist", "node_modules", "target")]
+        yield from (pathlib.Path(folder, name) for name in names if name.endswith(endings))
+
+
 def main():
     build, source = (pathlib.Path(word).resolve() for word in sys.argv[1:3])
-    pages = [source / "README.md", *(page for page in source.glob("[!.b]*/**/*.md")
-                                     if "node_modules" not in page.parts)]
+    pages = list(written_files(source, ".md"))
     code = "".join(path.read_text() for top in PRODUCT for pattern in ("*.[ch]", "*.def")
                    for path in (source / top).rglob(pattern))
     errors = broken_links(pages) + unlisted_pages(source) + check_installed(build)
     errors += unknown_messages((source / "docs/operating/troubleshooting.md").read_text(), code)
-    tests = "".join(path.read_text() for pattern in ("*.[ch]", "*.py", "*.md", "*seeds.txt")
-                    for path in (source / "tests").rglob(pattern)
-                    if "node_modules" not in path.parts)
+    tests = "".join(path.read_text() for path in
+                    written_files(source / "tests", (".c", ".h", ".py", ".md", "seeds.txt")))
     errors += unlisted_guarantees((source / "docs/reference/guarantees.md").read_text(),
                                   code + tests)
     errors += check_can_fail()

@@ -21,6 +21,7 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 STAMPS = CACHE / "pawl" / "clang-tidy"  # shared by all clones, like the compiler cache
 # The analyzer does not know that a failed cmocka assertion ends the case.
 NOT_FOR_TESTS = "--checks=-clang-analyzer-unix.Stream,-clang-analyzer-unix.StdCLibraryFunctions"
+TYPED_TOOLS = r"tests/bench/driver/|tests/runner/(?!test_)"
 
 Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
 TOOLS = {
@@ -85,7 +86,7 @@ def tools_for(path):
     if path.endswith((".c", ".h")):
         return ["clang-tidy"]
     if path.endswith(".py") or b"python" in interpreter:
-        is_test = "/tests/" in f"/{path}" and not path.startswith("tests/bench/driver/")
+        is_test = "/tests/" in f"/{path}" and not re.match(TYPED_TOOLS, path)
         return ["ruff"] if is_test else ["ruff", "mypy"]
     return ["shellcheck"] if path.endswith(".sh") or interpreter.endswith(b"sh") else []
 

@@ -442,8 +442,11 @@ def judge(rule, root, tree):
 def main():
     root = pathlib.Path(sys.argv[1]).resolve()
     tree = tree_read(root)
+    trees = dict.fromkeys(RULES, tree)
+    if sys.argv[2:]:  # the formatter takes most of the time, and judges each file alone
+        trees["format"] = {path: tree[path] for path in sys.argv[2:] if path in tree}
     with concurrent.futures.ThreadPoolExecutor(len(RULES)) as pool:
-        judged = dict(zip(RULES, pool.map(lambda rule: judge(rule, root, tree), RULES)))
+        judged = dict(zip(RULES, pool.map(lambda rule: judge(rule, root, trees[rule]), RULES)))
     for rule, errors in judged.items():
         for error in errors:
             print(error)

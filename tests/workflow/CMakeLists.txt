@@ -119,8 +119,9 @@ if(Python3_FOUND AND NOT PAWL_FUZZ)
            COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/examples_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 600)
-  # workflow_linter_test gives the same documents to the sanitized linter.
-  set_tests_properties(workflow_editor_schema_test PROPERTIES LABELS plain)
+  # Both lint the same 20,000 documents, so only one of them runs with sanitizers.
+  set_tests_properties(workflow_linter_test PROPERTIES LABELS sanitized)
+  set_tests_properties(workflow_editor_schema_test PROPERTIES LABELS "plain;random")
 endif()
 
 # The examples do what their scenarios say, and nothing in them looks like a mistake.

@@ -130,8 +130,8 @@ def test_the_rate_limit_counts_a_call_once(test):
 def test_the_manual_is_current(test):
     mcp = Mcp(open_shop(test))
     docs = pathlib.Path(ROOT, 'docs')
-    guides = [docs / f'guides/{name}.md'
-              for name in ('authoring', 'human-tasks', 'models', 'searching')]
+    guides = [docs / 'guides' / name
+              for name in ('authoring.md', 'human-tasks.md', 'models.md', 'searching.md')]
     pages = {path.stem: path for path in (*docs.glob('reference/language/*.md'), *guides)}
     schema = mcp.tools()['read_reference']['inputSchema']['properties']['page']
     assert set(schema['enum']) == pages.keys()

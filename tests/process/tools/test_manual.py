@@ -12,7 +12,7 @@ import pytest
 from cluster import ROOT, wait_until
 from gateway import Response
 
-pytestmark = pytest.mark.release
+pytestmark = pytest.mark.quick
 
 
 def blocks(page, language):
@@ -25,8 +25,9 @@ def example(name):
 
 
 def start_shell(test, name, script):
-    """Run the script from the top of the tree, with /tmp replaced by the case's directory."""
+    """Run the script from the top of the tree, with the case's directory and build."""
     script = script.replace('/tmp/', test.path(''))
+    script = script.replace('$PWD/build/release', test.options.build)
     with open(test.path(f'{name}.log'), 'w') as output:
         shell = subprocess.Popen(['bash', '-euo', 'pipefail', '-c', script], cwd=ROOT,
                                  env=test.environment, stdin=subprocess.DEVNULL, stdout=output,

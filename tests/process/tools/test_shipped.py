@@ -37,6 +37,13 @@ def test_every_program_has_sanitized_cases_and_a_case_on_the_release_build(test)
 
 
 @pytest.mark.release
+def test_a_release_has_no_failpoints(test):
+    build = pathlib.Path(test.options.build)
+    files = [*(build / 'bin').iterdir(), build / 'client' / 'libpawl.so']
+    assert [file.name for file in files if b'failpoint' in file.read_bytes().lower()] == []
+
+
+@pytest.mark.release
 def test_the_folders_of_earlier_releases_lead_to_the_programs(test):
     for folder, program in (('node', test.pawld), ('client/cli', test.pawl_path)):
         old = os.path.join(test.options.build, folder, os.path.basename(program))
