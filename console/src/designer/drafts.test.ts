@@ -14,6 +14,19 @@ const RELEASED = {
     },
     changedAt: 1_700_000_000_000,
   }),
+  'pawl.draft.of-0.3.0': JSON.stringify({
+    namespace: 'shop',
+    file: 'do: []\n',
+    setup: {
+      mode: 'mocks',
+      input: '{}',
+      events: '',
+      mocks: {},
+      tasks: { charge: { outcome: 'lost', output: '', error: 'communication' } },
+      file: '',
+    },
+    changedAt: 1_600_000_000_000,
+  }),
 };
 
 const entries: Record<string, string> = { ...RELEASED };
