@@ -10,8 +10,9 @@
  *    the last.
  * 5. The memory goes when the owner has taken that notice.
  *
- * Locks: wire.mutex, then connection.mutex, then notices.mutex or reaper.mutex; nng's own locks
- * come last. nng runs callbacks on its task threads, never inside a call that submits or cancels.
+ * Locks: wire.mutex, then connection.mutex, then notices.mutex, reaper.mutex or greeter.mutex;
+ * nng's own locks come last. nng runs callbacks on its task threads, never inside a call that
+ * submits or cancels.
  */
 #ifndef PAWL_WIRE_CONNECTION_H
 #define PAWL_WIRE_CONNECTION_H

@@ -27,7 +27,12 @@ static void heard(struct connection *connection)
         connection_greeted(connection);
     } else {
         seal->state = SEAL_COMPUTES;
-        greeter_take(&connection->wire->greeter, &connection->greeting);
+        /* Once the connection is down, the reaper may have called greeter_leave already, and
+         * nothing would keep the owner from freeing what the greeter uses. */
+        pthread_mutex_lock(&connection->mutex);
+        if (!connection->is_down)
+            greeter_take(&connection->wire->greeter, &connection->greeting);
+        pthread_mutex_unlock(&connection->mutex);
     }
 }
 

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "node/host/records_openssl.h"
+#include "wire/connection.h"
 #include "wire/wire.h"
 
 enum { ROUNDS_MAX = 20000, POLL_MS = 5, DIAL_MS = 5000, CLIENTS_MAX = 200 };
@@ -280,6 +281,45 @@ static void test_ends_amid_handshakes_are_clean(void **state)
     }
 }
 
+static _Atomic size_t handshake_step_count;
+
+void __real_seal_greet(struct seal *seal);
+void __wrap_seal_greet(struct seal *seal);
+void __wrap_seal_greet(struct seal *seal)
+{
+    handshake_step_count++;
+    __real_seal_greet(seal);
+}
+
+/* The handshake thread would use the connection after the owner has freed it. */
+static void test_a_closed_connection_starts_no_handshake(void **state)
+{
+    (void)state;
+    struct bed bed;
+    struct sockaddr_in address;
+    bed_open(&bed, ours, ours);
+    const int fd = socket_of(&address, (uint16_t)atoi(strchr(bed.address, ':') + 1));
+    assert_int_equal(connect(fd, (struct sockaddr *)&address, sizeof address), 0);
+    while (bed.server.connection == 0)
+        turn(&bed);
+    struct pollfd received = {.fd = wire_fd(bed.server.wire), .events = POLLIN};
+    struct seal *seal = seal_dial(&bed.client.keys);
+    assert_int_equal(send(fd, seal->said.data, seal->said.size, 0), seal->said.size);
+    seal_free(seal);
+    assert_int_equal(poll(&received, 1, ROUNDS_MAX * POLL_MS), 1);
+    wire_close(bed.server.wire, bed.server.connection);
+    while (bed.server.wire->connection_count > 0) /* until the reaper has finished */
+        poll(NULL, 0, POLL_MS);
+
+    handshake_step_count = 0;
+    run_until(&bed, &bed.server.closed_count, 1);
+    (void)dial(&bed); /* the thread works in order, and each side of this one takes two steps */
+    run_until(&bed, &bed.server.met_count, 1);
+    assert_int_equal(handshake_step_count, 4);
+    close(fd);
+    bed_close(&bed);
+}
+
 /* What was to be flushed to him is not said to the next one. */
 static void test_who_has_gone_takes_nobody_with_him(void **state)
 {
@@ -486,6 +526,7 @@ int main(void)
         cmocka_unit_test(test_who_comes_without_a_seal_is_closed_unheard),
         cmocka_unit_test(test_a_storm_is_greeted),
         cmocka_unit_test(test_ends_amid_handshakes_are_clean),
+        cmocka_unit_test(test_a_closed_connection_starts_no_handshake),
         cmocka_unit_test(test_who_has_gone_takes_nobody_with_him),
         cmocka_unit_test(test_whoever_changes_a_byte_gains_nothing),
         cmocka_unit_test(test_records_count_in_their_order_once_and_one_way),
