@@ -1,12 +1,18 @@
-"""Write Api.java: the answers of the HTTP API, as records."""
+"""Write Api.java: the answers of the HTTP API, as records.
 
+released_api.json has the components of each released record, and the number of parameters of each
+released constructor. Those components keep their positions and types, and new ones follow them.
+"""
+
+import argparse
 import json
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict
 
 PACKAGE = Path(__file__).resolve().parent / 'core/src/main/java/example/pawl'
 OPENAPI = Path(__file__).resolve().parents[2] / 'docs/reference/openapi.json'
+RELEASED = Path(__file__).resolve().with_name('released_api.json')
 SCALARS = {'integer': 'Long', 'number': 'Double', 'boolean': 'Boolean', 'string': 'String'}
 PRIMITIVES = {'Long': 'long', 'Double': 'double', 'Boolean': 'boolean'}
 HEADER = '''package example.pawl;
@@ -18,38 +24,48 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The answers of the HTTP API. A JSON value is an Object: a Map, a List, a String, a Number, a
- * Boolean or null. scripts/generate writes this file; do not edit it.
+ * Boolean or null. A later release can append components to a record, and keeps its constructors.
+ * scripts/generate writes this file; do not edit it.
  */
 public final class Api {
   private Api() {}
 '''
 
 
-class Records:
-    """Declarations for some of the document's schemas, and for those that they refer to."""
+class Record(TypedDict):
+    constructors: list[int]  # each takes that many of the first components
+    components: dict[str, str]  # the type of each name
 
-    def __init__(self, schemas: dict[str, Any]) -> None:
-        self.schemas = schemas
-        self.declarations: dict[str, str] = {}
+
+class Records:
+    """Records for some of the document's schemas, and for those that they refer to."""
+
+    def __init__(self, schemas: dict[str, Any], released: dict[str, Record]) -> None:
+        self.schemas, self.released = schemas, released
+        self.declared: dict[str, Record] = {}
 
     def declare(self, name: str) -> str:
         schema = self.schemas[name]
         if 'properties' not in schema:
             return self.type_of(schema)
-        if name not in self.declarations:
-            self.declarations[name] = ''  # a schema can refer to itself
-            components = (self.component(member, schema) for member in schema['properties'])
-            self.declarations[name] = (f'\n  /** The schema {name}. */\n  public record {name}(\n'
-                                       + ',\n'.join(components) + ') {}\n')
+        if name not in self.declared:  # a schema can refer to itself
+            record = self.declared[name] = self.released.get(
+                name, Record(constructors=[], components={}))
+            components = record['components']
+            # An older gateway or constructor does not supply a new member, even a required one.
+            required = [] if name in self.released else schema.get('required', [])
+            for member, value in schema['properties'].items():
+                if member not in components:
+                    components[member] = self.component_type(value, member in required)
+            record['constructors'] = sorted({*record['constructors'], len(components)})
         return name
 
-    def component(self, name: str, parent: dict[str, Any]) -> str:
-        schema = parent['properties'][name]
+    def component_type(self, schema: dict[str, Any], is_required: bool) -> str:
         text = self.type_of(schema)
-        is_present = name in parent.get('required', []) and not schema.get('nullable')
+        is_present = is_required and not schema.get('nullable')
         if text == 'Boolean' or (is_present and text != 'Object'):  # an absent flag is false
-            return f'      {PRIMITIVES.get(text, text)} {name}'
-        return f'      @Nullable {text} {name}'
+            return PRIMITIVES.get(text, text)
+        return f'@Nullable {text}'
 
     def type_of(self, schema: dict[str, Any]) -> str:
         if '$ref' in schema:
@@ -65,15 +81,45 @@ class Records:
         return SCALARS.get(schema.get('type', ''), 'Object')
 
 
-def generate() -> str:
-    records = Records(json.loads(OPENAPI.read_text())['components']['schemas'])
-    for path in PACKAGE.glob('*.java'):
-        for name in re.findall(r'\bApi\.(?:@Nullable )?([A-Z]\w+)', path.read_text()):
-            records.declare(name)
-    return HEADER + ''.join(text for _, text in sorted(records.declarations.items())) + '}\n'
+def read_records() -> dict[str, Record]:
+    """Returns the records that were released or that the SDK uses, sorted by name."""
+    released = json.loads(RELEASED.read_text())
+    records = Records(json.loads(OPENAPI.read_text())['components']['schemas'], released)
+    sources = ''.join(path.read_text() for path in PACKAGE.glob('*.java'))
+    for name in (*released, *re.findall(r'\bApi\.(?:@Nullable )?([A-Z]\w+)', sources)):
+        records.declare(name)
+    return dict(sorted(records.declared.items()))
+
+
+def listed(items: list[str], indent: int) -> str:
+    return ','.join(f'\n{" " * indent}{item}' for item in items)
+
+
+def declaration(name: str, record: Record) -> str:
+    components = record['components']
+    parameters = [f'{kind} {member}' for member, kind in components.items()]
+    absent = ['false' if kind == 'boolean' else 'null' for kind in components.values()]
+    body = ''.join(
+        '\n    /** Sets the components of later releases to null or false. */\n'
+        f'    public {name}({listed(parameters[:count], 8)}) {{\n'
+        f'      this({listed(list(components)[:count] + absent[count:], 10)});\n    }}\n'
+        for count in record['constructors'][:-1])
+    return (f'\n  /** The schema {name}. */\n  public record {name}({listed(parameters, 6)}) '
+            + (f'{{{body}  }}\n' if body else '{}\n'))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('--freeze', action='store_true',
+                        help='record the current records as released')
+    records = read_records()
+    if parser.parse_args().freeze:
+        RELEASED.write_text(json.dumps(records, indent=2) + '\n')
+    path = PACKAGE / 'Api.java'
+    text = HEADER + ''.join(declaration(*item) for item in records.items()) + '}\n'
+    if not path.exists() or path.read_text() != text:  # Maven would compile everything again
+        path.write_text(text)
 
 
 if __name__ == '__main__':
-    path, text = PACKAGE / 'Api.java', generate()
-    if not path.exists() or path.read_text() != text:  # Maven would compile everything again
-        path.write_text(text)
+    main()

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The answers of the HTTP API. A JSON value is an Object: a Map, a List, a String, a Number, a
- * Boolean or null. scripts/generate writes this file; do not edit it.
+ * Boolean or null. A later release can append components to a record, and keeps its constructors.
+ * scripts/generate writes this file; do not edit it.
  */
 public final class Api {
   private Api() {}
