@@ -17,6 +17,8 @@ ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ('payment', 'inventory', 'shipping', 'review', 'feed', 'audit')
 TARGETS = ('pawld', 'pawl_command', 'pawl_shared', *(f'order-{name}' for name in EXAMPLES))
 GO_DRIVER = 'build/sdk/go-driver'
+JAVA_DRIVER = 'tests/sdk/drivers/java/target/driver.jar'  # its manifest adds the SDK and libraries
+JVM_QUICK_START = ('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData')
 
 
 class BuildError(Exception):
@@ -59,6 +61,7 @@ class Programs:
 class Release:
     commit: str
     has_gateway: bool = False  # and SDKs, feed readers, the Kafka bridge, formation and a chart
+    has_services: bool = False  # resource files, SQL, hooks, sign-on and the Java SDK
 
     def __str__(self):
         return self.commit[:8]
@@ -75,6 +78,8 @@ class Release:
                 _compile(partial, ('programs', 'pawl_shared') if self.has_gateway else TARGETS)
                 if self.has_gateway:
                     _build_sdks(partial)
+                if self.has_services:
+                    _build_java(partial)
                 partial.rename(tree)
         return tree
 
@@ -114,8 +119,14 @@ class Release:
 RELEASES = (
     Release('337e0ff21ae357f78d8e7eba3844b5b0eb219275'),  # 0.1.0
     Release('6eebd39e3938a2457c19b9318ecccb6f55dec44b', has_gateway=True),  # 0.2.0
+    # 0.3.0
+    Release('de53bc001b699e79501d898ba5dbcf71ceeadce6', has_gateway=True, has_services=True),
 )
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
+WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
+# The releases that have an SDK in each language.
+WITH_SDK = {**dict.fromkeys(('python', 'typescript', 'go'), WITH_GATEWAY), 'java': WITH_SERVICES}
+SDKS = [(release, language) for language, releases in WITH_SDK.items() for release in releases]
 
 # The last release that limits the number of kept events.
 VERSION_8 = Release('c6e4df82c388720c8ff306427a673a337a3ec412')
@@ -166,9 +177,11 @@ def _describe_msgpack(tree):
 
 def _compile(tree, targets=TARGETS, build_type=''):
     # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
+    # The launcher replaces ccache, which only slows down a build that is never repeated.
     options = (f'-DCMAKE_BUILD_TYPE={build_type}',
                f'-DCMAKE_C_FLAGS=-w {"" if build_type else "-O0"}',
-               '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON')
+               '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON', '-DBUILD_TESTING=OFF',
+               '-DCMAKE_C_COMPILER_LAUNCHER=env')
     _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options,
          f'-DCMAKE_PREFIX_PATH={_describe_msgpack(tree)}', cwd=tree)
     jobs = str(len(os.sched_getaffinity(0)))
@@ -186,6 +199,20 @@ def _build_sdks(tree):
     _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_DRIVER), cwd=driver)
 
 
+def _build_java(tree):
+    """Builds the SDK's jars and the conformance driver, but no example or benchmark."""
+    options = f'MAVEN_OPTS={" ".join(JVM_QUICK_START)} {os.environ.get("MAVEN_OPTS", "")}'
+    _run('env', options, 'mvn', '--batch-mode', '--quiet', '--file', 'tests/sdk/pom.xml',
+         '--projects', ':driver,:pawl-test,:pawl-spring-boot-starter', '--also-make', 'package',
+         cwd=tree)
+
+
+def compile_java(output, class_path, *sources):
+    _run('javac', *(f'-J{option}' for option in JVM_QUICK_START), '-parameters', '-proc:none',
+         '-encoding', 'UTF-8', '-d', str(output), '-cp', str(class_path), *map(str, sources),
+         cwd=ROOT)
+
+
 def main():
     try:
         if sys.argv[1:] == ['--baseline']:
@@ -194,6 +221,7 @@ def main():
         for release in (*RELEASES, VERSION_8, FORMAT_4):
             print(f'{release}: {release.build()}', flush=True)
         _build_sdks(ROOT)
+        _run('scripts/build-java', cwd=ROOT)
     except BuildError as error:
         sys.exit(str(error))
 

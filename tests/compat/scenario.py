@@ -3,7 +3,9 @@
 import shlex
 from pathlib import Path
 
+from answers import metric_series, metric_types
 from cluster import wait_until
+from traces import get
 
 
 def ask(test, line, namespace='shop'):
@@ -20,6 +22,20 @@ def write_definitions(test, name):
     """Splits a file of definitions/ into one file for each document, and returns their paths."""
     texts = (Path(__file__).parent / 'definitions' / name).read_text().split('---\n')
     return [test.write(f'definition-{number}.yaml', text) for number, text in enumerate(texts)]
+
+
+def upgrade(test, node, today):
+    node.stop()
+    today.use(test)
+    node.pawld = today.pawld
+    node.start()
+
+
+def metrics_at(address):
+    """Returns the names, types and labels of a program's metrics."""
+    status, text = get(address, '/metrics')
+    assert status == 200, text
+    return metric_types(text) | metric_series(text)
 
 
 def events_of(test, workflow):

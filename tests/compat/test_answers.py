@@ -11,11 +11,17 @@ import command_line
 import pytest
 from answers import fields
 from cluster import STALL_S, wait_until
+from contract import Api
+from gateway import Gateway
+from http_worker import detach_new, open_task
 from releases import FORMAT_4, RELEASES
 from scenario import ask, serve, wait_for_event, write_definitions
+from sso import Provider, Sso
+from stats import Stats, current
 
 # These run until they are stopped, and print no answer.
-SERVERS = {'dev', 'run', 'connect', 'gateway', 'sso', 'stats', 'traces', 'kafka'}
+SERVERS = {'dev', 'run', 'connect', 'gateway', 'sso', 'stats', 'traces', 'kafka', 'hooks',
+           'sql serve'}
 # These appear only when the machine is slow.
 UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
 NO_WORKFLOW = "--query 'definition = none'"
@@ -221,6 +227,42 @@ def _added_in_0_2(session, test):
     session.run('offline import {0}.pawl --data {0}', test.path('missing'), code=3)
 
 
+def _added_in_0_3(session, test):
+    provider, reader = Provider(test).start(), Stats(test).start()
+    issuer = {'url': provider.url, 'audience': 'pawl', 'name': 'sso:${ .sub }',
+              'rules': [{'can': ['shop/read']}]}
+    sso = Sso(test, [issuer]).start().wait_ready()
+    gateway = Gateway(test, *reader.gateway_options, *sso.gateway_options).start()
+    api = Api(gateway)
+    task = open_task(api, 'agree')
+    for line in ('claim {}', 'show {}', 'claim {} --release', 'complete {} --data 7'):
+        session.run('task ls')
+        session.run(f'task {line}', task)
+    session.run('step complete {} --result 7', detach_new(api, 'clean'))
+    session.run('step fail {} --reason test', detach_new(api, 'infected'))
+    current(api, 'scan')
+    session.run('def stats scan --stats {} --stats-key {}', reader.address, reader.key)
+    session.run('def types {} --lang go --out {}', session.released / 'examples/shop/order.yaml',
+                test.path('types.go'))
+    session.run('def deploy {}', session.released / 'examples/hello/hello.yaml', namespace=None)
+    session.run('def delete hello@1.0.0', namespace='default')
+    assert gateway.get('/v1/whoami', token=provider.token('ada')).status == 200
+    session.run_all("""
+        auth issued
+        auth delete sso:ada
+        auth issued
+        auth unblock sso:ada
+        schedule stop-backfill report
+        worker resume pawl
+        sql schema""")
+    session.run('node defragment missing', code=3)  # `node compact` has its answer
+    for program in (gateway, sso, reader):
+        program.kill()
+    shutil.rmtree(reader.data)
+    for name in ('stats.pawl', 'stats.log', 'sso.pawl', 'types.go'):
+        os.unlink(test.path(name))
+
+
 def _play(test, release, nodes, client):
     nodes.use(test)
     cluster = test.cluster(2)
@@ -232,6 +274,8 @@ def _play(test, release, nodes, client):
         part(session, test)
     if release.has_gateway:
         _added_in_0_2(session, test)
+    if release.has_services:
+        _added_in_0_3(session, test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])

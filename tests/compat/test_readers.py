@@ -9,14 +9,14 @@ import shutil
 
 import brokers
 import pytest
-from answers import fields, lost_values, metric_series, metric_types
+from answers import fields, lost_values
 from bridge import Bridge, kafka_start
 from cluster import wait_until
 from gateway import Gateway
 from releases import WITH_GATEWAY
-from scenario import ask, serve, wait_for_event, write_definitions
+from scenario import ask, metrics_at, serve, upgrade, wait_for_event, write_definitions
 from stats import Stats
-from traces import ROOT_SPAN, Receiver, Traces, get
+from traces import ROOT_SPAN, Receiver, Traces
 
 pytestmark = pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
 
@@ -66,16 +66,8 @@ def _released_node(test, release):
     return node
 
 
-def _upgrade(test, node, today):
-    node.stop()
-    today.use(test)
-    node.pawld = today.pawld
-    node.start()
-
-
 def _metrics(program):
-    _, text = get(program.address, '/metrics')
-    return metric_types(text) | metric_series(text)
+    return metrics_at(program.address)
 
 
 def _wait_for_metrics(program, released):
@@ -120,7 +112,7 @@ def test_statistics_directory_opens_whole(test, today, release):
     def lost(gateway):
         return lost_values(before, _statistics(gateway, hour), ignored={'asOf', 'lagMs'})
 
-    _upgrade(test, node, today)
+    upgrade(test, node, today)
     new_gateway = Gateway(test, *reader.gateway_options).start()
     assert lost(new_gateway) == []
     reader.kill()
@@ -148,7 +140,7 @@ def test_trace_cursor_is_continued(test, today, release):
     metrics = _metrics(exporter)
     exporter.kill()
     ask(test, 'wf start quick --id after -i [1] --wait')
-    _upgrade(test, node, today)
+    upgrade(test, node, today)
 
     def export(name):
         exporter.environment['OTEL_EXPORTER_OTLP_ENDPOINT'] = f'{receiver.url}/{name}'
@@ -233,7 +225,7 @@ def test_kafka_bridge_neither_repeats_nor_skips(test, today, release):
     _reject_commits(kafka, 0)
 
     ask(test, 'wf start report --id between --wait')
-    _upgrade(test, node, today)
+    upgrade(test, node, today)
     kafka.produce('orders', [{'value': 2}])
     bridge.start()
     wait_until('the offsets', lambda: kafka.committed('shop', 'orders') == [3], every_s=0.3)

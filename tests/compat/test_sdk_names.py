@@ -5,8 +5,9 @@ import shutil
 
 import pytest
 from interfaces import names
-from releases import ROOT, WITH_GATEWAY, build_typescript
+from releases import JAVA_DRIVER, ROOT, SDKS, WITH_SDK, build_typescript, compile_java
 
+JAVA = 'core/src/main/java/example/pawl'
 # A file of the oldest SDK, a pattern, its replacement, and the break that must be reported.
 CHANGES = {
     'python': [
@@ -57,9 +58,21 @@ CHANGES = {
         ('client.go', r'type ClientOptions struct \{', r'\g<0>\nAdded int', None),
         ('client.go', r'NewClient\(options ', 'NewClient(renamed ', None),
     ],
+    'java': [
+        (f'{JAVA}/Api.java', r'record ChildWorkflow\(', r'\g<0>long added,',
+         'no longer has Api$ChildWorkflow.Api$ChildWorkflow(String,String)'),
+        (f'{JAVA}/Api.java', r'long max', 'Long max',
+         'no longer has Api$ExceededQuota.max(): long'),
+        (f'{JAVA}/Outcome.java', r'NONE,', '', 'no longer has Outcome.NONE'),
+        (f'{JAVA}/JsonCodec.java', r'JsonCodec \{', r'\g<0> void added();',
+         'now needs JsonCodec: an implementation of added()'),
+        (f'{JAVA}/JsonCodec.java', r'throws IOException', 'throws Exception',
+         'no longer has JsonCodec.write(Object): byte[] throws java.io.IOException'),
+        (f'{JAVA}/Handler.java', r'public interface', 'interface', 'no longer has Handler'),
+        (f'{JAVA}/JsonCodec.java', r'JsonCodec \{', r'\g<0> default void optional() {}', None),
+        (f'{JAVA}/Outcome.java', r'UNKNOWN,', r'\g<0> ADDED,', None),
+    ],
 }  # fmt: skip
-
-pytestmark = pytest.mark.parametrize('language', CHANGES)
 
 
 @pytest.fixture(autouse=True)
@@ -68,14 +81,16 @@ def typescript_built(language):
         build_typescript(ROOT)  # also installs the compiler that reads the names
 
 
-@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+@pytest.mark.parametrize(('release', 'language'), SDKS, ids=str)
 def test_names_remain(language, release):
     old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
     assert names.breaks(old, new) == []
 
 
+@pytest.mark.parametrize('language', CHANGES)
 def test_check_detects_a_changed_interface(language, tmp_path):
-    copy = shutil.copytree(names.folder(language, WITH_GATEWAY[0].build()), tmp_path / 'sdk')
+    tree = WITH_SDK[language][0].build()
+    copy = shutil.copytree(names.folder(language, tree), tmp_path / 'sdk')
     old = names.read(language, copy)
 
     def apply(changes):
@@ -83,6 +98,9 @@ def test_check_detects_a_changed_interface(language, tmp_path):
             text, count = re.subn(pattern, replacement, (copy / path).read_text(), count=1)
             assert count == 1, pattern
             (copy / path).write_text(text)
+        if language == 'java':
+            sources = {copy / change[0] for change in CHANGES[language]}
+            compile_java(copy / 'core/target/classes', tree / JAVA_DRIVER, *sources)
         return names.breaks(old, names.read(language, copy))
 
     assert apply(change for change in CHANGES[language] if not change[3]) == []

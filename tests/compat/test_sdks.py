@@ -10,7 +10,7 @@ import drivers
 import pytest
 from cluster import Failed
 from gateway import Gateway
-from releases import GO_DRIVER, ROOT, WITH_GATEWAY
+from releases import GO_DRIVER, JAVA_DRIVER, JVM_QUICK_START, ROOT, SDKS, WITH_GATEWAY, WITH_SDK
 
 DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
 
@@ -20,6 +20,7 @@ def _released_sdk(test, monkeypatch, tree, language):
         'python': [sys.executable, '-B', f'{tree}/tests/sdk/drivers/python/driver.py'],
         'typescript': ['node', f'{tree}/tests/sdk/drivers/typescript/driver.mjs'],
         'go': [f'{tree}/{GO_DRIVER}'],
+        'java': ['java', *JVM_QUICK_START, '-jar', f'{tree}/{JAVA_DRIVER}'],
     }
     monkeypatch.setitem(drivers.COMMANDS, language, commands[language])
     test.cluster(1).form()
@@ -96,12 +97,15 @@ def _with_todays_sdks(test, released, language):
     if language == 'go':
         subprocess.run(['go', 'build', '-buildvcs=false', '-o', tree / GO_DRIVER],
                        cwd=tree / 'tests/sdk/drivers/go', check=True)
+    if language == 'java':  # the driver is not compiled again
+        version = subprocess.check_output([ROOT / 'scripts/version'], text=True).strip()
+        (jar,) = (tree / JAVA_DRIVER).parent.glob('dependency/pawl-*.jar')
+        shutil.copy(ROOT / f'sdk/java/core/target/pawl-{version}.jar', jar)
     return tree
 
 
-@pytest.mark.parametrize('language', ['python', 'typescript', 'go'])
 @pytest.mark.parametrize('sdk_of', ['release', 'today'])
-@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+@pytest.mark.parametrize(('release', 'language'), SDKS, ids=str)
 def test_released_program_works_with_todays_gateway(test, monkeypatch, release, sdk_of, language):
     tree = release.build()
     programs = tree if sdk_of == 'release' else _with_todays_sdks(test, tree, language)
@@ -129,7 +133,7 @@ def test_check_detects_a_removed_route(test, monkeypatch, language, folder):
         _use_client(client)
 
 
-@pytest.mark.parametrize('language', ['python', 'typescript', 'go'])
+@pytest.mark.parametrize('language', WITH_SDK)
 @pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
 def test_todays_sdk_works_with_a_released_gateway(test, release, language):
     release.programs().use(test)

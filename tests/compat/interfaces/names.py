@@ -19,6 +19,7 @@ READERS = {
     'python': ([PYTHON, '-B', 'python_names.py'], HERE, 'sdk/python/src'),
     'typescript': (['node', 'typescript_names.mjs', ROOT], HERE, 'sdk/typescript/dist'),
     'go': (['go', 'run', '-buildvcs=false', '.'], HERE / 'go', 'sdk/go'),
+    'java': ([PYTHON, '-B', 'java_names.py'], HERE, 'sdk/java'),
 }
 
 
