@@ -14,6 +14,7 @@ from releases import ROOT
 
 HERE = Path(__file__).parent
 PYTHON = ROOT / 'build/tools/venv/bin/python'  # has the SDK's optional dependencies
+VERSION_VALUE = 'has pawl.Version: = '  # the one constant that changes with each release
 # The command, its working directory, and the folder that it reads in a source tree.
 READERS = {
     'python': ([PYTHON, '-B', 'python_names.py'], HERE, 'sdk/python/src'),
@@ -29,7 +30,8 @@ def folder(language, tree):
 
 def read(language, path):
     words, directory, _ = READERS[language]
-    return set(subprocess.check_output([*words, path], cwd=directory, text=True).splitlines())
+    lines = subprocess.check_output([*words, path], cwd=directory, text=True).splitlines()
+    return {line for line in lines if not line.startswith(VERSION_VALUE)}
 
 
 def breaks(old, new):
