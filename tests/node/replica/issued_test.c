@@ -326,6 +326,23 @@ static void test_an_issued_credential_leaves_no_row_behind(void **state)
     assert_int_equal(row_count(TABLE_TIMER), timers + 1); /* that of the receipt */
 }
 
+static void test_an_ordinary_credential_leaves_no_receipt_counter_behind(void **state)
+{
+    (void)state;
+    receipt_store(SSO);
+    assert_int_equal(CREATE("deleted", .key = 1, .can = "control"), PAWL_OK);
+    assert_int_equal(CREATE("expired", .key = 2, .can = "control", .life_ms = 5000), PAWL_OK);
+    receipt_store(1);
+    receipt_store(2);
+    const uint64_t metas = row_count(TABLE_META);
+    single_attach(single, LOCAL, LOCAL, ++attachments[LOCAL]);
+    assert_int_equal(administer(REQUEST_REVOKE, "deleted"), PAWL_OK);
+    assert_int_equal(row_count(TABLE_META), metas - 1);
+    single_attach(single, LOCAL, LOCAL, ++attachments[LOCAL]);
+    assert_int_equal(CREATE("next", .key = 3), PAWL_OK); /* deletes the expired credentials */
+    assert_int_equal(row_count(TABLE_META), metas - 2);
+}
+
 static void test_issued_credentials_have_their_own_limit(void **state)
 {
     struct partition *partition = &single->replica->partition;
@@ -360,6 +377,7 @@ int main(void)
         TEST(test_issued_credentials_end_with_their_issuer),
         TEST(test_a_worker_gets_nothing_once_its_credential_has_expired),
         TEST(test_an_issued_credential_leaves_no_row_behind),
+        TEST(test_an_ordinary_credential_leaves_no_receipt_counter_behind),
         TEST(test_issued_credentials_have_their_own_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,6 +6,7 @@
 #include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/commands/issued.h"
+#include "workflow/run/commands/receipt.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -23,6 +24,12 @@ struct found {
     struct bytes covered; /* a name that the credential to be created could issue */
 };
 
+static enum pawl_error credential_delete(struct decide *decide, struct bytes key)
+{
+    TRY(changes_delete(&decide->changes, TABLE_CREDENTIAL, key));
+    return wf_receipt_counter_delete(decide, key);
+}
+
 static enum pawl_error look_at(struct decide *decide, const struct row *row, struct bytes name,
                                bool deletes_expired, struct found *found)
 {
@@ -33,8 +40,7 @@ static enum pawl_error look_at(struct decide *decide, const struct row *row, str
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
     if (deletes_expired && credential.expires_us != 0 &&
         credential.expires_us <= decide->context->now_us)
-        return changes_delete(&decide->changes, TABLE_CREDENTIAL,
-                              arena_copy(decide->arena, row->key));
+        return credential_delete(decide, arena_copy(decide->arena, row->key));
     found->count++;
     if (rights_issue(&credential.rights, name))
         found->issuer = credential.name;
@@ -280,7 +286,7 @@ enum pawl_error wf_revoke(struct decide *decide)
         TRY(look_through(decide, name, false, &found));
         is_blocked = found.key.size == 0;
         TRY(is_blocked ? wf_issued_block(decide, name, found.issuer.size > 0)
-                       : changes_delete(&decide->changes, TABLE_CREDENTIAL, found.key));
+                       : credential_delete(decide, found.key));
         TRY(wf_audit(decide, is_blocked ? "credential-blocked" : "credential-deleted", name));
     }
     TRY(answer_make(decide, &(struct credential_row){.name = name, .is_blocked = is_blocked}));
