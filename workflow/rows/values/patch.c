@@ -200,8 +200,10 @@ static void sources_choose(const struct patch *base, size_t *used_bytes)
 
 static void literal_add(struct patch *patch, size_t end)
 {
+    assert(end >= patch->value_bytes);
     if (end == patch->value_bytes)
         return;
+    assert(patch->extent_count < PATCH_EXTENTS_MAX);
     const uint32_t size = (uint32_t)(end - patch->value_bytes);
     patch->extents[patch->extent_count++] =
         (struct patch_extent){0, (uint32_t)patch->value_bytes, size};
@@ -226,6 +228,8 @@ static void patch_plan(const struct patch *base, const struct shared *shared, si
         if (extent.source == 0)
             continue;
         literal_add(patch, shared->value_at[i]);
+        assert(patch->extent_count < PATCH_EXTENTS_MAX);
+        assert((uint64_t)extent.at + extent.size <= patch->sources[extent.source].size);
         patch->extents[patch->extent_count++] = extent;
         patch->value_bytes += extent.size;
     }
@@ -277,6 +281,7 @@ enum pawl_error patch_encode(const struct patch *base, struct bytes base_value, 
     uint8_t *row = arena_room(arena, size);
     if (row == NULL)
         return PAWL_E_NO_MEMORY;
+    assert(patch.source_count > 1 && patch.value_bytes == value.size);
     patch_write(&patch, value, literals_at, row);
     if (node_count > 0)
         be32_put(row + size - sizeof node_count, node_count);

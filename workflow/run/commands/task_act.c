@@ -1,5 +1,7 @@
 /* CMD_TASK: a candidate claims, releases or completes a human task. A decision leaves the task's
  * candidates and its decider in TABLE_TAKEN, so that a later candidate learns who was first. */
+#include <assert.h>
+
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -38,6 +40,7 @@ static enum pawl_error closed_fail(struct decide *decide, struct act *act)
     if (error == PAWL_E_NOT_FOUND)
         return wf_human_admit(HUMAN_STRANGER, diag);
     TRY(error);
+    assert(act->task.number == act->number);
     TRY(wf_human_admit(wf_human_standing(&act->task, &act->viewer), diag));
     time_format(act->task.decided_us, at);
     return diag_fail(diag, PAWL_E_CONFLICT,
@@ -80,6 +83,7 @@ static enum pawl_error claim_set(struct decide *decide, struct act *act, struct 
                                         .by = act->viewer.name};
     if (bytes_equal(act->task.by, name))
         return PAWL_OK;
+    assert(act->task.by.size == 0 || name.size == 0); /* a claim never replaces another */
     act->task.by = name;
     step->human = codec_encode_in(decide->arena, &schema_human_task, &act->task);
     return step->human.data != NULL ? wf_journal(decide, &act->run, &event) : PAWL_E_NO_MEMORY;
@@ -114,6 +118,8 @@ static enum pawl_error complete(struct decide *decide, struct act *act)
     struct command report = {
         .kind = CMD_STEP_REPORT,
         .report = {.run = act->run.id, .step = act->token->row.step, .outcome = REPORT_COMPLETED}};
+    assert(wf_human_standing(&act->task, &act->viewer) == HUMAN_CANDIDATE);
+    assert(act->task.by.size == 0 || bytes_equal(act->task.by, act->viewer.name));
     TRY(wf_run_define(decide, &act->run));
     TRY(data_check(decide, act, data));
     TRY(wf_human_output(decide, data, act->viewer.name, &report.report.output));
@@ -170,6 +176,8 @@ enum pawl_error wf_task_act(struct decide *decide)
     if (is_answered)
         return replay_check(decide, &act);
     TRY(task_find(decide, &act));
+    assert(act.token != NULL && act.task.decided_us == 0);
+    assert(act.token->row.awaited.is_human && act.token->row.awaited.state == STEP_DETACHED);
     if (act.task.by.size > 0 && !bytes_equal(act.task.by, act.viewer.name) &&
         !(asked->act == TASK_RELEASE && act.viewer.is_admin))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,

@@ -1,5 +1,6 @@
 #include "workflow/run/state/human.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
@@ -163,6 +164,7 @@ enum pawl_error wf_inbox_keys(struct arena *arena, struct bytes namespace_name, 
 {
     struct human_task task;
     uint8_t place[INBOX_TAIL_BYTES];
+    assert(step->human.size > 0);
     TRY(codec_decode(&schema_human_task, step->human, arena, &task, NULL));
     const struct bytes *users = task.users.elements, *groups = task.groups.elements;
     const struct bytes tail = bytes_of(place, sizeof place);
@@ -188,6 +190,7 @@ static enum pawl_error rows_change(struct decide *decide, const struct run *run,
     struct list list;
     TRY(wf_inbox_keys(decide->arena, run->row.namespace_name, run->id, step, &list));
     const struct bytes *keys = list.elements;
+    assert(list.count >= 1 && list.count <= 1 + 2 * NAMES_MAX);
     for (size_t i = 0; i < list.count - (WF_MUTANT(INBOX_ROW_LEFT) && !is_open); i++)
         TRY(is_open ? changes_put_new(&decide->changes, TABLE_SEARCH, keys[i], bytes_of(NULL, 0))
                     : changes_delete(&decide->changes, TABLE_SEARCH, keys[i]));
@@ -200,6 +203,8 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
     struct human_task task = {.number = 0};
     struct bytes arguments = step->arguments;
     char id[HUMAN_ID_BYTES];
+    assert(step->is_human && !run->row.is_held);
+    assert(step->human.size == 0); /* or the inbox rows of the previous attempt would stay */
     if (step->arguments_value != 0)
         TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
     /* The call has checked them, unless a correction of an earlier version has replaced them. Then

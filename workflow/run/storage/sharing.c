@@ -1,5 +1,7 @@
 #include "workflow/run/storage/sharing.h"
 
+#include <assert.h>
+
 #include "proto/messages/peer_messages.h"
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/decision.h"
@@ -47,12 +49,22 @@ static enum pawl_error row_delete(struct decide *decide, struct run *run, uint32
                           key_run_number(decide->arena, run->id, number));
 }
 
+/* Returns true if the header or the history refers to the value, as far as the slots show. */
+static bool is_needed(const struct run *run, uint32_t number)
+{
+    for (size_t i = 0; i < run->slot_count; i++)
+        if (run->slots[i].number == number)
+            return run->slots[i].is_named || run->slots[i].is_lasting;
+    return false;
+}
+
 /* Deletes the rows that `old` owns, except the sources of `heir`, which may be NULL. */
 static enum pawl_error owned_delete(struct decide *decide, struct run *run, const struct patch *old,
                                     const struct patch *heir)
 {
     for (size_t i = 0; i < old->source_count; i++) {
         const struct patch_source *source = &old->sources[i];
+        assert(!source->is_owned || !is_needed(run, source->number));
         bool is_kept = !source->is_owned;
         for (size_t k = 0; heir != NULL && k < heir->source_count; k++)
             is_kept |= heir->sources[k].number == source->number;
@@ -65,6 +77,7 @@ static enum pawl_error owned_delete(struct decide *decide, struct run *run, cons
 enum pawl_error wf_value_delete(struct decide *decide, struct run *run, const struct slot *slot)
 {
     struct patch patch;
+    assert(slot->is_stored && !slot->is_named && !slot->is_lasting);
     if (!slot->is_patch)
         return row_delete(decide, run, slot->number, slot->value.size);
     const enum pawl_error error = patch_get(decide, run, slot->number, &patch);
@@ -95,6 +108,7 @@ enum pawl_error wf_value_nodes_get(struct decide *decide, const struct run *run,
 
 void wf_value_nodes_set(struct run *run, uint32_t count)
 {
+    assert(run->slot_count > 0 && !run->slots[run->slot_count - 1].is_stored);
     run->slots[run->slot_count - 1].node_count = count;
 }
 
@@ -112,6 +126,7 @@ static void bases_find(struct sharing *sharing)
     const struct live_value *live = run->row.values.elements;
     size_t at = 0;
     for (size_t i = 0; i < run->row.values.count; i++) {
+        assert(i == 0 || live[i - 1].number < live[i].number);
         while (at < run->slot_count && run->slots[at].number < live[i].number)
             at++;
         const bool has_slot = at < run->slot_count && run->slots[at].number == live[i].number;
@@ -167,11 +182,15 @@ static enum pawl_error patch_try(struct sharing *sharing, struct slot *slot, str
     struct run *run = sharing->run;
     struct patch old, heir;
     struct bytes base_value, row;
+    assert(slot_may_share(slot) && !slot->is_patch);
+    assert(!base->is_gone && base->number != slot->number);
+    assert(is_lasting(base) || (base->slot->is_stored && !base->slot->is_named));
     base->tried_for = slot->number;
     TRY(base_read(sharing, base, &old, &base_value));
     TRY(patch_encode(&old, base_value, slot->value, slot->node_count, decide->arena, &row));
     if (row.size == 0)
         return PAWL_OK;
+    assert(row_is_patch(row) && row.size < slot->value.size);
     TRY(changes_put_new(&decide->changes, TABLE_VALUE,
                         key_run_number(decide->arena, run->id, slot->number), row));
     run->row.stored_bytes += row.size;
@@ -181,7 +200,9 @@ static enum pawl_error patch_try(struct sharing *sharing, struct slot *slot, str
     base->is_gone = true;
     base->slot->is_stored = false;
     sharing->owner_count++;
+    assert(sharing->owner_count <= OWNERS_MAX);
     TRY(patch_decode(row, slot->number, &heir));
+    assert(heir.value_bytes == slot->value.size);
     return owned_delete(decide, run, &old, &heir);
 }
 
