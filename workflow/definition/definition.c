@@ -27,31 +27,6 @@ struct reading {
     enum pawl_error (*check)(struct compile *compile); /* only with `findings` */
 };
 
-static bool text_occurs(struct bytes value, struct bytes text)
-{
-    for (size_t at = 0; at + text.size <= value.size; at++)
-        if (value.data[at] == text.data[0] && memcmp(value.data + at, text.data, text.size) == 0)
-            return true;
-    return false;
-}
-
-/* Any use of $workflow except for `$workflow.NAME` can reach every member. */
-static void starter_uses_find(struct bytes value, struct definition *definition)
-{
-    const struct bytes variable = BYTES_LITERAL("$workflow");
-    const bool is_named = text_occurs(value, BYTES_LITERAL("startedBy"));
-    bool is_used_whole = false;
-    for (size_t end = variable.size; end <= value.size && !is_used_whole; end++) {
-        const uint8_t *rest = value.data + end;
-        if (rest[-1] == 'w' && memcmp(rest - variable.size, variable.data, variable.size) == 0)
-            is_used_whole =
-                end + 2 > value.size || rest[0] != '.' || rest[1] < 'a' || rest[1] > 'z';
-    }
-    definition->names_starter = is_named || is_used_whole;
-    definition->reads_starter =
-        is_named && (is_used_whole || text_occurs(value, BYTES_LITERAL("$workflow.startedBy")));
-}
-
 static enum pawl_error definition_compile(struct bytes value, const struct reading *reading,
                                           struct definition *definition)
 {
@@ -59,7 +34,6 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
     definition->value = arena_copy(&definition->arena, value);
     if (compile == NULL || definition->value.data == NULL)
         return PAWL_E_NO_MEMORY;
-    starter_uses_find(value, definition);
     *compile = (struct compile){
         .definition = definition,
         .arena = &definition->arena,

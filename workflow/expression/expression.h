@@ -38,6 +38,9 @@ bool expression_is_slot(const struct expression *expression, uint32_t slot);
 
 /* Returns false only if the outputs cannot depend on `.`. */
 bool expression_reads_input(const struct expression *expression);
+/* Returns true if it selects that member of the variable, or uses the whole variable and names the
+ * member elsewhere. A computed name is not recognised. */
+bool expression_reads_member(const struct expression *expression, uint32_t slot, struct bytes name);
 
 /* Returns true if it names a time zone. */
 bool expression_uses_zones(const struct expression *expression);

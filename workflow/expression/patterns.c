@@ -1,9 +1,8 @@
 #include "workflow/expression/patterns.h"
 
-#include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "workflow/expression/builtins/builtin.h"
-#include "workflow/expression/syntax/compile.h"
+#include "workflow/expression/syntax/walk.h"
 
 /* The only argument is a pattern, or an array of a pattern and its flags. */
 static void array_unpack(struct node *arguments[2])
@@ -46,7 +45,7 @@ static bool arguments_find(const struct node *node, struct node *arguments[2])
     return false;
 }
 
-static bool is_invalid_call(const struct node *node, struct pawl_diag *diag)
+static bool is_invalid_call(const struct node *node, void *diag)
 {
     struct node no_flags = {.kind = NODE_CONSTANT, .is_plain = true, .constant = datum_null()};
     struct node *arguments[2] = {&no_flags, NULL};
@@ -69,39 +68,7 @@ static bool is_invalid_call(const struct node *node, struct pawl_diag *diag)
     return error == PAWL_E_EXPRESSION;
 }
 
-/* Those of the program's own functions that it calls, each once. */
-struct bodies {
-    struct arena arena;
-    const struct node **at;
-    size_t count, capacity;
-};
-
-/* Without memory, the body is not checked. */
-static void body_add(struct bodies *bodies, const struct node *body)
-{
-    for (size_t i = 0; i < bodies->count; i++)
-        if (bodies->at[i] == body)
-            return;
-    if (ARENA_RESERVE(&bodies->arena, &bodies->at, &bodies->capacity, bodies->count + 1))
-        bodies->at[bodies->count++] = body;
-}
-
-static bool has_invalid_call(const struct node *node, struct bodies *bodies, struct pawl_diag *diag)
-{
-    if (node->kind == NODE_CALL && node->hops != HOPS_TO_ROOT)
-        body_add(bodies, node->function->body);
-    for (uint32_t i = 0; i < node->count; i++)
-        if (has_invalid_call(node->child[i], bodies, diag))
-            return true;
-    return is_invalid_call(node, diag);
-}
-
 bool expression_has_invalid_pattern(const struct expression *expression, struct pawl_diag *diag)
 {
-    struct bodies bodies = {.count = 0};
-    bool is_invalid = has_invalid_call(expression->root, &bodies, diag);
-    for (size_t i = 0; i < bodies.count && !is_invalid; i++)
-        is_invalid = has_invalid_call(bodies.at[i], &bodies, diag);
-    arena_done(&bodies.arena);
-    return is_invalid;
+    return expression_has_node(expression, is_invalid_call, diag);
 }

@@ -1,6 +1,6 @@
-/* Determines whether an expression can depend on its input. */
+/* Determines which of its input and variables an expression reads. */
 #include "workflow/expression/expression.h"
-#include "workflow/expression/syntax/compile.h"
+#include "workflow/expression/syntax/walk.h"
 
 /* These nodes evaluate their children on the input, and do not look at it themselves. */
 static bool is_combining(const struct node *node)
@@ -31,4 +31,43 @@ static bool node_reads_input(const struct node *node)
 bool expression_reads_input(const struct expression *expression)
 {
     return node_reads_input(expression->root);
+}
+
+struct member_search {
+    uint32_t slot;
+    struct bytes name;
+    bool is_named;          /* the name occurs as a key or a string */
+    size_t whole_use_count; /* uses of the variable that select no constant key */
+};
+
+static bool is_string(const struct node *node, struct bytes text)
+{
+    return node->kind == NODE_CONSTANT && node->constant.kind == DATUM_STRING &&
+           bytes_equal(datum_bytes(node->constant), text);
+}
+
+static bool is_slot(const struct node *node, uint32_t slot)
+{
+    return node->kind == NODE_SLOT && node->slot == slot;
+}
+
+static bool selects_member(const struct node *node, void *context)
+{
+    struct member_search *search = context;
+    search->is_named |= is_string(node, search->name);
+    search->whole_use_count += is_slot(node, search->slot);
+    if (node->kind != NODE_INDEX || node->child[0]->kind != NODE_CONSTANT ||
+        !is_slot(node->child[1], search->slot))
+        return false;
+    search->whole_use_count--;
+    return is_string(node->child[0], search->name);
+}
+
+bool expression_reads_member(const struct expression *expression, uint32_t slot, struct bytes name)
+{
+    struct member_search search = {.slot = slot, .name = name};
+    if ((expression->slots_used >> slot & 1) == 0)
+        return false;
+    return expression_has_node(expression, selects_member, &search) ||
+           (search.is_named && search.whole_use_count > 0);
 }

@@ -257,7 +257,7 @@ struct run_row {
     bool is_quarantined;      /* nothing of it is evaluated; its newest incident gives the cause */
     bool has_attributes;      /* in a row of their own */
     struct id128 request;     /* that started it */
-    struct bytes started_by;  /* name of a credential; empty: none, or the run cannot need it */
+    struct bytes started_by;  /* name of a credential; empty: none, or an earlier release */
     uint64_t started_us, ended_us;
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;

@@ -81,7 +81,6 @@ static enum pawl_error subflow_read(struct compile *compile, struct bytes node, 
         TRY(return_read(compile, part, subflow));
     task->keeps_input |= !subflow->is_awaited;
     task->awaits_child = subflow->is_awaited;
-    compile->definition->runs_workflows = true;
     task->spec = subflow;
     return PAWL_OK;
 }

@@ -41,7 +41,7 @@ def case_children_and_forks_keep_the_starter(test):
     ask('bob', 'schedule trigger yearly')
     assert starter(ask('bob', 'wf ls definition=yearly')['instances'][0]['workflowId']) is None
 
-    # A user is always recorded, and a service if the definition can read its name.
+    # Every kind of client is recorded, even if the definition does not read its name yet.
     test.pawl_ok('auth', 'create', 'till', '--can', 'start', '--kind', 'service', '--out',
                  test.path('till'), namespace='shop')
     _deploy(test, 'computed', {'who': {'set': {'by': '${ $workflow["started" + "By"] }'}}})
@@ -51,16 +51,13 @@ def case_children_and_forks_keep_the_starter(test):
     _deploy(test, 'later', hold)
     for name in ('ada', 'till'):
         ask(name, f'wf start later --id {name}')
+    test.pawl_ok('wf', 'start', 'later', '--id', 'local', namespace='shop')
     _deploy(test, 'later', hold, WHO, version='2.0.0')
     _deploy(test, 'later', hold, _run('who'), version='3.0.0')
-    ask('bob', 'wf migrate ada --to 2.0.0')
-    ask('bob', 'wf skip ada')
-    assert starter('ada') == 'ada'
-    for line in ('wf migrate till --to 2.0.0', 'wf fork till --from hold --id x --version 2.0.0'):
-        assert 'was not recorded' in test.pawl(*line.split(), namespace='shop').err
-    ask('bob', 'wf migrate till --to 3.0.0')
-    ask('bob', 'wf skip till')
-    assert 'was not recorded' in test.pawl('wf', 'result', 'till', namespace='shop').err
+    for name, version in (('ada', '2.0.0'), ('till', '3.0.0'), ('local', '2.0.0')):
+        ask('bob', f'wf migrate {name} --to {version}')
+        ask('bob', f'wf skip {name}')
+        assert starter(name) == name
 
     _deploy(test, 'daily', _run('middle'), schedule={'cron': '0 6 1 1 *'})
     ask('bob', 'schedule trigger daily')

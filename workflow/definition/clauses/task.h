@@ -121,9 +121,7 @@ struct definition {
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     bool has_reply;         /* a task calls pawl.reply */
-    bool names_starter;     /* an expression may read $workflow.startedBy */
-    bool reads_starter;     /* one evidently does */
-    bool runs_workflows;
+    bool reads_starter;     /* an expression names $workflow.startedBy */
     /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
      * the conditions of a catch and of its retry is the try's input, and the conditions of a
      * compensation's retry are ignored. */

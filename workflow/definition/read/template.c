@@ -113,6 +113,9 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
         compile_need_level(compile, expression_level(*expression_out));
         compile->reads_context |= place != PLACE_EXPORT &&
                                   (expression_slots_used(*expression_out) & BIT(SLOT_CONTEXT)) != 0;
+        if (compile->definition != NULL &&
+            expression_reads_member(*expression_out, SLOT_WORKFLOW, BYTES_LITERAL("startedBy")))
+            compile->definition->reads_starter = true;
         if (compile->task != NULL)
             reads_note(compile->task, *expression_out, place);
         if (compile->zone_exists != NULL &&

@@ -4,24 +4,21 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/rows/find.h"
 
-static struct bytes starter_of(const struct decide *decide, const struct definition *definition)
+static struct bytes starter_of(const struct decide *decide)
 {
     const struct credential_row *by = decide->context->by;
     if (decide->command->started_by != NULL)
         return *decide->command->started_by;
     if (by == NULL || decide->command->is_scheduled)
         return bytes_of(NULL, 0);
-    const bool is_local = by->kind == 0;
-    const bool is_kept = by->kind == CREDENTIAL_PERSON || definition->names_starter ||
-                         (definition->runs_workflows && !is_local);
-    return is_kept ? arena_copy(decide->arena, by->name) : bytes_of(NULL, 0);
+    return arena_copy(decide->arena, by->name);
 }
 
 enum pawl_error wf_starter_record(struct decide *decide, struct run *run)
 {
     if (decide->context->level < LEVEL_STARTERS)
         return PAWL_OK;
-    run->row.started_by = starter_of(decide, run->definition);
+    run->row.started_by = starter_of(decide);
     return run->row.parent.depth > 0 ? wf_starter_require(decide, &run->row, run->definition)
                                      : PAWL_OK;
 }
@@ -41,6 +38,5 @@ enum pawl_error wf_starter_require(struct decide *decide, const struct run_row *
         return PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                      "the definition reads $workflow.startedBy, but the workflow's starter was not "
-                     "recorded; start it again with a user's credential, or use startedBy in the "
-                     "definition that is started first");
+                     "recorded; start the workflow again");
 }

@@ -1,6 +1,6 @@
-/* $workflow.startedBy. Every step rewrites the header of its run, so a run that a program starts
- * stores the name only if it may need it. A definition that reads a name that was not stored is
- * rejected, and never sees null instead. */
+/* $workflow.startedBy. Every run that a client starts stores the name. A run of release 0.3.0 or
+ * earlier may not have it. A definition that reads a name that was not stored is rejected, and
+ * never sees null instead. */
 #ifndef PAWL_WORKFLOW_RUN_STARTER_H
 #define PAWL_WORKFLOW_RUN_STARTER_H
 
