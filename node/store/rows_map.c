@@ -97,6 +97,20 @@ static int row_order(const struct map_row *row, unsigned table, struct bytes key
     return bytes_compare(row->row.key, key);
 }
 
+/* Returns the position of the first row from `low` on that is not below (table, key). */
+static unsigned page_seek(const struct map_page *page, unsigned low, unsigned table,
+                          struct bytes key)
+{
+    for (unsigned high = page->count; low < high;) {
+        const unsigned middle = (low + high) / 2;
+        if (row_order(page->row[middle], table, key) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 /* The new state of a partition while it is put together. */
 struct builder {
     const struct rows_sum_key *sum_key;
@@ -110,6 +124,7 @@ struct builder {
 static bool builder_take(struct builder *builder, struct map_row *row)
 {
     if (builder->open == NULL || builder->open->count == PAGE_ROWS) {
+        struct map_page *full = builder->open;
         builder->open = calloc(1, sizeof *builder->open);
         if (builder->open == NULL) {
             row_release(row);
@@ -117,6 +132,10 @@ static bool builder_take(struct builder *builder, struct map_row *row)
         }
         builder->open->holders = 1;
         builder->snapshot->page[builder->snapshot->page_count++] = builder->open;
+        if (full != NULL) { /* split evenly, or each insertion would leave a page of one row */
+            full->count = builder->open->count = PAGE_ROWS / 2;
+            memcpy(builder->open->row, full->row + PAGE_ROWS / 2, sizeof full->row / 2);
+        }
     }
     builder->open->row[builder->open->count++] = row;
     return true;
@@ -164,14 +183,13 @@ static bool builder_merge(struct builder *builder, const struct map_page *page,
 {
     unsigned at = 0, row_count = page == NULL ? 0 : page->count;
     for (size_t i = 0; i < write_count; i++) {
-        int order = 1;
-        while (at < row_count &&
-               (order = row_order(page->row[at], writes[i].table, writes[i].key)) < 0) {
+        const unsigned end = page == NULL ? 0 : page_seek(page, at, writes[i].table, writes[i].key);
+        while (at < end) {
             page->row[at]->holders++;
             if (!builder_take(builder, page->row[at++]))
                 return false;
         }
-        if (at < row_count && order == 0)
+        if (at < row_count && row_order(page->row[at], writes[i].table, writes[i].key) == 0)
             builder_replace(builder, page->row[at++]);
         if (!builder_write(builder, &writes[i]))
             return false;
@@ -229,7 +247,7 @@ static enum pawl_error partition_flush(struct rows_map *map, uint32_t partition,
                                        size_t write_count)
 {
     struct rows_snapshot *old = map->partition[partition];
-    size_t page_count_max = 2 * old->page_count + write_count / PAGE_ROWS + 1;
+    size_t page_count_max = 2 * old->page_count + write_count / (PAGE_ROWS / 2) + 1;
     struct builder builder = {.sum_key = &map->options.sum_key,
                               .partition = partition,
                               .snapshot = snapshot_new(page_count_max),
@@ -313,8 +331,7 @@ static struct place seek(const struct rows_snapshot *snapshot, unsigned table, s
     }
     struct place place = {.page = low, .at = 0};
     if (low < snapshot->page_count)
-        while (row_order(snapshot->page[low]->row[place.at], table, key) < 0)
-            place.at++;
+        place.at = page_seek(snapshot->page[low], 0, table, key);
     return place;
 }
 
