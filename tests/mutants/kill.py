@@ -3,11 +3,13 @@
 
 Usage: kill.py FAMILY PROGRAM [MUTANT...]
 
-FAMILY.txt, next to this file, records a seed that kills each mutant. If that seed no longer kills
-it, seeds are searched in order, so the verdict is the same and only takes longer. PAWL_REWRITE=1
-records the seeds that were found. Without MUTANT, the program is asked for its list.
+FAMILY.txt, next to this file, has a line for each mutant: its name, a seed that kills it, and any
+options of the program. A seed that no longer kills its mutant is a failure. With PAWL_REWRITE=1,
+which `scripts/hunt --renew-mutants` sets, it is replaced instead, and the options are kept.
+Without MUTANT, the program is asked for its list.
 """
 import concurrent.futures
+import functools
 import os
 import pathlib
 import re
@@ -15,64 +17,58 @@ import subprocess
 import sys
 
 # How many seeds a mutant may survive, by family.
-SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 12000, "repair": 12000, "callback": 1000}
-# Only these simulator seeds have remote workers; see tests/sim/plan.h.
-REMOTE_SEED_FIRST = 10**12
-# Only these have checkpoints.
-CHECKPOINT_SEED_FIRST = 23 * 10**10
-# Only these have small event budgets.
-BUDGET_SEED_FIRST = 5 * 10**11
-# Only these have failures after a step's effect, and retries that are spelled differently.
-CAPTURE_SEED_FIRST = 4 * 10**11
-# Only these delete versions and children, and store receipts.
-ERASER_SEED_FIRST = 21 * 10**10
-# Only these gather events, change attributes, record arguments and wait for timestamps.
-GATHER_SEED_FIRST = 12 * 10**10
-GATHER_MUTANTS = ("workflow.GATHER_", "workflow.ATTRIBUTE_", "workflow.ARGUMENTS_",
-                  "workflow.TIMESTAMP_")
-# Only these have human tasks.
-HUMAN_SEED_FIRST = 161 * 10**9
-# Only these form clusters from empty disks; see tests/sim/formation/run.h.
-FORMATION_SEED_FIRST = 3 * 10**12
+SEARCH_LIMITS = {"sim": 6000, "raft": 20000, "workflow": 20000, "repair": 12000, "callback": 1000}
+# How many timings of a stale simulator seed are tried before other seeds.
+TIMINGS = 60
 
 
-def failing_seed(program, first, count, mutant=None):
-    """Return the first seed of the range that fails, or None."""
-    is_sim = pathlib.Path(program).name == "sim"
-    words = [program, "--from" if is_sim else "--seed", str(first), "--seeds", str(count)]
+def is_sim(program):
+    return pathlib.Path(program).name == "sim"
+
+
+def failing_seed(program, record, count=1, mutant=None):
+    """Return the first seed that fails, or None. A record is a seed followed by options."""
+    words = [program, "--from" if is_sim(program) else "--seed", *record, "--seeds", str(count)]
     result = subprocess.run(words + (["--mutant", mutant] if mutant else []),
                             capture_output=True, text=True, errors="replace", check=False)
-    pattern = r"^FAILED.*--seed (\d+)" if is_sim else r"^seed (\d+): "
+    pattern = r"^FAILED.*--seed (\d+)" if is_sim(program) else r"^seed (\d+): "
     found = re.search(pattern, result.stdout, re.M)
     if found is None and result.returncode not in (0, 1):
         raise RuntimeError(f"{' '.join(result.args)} exited with {result.returncode}:\n"
                            f"{result.stderr[-2000:]}")
-    return int(found[1]) if found else None
+    return found[1] if found else None
 
 
-def kill(program, mutant, recorded, limit):
-    """Return the seed that kills the mutant (None if there is none) and a line for the report."""
-    first = REMOTE_SEED_FIRST if mutant.startswith("node.REMOTE_") else 1
-    first = CHECKPOINT_SEED_FIRST if mutant.startswith("workflow.CHECKPOINT_") else first
-    first = BUDGET_SEED_FIRST if mutant.startswith("workflow.BUDGET_") else first
-    if mutant.startswith(("workflow.CAPTURE_", "workflow.SPELLING_")):
-        first = CAPTURE_SEED_FIRST
-    if mutant.startswith("workflow.ERASE_"):
-        first = ERASER_SEED_FIRST
-    if mutant.startswith("workflow.INBOX_"):
-        first = HUMAN_SEED_FIRST
-    if mutant.startswith(GATHER_MUTANTS):
-        first = GATHER_SEED_FIRST
-    if mutant.startswith("node.FOUNDING_"):
-        first = FORMATION_SEED_FIRST
-    seed = failing_seed(program, recorded, 1, mutant) if recorded else None
-    note = "" if seed else " after a search; PAWL_REWRITE=1 records it"
-    seed = seed or failing_seed(program, first, limit, mutant)
-    if seed is None:
+@functools.cache
+def failing_without_mutant(program, record):
+    """Many mutants share a record, so the result is cached."""
+    return failing_seed(program, record)
+
+
+def search(program, mutant, stale, limit):
+    """Return a record that kills the mutant, or None."""
+    seed, *options = [word for word in stale if not word.startswith("--timing=")]
+    # The stale seed still draws the cluster, the requests and the faults that the mutant needs.
+    for timing in range(1, TIMINGS + 1) if is_sim(program) and "--formation" not in options else ():
+        record = [seed, *options, f"--timing={timing}"]
+        if failing_seed(program, record, 1, mutant):
+            return record
+    seed = failing_seed(program, ["1", *options], limit, mutant)
+    return [seed, *options] if seed else None
+
+
+def kill(program, mutant, record, limit):
+    """Return the record that kills the mutant (None if there is none) and a line for the report."""
+    if not failing_seed(program, record, 1, mutant):
+        if not limit:
+            return None, (f"FAILED: mutant {mutant} survives seed {' '.join(record)}; "
+                          "run scripts/hunt --renew-mutants")
+        record = search(program, mutant, record, limit)
+    if record is None:
         return None, f"FAILED: mutant {mutant} survives {limit} seeds"
-    if failing_seed(program, seed, 1) is not None:
-        return None, f"FAILED: seed {seed} also fails without the mutant {mutant}"
-    return seed, f"mutant {mutant}: killed by seed {seed}{note}"
+    if failing_without_mutant(program, tuple(record)):
+        return None, f"FAILED: seed {' '.join(record)} also fails without the mutant {mutant}"
+    return record, f"mutant {mutant}: killed by seed {' '.join(record)}"
 
 
 def main():
@@ -81,18 +77,20 @@ def main():
     family, program, *mutants = sys.argv[1:]
     mutants = mutants or subprocess.check_output([program, "--list-mutants"], text=True).split()
     path = pathlib.Path(__file__).with_name(f"{family}.txt")
-    seeds = {name: int(seed) for name, seed in map(str.split, path.read_text().splitlines())}
+    records = {name: record for name, *record in map(str.split, path.read_text().splitlines())}
+    limit = SEARCH_LIMITS[family] if os.environ.get("PAWL_REWRITE") else 0
     survivors = 0
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        jobs = {pool.submit(kill, program, name, seeds.get(name), SEARCH_LIMITS[family]): name
+        jobs = {pool.submit(kill, program, name, records.get(name, ["1"]), limit): name
                 for name in mutants}
         for job in concurrent.futures.as_completed(jobs):
-            seed, line = job.result()
+            record, line = job.result()
             print(line, flush=True)
-            survivors += seed is None
-            if seed is not None and os.environ.get("PAWL_REWRITE"):
-                seeds[jobs[job]] = seed
-                path.write_text("".join(f"{name} {seeds[name]}\n" for name in sorted(seeds)))
+            survivors += record is None
+            if record is not None and limit:
+                records[jobs[job]] = record
+                path.write_text("".join(f"{name} {' '.join(records[name])}\n"
+                                        for name in sorted(records)))
     return 1 if survivors else 0
 
 

@@ -83,11 +83,7 @@ static void draw_mender(const struct random *root, struct plan *plan)
 {
     enum { NAME = 998669 };
     struct random random = random_fork(root, NAME);
-    plan->has_mender = random_chance(&random, 400000) || plan->has_event_budgets ||
-                       plan->has_captures || plan->has_batch_loops;
-    plan->has_mender |= plan->has_queued_starts;
-    plan->has_mender |= plan->has_gatherings;
-    plan->has_mender |= plan->has_signals;
+    plan->has_mender = random_chance(&random, 400000);
 }
 
 /* Which of the first three it is, a stream of its own says: so the seeds that failed once keep
@@ -121,11 +117,11 @@ static void draw_restoration(const struct random *root, struct plan *plan)
 }
 
 /* Clocks are right but for a minority, and who that is changes with the members. */
-static void draw_members(const struct random *root, struct plan *plan)
+static void draw_members(const struct random *root, const struct mix *mix, struct plan *plan)
 {
     enum { USUAL = 3 };
     plan->change = plan->is_calm ? CHANGE_NONE : draw_change(root, plan->node_count == USUAL);
-    if (!plan->has_signals) /* their checker counts over one log */
+    if ((mix->with & mix_needing(NEEDS_ONE_LOG)) == 0)
         draw_restoration(root, plan);
     if (plan->change == CHANGE_BEGIN)
         plan->node_count = 1;
@@ -154,32 +150,16 @@ static void draw_whole_logs(const struct random *root, struct plan *plan)
     plan->has_keeper = false;
 }
 
-/* Scenarios that a restore would break. */
-static void choose_unrestored(uint64_t seed, struct plan *plan)
+static void draw_workloads(const struct random *root, const struct mix *mix, struct plan *plan)
 {
-    plan->has_eraser = seed >= ERASER_SEED_FIRST && seed < ERASER_SEED_FIRST + ERASER_SEED_COUNT &&
-                      plan->change != CHANGE_RESTORE;
-    /* A restored cluster would wait for outcomes that the lost one has acknowledged. */
-    plan->has_detached_steps = seed >= DETACHED_SEED_FIRST &&
-                              seed < HUMAN_SEED_FIRST + 1000000000 &&
-                              plan->change != CHANGE_RESTORE;
-    plan->has_human_tasks = plan->has_detached_steps && seed >= HUMAN_SEED_FIRST;
+    plan->workloads = mix_draw(mix, root, plan->change == CHANGE_RESTORE);
+#define WORKLOAD_SET(member, name, needs) plan->member = plan->workloads >> WORKLOAD_##member & 1;
+    WORKLOADS(WORKLOAD_SET)
+#undef WORKLOAD_SET
+    plan->has_mender |= (plan->workloads & mix_needing(NEEDS_MENDER)) != 0;
 }
 
-/* Each range of seeds adds a workload. */
-static void scenario_choose(struct plan *plan, uint64_t seed)
-{
-    plan->has_queued_starts = seed >= QUEUE_SEED_FIRST && seed < QUEUE_SEED_END;
-    plan->has_signals = seed / 1000000000u == SIGNAL_SEED_FIRST / 1000000000u;
-    plan->has_checkpoints = seed >= CHECKPOINT_SEED_FIRST && seed < CHECKPOINT_SEED_END;
-    plan->has_event_budgets = seed >= BUDGET_SEED_FIRST && seed < REMOTE_SEED_FIRST;
-    plan->has_batch_loops = seed >= BATCH_LOOP_SEED_FIRST && seed < CAPTURE_SEED_FIRST;
-    plan->has_gatherings = seed >= GATHER_SEED_FIRST && seed < GATHER_SEED_END;
-    plan->has_documents = seed >= DOCUMENT_SEED_FIRST && seed < DOCUMENT_SEED_END;
-    plan->has_captures = seed >= CAPTURE_SEED_FIRST && seed < BUDGET_SEED_FIRST;
-}
-
-struct plan plan_draw(const struct random *root, uint64_t seed)
+struct plan plan_draw(const struct random *root, const struct mix *mix)
 {
     static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
     static const uint64_t cleans[] = {4 << 10, 16 << 10, 64 << 10, 8 << 20};
@@ -226,7 +206,6 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     plan.has_keeper = random_chance(&random, 500000);
     plan.backup_bytes = (size_t)pick(&random, backups, 3);
     plan.lag_bytes_max = pick(&random, lags, 3);
-    scenario_choose(&plan, seed);
     draw_mover(root, &plan);
     draw_guest(root, &plan);
     draw_mender(root, &plan);
@@ -238,9 +217,9 @@ struct plan plan_draw(const struct random *root, uint64_t seed)
     struct random filtering = random_fork(root, 47);
     plan.filter_loads_min = random_chance(&filtering, 700000) ? 1 : 0;
     plan.filter_chunk_rows = (size_t)random_between(&filtering, 1, 16);
-    draw_members(root, &plan);
+    draw_members(root, mix, &plan);
     draw_whole_logs(root, &plan);
-    choose_unrestored(seed, &plan);
+    draw_workloads(root, mix, &plan);
     if (plan.change != CHANGE_NONE)
         plan.has_walls = false; /* the only node that a client reaches may leave */
     return plan;

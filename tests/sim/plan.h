@@ -4,48 +4,18 @@
 #ifndef PAWL_SIM_PLAN_H
 #define PAWL_SIM_PLAN_H
 
-#include "tests/sim/world/random.h"
+#include "tests/sim/mix.h"
 
 enum {
     SIM_NODES_MAX = 9, /* that there ever are; */
     SIM_VOTERS_MAX = 5,
-    SIM_PROGRAMS_MAX = 17, /* hosts other than gateways */
+    SIM_PROGRAMS_MAX = 17, /* hosts before the gateways */
     SIM_GATEWAYS = 3,
-    SIM_HOSTS_MAX = SIM_PROGRAMS_MAX + SIM_GATEWAYS,
+    SIM_ERASER_HOST = SIM_PROGRAMS_MAX + SIM_GATEWAYS,
+    SIM_CLERK_HOST,
+    SIM_HOSTS_MAX,
     BALLAST_BYTES_MAX = 60 << 10
 };
-
-/* Seeds from this one up to QUEUE_SEED_END also have the workload of actors/queued_starts.c. */
-#define QUEUE_SEED_FIRST 270000000000u
-#define QUEUE_SEED_END   280000000000u
-/* This seed and the 999,999,999 after it also have the workload of actors/signals.c. */
-#define SIGNAL_SEED_FIRST 314000000000u
-/* So many seeds from this one also have actors/eraser.c. */
-#define ERASER_SEED_FIRST 210000000000u
-#define ERASER_SEED_COUNT 10000000000u
-/* In the billion seeds from this one on, workers detach steps and finish them by their keys. */
-#define DETACHED_SEED_FIRST 160000000000u
-/* The next billion seeds also have the human tasks of actors/clerk.c. */
-#define HUMAN_SEED_FIRST 161000000000u
-/* In this range of seeds, workers save checkpoints. */
-#define CHECKPOINT_SEED_FIRST 230000000000u
-#define CHECKPOINT_SEED_END   240000000000u
-/* Seeds from this one up to CAPTURE_SEED_FIRST also have the workload of actors/batch_loops.c. */
-#define BATCH_LOOP_SEED_FIRST 350000000000u
-/* Seeds from this one up to GATHER_SEED_END also have the workload of actors/gatherings.c. */
-#define GATHER_SEED_FIRST 120000000000u
-#define GATHER_SEED_END   130000000000u
-/* Seeds from this one up to DOCUMENT_SEED_END also have the workload of actors/documents.c. */
-#define DOCUMENT_SEED_FIRST 130000000000u
-#define DOCUMENT_SEED_END   140000000000u
-/* Seeds from this one up to BUDGET_SEED_FIRST also have the workload of actors/captures.c. */
-#define CAPTURE_SEED_FIRST 400000000000u
-/* Seeds from this one up to REMOTE_SEED_FIRST have bursts of events and small event budgets. */
-#define BUDGET_SEED_FIRST 500000000000u
-/* Seeds from here up to FORMATION_SEED_FIRST have gateways and remote workers. */
-#define REMOTE_SEED_FIRST 1000000000000u
-/* From this seed on, logs also recycle their segments. */
-#define RECYCLING_SEED_FIRST 2000000000000u
 
 #define FAULT_KINDS(X)                                                                             \
     X(NODE_KILL, "node killed")                                                                    \
@@ -123,19 +93,14 @@ struct plan {
     bool are_newcomers_ahead; /* their wall clocks, by a year: a minority's, and first learners' */
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
-    bool has_queued_starts;
-    bool has_detached_steps, has_human_tasks;
-    bool has_checkpoints;
-    bool has_event_budgets, has_captures, has_batch_loops;
-    bool has_signals;
-    bool has_gatherings, has_documents;
-    bool has_gateways; /* and most workers are remote */
-    bool recycles;     /* logs reuse segments without zeroing them */
-    bool has_mover;    /* leadership moves on purpose */
-    bool has_guest;    /* somebody has few rights, and asks for more */
-    bool has_mender;   /* workflows wait for a person, and there is one */
-    bool has_eraser;   /* versions and families are deleted, and receipts are stored */
-    bool has_walls;    /* between some clients and some nodes, for ever */
+    uint32_t workloads; /* the set; each also has a member */
+#define WORKLOAD_MEMBER(member, name, needs) bool member;
+    WORKLOADS(WORKLOAD_MEMBER)
+#undef WORKLOAD_MEMBER
+    bool has_mover;  /* leadership moves on purpose */
+    bool has_guest;  /* somebody has few rights, and asks for more */
+    bool has_mender; /* workflows wait for a person, and there is one */
+    bool has_walls;  /* between some clients and some nodes, for ever */
     uint32_t instance_count;
     uint64_t start_from_us, start_until_us; /* new instances are started between them */
     uint64_t fault_until_us;
@@ -159,7 +124,7 @@ struct plan {
     uint32_t read_delay_us_max; /* of loads and queries */
 };
 
-struct plan plan_draw(const struct random *root, uint64_t seed);
+struct plan plan_draw(const struct random *root, const struct mix *mix);
 /* How far the cluster's clock may be from the true time, or a wait be too short by it, where no
  * wall clock is set forward and none runs fast: they are heard of with the delay of the links. 0:
  * there are such clocks. */

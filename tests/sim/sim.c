@@ -63,7 +63,7 @@ static void begin_hosts(struct sim *sim)
                  plan->has_gateways && i != 2
                      ? remote_worker_new(&sim->hosts[index], i == 0)
                      : worker_new(&sim->hosts[index], BYTES_LITERAL(SIM_NAMESPACE), i == 0));
-    for (uint32_t i = SIM_PROGRAMS_MAX; plan->has_gateways && i < SIM_HOSTS_MAX; i++)
+    for (uint32_t i = SIM_PROGRAMS_MAX; plan->has_gateways && i < SIM_ERASER_HOST; i++)
         add_host(sim, i, gateway_new(&sim->hosts[i]));
     /* Nothing is ever started in its namespace. */
     add_host(sim, index, worker_new(&sim->hosts[index], BYTES_LITERAL("elsewhere"), true));
@@ -81,21 +81,24 @@ static void begin_hosts(struct sim *sim)
         add_host(sim, index + 4, guest_new(&sim->hosts[index + 4]));
         add_host(sim, index + 5, warden_new(&sim->hosts[index + 5], &sim->hosts[index + 4]));
     }
-    if (plan->has_eraser) /* its seeds have no gateways */
-        add_host(sim, SIM_PROGRAMS_MAX, eraser_new(&sim->hosts[SIM_PROGRAMS_MAX]));
-    if (plan->has_human_tasks) /* likewise */
-        add_host(sim, SIM_PROGRAMS_MAX, clerk_new(&sim->hosts[SIM_PROGRAMS_MAX]));
+    if (plan->has_eraser)
+        add_host(sim, SIM_ERASER_HOST, eraser_new(&sim->hosts[SIM_ERASER_HOST]));
+    if (plan->has_human_tasks)
+        add_host(sim, SIM_CLERK_HOST, clerk_new(&sim->hosts[SIM_CLERK_HOST]));
     if (plan->has_mender)
         add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }
 
-static void begin(struct sim *sim, uint64_t seed, bool is_traced)
+static void begin(struct sim *sim, uint64_t seed, const struct mix *mix, bool is_traced)
 {
-    *sim = (struct sim){.seed = seed, .is_traced = is_traced};
+    *sim = (struct sim){.seed = seed, .timing = mix->timing, .is_traced = is_traced};
     random_seed(&sim->root, seed);
-    sim->plan = plan_draw(&sim->root, seed);
-    sim->plan.has_gateways = seed >= REMOTE_SEED_FIRST;
-    sim->plan.recycles = seed >= RECYCLING_SEED_FIRST;
+    sim->plan = plan_draw(&sim->root, mix);
+    for (int i = 0; i < WORKLOAD_COUNT; i++) {
+        sim->totals.workloads[i] = sim->plan.workloads >> i & 1;
+        if (sim->totals.workloads[i] > 0)
+            sim_trace(sim, "workload %s", mix_name(i));
+    }
     workload_draw(&sim->workload, &sim->root, &sim->plan);
     sim->totals.faults[FAULT_START_TWICE] = sim->workload.twice_count;
     sim->totals.faults[FAULT_START_CONFLICT] = sim->workload.conflict_count;
@@ -308,10 +311,10 @@ static void happen(struct sim *sim, const struct event *event)
     }
 }
 
-void sim_run(struct sim *sim, uint64_t seed, bool is_traced)
+void sim_run(struct sim *sim, uint64_t seed, const struct mix *mix, bool is_traced)
 {
     struct event event;
-    begin(sim, seed, is_traced);
+    begin(sim, seed, mix, is_traced);
     while (!sim_has_failed(sim) && !sim->is_finished && events_take(&sim->events, &event))
         happen(sim, &event);
 }

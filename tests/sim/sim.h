@@ -39,7 +39,7 @@
 enum { SIM_FAILURE_BYTES = 1024 };
 
 struct sim {
-    uint64_t seed;
+    uint64_t seed, timing;
     struct random root;
     struct plan plan;
     struct events events;
@@ -71,7 +71,7 @@ struct sim {
 };
 
 /* One run, from its beginning to its end. The caller reads failure and totals, then sim_done. */
-void sim_run(struct sim *sim, uint64_t seed, bool is_traced);
+void sim_run(struct sim *sim, uint64_t seed, const struct mix *mix, bool is_traced);
 void sim_done(struct sim *sim);
 
 /* The first one counts; the run ends after the present event. */

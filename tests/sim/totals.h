@@ -84,6 +84,8 @@
     X(ENDS_IN_ORDER, "nodes ended in good order")                                                  \
     X(GUESTS_SERVED, "workflows started by guests")                                                \
     X(GUESTS_REFUSED, "guests refused")                                                            \
+    X(REMOTE_CHECKPOINTS, "checkpoints through gateways")                                          \
+    X(REMOTE_OUTCOMES, "outcomes through gateways")                                                \
     X(VIRTUAL_SECONDS, "virtual seconds")
 
 enum total_figure {
@@ -97,6 +99,7 @@ struct totals {
     uint64_t figures[TOTAL_COUNT];
     uint64_t faults[FAULT_KIND_COUNT];
     uint64_t runs_with[FAULT_KIND_COUNT]; /* of a sum of runs */
+    uint64_t workloads[WORKLOAD_COUNT];   /* runs that had each */
     uint64_t run_count;
 };
 

@@ -74,11 +74,10 @@ static size_t exchange_begin(struct host *worker, struct exchange exchange, cons
     return number;
 }
 
-size_t exchange_send(struct host *worker, enum request_kind kind, const void *message,
-                     bool may_fail)
+size_t exchange_send(struct host *worker, struct exchange exchange, const void *message)
 {
-    struct exchange exchange = {
-        .worker = worker->index, .worker_life = worker->life, .kind = kind, .may_fail = may_fail};
+    exchange.worker = worker->index;
+    exchange.worker_life = worker->life;
     const size_t number = exchange_begin(worker, exchange, message);
     exchange.is_duplicate = true;
     if (befalls(worker, &exchange, DUPLICATE_PPM))
@@ -145,6 +144,7 @@ static void timer(void *self, uint64_t detail)
         host, &(struct client_input){.kind = CLIENT_IN_REQUEST,
                                      .request = {.token = number + 1,
                                                  .kind = exchange->kind,
+                                                 .request = exchange->request,
                                                  .body = buffer_bytes(&exchange->body),
                                                  .deadline_ms = host_now_ms(host) + CALL_TIMEOUT_MS,
                                                  .is_patient = exchange->kind == REQUEST_POLL}});

@@ -11,6 +11,8 @@
 struct exchange {
     uint32_t worker, worker_life, gateway; /* hosts */
     enum request_kind kind;
+    struct id128 request; /* of a kind that needs an ID */
+    size_t detail;        /* for the sender */
     struct buffer body;
     bool may_fail;     /* the network may drop or delay it */
     bool is_duplicate; /* nobody receives its response */
@@ -32,9 +34,9 @@ struct exchanges {
 struct actor gateway_new(struct host *host);
 struct host *gateway_any(struct sim *sim, struct random *random);
 
-/* Sends a request through a random gateway, and returns the number of the exchange. */
-size_t exchange_send(struct host *worker, enum request_kind kind, const void *message,
-                     bool may_fail);
+/* Sends a request through a random gateway, and returns the number of the exchange. The caller
+ * sets `kind`, `may_fail`, and optionally `request` and `detail`. */
+size_t exchange_send(struct host *worker, struct exchange exchange, const void *message);
 /* The worker closes the connection, which the gateway may or may not notice. */
 void exchange_hang_up(struct host *worker, size_t number);
 void exchanges_done(struct exchanges *exchanges);

@@ -32,7 +32,7 @@ static void offer(struct guest *guest)
         return; /* else nothing else would be answered either */
     input.worker.types = &type;
     input.worker.type_count = 1;
-    input.worker.credit = 2;
+    input.worker.credit = 16;
     host_input(guest->host, &input);
 }
 
@@ -133,6 +133,7 @@ struct actor guest_new(struct host *host)
 /* ---- the warden ---- */
 
 enum duty { DUTY_DEPLOY, DUTY_MAKE, DUTY_DELETE };
+enum { BAIT_TOKEN_FIRST = 2 };
 
 struct warden {
     struct host *host, *guest;
@@ -213,6 +214,26 @@ static enum request_kind duty_encode(const struct warden *warden, struct buffer 
     return REQUEST_REVOKE;
 }
 
+/* Makes a step ready for the guest just after its credential is deleted. */
+static void bait_start(struct host *host)
+{
+    const struct pass *pass = &host->sim->passes.at[newest(host)];
+    struct buffer body = {0};
+    char id[40];
+    snprintf(id, sizeof id, PASS_BAIT "%u", (unsigned)newest(host));
+    const struct msg_start start = {.namespace_name = bytes_string(pass_spaces[pass->may_serve[1]]),
+                                    .definition = BYTES_LITERAL("work"),
+                                    .workflow_id = bytes_string(id)};
+    codec_encode(&schema_start, &start, &body);
+    host_input(host, &(struct client_input){.kind = CLIENT_IN_REQUEST,
+                                            .request = {.token = BAIT_TOKEN_FIRST + newest(host),
+                                                        .kind = REQUEST_START,
+                                                        .request = random_id(&host->random),
+                                                        .body = buffer_bytes(&body),
+                                                        .deadline_ms = host_now_ms(host) + 2000}});
+    buffer_done(&body);
+}
+
 static void warden_timer(void *self, uint64_t detail)
 {
     struct warden *warden = self;
@@ -221,7 +242,9 @@ static void warden_timer(void *self, uint64_t detail)
     (void)detail;
     if (warden->is_asking || host->sim->is_finished)
         return;
-    if (warden->duty == DUTY_DELETE)
+    const bool is_first_deletion =
+        warden->duty == DUTY_DELETE && !host->sim->passes.at[newest(host)].is_ending;
+    if (is_first_deletion)
         host->sim->passes.at[newest(host)].is_ending = true;
     struct client_input input = {.kind = CLIENT_IN_REQUEST};
     input.request = (struct client_request){.token = 1,
@@ -231,6 +254,8 @@ static void warden_timer(void *self, uint64_t detail)
     input.request.body = buffer_bytes(&body);
     warden->is_asking = true;
     host_input(host, &input);
+    if (is_first_deletion)
+        bait_start(host);
     buffer_done(&body);
 }
 
@@ -272,6 +297,8 @@ static void warden_answer(void *self, const struct client_output *answer)
 {
     struct warden *warden = self;
     struct random *random = &warden->host->random;
+    if (answer->token >= BAIT_TOKEN_FIRST)
+        return;
     warden->is_asking = false;
     const bool is_gone = warden->duty == DUTY_DELETE && answer->error == PAWL_E_NOT_FOUND;
     const bool is_open = answer->error != PAWL_OK && !is_gone;

@@ -1,12 +1,6 @@
 /* What the handler of a step does, attempt by attempt. */
+#include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/workload.h"
-
-static uint64_t hash_of(struct bytes bytes, uint64_t hash)
-{
-    for (size_t i = 0; i < bytes.size; i++)
-        hash = (hash ^ bytes.data[i]) * 0x100000001b3u;
-    return hash;
-}
 
 static uint32_t duration_us(struct random *random, struct bytes type)
 {
@@ -18,8 +12,7 @@ static uint32_t duration_us(struct random *random, struct bytes type)
 struct step_script step_script_of(const struct random *root, const struct plan *plan,
                                   const struct msg_handout *handout)
 {
-    struct random random =
-        random_fork(root, hash_of(handout->idempotency_key, 0xcbf29ce484222325u));
+    struct random random = random_fork_named(root, handout->idempotency_key);
     const bool is_undo = bytes_have_prefix(handout->type, BYTES_LITERAL("undo."));
     const uint32_t faults =
         random_chance(&random, 250000) ? (uint32_t)random_between(&random, 1, 5) : 0;
@@ -39,4 +32,27 @@ struct step_script step_script_of(const struct random *root, const struct plan *
         script.is_undeliverable = script.is_final = true;
     }
     return script;
+}
+
+struct msg_fault step_script_fault(const struct step_script *script)
+{
+    if (script->is_undeliverable)
+        return (struct msg_fault){.title = BYTES_LITERAL(REPORT_UNDELIVERABLE), .is_final = true};
+    return (struct msg_fault){.type = BYTES_LITERAL("communication"),
+                              .title = BYTES_LITERAL("no luck"),
+                              .is_final = script->is_final};
+}
+
+bool step_draw_detached(struct random *random, const struct plan *plan, struct bytes type)
+{
+    return plan->has_detached_steps && random_chance(random, 400000) &&
+           !bytes_have_prefix(type, BYTES_LITERAL("undo.")) &&
+           !bytes_equal(type, BYTES_LITERAL("asyncapi"));
+}
+
+/* A later attempt sends an outcome of its own, so one that came between attempts is dropped. */
+bool step_outcome_is_settled(enum pawl_error error)
+{
+    return error == PAWL_OK || error == PAWL_E_STALE || error == PAWL_E_NOT_FOUND ||
+           error == PAWL_E_BETWEEN_ATTEMPTS;
 }

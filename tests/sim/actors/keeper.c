@@ -7,11 +7,14 @@
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 
+enum { REST_US_PER_BYTE = 20 };
+
 /* The file and its place outlive the program, as on a disk. */
 struct keeper_actor {
     struct host *host;
     struct buffer file, place;
     uint64_t floor_index; /* as heard in this cluster when the file was begun */
+    uint64_t rest_until_us;
     struct id128 cluster;
     bool is_asking;
 };
@@ -37,6 +40,8 @@ static void timer(void *self, uint64_t detail)
     const bool is_new = keeper->place.size == 0;
     /* That one is begun is on record, as an entry: the log must come to rest. */
     if (keeper->is_asking || host->sim->is_finished || (is_new && host->sim->is_healing))
+        return;
+    if (host->sim->events.now_us < keeper->rest_until_us)
         return;
     if (is_new) {
         keeper->floor_index = host->sim->ledger.heard_index;
@@ -104,6 +109,8 @@ static void answer(void *self, const struct client_output *answer)
     if (!value_map_is_true(answer->answer, BYTES_LITERAL("isOver")))
         return;
     check_file(keeper);
+    /* Large backups without a pause would take most of the run's CPU time. */
+    keeper->rest_until_us = keeper->host->sim->events.now_us + keeper->file.size * REST_US_PER_BYTE;
     begin_file(keeper);
 }
 

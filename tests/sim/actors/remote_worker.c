@@ -21,7 +21,14 @@ enum {
 };
 
 /* A timer's detail is its kind, and a number shifted left by TIMER_BITS. */
-enum worker_timer { TIMER_POLL, TIMER_ABANDON, TIMER_FINISH, TIMER_REPORT, TIMER_LEAVE };
+enum worker_timer {
+    TIMER_POLL,
+    TIMER_ABANDON,
+    TIMER_FINISH,
+    TIMER_REPORT,
+    TIMER_LEAVE,
+    TIMER_OUTCOME
+};
 enum { TIMER_BITS = 3 };
 
 #define NONE SIZE_MAX
@@ -35,10 +42,17 @@ struct remote_task {
     uint32_t step;
     struct step_script script;
     char effect[128]; /* the idempotency key, if the step returns it; else empty */
+    char key[256];    /* of a step that it detaches; else empty */
     bool is_revoked;
     size_t exchange;  /* that carries its report; NONE: none */
     size_t operation; /* of that report, in the ledger */
     uint64_t report_at_us;
+};
+
+/* The work on a detached step, which survives the worker. */
+struct outside_work {
+    struct remote_task task;
+    struct id128 request; /* that sends the outcome; none: it is settled */
 };
 
 struct polling_worker {
@@ -57,6 +71,8 @@ struct polling_worker {
     uint64_t lease_until_ms;
     struct remote_task *tasks; /* of this life */
     size_t task_count, task_capacity;
+    struct outside_work *outside;
+    size_t outside_count;
 };
 
 static void timer_set(struct polling_worker *worker, uint64_t after_us, enum worker_timer kind,
@@ -111,23 +127,20 @@ static struct bytes array_next(struct value_cursor *cursor)
 
 /* ---- reports ---- */
 
-static struct msg_report report_of(const struct remote_task *task, struct arena *arena)
+static struct msg_report report_of(const struct remote_task *task, enum report_outcome outcome,
+                                   struct arena *arena)
 {
     struct buffer output = {0};
-    struct msg_report report = {.run = task->run,
-                                .step = task->step,
-                                .fence = task->fence,
-                                .outcome = (uint8_t)task->script.outcome};
+    struct msg_report report = {
+        .run = task->run, .step = task->step, .fence = task->fence, .outcome = (uint8_t)outcome};
     if (task->effect[0] != '\0')
         effect_result_pack(&output, bytes_string(task->effect));
     else
         workload_value(&output, "step", task->step);
     if (report.outcome == REPORT_COMPLETED)
         report.output = arena_copy(arena, buffer_bytes(&output));
-    else
-        report.fault = (struct msg_fault){.type = BYTES_LITERAL("communication"),
-                                          .title = BYTES_LITERAL("no luck"),
-                                          .is_final = task->script.is_final};
+    else if (report.outcome == REPORT_FAILED)
+        report.fault = step_script_fault(&task->script);
     buffer_done(&output);
     return report;
 }
@@ -144,7 +157,8 @@ static void reports_send(struct polling_worker *worker)
         if (task->state != TASK_FINISHED || task->report_at_us > sim->events.now_us)
             continue;
         struct msg_report *report = &reports[message.reports.count++];
-        *report = report_of(task, &arena);
+        *report =
+            report_of(task, task->key[0] != '\0' ? REPORT_DETACHED : task->script.outcome, &arena);
         const struct client_request request = {.kind = REQUEST_REPORT,
                                                .body =
                                                    codec_encode_in(&arena, &schema_report, report),
@@ -154,7 +168,8 @@ static void reports_send(struct polling_worker *worker)
         task->report_at_us = sim->events.now_us + RESPONSE_US;
     }
     if (message.reports.count > 0) {
-        (void)exchange_send(worker->host, REQUEST_REPORTS, &message, true);
+        (void)exchange_send(worker->host,
+                            (struct exchange){.kind = REQUEST_REPORTS, .may_fail = true}, &message);
         timer_set(worker, RESPONSE_US, TIMER_REPORT, 0);
     }
     arena_done(&arena);
@@ -193,6 +208,81 @@ static void reports_answered(struct polling_worker *worker, size_t number)
     }
 }
 
+/* ---- checkpoints and detached steps ---- */
+
+static void save(struct polling_worker *worker, const struct remote_task *task,
+                 struct msg_fence fence, uint64_t sequence)
+{
+    struct host *host = worker->host;
+    struct buffer body = {0}, value = {0};
+    if (!host->sim->plan.has_checkpoints)
+        return;
+    checkpoints_value_pack(&fence, sequence, &value);
+    const struct msg_save message = {.worker = worker->identity,
+                                     .run = task->run,
+                                     .step = task->step,
+                                     .fence = fence,
+                                     .sequence = sequence,
+                                     .value = buffer_bytes(&value)};
+    codec_encode(&schema_save, &message, &body);
+    const struct client_request request = {.kind = REQUEST_SAVE, .body = buffer_bytes(&body)};
+    const struct exchange exchange = {.kind = REQUEST_SAVE,
+                                      .request = random_id(&host->random),
+                                      .detail = ledger_invoke(host->sim, host->index, &request, ""),
+                                      .may_fail = true};
+    (void)exchange_send(host, exchange, &message);
+    buffer_done(&body);
+    buffer_done(&value);
+}
+
+static void save_answered(struct sim *sim, const struct exchange *exchange)
+{
+    if (exchange->error == PAWL_OK)
+        totals_count(&sim->totals, TOTAL_REMOTE_CHECKPOINTS);
+    ledger_answer(sim, exchange->detail,
+                  &(struct client_output){.error = exchange->error, .index = exchange->index});
+}
+
+/* The outcome may follow or overtake the report that detaches the step. */
+static void outside_work_begin(struct polling_worker *worker, const struct remote_task *task)
+{
+    struct random *random = &worker->host->random;
+    const size_t number = worker->outside_count++;
+    worker->outside = must_resize(worker->outside, worker->outside_count * sizeof *worker->outside);
+    worker->outside[number] = (struct outside_work){*task, random_id(random)};
+    timer_set(worker, random_below(random, 4 * (uint64_t)task->script.duration_us + 1),
+              TIMER_OUTCOME, number);
+}
+
+static void outcome_send(struct polling_worker *worker, size_t number)
+{
+    const struct outside_work *work = &worker->outside[number];
+    struct arena arena = {0};
+    if (id128_is_none(work->request))
+        return;
+    const struct msg_report report = report_of(&work->task, work->task.script.outcome, &arena);
+    const struct msg_finish message = {worker->identity.namespace_name,
+                                       bytes_string(work->task.key), report.outcome, report.output,
+                                       report.fault};
+    const struct exchange exchange = {
+        .kind = REQUEST_FINISH, .request = work->request, .detail = number, .may_fail = true};
+    (void)exchange_send(worker->host, exchange, &message);
+    timer_set(worker, RESPONSE_US, TIMER_OUTCOME, number);
+    arena_done(&arena);
+}
+
+static void outcome_answered(struct polling_worker *worker, const struct exchange *exchange)
+{
+    struct sim *sim = worker->host->sim;
+    struct outside_work *work = &worker->outside[exchange->detail];
+    sim_trace(sim, "host %u: finish %s: %s", (unsigned)worker->host->index, work->task.key,
+              pawl_error_name(exchange->error));
+    if (exchange->error == PAWL_OK)
+        totals_count(&sim->totals, TOTAL_REMOTE_OUTCOMES);
+    if (step_outcome_is_settled(exchange->error))
+        work->request = (struct id128){{0}};
+}
+
 /* ---- running steps ---- */
 
 static void begin_next(struct polling_worker *worker)
@@ -213,6 +303,12 @@ static void begin_next(struct polling_worker *worker)
             task->script.duration_us =
                 (uint32_t)random_between(&host->random, HUNG_US_MIN, HUNG_US_MAX);
         timer_set(worker, task->script.duration_us, TIMER_FINISH, i);
+        struct msg_fence earlier = task->fence; /* which the leader must reject */
+        earlier.index--;
+        save(worker, task, task->fence, 1);
+        save(worker, task, earlier, 3);
+        if (task->key[0] != '\0')
+            outside_work_begin(worker, task);
     }
 }
 
@@ -221,6 +317,7 @@ static void finish(struct polling_worker *worker, struct remote_task *task)
 {
     struct random *random = &worker->host->random;
     task->state = task->is_revoked && random_chance(random, 700000) ? TASK_DROPPED : TASK_FINISHED;
+    save(worker, task, task->fence, 2);
     timer_set(worker, random_below(random, 20000), TIMER_REPORT, 0);
     begin_next(worker);
 }
@@ -260,6 +357,9 @@ static void step_take(struct polling_worker *worker, struct bytes step)
     ledger_handout(sim, host->index,
                    namespace_session(worker->identity.namespace_name, worker->identity.id),
                    &handout);
+    (void)value_map_get(step, BYTES_LITERAL("checkpoint"), &handout.checkpoint);
+    if (sim->plan.has_checkpoints && !sim_has_failed(sim))
+        checkpoints_received(sim, &handout);
     if (worker->task_count == worker->task_capacity) {
         worker->task_capacity = worker->task_capacity * 2 + 32;
         worker->tasks = must_resize(worker->tasks, worker->task_capacity * sizeof *worker->tasks);
@@ -272,6 +372,9 @@ static void step_take(struct polling_worker *worker, struct bytes step)
                                  .exchange = NONE};
     if (effect_is_applied_by(&handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout.idempotency_key.size,
+                 (const char *)handout.idempotency_key.data);
+    if (step_draw_detached(&host->random, &sim->plan, handout.type))
+        snprintf(task->key, sizeof task->key, "%.*s", (int)handout.idempotency_key.size,
                  (const char *)handout.idempotency_key.data);
 }
 
@@ -308,8 +411,9 @@ static void poll_send(struct polling_worker *worker)
     worker->poll.sent_ms = host_now_ms(host);
     worker->poll.operation =
         ledger_invoke(sim, host->index, &(struct client_request){.kind = REQUEST_POLL}, "");
-    worker->poll.exchange =
-        exchange_send(host, REQUEST_POLL, &poll, !sim->plan.is_calm || !worker->poll.has_failed);
+    const struct exchange exchange = {.kind = REQUEST_POLL,
+                                      .may_fail = !sim->plan.is_calm || !worker->poll.has_failed};
+    worker->poll.exchange = exchange_send(host, exchange, &poll);
     timer_set(worker, (uint64_t)worker->wait_ms * 1000 + RESPONSE_US, TIMER_ABANDON,
               worker->poll.exchange);
 }
@@ -355,14 +459,15 @@ static void leave_send(struct polling_worker *worker)
                                     .sequence = ++worker->sequence,
                                     .started = fences_from(worker, TASK_RUNS, started)};
     sim_trace(worker->host->sim, "host %u: leaves", (unsigned)worker->host->index);
-    (void)exchange_send(worker->host, REQUEST_LEAVE, &leave, true);
+    (void)exchange_send(worker->host, (struct exchange){.kind = REQUEST_LEAVE, .may_fail = true},
+                        &leave);
 }
 
 /* ---- the actor ---- */
 
 static void response_take(struct polling_worker *worker, size_t number)
 {
-    const struct sim *sim = worker->host->sim;
+    struct sim *sim = worker->host->sim;
     const struct exchange *exchange = &sim->exchanges.at[number];
     if (exchange->is_restored != sim->restoration.is_done)
         return; /* the checkers have forgotten that cluster */
@@ -370,6 +475,10 @@ static void response_take(struct polling_worker *worker, size_t number)
         poll_answered(worker);
     else if (exchange->kind == REQUEST_REPORTS)
         reports_answered(worker, number);
+    else if (exchange->kind == REQUEST_SAVE)
+        save_answered(sim, exchange);
+    else if (exchange->kind == REQUEST_FINISH)
+        outcome_answered(worker, exchange);
 }
 
 static void timer(void *self, uint64_t detail)
@@ -397,6 +506,9 @@ static void timer(void *self, uint64_t detail)
     case TIMER_REPORT:
         reports_send(worker);
         return;
+    case TIMER_OUTCOME:
+        outcome_send(worker, number);
+        return;
     case TIMER_LEAVE:
         leave_send(worker);
         return;
@@ -418,11 +530,14 @@ static void begin(void *self)
     worker->sequence = worker->lease_until_ms = 0;
     worker->task_count = 0;
     poll_send(worker);
+    for (size_t i = 0; i < worker->outside_count; i++)
+        outcome_send(worker, i);
 }
 
 static void worker_free(void *self)
 {
     struct polling_worker *worker = self;
+    free(worker->outside);
     free(worker->tasks);
     free(worker);
 }

@@ -20,7 +20,7 @@ const char sim_signalled_source[] = SIGNALLED("1.0.0"), sim_signalled_later[] = 
 void workload_add_signals(struct workload *workload, const struct random *root,
                           const struct plan *plan)
 {
-    struct random random = random_fork(root, 83);
+    struct random random = random_fork(root, 89);
     uint64_t at_us = plan->start_from_us;
     for (uint32_t i = 0; i < SIGNAL_COUNT && plan->has_signals; i++) {
         at_us += random_below(&random, (plan->start_until_us - plan->start_from_us) / 16 + 1);

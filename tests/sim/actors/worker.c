@@ -107,13 +107,8 @@ static void report(struct worker *worker, uint64_t number)
         .run = task->run, .step = task->step, .fence = task->fence, .outcome = outcome};
     if (outcome == REPORT_COMPLETED)
         message.output = buffer_bytes(&output);
-    else if (outcome == REPORT_FAILED && task->script.is_undeliverable)
-        message.fault =
-            (struct msg_fault){.title = BYTES_LITERAL(REPORT_UNDELIVERABLE), .is_final = true};
     else if (outcome == REPORT_FAILED)
-        message.fault = (struct msg_fault){.type = BYTES_LITERAL("communication"),
-                                           .title = BYTES_LITERAL("no luck"),
-                                           .is_final = task->script.is_final};
+        message.fault = step_script_fault(&task->script);
     struct client_request request = {.kind = REQUEST_FINISH, .request = task->finish};
     if (number & BY_KEY) {
         const struct msg_finish finish = {worker->namespace_name, bytes_string(task->key), outcome,
@@ -270,9 +265,7 @@ static void handout(void *self, const struct client_output *output)
     if (effect_is_applied_by(handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout->idempotency_key.size,
                  (const char *)handout->idempotency_key.data);
-    if (sim->plan.has_detached_steps && random_chance(&host->random, 400000) &&
-        !bytes_have_prefix(handout->type, BYTES_LITERAL("undo.")) &&
-        !bytes_equal(handout->type, BYTES_LITERAL("asyncapi")))
+    if (step_draw_detached(&host->random, &sim->plan, handout->type))
         snprintf(task->key, sizeof task->key, "%.*s", (int)handout->idempotency_key.size,
                  (const char *)handout->idempotency_key.data);
     if (host->is_leaving)
@@ -339,15 +332,13 @@ static void timer(void *self, uint64_t number)
     }
 }
 
-/* A later attempt sends an outcome of its own, so one that came between attempts is dropped. */
 static void finish_answered(struct worker *worker, uint64_t number, enum pawl_error error)
 {
     struct host *host = worker->host;
     struct task_held *task = &worker->tasks[number & ~BY_KEY];
     sim_trace(host->sim, "host %u: finish %s: %s", (unsigned)host->index, task->key,
               error == PAWL_OK ? "taken" : pawl_error_name(error));
-    if (error == PAWL_OK || error == PAWL_E_STALE || error == PAWL_E_NOT_FOUND ||
-        error == PAWL_E_BETWEEN_ATTEMPTS)
+    if (step_outcome_is_settled(error))
         task->finish = (struct id128){{0}};
     else
         host_timer(host, random_between(&host->random, 10000, 300000), number);

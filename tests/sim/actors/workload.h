@@ -101,5 +101,11 @@ struct step_script { /* what becomes of one attempt */
  * same. */
 struct step_script step_script_of(const struct random *root, const struct plan *plan,
                                   const struct msg_handout *handout);
+/* Returns the fault that a failed attempt reports. */
+struct msg_fault step_script_fault(const struct step_script *script);
+/* Decides whether a worker detaches a step of this type. */
+bool step_draw_detached(struct random *random, const struct plan *plan, struct bytes type);
+/* Returns true if the outcome of a detached step need not be sent again after this answer. */
+bool step_outcome_is_settled(enum pawl_error error);
 
 #endif

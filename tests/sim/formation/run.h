@@ -5,9 +5,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* This seed and all later ones simulate formation. */
-#define FORMATION_SEED_FIRST 3000000000000u
-
 struct formation_result {
     char failure[256]; /* empty if the seed passed */
     uint64_t hash;

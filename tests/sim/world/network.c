@@ -33,7 +33,7 @@ static void walls_build(struct sim *sim)
 
 void network_begin(struct sim *sim)
 {
-    sim->network.random = random_fork(&sim->root, 2);
+    sim->network.random = random_fork(&sim->root, 2 + (sim->timing << 32));
     walls_build(sim);
     network_heal(sim);
 }

@@ -370,8 +370,8 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
 {
     const struct plan *plan = &node->sim->plan;
     const bool is_earlier = node->index < plan->founder_count && !node->has_begun;
-    const bool is_mixed =
-        !node->sim->restoration.is_done && !plan->has_mender && !plan->has_gateways;
+    const bool is_mixed = !node->sim->restoration.is_done && !plan->has_mender &&
+                          (plan->workloads & mix_needing(NEEDS_NEW_NODES)) == 0;
     node->level = is_earlier && is_mixed ? 0 : RELEASE_LEVEL;
     struct replica_options options = {
         .cluster = node->sim->chain.cluster,

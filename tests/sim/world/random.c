@@ -23,6 +23,14 @@ struct random random_fork(const struct random *root, uint64_t name)
     return fork;
 }
 
+struct random random_fork_named(const struct random *root, struct bytes name)
+{
+    uint64_t hash = 0xcbf29ce484222325u; /* FNV-1a */
+    for (size_t i = 0; i < name.size; i++)
+        hash = (hash ^ name.data[i]) * 0x100000001b3u;
+    return random_fork(root, hash);
+}
+
 uint64_t random_u64(struct random *random)
 {
     uint64_t *s = random->state;

@@ -18,6 +18,7 @@ struct random {
 void random_seed(struct random *random, uint64_t seed);
 /* A generator that depends on the root's state and a name. Nothing else is drawn from a root. */
 struct random random_fork(const struct random *root, uint64_t name);
+struct random random_fork_named(const struct random *root, struct bytes name);
 uint64_t random_u64(struct random *random);
 /* 0 <= result < limit; limit 0 gives 0. */
 uint64_t random_below(struct random *random, uint64_t limit);

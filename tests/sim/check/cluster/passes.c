@@ -97,7 +97,8 @@ static void run_changed(struct sim *sim, uint64_t index, uint64_t clock_us,
     char name[NAME_BYTES_MAX + 1];
     const bool is_read = run_row_read(write->value, &arena, &row) == PAWL_OK;
     for (size_t i = 0; is_read && i < SPACES && write->is_new; i++) {
-        if (!bytes_equal(row.namespace_name, bytes_string(pass_spaces[i])))
+        if (!bytes_equal(row.namespace_name, bytes_string(pass_spaces[i])) ||
+            bytes_have_prefix(row.workflow_id, BYTES_LITERAL(PASS_BAIT)))
             continue;
         snprintf(name, sizeof name, "%.*s", (int)row.workflow_id.size,
                  (const char *)row.workflow_id.data);

@@ -12,6 +12,8 @@
 #include "client/core/core.h"
 #include "proto/messages/peer_messages.h"
 
+#define PASS_BAIT "guest-bait-" /* starts the IDs of the workflows that the warden starts */
+
 struct sim;
 
 enum { SPACES = 2, PASSES_MAX = 64 };

@@ -159,6 +159,9 @@ static void run_ended(const struct page *page, struct story *story)
         if (story->steps[i].is_out)
             sim_fail(page->sim, "P1", "entry %llu ends %s while its step %u is out",
                      (ull)page->index, story->workflow_id, (unsigned)story->steps[i].number);
+    /* If an operator retries the run, a step that a worker may have started gets a new attempt. */
+    for (size_t i = 0; i < story->step_count; i++)
+        story->steps[i].is_given_back &= story->steps[i].begin_count == 0;
 }
 
 /* All that it has done is undone, and so is what was done for it. */
