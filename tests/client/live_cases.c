@@ -406,6 +406,12 @@ static void test_detached_step_outlives_its_worker(void **state)
     wait_until_detached(&target);
     const struct pawl_step_finish outcome = {
         .size = sizeof outcome, .idempotency_key = key, .output_json = "[7]"};
+    struct pawl_step_finish ambiguous[] = {outcome, outcome};
+    ambiguous[0].problem = &(struct pawl_problem){.size = sizeof(struct pawl_problem)};
+    ambiguous[1].callback_token = "pcb_0";
+    for (size_t i = 0; i < 2; i++)
+        assert_int_equal(pawl_step_finish(admin, &ambiguous[i], NULL, NULL), PAWL_E_INVALID);
+    assert_int_equal(pawl_human_task_show(admin, "", NULL, NULL), PAWL_E_INVALID);
     assert_int_equal(pawl_step_finish(admin, &outcome, NULL, NULL), PAWL_OK);
     assert_int_equal(pawl_result(admin, &target, &answer, NULL), PAWL_OK);
     assert_has(pawl_answer_json(answer), "[7]");

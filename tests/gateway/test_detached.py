@@ -1,5 +1,6 @@
 """Detached steps: docs/guides/detached-steps.md."""
 import json
+import uuid
 
 from cluster import wait_until
 from contract import Api
@@ -81,6 +82,18 @@ def retrying(api, worker):
     assert output(api, 'again') == 3
 
 
+def failing(test, api, worker):
+    """A final failure is not retried, and its repeat is recognised by the request ID."""
+    api.start('again', 'final')
+    words = ('step', 'fail', worker.detach(), '--reason', 'a virus', '--type', 'urn:virus',
+             '--final', '--request', uuid.uuid4())
+    for _ in range(2):
+        assert 'recorded the outcome' in test.pawl_ok(*words, namespace='shop').out
+    assert api.getWorkflow(workflowId='final')['status'] == 'faulted'
+    error = test.pawl('wf', 'result', 'final', '-o', 'json', namespace='shop').json
+    assert (error['type'], error['detail']) == ('urn:virus', 'a virus')
+
+
 def ending(api, worker):
     deploy(api, 'late', {'guard': {
         'try': [{'scan': SCAN}, {'rest': {'wait': 'PT1H'}}], 'timeout': {'after': 'PT1H'},
@@ -138,5 +151,6 @@ def test_detached_steps(test):
     worker = Worker(api, 'file.scan')
     completing(test, api, worker)
     retrying(api, worker)
+    failing(test, api, worker)
     ending(api, worker)
     repairing(api, worker)

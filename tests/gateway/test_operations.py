@@ -252,6 +252,7 @@ def search_and_batch(api):
     task = {'taskId': open_task(api, 'asked')}
     assert api.claimHumanTask(**task)['actor'] == api.getHumanTask(**task)['claimedBy']
     api.releaseHumanTask(**task)
+    assert 'claimedBy' not in api.getHumanTask(**task)
     clerk = api.createCredential({'namespace': 'shop', 'permissions': ['work'],
                                   'groups': ['some', 'all']})
     assert api.whoami(token=clerk['token'])['groups'] == ['some', 'all']

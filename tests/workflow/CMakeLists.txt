@@ -51,6 +51,10 @@ pawl_test(workflow_wait_test SOURCES tasks/wait_test.c support/driver.c ROOMS wo
   LIBRARIES support_workflow)
 pawl_test(workflow_human_test SOURCES tasks/human_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
+pawl_test(workflow_human_access_test SOURCES tasks/human_access_test.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_detached_test SOURCES tasks/detached_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
 pawl_test(workflow_human_random_test SOURCES tasks/human_random_test.c support/inbox.c
   ROOMS workflow LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_record_test SOURCES tasks/record_test.c support/driver.c ROOMS workflow

@@ -53,6 +53,12 @@ class Office:
         self.ok(by, f'wf start {definition} --version 1.0.0 --id {workflow} -i \'{{"n": 1}}\'')
         return self.ok('ada', f'task ls {workflow}')['tasks'][0]['id']
 
+    def clear(self):
+        """Terminates the runs that a scenario has left open."""
+        for run in self.test.pawl_ok('wf', 'ls', '-o', 'json').json['instances']:
+            if run['status'] in ('running', 'waiting', 'paused'):
+                self.test.pawl('wf', 'terminate', run['workflowId'], namespace=run['namespace'])
+
     def check_empty(self):
         """A row without its task would make these reads fail."""
         assert [self.inbox(name) for name in ('root', 'ada', 'una')] == [[], [], []]
@@ -173,6 +179,8 @@ def _paging(office):
 def _namespaces(office):
     """Without a namespace, the pages merge those in which the caller may work."""
     test = office.test
+    for workflow in 'abc':
+        office.open('ask', workflow)
     for namespace, after in (('bank-a', 'PT3H'), ('bank-b', 'PT2H'), ('vault', 'PT1H')):
         document = {'dsl': '1.0.3', 'namespace': namespace, 'name': 'ask', 'version': '1.0.0'}
         tasks = [{'ask': {**ASK, 'timeout': {'after': after}}}]
@@ -197,8 +205,25 @@ def _namespaces(office):
     assert 'no permission' in ask('ops').err
 
 
-def case_human_tasks(test):
-    office = Office(test)
+def _replacing(office):
+    """A new credential takes over the claims and the exclusions of its name."""
+    def create(file):
+        office.ok('root', 'auth create tim --can work,start --groups legal '
+                          f'--out {office.test.path(file)}')
+
+    create('old')
+    claimed, own = office.open('ask', 'claimed'), office.open('ask', 'tims', by='old')
+    office.ok('old', f'task claim {claimed}')
+    office.ok('root', 'auth delete tim')
+    office.fails('root', f'task complete {claimed} {YES}', 'claimed by "tim"')
+    create('new')
+    office.fails('new', f'task claim {own}', 'excludes you')
+    assert office.run('new', 'task ls').out.split()[-3:] == ['tim', 'Refund', '1']
+    assert office.run('new', f'task complete {claimed} {YES}').out == 'the task is now completed\n'
+
+
+def _authoring(office):
+    test = office.test
     office.fails('root', f'auth create x --can read --groups a --out {test.path("x")}', 'need')
     for arguments, message in (
             ({'title': 'a'}, 'no candidates'), ({**WITH, 'except': [None]}, 'name of a user'),
@@ -208,6 +233,23 @@ def case_human_tasks(test):
         assert outcome.code != 0 and message in outcome.out + outcome.err, outcome.err
     warning = test.pawl('def', 'lint', office.file('ask', {'ask': ASK})).err
     assert 'if no candidate decides, it waits forever' in warning
+    office.file('ask', {'ask': ASK}, {'who': {'set': '${ [$workflow.startedBy, .by, .value.ok] }'}})
+    test.pawl_ok('def', 'test', test.write('flow.test.yaml', json.dumps({
+        'definition': 'flow.json', 'scenarios': {'yes': {
+            'input': {'n': 1}, 'steps': {'ask': {'output': {'ok': True}}},
+            'expect': {'output': ['requester', 'approver', True]}}}})))
+
+
+def case_human_tasks(test):
+    """The scenarios share a node, and each runs even if an earlier one has failed."""
+    office, failures = Office(test), []
     office.deploy('ask', {'ask': ASK})
-    for part in (_deciding, _repairing, _ending, _guards, _paging, _namespaces):
-        part(office)
+    for scenario in (_authoring, _deciding, _repairing, _ending, _guards, _paging, _replacing,
+                     _namespaces):
+        try:
+            office.clear()
+            scenario(office)
+        except Exception as failure:
+            failures.append(failure)
+    if failures:
+        raise ExceptionGroup('scenarios have failed', failures)

@@ -49,6 +49,8 @@ static void test_invalid_arguments_fail_the_run_and_open_nothing(void **state)
     (void)state;
     static const char *const cases[][2] = {
         {"{\"title\": 513}", "1 to 512 bytes"},
+        {"{\"title\": 0}", "1 to 512 bytes"},
+        {"{\"users\": [1]}", "must be a string"},
         {"{\"groups\": 33}", "at most 32 names"},
         {"{\"show\": 65536}", "limit is 65536"},
         {"{\"users\": []}", "no candidates"},
@@ -61,10 +63,47 @@ static void test_invalid_arguments_fail_the_run_and_open_nothing(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         driver_start("ask", "w", cases[i][0]);
         assert_failure("w", cases[i][1]);
+        assert_string_equal(driver_history("w", ".events[-1].value.type | split(\"/\")[-1]"),
+                            "\"validation\"");
     }
     assert_string_equal(inbox("ada", "", ".tasks"), "[]");
     driver_start("ask", "w", "{\"title\": 512, \"groups\": 32, \"users\": [\"ada\", \"ada\"]}");
     assert_string_equal(inbox("ada", "", ".tasks | length"), "1");
+}
+
+static void test_the_arguments_can_have_exactly_64_kib(void **state)
+{
+    (void)state;
+    driver_deploy(ASK(""));
+    driver_start("ask", "w", "{\"show\": 65501}");
+    assert_failure("w", "have 65537 bytes");
+    driver_start("ask", "w", "{\"show\": 65500}");
+    assert_string_equal(inbox("ada", "", ".tasks | length"), "1");
+}
+
+#define WITH(arguments)                                                                            \
+    DRIVER_HEAD("ask", "1.0.0", "") "do: [ a: { call: pawl.human, with: { " arguments " } } ]"
+
+static void test_a_deployment_rejects_malformed_arguments(void **state)
+{
+    (void)state;
+    driver_assert_rejected(WITH("title: t, users: [ a ], exept: [ b ]"), "exept");
+    driver_assert_rejected(WITH("title: t, users: [ a ], except: b"), "except");
+    driver_assert_rejected(WITH("title: t, users: [], except: [ b ]"), "no candidates");
+    driver_assert_rejected(WITH("title: t, groups: [ 1 ]"), "name of a user");
+    driver_assert_rejected(WITH("title: [ t ], users: [ a ]"), "title");
+}
+
+static void test_the_filter_omits_the_tasks_of_children(void **state)
+{
+    (void)state;
+    driver_deploy(ASK(""));
+    driver_deploy(DRIVER_HEAD(
+        "parent", "1.0.0",
+        "") "do: [ a: { run: { workflow: { namespace: test, name: ask, version: '1.0.0' } } } ]");
+    driver_start("parent", "w", "{}");
+    assert_string_equal(inbox("ada", "", ".tasks | length"), "1");
+    assert_string_equal(inbox("ada", "w", ".tasks"), "[]");
 }
 
 static void test_a_rejected_decision_leaves_the_task_open(void **state)
@@ -118,6 +157,8 @@ static void test_an_older_cluster_rejects_the_definition(void **state)
     (void)state;
     driven.level = 9;
     assert_int_equal(driver_try_deploy(ASK("")), PAWL_E_VERSION);
+    driven.level = 10;
+    driver_deploy(ASK(""));
 }
 
 static void test_a_detached_step_times_out_and_is_compensated(void **state)
@@ -157,6 +198,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_invalid_arguments_fail_the_run_and_open_nothing),
+        TEST(test_the_arguments_can_have_exactly_64_kib),
+        TEST(test_a_deployment_rejects_malformed_arguments),
+        TEST(test_the_filter_omits_the_tasks_of_children),
         TEST(test_a_rejected_decision_leaves_the_task_open),
         TEST(test_the_filter_shows_only_a_candidates_tasks),
         TEST(test_a_retry_opens_a_new_task_and_a_skip_names_no_decider),

@@ -1,0 +1,340 @@
+/* Who can see, claim and complete a human task, and the pages of an inbox. */
+#include "tests/workflow/tasks/callers.h"
+
+#define ASK                                                                                        \
+    "{ call: pawl.human, with: { title: t, users: [ una, ada, eve ], groups: [ legal, finance ],"  \
+    " except: [ rex, eve, boss, sam ], show: 7 }"
+
+#define ADA  caller("ada", "work", NULL)
+#define BOB  caller("bob", "work", "finance")
+#define ROOT caller("root", "admin", NULL)
+
+static const char *tasks_ask(const struct credential_row *by, struct msg_tasks asked,
+                             const char *program)
+{
+    asked.namespace_name = space;
+    asked.viewer = task_viewer_of(by);
+    return driver_ask(REQUEST_TASKS, &schema_tasks, &asked, program);
+}
+
+static enum pawl_error tasks_error(const struct credential_row *by, struct msg_tasks asked)
+{
+    const struct view view = world_view(&driven);
+    struct bytes answer;
+    asked.viewer = task_viewer_of(by);
+    return wf_query(driven.engine, &view, REQUEST_TASKS,
+                    codec_encode_in(&driven.lasting, &schema_tasks, &asked), &driven.lasting,
+                    &answer, NULL, NULL);
+}
+
+static struct bytes unquoted(const char *json)
+{
+    return bytes_of(json + 1, strlen(json) - 2);
+}
+
+static struct bytes task_of(const char *workflow)
+{
+    const struct msg_tasks asked = {.workflow_id = bytes_string(workflow)};
+    return unquoted(tasks_ask(ROOT, asked, ".tasks[0].id"));
+}
+
+static struct bytes task_open(const char *workflow)
+{
+    driver_deploy(DRIVER_HEAD("ask", "1.0.0", "") "do: [ ask: " ASK
+                                                  ", timeout: { after: PT1H } } ]");
+    driver_start("ask", workflow, "{}");
+    return task_of(workflow);
+}
+
+static enum pawl_error act_with(const struct credential_row *by, struct msg_task_act task)
+{
+    return decide_as(by, (struct command){.kind = CMD_TASK, .verb = VERB_WORK, .task = task});
+}
+
+static enum pawl_error act(const struct credential_row *by, struct bytes id, uint8_t action)
+{
+    return act_with(by, (struct msg_task_act){.namespace_name = space, .id = id, .act = action});
+}
+
+static const char *claimant(struct bytes id)
+{
+    const char *shown = tasks_ask(BOB, (struct msg_tasks){.id = id}, ".claimedBy");
+    assert_string_equal(tasks_ask(BOB, (struct msg_tasks){0}, ".tasks[0].claimedBy"), shown);
+    return shown;
+}
+
+static void test_every_operation_admits_the_same_users(void **state)
+{
+    (void)state;
+    const struct {
+        const struct credential_row *by;
+        enum pawl_error expected;
+    } users[] = {
+        {ADA, PAWL_OK},
+        {BOB, PAWL_OK},
+        {ROOT, PAWL_OK},
+        {caller("rexa", "work", "legal"), PAWL_OK},
+        {caller("rex", "work", "finance"), PAWL_E_FORBIDDEN},
+        {caller("eve", "work", NULL), PAWL_E_FORBIDDEN},
+        {caller("boss", "admin", NULL), PAWL_E_FORBIDDEN},
+        {caller("sam", "work", NULL), PAWL_E_NOT_FOUND},
+        {caller("Ada", "work", "Finance"), PAWL_E_NOT_FOUND},
+        {caller("ad", "work", "fin"), PAWL_E_NOT_FOUND},
+        {caller("adam", "work", "finances"), PAWL_E_NOT_FOUND},
+        {caller("finance", "work", "ada"), PAWL_E_NOT_FOUND},
+        {caller("ops", "work,read,control,deploy,start,signal,serve:*", NULL), PAWL_E_NOT_FOUND},
+    };
+    for (size_t i = 0; i < sizeof users / sizeof users[0]; i++) {
+        const struct credential_row *by = users[i].by;
+        const enum pawl_error expected = users[i].expected;
+        const struct msg_tasks one = {.namespace_name = space, .id = task_open("w")};
+        for (size_t is_filtered = 0; is_filtered < 2; is_filtered++) {
+            const struct msg_tasks page = {.workflow_id = bytes_of("w", is_filtered)};
+            assert_string_equal(tasks_ask(by, page, ".tasks | length"),
+                                expected == PAWL_OK ? "1" : "0");
+        }
+        assert_int_equal(tasks_error(by, one), expected);
+        assert_int_equal(act(by, one.id, TASK_CLAIM), expected);
+        assert_int_equal(act(by, one.id, TASK_RELEASE), expected);
+        assert_int_equal(act(by, one.id, TASK_COMPLETE), expected);
+        assert_int_equal(act(ADA, one.id, TASK_COMPLETE),
+                         expected == PAWL_OK ? PAWL_E_CONFLICT : PAWL_OK);
+        assert_int_equal(act(by, one.id, TASK_CLAIM),
+                         expected == PAWL_OK ? PAWL_E_CONFLICT : expected);
+        assert_int_equal(tasks_error(by, one), PAWL_E_NOT_FOUND);
+    }
+}
+
+static void test_a_claim_holds_until_its_user_or_an_administrator_releases_it(void **state)
+{
+    (void)state;
+    const struct bytes id = task_open("w");
+    const struct credential_row *others[] = {BOB, caller("Ada", "work,control", "legal"), ROOT};
+    for (int repeat = 0; repeat < 2; repeat++)
+        assert_int_equal(act(ADA, id, TASK_CLAIM), PAWL_OK);
+    assert_string_equal(answer_text("state"), "claimed");
+    assert_int_equal(act(caller("boss", "admin", NULL), id, TASK_RELEASE), PAWL_E_FORBIDDEN);
+    for (size_t i = 0; i < 3; i++) {
+        assert_int_equal(act(others[i], id, TASK_COMPLETE), PAWL_E_CONFLICT);
+        assert_int_equal(act(others[i], id, TASK_CLAIM), PAWL_E_CONFLICT);
+        assert_string_equal(claimant(id), "\"ada\"");
+        assert_int_equal(act(others[i], id, TASK_RELEASE), i < 2 ? PAWL_E_CONFLICT : PAWL_OK);
+    }
+    assert_string_equal(answer_text("state"), "open");
+    assert_string_equal(answer_text("actor"), "root");
+    assert_string_equal(claimant(id), "null");
+    assert_int_equal(act(ADA, id, TASK_RELEASE), PAWL_OK);
+    assert_int_equal(act(BOB, id, TASK_CLAIM), PAWL_OK);
+    assert_int_equal(act(BOB, id, TASK_COMPLETE), PAWL_OK);
+    assert_string_equal(answer_text("state"), "completed");
+    assert_string_equal(
+        driver_history("w", "[.events[] | select(.by) | .event, .by] | join(\" \")"),
+        "\"human-task-claimed ada human-task-released root human-task-claimed bob "
+        "step-completed bob\"");
+}
+
+static void test_a_claim_outlasts_a_pause_but_not_its_task(void **state)
+{
+    (void)state;
+    const struct bytes id = task_open("w");
+    assert_int_equal(act(ADA, id, TASK_CLAIM), PAWL_OK);
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_PAUSE}), PAWL_OK);
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_RESUME}), PAWL_OK);
+    assert_string_equal(claimant(id), "\"ada\"");
+    driver_advance_ms(3600000);
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_RETRY}), PAWL_OK);
+    assert_string_equal(claimant(task_of("w")), "null");
+}
+
+static void test_a_task_needs_its_exact_id_and_namespace(void **state)
+{
+    (void)state;
+    const struct bytes id = task_open("w"), other = BYTES_LITERAL("other");
+    const long long number = id.data[37] - '0';
+    char wrong[4][64];
+    snprintf(wrong[0], sizeof wrong[0], "%.37s%lld", id.data, number + 1);
+    snprintf(wrong[1], sizeof wrong[1], "%.37s%lld", id.data, number + (1LL << 32));
+    snprintf(wrong[2], sizeof wrong[2], "%.36s/%lld", id.data, number);
+    snprintf(wrong[3], sizeof wrong[3], "%.37s%lldx", id.data, number);
+    for (size_t i = 0; i < 4; i++) {
+        const struct msg_tasks one = {.namespace_name = space, .id = bytes_string(wrong[i])};
+        assert_int_equal(act(ROOT, one.id, TASK_COMPLETE), PAWL_E_NOT_FOUND);
+        assert_int_equal(tasks_error(ROOT, one), PAWL_E_NOT_FOUND);
+    }
+    assert_int_equal(tasks_error(ADA, (struct msg_tasks){.namespace_name = other, .id = id}),
+                     PAWL_E_NOT_FOUND);
+    assert_int_equal(tasks_error(ADA, (struct msg_tasks){.id = id}), PAWL_E_NOT_FOUND);
+    assert_int_equal(act_with(ROOT, (struct msg_task_act){.id = id, .act = TASK_CLAIM}),
+                     PAWL_E_NOT_FOUND);
+    assert_int_equal(act(caller("ada", "other/work,read", NULL), id, TASK_CLAIM), PAWL_E_FORBIDDEN);
+    assert_int_equal(act(ADA, id, 0), PAWL_E_INVALID);
+    assert_int_equal(act(ADA, id, TASK_COMPLETE + 1), PAWL_E_INVALID);
+}
+
+static void test_a_decision_is_bounded_by_64_kib_and_by_the_quota(void **state)
+{
+    (void)state;
+    struct msg_task_act task = {space, task_open("w"), TASK_COMPLETE, value_of_size(65537)};
+    assert_int_equal(act_with(ADA, task), PAWL_E_LIMIT);
+    task.data = value_of_size(65536);
+    assert_int_equal(act_with(ADA, task), PAWL_OK);
+    task = (struct msg_task_act){space, task_open("w"), TASK_COMPLETE, value_of_size(1025)};
+    payload_quota_set_1024();
+    assert_int_equal(act_with(ADA, task), PAWL_E_QUOTA_PAYLOAD);
+    task.data = value_of_size(1024);
+    assert_int_equal(act_with(ADA, task), PAWL_OK);
+}
+
+static void test_the_form_also_binds_an_administrator_and_absent_data(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD(
+        "ask", "1.0.0",
+        "") "do: [ ask: { call: pawl.human, with: { title: t,"
+            " users: [ ada ], show: '${ \"s\" * . }', form: { type: string, format: email } } } ]");
+    for (int is_large = 0; is_large < 2; is_large++) {
+        driver_start("ask", "w", is_large ? "9000" : "1");
+        const struct msg_task_act task = {space, task_of("w"), TASK_COMPLETE, json_value("\"x\"")};
+        assert_int_equal(act(ROOT, task.id, TASK_COMPLETE), PAWL_E_INVALID);
+        assert_int_equal(act(ADA, task.id, TASK_CLAIM), PAWL_OK);
+        assert_int_equal(act(ADA, task.id, TASK_COMPLETE), PAWL_E_INVALID);
+        assert_int_equal(act_with(ADA, task), PAWL_OK);
+    }
+}
+
+static void test_the_times_are_of_the_opening_the_first_timeout_and_the_decision(void **state)
+{
+    (void)state;
+    const struct msg_target target = {.namespace_name = space, .workflow_id = BYTES_LITERAL("w")};
+    driven.now_us = UINT64_C(1893456000000000);
+    driver_deploy(DRIVER_HEAD("ask", "1.0.0", "") "do: [ all: { timeout: { after: PT1H }, do: ["
+                                                  " rest: { wait: PT1M }, ask: " ASK
+                                                  ", timeout: { after: PT2H } } ] } ]");
+    driver_start("ask", "w", "{}");
+    driver_advance_ms(120000);
+    assert_string_equal(
+        tasks_ask(ADA, (struct msg_tasks){0}, ".tasks[0] | del(.id) | [.[]]"),
+        "[\"test\",\"t\",\"2030-01-01T00:01:00.000Z\",\"2030-01-01T01:00:00.000Z\"]");
+    const struct bytes id = task_of("w");
+    assert_int_equal(act(ADA, id, TASK_COMPLETE), PAWL_OK);
+    assert_string_equal(driver_ask(REQUEST_RESULT, &schema_target, &target, "."),
+                        "{\"value\":null,\"by\":\"ada\",\"at\":\"2030-01-01T00:02:00.000Z\"}");
+    driver_advance_ms(60000);
+    assert_int_equal(act(BOB, id, TASK_COMPLETE), PAWL_E_CONFLICT);
+    assert_non_null(strstr(driven.decision.diag.text, "by \"ada\" at 2030-01-01T00:02:00"));
+}
+
+#define BRANCH(title, with, after)                                                                 \
+    title ": { call: pawl.human, with: { title: " title ", " with " }, timeout: { after: " after   \
+          " } }, "
+
+static void test_pages_are_sorted_by_due_time_and_count_only_own_tasks(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD("ask", "1.0.0", "") "do: [ all: { fork: { branches: [ " BRANCH(
+        "c", "users: [ bob ]", "PT4H") BRANCH("a", "groups: [ finance ]", "PT1H")
+                      BRANCH("excluded", "groups: [ finance ], except: [ bob ]", "PT2H")
+                          BRANCH("foreign", "users: [ ada ]", "PT5H")
+                              BRANCH("b", "users: [ bob ], groups: [ finance ]", "PT3H") "] } } ]");
+    driver_start("ask", "w", "{}");
+    for (size_t is_filtered = 0; is_filtered < 2; is_filtered++) {
+        static const char *const pages[] = {"[\"a\",false]", "[\"b\",false]", "[\"c\",true]"};
+        struct msg_tasks page = {.workflow_id = bytes_of("w", is_filtered), .limit = 1};
+        for (size_t i = 0; i < 3; i++) {
+            assert_string_equal(tasks_ask(BOB, page, "[.tasks[].title, .next == null]"), pages[i]);
+            page.after = unquoted(tasks_ask(BOB, page, ".next"));
+        }
+    }
+    char cursor[57];
+    snprintf(cursor, sizeof cursor, "%055dg", 0);
+    for (size_t size = 54; size <= 56; size++)
+        assert_int_equal(tasks_error(BOB, (struct msg_tasks){.after = bytes_of(cursor, size)}),
+                         PAWL_E_INVALID);
+}
+
+static void test_a_page_has_50_tasks_by_default_and_reads_at_most_1000(void **state)
+{
+    (void)state;
+    static const char program[] = "[(.tasks | length), .next != null]";
+    driven.misses_rows = driven.is_checked_inside = false;
+    (void)task_open("w");
+    for (int i = 0; i < 1000; i++)
+        driver_start("ask", "", "{}");
+    assert_string_equal(tasks_ask(ADA, (struct msg_tasks){0}, program), "[50,true]");
+    assert_string_equal(tasks_ask(ADA, (struct msg_tasks){.limit = 1001}, program), "[1000,true]");
+    assert_string_equal(tasks_ask(caller("eve", "work", NULL), (struct msg_tasks){0}, program),
+                        "[0,true]");
+}
+
+static void test_a_list_merges_at_most_1000_combinations_of_namespace_and_group(void **state)
+{
+    (void)state;
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEF";
+    struct bytes groups[32];
+    struct credential_row *user = caller("ada", "*/work", NULL);
+    for (size_t i = 0; i < 32; i++)
+        groups[i] = bytes_of(letters + i, 1);
+    user->groups = (struct list){groups, 32};
+    for (int i = 0; i <= 32; i++) {
+        char name[16], source[300];
+        snprintf(name, sizeof name, "n%d", i);
+        snprintf(
+            source, sizeof source,
+            "document: { dsl: '1.0.3', namespace: %s, name: ask, version: '1.0.0' }\n"
+            "do: [ ask: { call: pawl.human, with: { title: t, groups: '${ \"%.*s\" / \"\" }' } } ]",
+            name,
+            i < 31    ? 32
+            : i == 31 ? 8
+                      : 1,
+            letters);
+        driver_deploy(source);
+        const struct msg_start start = {.namespace_name = bytes_string(name),
+                                        .definition = BYTES_LITERAL("ask")};
+        assert_int_equal(driver_decide((struct command){.kind = CMD_START, .start = start}),
+                         PAWL_OK);
+        if (i >= 31)
+            assert_int_equal(tasks_error(user, (struct msg_tasks){.limit = 1}),
+                             i == 31 ? PAWL_OK : PAWL_E_LIMIT);
+    }
+}
+
+static void test_a_candidate_needs_cluster_version_10_and_has_up_to_32_groups(void **state)
+{
+    (void)state;
+    static const uint8_t key[KEY_BYTES] = {1};
+    struct bytes groups[33];
+    struct command create = {.kind = CMD_CREDENTIAL,
+                             .credential = {.name = BYTES_LITERAL("ada"),
+                                            .key = bytes_of(key, sizeof key),
+                                            .kind = CREDENTIAL_PERSON,
+                                            .rights = ADA->rights}};
+    driven.level = 9;
+    assert_int_equal(driver_decide(create), PAWL_E_VERSION);
+    driven.level = 10;
+    for (size_t i = 0; i < 33; i++)
+        groups[i] = bytes_of("g", i < 32);
+    create.credential.groups = (struct list){groups, 33};
+    assert_int_equal(driver_decide(create), PAWL_E_LIMIT);
+    create.credential.groups = (struct list){groups + 1, 32};
+    assert_int_equal(driver_decide(create), PAWL_E_INVALID);
+    create.credential.groups = (struct list){groups, 32};
+    assert_int_equal(driver_decide(create), PAWL_OK);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_every_operation_admits_the_same_users),
+        TEST(test_a_claim_holds_until_its_user_or_an_administrator_releases_it),
+        TEST(test_a_claim_outlasts_a_pause_but_not_its_task),
+        TEST(test_a_task_needs_its_exact_id_and_namespace),
+        TEST(test_a_decision_is_bounded_by_64_kib_and_by_the_quota),
+        TEST(test_the_form_also_binds_an_administrator_and_absent_data),
+        TEST(test_the_times_are_of_the_opening_the_first_timeout_and_the_decision),
+        TEST(test_pages_are_sorted_by_due_time_and_count_only_own_tasks),
+        TEST(test_a_page_has_50_tasks_by_default_and_reads_at_most_1000),
+        TEST(test_a_list_merges_at_most_1000_combinations_of_namespace_and_group),
+        TEST(test_a_candidate_needs_cluster_version_10_and_has_up_to_32_groups),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
