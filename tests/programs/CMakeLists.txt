@@ -32,3 +32,5 @@ pawl_test(kafka_records_test SOURCES kafka_records_test.c ROOMS kafka)
 pawl_test(kafka_window_test SOURCES kafka_window_test.c ROOMS kafka)
 
 add_subdirectory(connect)
+add_subdirectory(hooks)
+add_subdirectory(sql)

@@ -1,0 +1,314 @@
+/* What pawl hooks asks of the cluster for a request, and what it answers to the sender. */
+#include <sodium.h>
+
+#include "programs/common/rules/request.h"
+#include "programs/hooks/callback.h"
+#include "programs/hooks/webhook.h"
+#include "runtime/clock.h"
+#include "tests/programs/texts.h"
+
+#define VERIFY             "verify: { scheme: token, header: X-Gitlab-Token, secret: { env: SECRET } }"
+#define RULE(path, action) "in: [ { path: " path ", " VERIFY ", " action " } ]"
+#define START(more)        RULE("/a", "start: { definition: d, " more " }")
+
+static const char *namespace_name = "shop";
+static enum pawl_error cluster_error;
+/* The last call that has reached the cluster. */
+static struct call {
+    const char *id, *request_id, *json;
+    enum pawl_on_reuse on_reuse;
+} sent;
+
+/* The linker puts these in place of the functions that need a cluster. */
+__typeof__(pawl_namespace) fake_namespace __asm__("__wrap_pawl_namespace");
+__typeof__(request_call) fake_call __asm__("__wrap_request_call");
+__typeof__(pawl_step_finish) fake_finish __asm__("__wrap_pawl_step_finish");
+
+const char *fake_namespace(const struct pawl *pawl)
+{
+    (void)pawl;
+    return namespace_name;
+}
+
+static const char *shown(const char *text)
+{
+    return formatted("%s", text != NULL ? text : "-");
+}
+
+enum pawl_error fake_call(struct pawl *pawl, const struct request *request, struct pawl_diag *diag)
+{
+    const struct bytes input =
+        bytes_of(request->start.input_msgpack, request->start.input_msgpack_bytes);
+    (void)pawl, (void)diag;
+    sent = (struct call){shown(request->id), shown(request->request_id),
+                         shown(input.size > 0 ? json_of(input) : request->publish.event_json),
+                         request->start.on_reuse};
+    return cluster_error;
+}
+
+enum pawl_error fake_finish(struct pawl *pawl, const struct pawl_step_finish *finish,
+                            struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    const struct pawl_problem *problem = finish->problem;
+    (void)pawl, (void)answer_out;
+    sent.id = shown(finish->callback_token);
+    sent.json = problem == NULL ? shown(finish->output_json)
+                                : formatted("%s %u %s %s", shown(problem->type), problem->status,
+                                            shown(problem->title), problem->detail);
+    return cluster_error == PAWL_OK ? PAWL_OK : diag_fail(diag, cluster_error, "%s", sent.json);
+}
+
+static struct reply post_to(const char *file, struct post *post, enum pawl_error error)
+{
+    struct config config;
+    struct pawl_diag diag = {0};
+    setenv("SECRET", "hunter2", 1);
+    if (config_read(file_of(file), &config, &diag) != PAWL_OK)
+        fail_msg("%s", diag.text);
+    while (post->headers[post->header_count].name != NULL)
+        post->header_count++;
+    sent = (struct call){0};
+    cluster_error = error;
+    const struct reply reply = webhook_answer(NULL, config.endpoints, post, &diag);
+    arena_done(&config.arena);
+    return reply;
+}
+
+static struct reply deliver(const char *file, const char *body, enum pawl_error error)
+{
+    struct post post = {.body = bytes_string(body),
+                        .headers = {{"X-Gitlab-Token", "hunter2"}, {"webhook-id", "unsigned"}}};
+    return post_to(file, &post, error);
+}
+
+static struct call call_of(const char *file, const char *body)
+{
+    assert_int_equal(deliver(file, body, PAWL_OK).verdict, VERDICT_ACCEPTED);
+    return sent;
+}
+
+static void test_rules_see_no_secret_header_in_any_letter_case(void **state)
+{
+    (void)state;
+    static const char *const spellings[][6] = {
+        {"X-Gitlab-Token", "Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie",
+         "X-Hub-Signature-256"},
+        {"x-gitlab-token", "authorization", "proxy-authorization", "cookie", "cookie2",
+         "signature"},
+        {"X-GITLAB-TOKEN", "AUTHORIZATION", "X-AUTHORIZATION-2", "COOKIE", "SET-COOKIE",
+         "SVIX-SIGNATURE"}};
+    FOR_EACH (names, spellings) {
+        struct post post = {.headers = {{"X-Kind", "First"},
+                                        {"x-KIND", "second"},
+                                        {"X-Latin", "\xe9"},
+                                        {"X-\xe9", "x"},
+                                        {"X-Gitlab", "x"}}};
+        for (size_t i = 0; i < 12; i++)
+            post.headers[5 + i] = (struct post_header){(*names)[i % 6], shown("hunter2")};
+        assert_int_equal(post_to(START("input: '${ $delivery.headers }'"), &post, PAWL_OK).status,
+                         200);
+        assert_string_equal(sent.json, "{\"x-kind\":\"First\",\"x-gitlab\":\"x\"}");
+    }
+}
+
+static void test_the_id_depends_on_the_namespace_the_path_and_the_body(void **state)
+{
+    (void)state;
+    const struct bytes parts[] = {BYTES_LITERAL("shop"), BYTES_LITERAL("/a"),
+                                  BYTES_LITERAL("{\"id\": \"x\"}")};
+    char expected[REQUEST_UUID_BYTES];
+    uuid_derive(parts, 3, expected);
+    assert_string_equal(call_of(START(""), "{\"id\": \"x\"}").request_id, expected);
+
+    const char *own = call_of(START("requestId: '${ 1 }'"), "1").request_id;
+    assert_string_equal(call_of(START("requestId: '${ 1 }'"), "2").request_id, own);
+    assert_string_not_equal(
+        call_of(RULE("/b", "start: { definition: d, requestId: '${ 1 }' }"), "1").request_id, own);
+    namespace_name = "other";
+    assert_string_not_equal(call_of(START("requestId: '${ 1 }'"), "1").request_id, own);
+    namespace_name = "shop";
+}
+
+static const char *stripe_id(const char *body)
+{
+    static const uint8_t key[crypto_auth_hmacsha256_KEYBYTES] = "hunter2";
+    const long long now_s = (long long)(clock_wall_ms() / 1000);
+    const struct bytes text = bytes_string(formatted("%lld.%s", now_s, body));
+    uint8_t digest[crypto_auth_hmacsha256_BYTES];
+    char hex[2 * sizeof digest + 1];
+    crypto_auth_hmacsha256(digest, text.data, text.size, key);
+    sodium_bin2hex(hex, sizeof hex, digest, sizeof digest);
+    struct post post = {.body = bytes_string(body),
+                        .headers = {{"Stripe-Signature", formatted("t=%lld,v1=%s", now_s, hex)}}};
+    static const char file[] =
+        "in: [ { path: /a, verify: { scheme: stripe, secret: { env: SECRET } }, event: {} } ]";
+    assert_int_equal(post_to(file, &post, PAWL_OK).status, 200);
+    return sent.id;
+}
+
+static void test_the_body_identifies_a_delivery_from_stripe_without_an_id(void **state)
+{
+    (void)state;
+    assert_string_equal(stripe_id("{\"n\": 1}"), stripe_id("{\"n\": 1}"));
+    assert_string_not_equal(stripe_id("{\"n\": 1}"), stripe_id("{\"n\": 2}"));
+}
+
+static void test_the_defaults_of_a_rule(void **state)
+{
+    (void)state;
+    const struct call event = call_of(RULE("/a/b", "event: {}"), "7");
+    const char *const members[][2] = {{"id", formatted("\"%s\"", event.id)},
+                                      {"type", "\"a/b\""},
+                                      {"source", "\"/hooks/a/b\""},
+                                      {"data", "7"}};
+    FOR_EACH (at, members)
+        assert_string_equal(json_of(member_of(document_of(event.json)->root, (*at)[0])), (*at)[1]);
+    assert_string_equal(call_of(START("input: [ '${ . }' ]"), "").json, "[null]");
+    const uint64_t before_s = clock_wall_ms() / 1000;
+    const uint64_t now_s = strtoull(call_of(START("input: '${ now | floor }'"), "").json, NULL, 10);
+    assert_in_range(now_s, before_s, clock_wall_ms() / 1000);
+
+    assert_int_equal(call_of(START(""), "").on_reuse, PAWL_REUSE_REJECT);
+    assert_int_not_equal(call_of(START("workflowId: w"), "").on_reuse, PAWL_REUSE_REJECT);
+    assert_int_not_equal(call_of(START("onReuse: allow"), "").on_reuse, PAWL_REUSE_REJECT);
+    assert_int_not_equal(call_of(START("onConflict: use-existing"), "").on_reuse,
+                         PAWL_REUSE_REJECT);
+}
+
+struct answer {
+    enum pawl_error error;
+    unsigned status;
+    enum verdict verdict;
+};
+
+static void test_each_answer_to_a_delivery_has_its_status(void **state)
+{
+    (void)state;
+    static const struct answer answers[] = {{PAWL_OK, 200, VERDICT_ACCEPTED},
+                                            {PAWL_E_EXISTS, 409, VERDICT_REJECTED},
+                                            {PAWL_E_CONFLICT, 409, VERDICT_REJECTED},
+                                            {PAWL_E_LIMIT, 413, VERDICT_REJECTED},
+                                            {PAWL_E_QUOTA_PAYLOAD, 413, VERDICT_REJECTED},
+                                            {PAWL_E_INVALID, 422, VERDICT_REJECTED},
+                                            {PAWL_E_QUOTA, 429, VERDICT_DEFERRED},
+                                            {PAWL_E_INTERNAL, 503, VERDICT_DEFERRED},
+                                            {PAWL_E_TIMEOUT, 503, VERDICT_DEFERRED},
+                                            {PAWL_E_FORBIDDEN, 503, VERDICT_DEFERRED}};
+    FOR_EACH (at, answers) {
+        const struct reply reply = deliver(START("workflowId: w"), "1", at->error);
+        assert_int_equal(reply.status, at->status);
+        assert_int_equal(reply.verdict, at->verdict);
+        assert_int_equal(deliver(RULE("/a", "event: {}"), "1", at->error).status, at->status);
+        assert_int_equal(deliver(START(""), "1", at->error).status,
+                         at->status == 409 ? 200 : at->status);
+    }
+    assert_int_equal(deliver(START("workflowId: '${ . }'"), "[]", PAWL_OK).status, 422);
+    assert_int_equal(deliver(START(""), repeated("[", 100), PAWL_OK).status, 413);
+    assert_null(sent.id);
+}
+
+static struct reply call_back(const char *suffix, struct bytes body, enum pawl_error error)
+{
+    struct pawl_diag diag = {0};
+    sent = (struct call){0};
+    cluster_error = error;
+    const struct reply reply =
+        callback_answer(NULL, formatted("pcb_%095d%s", 0, suffix), body, &diag);
+    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT) /* the log must not quote the body */
+        assert_string_equal(diag.text, "");
+    return reply;
+}
+
+static void test_each_answer_to_a_callback_has_its_status(void **state)
+{
+    (void)state;
+    static const struct answer answers[] = {{PAWL_OK, 200, VERDICT_ACCEPTED},
+                                            {PAWL_E_NOT_FOUND, 404, VERDICT_UNVERIFIED},
+                                            {PAWL_E_STALE, 410, VERDICT_SKIPPED},
+                                            {PAWL_E_INVALID, 400, VERDICT_UNVERIFIED},
+                                            {PAWL_E_LIMIT, 413, VERDICT_UNVERIFIED},
+                                            {PAWL_E_QUOTA_PAYLOAD, 413, VERDICT_REJECTED},
+                                            {PAWL_E_BETWEEN_ATTEMPTS, 503, VERDICT_DEFERRED},
+                                            {PAWL_E_TIMEOUT, 503, VERDICT_DEFERRED},
+                                            {PAWL_E_FORBIDDEN, 503, VERDICT_DEFERRED}};
+    static const char *const malformed[] = {"", "00", "g", "0/", "0/failed", "0/fail/", "0/FAIL"};
+    FOR_EACH (at, answers) {
+        const struct reply reply = call_back("0", BYTES_LITERAL("1"), at->error);
+        assert_int_equal(reply.status, at->status);
+        assert_int_equal(reply.verdict, at->verdict);
+    }
+    FOR_EACH (suffix, malformed)
+        assert_int_equal(call_back(*suffix, BYTES_LITERAL("1"), PAWL_OK).status, 404);
+    assert_int_equal(call_back("0", BYTES_LITERAL("1\0x"), PAWL_OK).status, 400);
+    assert_null(sent.id);
+}
+
+static void test_a_failure_is_read_from_any_body(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"", "- 0 - the service reported a failure"},
+        {"no JSON", "- 0 - no JSON"},
+        {"{\"type\":\"t\",\"title\":\"T\",\"status\":599,\"detail\":\"d\"}", "t 599 T d"},
+        {"{\"status\":100}", "- 100 - {\"status\":100}"},
+        {"{\"status\":99,\"detail\":\"d\"}", "- 0 - d"},
+        {"{\"status\":600,\"detail\":\"d\"}", "- 0 - d"}};
+    FOR_EACH (at, cases) {
+        assert_int_equal(call_back("0/fail", bytes_string((*at)[0]), PAWL_OK).status, 200);
+        assert_string_equal(sent.json, (*at)[1]);
+    }
+}
+
+#define VERIFYING(settings)                                                                        \
+    "in: [ { path: /a, event: {}, verify: { scheme: token, " settings " } } ]"
+
+static void test_a_file_has_limits_and_serves_only_its_exact_paths(void **state)
+{
+    (void)state;
+    const char *const cases[][2] = {
+        {RULE("/a", "event: {}"), NULL},
+        {"callbacks: false\n" RULE("/v1/callbacks2", "event: {}"), NULL},
+        {formatted(RULE("/%0199d", "event: {}"), 0), NULL},
+        {formatted(RULE("/%0200d", "event: {}"), 0), "invalid path"},
+        {RULE("/", "event: {}"), "invalid path"},
+        {RULE("ab", "event: {}"), "invalid path"},
+        {RULE("'/a?b'", "event: {}"), "invalid path"},
+        {RULE("/v1/callbacks", "event: {}"), "reserved"},
+        {RULE("/a", "event: {}, when: .a"), "unknown key"},
+        {"callbacks: false", "the file needs"},
+        {"callbacks: true\nnamespaces: a", "unknown key"},
+        {VERIFYING(""), "needs 'secret'"},
+        {VERIFYING("secret: { env: SECRET }, headers: X"), "unknown key"},
+        {VERIFYING("secret: { env: SECRET }, header: 'X: y'"), "name of a header"},
+        {VERIFYING("secret: [ { env: SECRET }, { env: UNSET } ]"), "not set"},
+        {VERIFYING("secret: [ { env: SECRET }, { env: SECRET }, { env: SECRET } ]"), "one or two"},
+        {VERIFYING("secret: { env: BLANK }"), "is empty"},
+        {formatted(VERIFYING("secret: { file: %s }"), file_of("\r\n")), "is empty"}};
+    static const char *const unserved[] = {"/A", "/ab", "/a/", "/", "/v1/callbacks/a"};
+    setenv("SECRET", "hunter2", 1);
+    setenv("BLANK", " ", 1);
+    FOR_EACH (at, cases) {
+        struct config config;
+        struct pawl_diag diag = {0};
+        assert_verdict((*at)[0], config_read(file_of((*at)[0]), &config, &diag) == PAWL_OK,
+                       diag.text, (*at)[1]);
+        FOR_EACH (path, unserved)
+            assert_null(config_endpoint(&config, *path));
+        arena_done(&config.arena);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_rules_see_no_secret_header_in_any_letter_case),
+        TEST(test_the_id_depends_on_the_namespace_the_path_and_the_body),
+        TEST(test_the_body_identifies_a_delivery_from_stripe_without_an_id),
+        TEST(test_the_defaults_of_a_rule),
+        TEST(test_each_answer_to_a_delivery_has_its_status),
+        TEST(test_each_answer_to_a_callback_has_its_status),
+        TEST(test_a_failure_is_read_from_any_body),
+        TEST(test_a_file_has_limits_and_serves_only_its_exact_paths),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
