@@ -28,6 +28,12 @@ ENCODED_PASSWORD = 'hunter2%40%2F%3Fx'
 Json = Any
 
 
+def _memory_directory() -> str | None:
+    """On a disk, creating and deleting the thousand files of a server takes seconds."""
+    has_room = os.access('/dev/shm', os.W_OK) and shutil.disk_usage('/dev/shm').free > 4 << 30
+    return '/dev/shm' if has_room else None
+
+
 class Server:
     """A server with the empty database `shop`, which the user `shop` owns. It never calls fsync,
     so it survives `kill -9` but no power cut."""
@@ -39,11 +45,14 @@ class Server:
         self.test, self.options, self.port = test, options, free_ports(1)[0]
         self.directory = Path(tempfile.mkdtemp(prefix=f'pawl-{self.dialect}.'))
         test.defer(shutil.rmtree, self.directory, True)
-        self.data = self.directory / 'data'
+        parent = _memory_directory() if isinstance(test, Test) else None  # benchmarks need a disk
+        self.data = Path(tempfile.mkdtemp(prefix=f'pawl-{self.dialect}.', dir=parent))
+        test.defer(shutil.rmtree, self.data, True)
         self.prefix: list[str] = []
         if os.geteuid() == 0:  # PostgreSQL does not run as root
             user = pwd.getpwnam('nobody')
-            os.chown(self.directory, user.pw_uid, user.pw_gid)
+            for path in (self.directory, self.data):
+                os.chown(path, user.pw_uid, user.pw_gid)
             self.prefix = ['setpriv', f'--reuid={user.pw_uid}', f'--regid={user.pw_gid}',
                            '--clear-groups', '--pdeathsig=KILL']
         self.initialize()
@@ -76,6 +85,8 @@ class Server:
     def _answers(self) -> bool:
         assert self.program.is_running(), self.program.log()
         try:
+            self.connection = self.connect()  # for all queries, because a login is expensive
+            self.test.defer(self.connection.close)
             return self.query('select 1') == [(1,)]
         except self.errors as error:
             raise Failed(str(error)) from None
@@ -106,7 +117,7 @@ class Server:
             self.kill()
 
     def query(self, sql: str, *parameters: object) -> list[tuple[Any, ...]]:
-        with contextlib.closing(self.connect()) as connection, connection.cursor() as cursor:
+        with self.connection.cursor() as cursor:
             cursor.execute(sql, parameters or None)
             return list(cursor.fetchall()) if cursor.description else []
 
