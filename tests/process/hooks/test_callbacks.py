@@ -254,6 +254,7 @@ def test_lint_and_scenarios(test):
             (scan(endpoint, 'nothing'), 'never sends its callback URL'),
             (scan(endpoint, '${ $secrets.done.host }'), 'has no members'),
             (having(undo, {'callback': {}}), "'secret'"),
+            (having(undo, {'callback': {'secret': 'done', 'ttl': 1}}), "'ttl'"),
             (having(undo, {'callback': True}), 'callback'),
             (having(undo, {**callback, 'compensate': undo}), 'a compensation has no callback URL'),
             (having(undo, {'compensate': having(undo)}), "'metadata'"),
@@ -262,8 +263,10 @@ def test_lint_and_scenarios(test):
             (having({'call': 'asyncapi', 'with': subscription}), 'allowed only on')):
         outcome = test.pawl('def', 'lint', definition(test, 'wrong', task))
         assert outcome.code != 0 and message in outcome.out + outcome.err, outcome
-    for url in ('hooks.example.com', 'https://', 'https://a/?b'):
-        assert test.pawl('connect', 'http', '--callback-url', url).code == 2
+    for url in ('hooks.example.com', 'https://', 'https://a/?b', 'https://a/#b', 'https:///a',
+                'https://a b', 'ftp://a'):
+        outcome = test.pawl('connect', 'http', '--callback-url', url)
+        assert outcome.code == 2 and '--callback-url must' in outcome.err, outcome
 
     guide = pathlib.Path(ROOT, 'docs/guides/webhooks.md').read_text().split('## Callback URLs')[1]
     source, scenarios = re.findall(r'^```yaml\n(.*?)^```', guide, re.S | re.M)

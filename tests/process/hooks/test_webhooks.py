@@ -5,12 +5,13 @@ import json
 import os
 import select
 import shutil
+import signal
 import ssl
 import subprocess
 import urllib.parse
 
 import pytest
-from cluster import ROOT, listens, wait_until
+from cluster import ROOT, STALL_S, listens, wait_until
 from hooks import Hooks, Signer
 
 ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.0.0' }
@@ -99,14 +100,19 @@ def test_each_scheme_accepts_only_its_sender(test):
     assert result(test, 'form')['body']['text'] == 'a+b & c'
 
     for path, name, prefix in (('/token', 'Authorization', 'Bearer '),
-                               ('/gitlab', 'X-Gitlab-Token', '')):
+                               ('/gitlab', 'X-Gitlab-Token', ''),
+                               ('/gitlab', 'x-gitlab-TOKEN', '')):
         body = json.dumps({'id': name})
         for wrong in ('', SECRET[:-1], SECRET + 'x'):
             assert hooks.post(path, body, {name: prefix + wrong}) == 401
         assert hooks.post(path, body, {name: prefix + SECRET}) == 200
         assert SECRET not in json.dumps(result(test, name))
     assert [hooks.post(path) for path in ('/', '/metrics', '/readyz', '/token/')] == [404] * 4
-    assert hooks.post('/token', method='GET') == 405
+    hooks.process.send_signal(signal.SIGHUP)
+    for method in ('GET', 'PUT', 'post'):
+        wrong = hooks.send('/token', '', TOKEN, method).response()
+        assert (wrong.status, wrong.headers['Allow']) == (405, 'POST')
+    assert [hooks.count('/token', outcome) for outcome in ('accepted', 'unverified')] == [1, 6]
     test.environment['PAWL_HOOKS_MONITOR'] = hooks.monitor
     test.pawl_ok('health', 'hooks')
     assert hooks.stop() == 0 and SECRET not in hooks.log()
@@ -163,6 +169,22 @@ def test_unsigned_headers_link_a_trace_but_repeat_nothing(test):
             if 'event' in event} == {'linked': traceparent, 'unlinked': None}
 
 
+def check_readiness_names_the_missing_permission(test):
+    """The credential `hooks` can start and signal in `default`, and `weak` can only start there."""
+    test.pawl_ok('auth', 'create', 'signaller', '--can', 'signal',
+                 '--out', test.path('signaller.pawl'))
+    with_start = {'workflowId': 'w', 'start': {'definition': 'echo'}}
+    for name, file, missing, *options in (
+            ('weak', {'in': [rule('/a', event={})]}, 'signal'),
+            ('signaller', {'in': [rule('/a', signal=with_start)]}, 'start'),
+            ('hooks', {'in': [rule('/a')], 'callbacks': True}, 'callback'),
+            ('hooks', {'in': [rule('/a')], 'namespace': 'default'}, 'other', '-n', 'other')):
+        hooks = Hooks(test, test.write('unready.yaml', json.dumps(file)), '--connection',
+                      test.path(f'{name}.pawl'), *options, environment=ENVIRONMENT)
+        hooks.start(is_ready=False)
+        wait_until(missing, lambda h=hooks, word=missing: word in h.get('/readyz').text)
+
+
 def test_only_an_acknowledged_delivery_gets_200(test):
     node = cluster(test)
     connection = test.path('hooks.pawl')
@@ -176,10 +198,14 @@ def test_only_an_acknowledged_delivery_gets_200(test):
     paid = json.dumps({'kind': 'paid', 'order': 1})
     early = hooks.send('/pay', paid, TOKEN).response()
     assert early.status == 503 and early.headers['Retry-After']
+    assert early.headers['Connection'] == 'close' and hooks.count('/pay', 'deferred') == 1
     assert hooks.post('/named', '{"id": "order-1"}', TOKEN) == 200
     assert hooks.post('/named', '{"id": "order-1", "other": 1}', TOKEN) == 409
-    assert hooks.post('/pay', '{"kind": "paid"}', TOKEN) == 422
-    assert 'answered 422 at /pay' in hooks.log() and '.order' in hooks.log()
+    for _ in range(3):
+        unusable = hooks.send('/pay', '{"kind": "paid"}', TOKEN).response()
+        assert unusable.status == 422 and 'Retry-After' not in unusable.headers
+        assert 'order' not in unusable.text
+    assert hooks.log().count('answered 422 at /pay') == 3 and '.order' in hooks.log()
     assert hooks.post('/pay', '{"kind": "other"}', TOKEN) == 200
     assert hooks.count('/pay', 'skipped') == 1
     assert [hooks.post('/pay', body, TOKEN) for body in (paid, '{"kind": "end"}')] == [200, 200]
@@ -205,6 +231,7 @@ def test_only_an_acknowledged_delivery_gets_200(test):
     weak.start(is_ready=False)
     wait_until('the missing permission', lambda: 'signal' in weak.get('/readyz').text)
     assert weak.post('/pay', paid, TOKEN) == 503
+    check_readiness_names_the_missing_permission(test)
     node.kill()
     assert weak.post('/named', '{"id": "lost"}', TOKEN) == 503
     wait_until('the outage', lambda: 'cannot use the cluster' in weak.get('/readyz').text)
@@ -243,6 +270,9 @@ def test_secrets_and_certificates_rotate(test):
     os.remove(new)
     assert statuses() == [503, 503]
     wait_until('the missing secret', lambda: 'has no secret' in hooks.get('/readyz').text)
+    test.write('tls.pem', 'malformed')
+    wait_until('the reload to fail', lambda: 'previous certificate stays' in hooks.log())
+    assert is_trusted()
     hooks.tls = certify('new')
     wait_until('the new certificate', is_trusted)
     assert hooks.stop() == 0
@@ -260,7 +290,9 @@ def test_large_and_slow_senders_are_bounded(test):
     assert hooks.post('/a', b' ' * 8 * MIB, TOKEN) == 413
     assert hooks.post('/a', iter([b' ' * MIB, b'1']), TOKEN) == 413
     assert hooks.post('/a', iter([b' ' * (MIB - 1), b'1']), TOKEN) == 200
-    assert hooks.post('/a', '1', {**TOKEN, **{f'X-{n}': 'x' for n in range(100)}}) == 431
+    for count, status in ((100, 200), (101, 431)):  # the client adds three
+        assert hooks.post('/a', '1', {f'X-{n}': 'x' for n in range(count - 4)} | TOKEN) == status
+    assert hooks.count('/a', 'unverified') == 4
 
     large = []
 
@@ -275,7 +307,7 @@ def test_large_and_slow_senders_are_bounded(test):
 
     idle = [hooks.socket() for _ in range(60)]
     wait_until('the oldest to be dropped', lambda: all(map(is_closed, large + idle[:12])))
-    assert hooks.metric('pawl_hooks_connections') <= 48 and not is_closed(idle[-1])
+    assert hooks.metric('pawl_hooks_connections') == 48 and not is_closed(idle[12])
     wait_until('the budget to return', lambda: hooks.post('/a', b' ' * MIB) == 401)
     assert hooks.stop() == 0
 
@@ -284,9 +316,19 @@ def test_large_and_slow_senders_are_bounded(test):
             slow.sendall(b' ')
         return is_closed(slow)
 
-    slow = serve(test, rules, '--read-timeout', '500ms').start().socket()
+    # Neither limit drops a request that waits for the cluster, which only one of two can do.
+    hooks = serve(test, rules, '--read-timeout', f'{STALL_S}s', '--max-connections', '2').start()
+    test.failpoints.pause_at('hooks-answered')
+    pending = hooks.send('/a', '3', TOKEN)
+    wait_until('the request', lambda: test.failpoints.is_reached('hooks-answered'))
+    assert hooks.post('/a', '4', TOKEN) == 503
+    hooks.socket()
+    slow = hooks.socket()
     slow.sendall(head % MIB)
     wait_until('the slow sender to be dropped', is_cut_off)
+    assert hooks.metric('pawl_hooks_connections') == 1
+    test.failpoints.resume('hooks-answered')
+    assert pending.response().status == 200
 
 
 VERIFY = 'verify: { scheme: token, secret: { env: SECRET } }'

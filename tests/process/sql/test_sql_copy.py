@@ -85,6 +85,8 @@ def check_upserts(copier):
         'sizes': [7, 7, 6, 0], 'after': ['y', '10']}
     assert copier.target.query('select count(*), sum(n), sum(kept) from pairs') == [(20, 1100, 26)]
     assert copier.copy(query, ['a', 'b'], upsert, after=['y', 8])['sizes'] == [2, 0]
+    assert copier.copy("select repeat('x', 256) as a, 1 as b", ['a'], upsert)['sizes'] == [1, 0]
+    copier.target.query('delete from pairs where n is null')
     assert copier.copy(f'{query} where false', ['a', 'b'], upsert) == {'sizes': [0], 'after': None}
     assert copier.copy('select a, b from pairs', ['a', 'b'], upsert, rows=50,
                        **{'from': 'shipping'})['sizes'] == [20, 0]
@@ -112,6 +114,7 @@ def check_errors(copier):
             ('configuration', 'column "id" does not exist', one, ['id'], 't', {}),
             ('configuration', "no column 'b', which 'upsert'", one, ['a'],
              {'table': 't', 'upsert': ['b']}, {}),
+            ('configuration', 'no unique', one, ['a'], {'table': 't', 'upsert': ['a']}, {}),
             ('configuration', 'read-only', 'select id as a from kinds for update', ['a'], 't', {}),
             ('configuration', "'key' must be a list", one, 'a', 't', {}),
             ('configuration', "'rows' must be", one, ['a'], 't', {'rows': 0}),
@@ -140,10 +143,12 @@ def check_crashes(copier):
     """The target has no unique key, so a repeated batch would show."""
     failpoints = copier.test.failpoints
     copier.target.query('create table numbers (a int generated always as identity)')
+    copier.source.query('create table numbers (a int)')
 
     def launch():
         copier.target.query('truncate numbers')
-        return copier.launch('select a from generate_series(1, 5) a', ['a'], 'numbers')
+        copier.source.script('truncate numbers;\ninsert into numbers select generate_series(1, 5)')
+        return copier.launch('select a from numbers', ['a'], 'numbers')
 
     def verify(workflow):
         assert copier.finish(workflow)['sizes'] == [2, 2, 1, 0]
@@ -154,6 +159,8 @@ def check_crashes(copier):
         failpoints.exit_at(point)
         workflow = launch()
         assert copier.program.wait() == -signal.SIGKILL
+        if point == 'sql.after_commit':  # reading the committed batch again would now fail
+            copier.source.query('insert into numbers values (1)')
         copier.start()
         verify(workflow)
     assert copier.metric('pawl_sql_steps_total', outcome='replayed') == 1

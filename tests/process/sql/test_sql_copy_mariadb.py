@@ -111,6 +111,10 @@ def check_keys(copier):
     for key in 'idtbsu':
         assert copier.copy('maria>maria', 'select * from k', key, 'k2', 1) == [1, 1, 1, 0]
     assert maria.query('select count(*), sum(n) from k2') == [(18, 36)]
+    copier.pg.query('create table typed (n int, b bytea, d numeric, s text)')
+    query = "select x.n, y.b, y.d, repeat('é', 255) as s from k x, k y"
+    for key in ('b n', 's n d'):
+        assert copier.copy('maria>pg', query, key, 'typed', 4) == [4, 4, 1, 0]
     copier.pg.query('create table triples (a int, b text, c int, primary key (a, b, c))')
     triples = 'select x.n as a, y.s as b, z.n * 5 as c from k x, k y, k z where x.n < ?'
     assert copier.copy('maria>pg', triples, 'a b c', 'triples', 4, [3]) == [4, 4, 4, 4, 2, 0]
@@ -121,15 +125,18 @@ def check_keys(copier):
     before = maria.query("show global status like 'rows_read'")[0][1]
     assert copier.copy('maria>maria', 'select * from many', 'a b', 'few', 500) == [500] * 10 + [0]
     assert int(maria.query("show global status like 'rows_read'")[0][1]) - int(before) < 10_000
-    for key in 'ef':
-        copier.fails('configuration', 'cannot be in the key', 'maria>maria', 'select * from k',
+    maria.script("create table odd (x bit, y set('a'), j json, g point);\n"
+                 'insert into odd values ()')
+    for key in 'efxyjg':
+        copier.fails('configuration', 'cannot be in the key', 'maria>maria', 'select * from k, odd',
                      key, 'k2')
     copier.pg.query('create table t (n int, s text)')
     for rows in (1, 3):
         for text, value, key in (('not unique', "elt(n, 'a', 'b', 'B')", 's'),
                                  ('null in its key', 'nullif(s, "c")', 's'),
                                  ('null in its key', 'nullif(s, "c")', 'n s'),
-                                 ('longer than 255', "concat(repeat('x', 255), n)", 's')):
+                                 ('longer than 255', "concat(repeat('x', 255), n)", 's'),
+                                 ('longer than 255', "concat(repeat(x'80', 255), n)", 's')):
             copier.fails('validation', text, 'maria>pg', f'select n, {value} as s from k', key, 't',
                          rows)
 
@@ -138,7 +145,8 @@ def check_errors(copier):
     """The server is not in strict mode, and a chunk precedes the row that fails."""
     maria = copier.maria
     maria.query('create table t (id varchar(9) primary key, u int unique, v varchar(2), '
-                'd decimal(5, 1), i tinyint, day date, at datetime(1))')
+                'd decimal(5, 1), i tinyint, day date, at datetime(1), index (v), '
+                'unique (i, day))')
     numbers = 'select n, n::text as id, n as u from generate_series(1, 3000) n'
     for column, value in (('v', "'abc'"), ('v', "'ab '"), ('d', '1.25'), ('i', '128'), ('i', '1.5'),
                           ('d', "'NaN'::float8"), ('day', "'2026-01-01 10:00'"),
@@ -156,9 +164,12 @@ def check_errors(copier):
         copier.fails('validation', 'not unique in the target', 'pg>maria', query, 'id', 't',
                      upsert=['id'])
         copier.fails('validation', 'Duplicate entry', 'pg>maria', query, 'id', 't')
-    for upsert in (['v'], ['id', 'u']):
+    for upsert in (['v'], ['id', 'u'], ['i'], ['i', 'u']):
         copier.fails('configuration', 'no unique index', 'pg>maria',
-                     "select 'a' as id, 1 as u, 'b' as v", 'id', 't', upsert=upsert)
+                     "select 'a' as id, 1 as u, 'b' as v, 1 as i", 'id', 't', upsert=upsert)
+    copier.fails('validation', 'would round', 'pg>maria', 'select 1 as id, 1.5 as "I"', 'id', 't')
+    maria.query("create function writing() returns int begin delete from k2; return 1; end")
+    copier.fails('configuration', 'READ ONLY', 'maria>pg', 'select writing() as u', 'u', 'r')
     copier.fails('configuration', "doesn't exist", 'pg>maria', 'select 1 as u', 'u', 'absent')
     copier.fails('configuration', 'cannot read from sql.maria', 'maria>pg', 'select 1 as u', 'z',
                  't')

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from cluster import ROOT, wait_until
-from databases import SERVERS, SqlService
+from databases import SERVERS, SqlService, sql_task
 
 INSERT = 'insert into pawl_outbox (topic, payload) values (%s, %s)'
 RULES = [
@@ -39,7 +39,8 @@ class Shop(SqlService):
     def __init__(self, test, dialect):
         self.server = SERVERS[dialect](test)
         self.node, = test.cluster(1).form().nodes
-        super().__init__(test, {'shop': {'url': self.server.url(), 'outbox': RULES}})
+        super().__init__(test, {
+            'shop': {'url': self.server.url(), 'connections': 1, 'outbox': RULES}})
         for name, text in DEFINITIONS.items():
             self.define(name, text)
         self.start()
@@ -176,6 +177,46 @@ def check_rows_that_stay(shop):
     assert shop.output('w') == {'items': [0, 1, 2]} and shop.errors() == []
 
 
+def check_window(shop):
+    """The outbox reads 1,000 rows or 8 MiB, although a step has the resource's only connection."""
+    failpoints = shop.test.failpoints
+    failpoints.pause_at('sql.before_begin')
+    shop.begin(sql_task('select 1', readOnly=True))
+    wait_until('the step', lambda: failpoints.is_reached('sql.before_begin'))
+    shop.insert(*[('later', {'id': 'x'})] * 999, ('typo', {}), ('later', {'id': 'x'}), ('typo', {}))
+    wait_until('the last row of the window', shop.errors)
+    failpoints.resume('sql.before_begin')
+    shop.wait_retries()
+    assert len(shop.errors()) == 1
+    shop.server.query('delete from pawl_outbox')
+
+    count = 20 if shop.server.dialect == 'postgresql' else 1  # too many for one result
+    shop.insert(*(('typo', json.dumps('\n' * 9 + 'x' * (size - 20)))
+                  for size in [2 ** 20] * count + [2 ** 20 + 1]))
+    shop.settle()
+    assert [error.split(':')[0] for error in shop.errors()] == ['NOT_FOUND'] * count + ['LIMIT']
+    shop.server.query('delete from pawl_outbox')
+
+
+def check_lock(shop):
+    """A replica of any release takes this lock for each round, and releases it afterwards."""
+    lock = {'postgresql': "pg_try_advisory_lock(x'7061776c'::int, 'pawl_outbox'::regclass::int)",
+            'mariadb': "get_lock(concat('pawl_outbox.', left(sha2('shop', 256), 40)), 0)"}
+    with contextlib.closing(shop.server.connect()) as other, other.cursor() as cursor:
+        def is_locked():
+            cursor.execute(f'select {lock[shop.server.dialect]}')
+            return cursor.fetchone()[0]
+
+        wait_until('the lock', is_locked)
+        shop.insert(('once', {}), ('keyed', {'key': 2}))
+        for days in (1, 2):
+            shop.server.query("update pawl_outbox set created_at = created_at - interval '1' day "
+                              "where topic = 'once'")
+            wait_until('a round', lambda days=days: shop.value('oldest_seconds') // 86400 == days)
+        assert shop.pending() == ['once', 'keyed']
+    shop.settle()
+
+
 @contextlib.contextmanager
 def exactly_once(shop, name, count=3):
     """Yields rows of every kind, each of which must have had one effect in the end."""
@@ -203,6 +244,7 @@ def check_crashes(shop):
         shop.insert(*rows)
         shop.wait_retries()
         assert len(shop.pending()) == len(rows)
+        wait_until('the health check to fail', lambda: shop.metric('pawl_sql_ready') == 0)
         shop.node.resume()
 
 
@@ -230,7 +272,7 @@ def check_replicas(shop):
 def case_each_row_takes_effect_once(test, dialect):
     shop = Shop(test, dialect)
     for check in (check_missing_table, check_values, check_late_commits, check_rejections,
-                  check_rows_that_stay, check_crashes, check_replicas):
+                  check_window, check_lock, check_rows_that_stay, check_crashes, check_replicas):
         check(shop)
 
 

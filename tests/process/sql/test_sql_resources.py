@@ -46,6 +46,9 @@ def case_an_invalid_resource_is_rejected_without_its_password(test):
         assert outcome.code == 2 and why in outcome.err, outcome
     assert test.pawl_ok('sql', 'schema').out == test.pawl_ok(
         '-o', 'json', 'sql', 'schema', 'postgresql').json['sql']
+    assert 'InnoDB' in test.pawl_ok('sql', 'schema', 'mysql').out
+    test.environment['PAWL_SQL_TYPES'] = 'sql.stok'
+    assert "'sql.stok'" in test.pawl('sql', 'serve', '--resources', path).err
 
     for name in ('pawl', 'pawl-connect'):
         shutil.copy(Path(test.pawl_path).with_name(name), test.directory)
@@ -68,6 +71,7 @@ def case_pawl_connect_serves_databases_beside_its_own_types(test):
     verified = f'{server.url()}?sslmode=verify-full&sslrootcert='
     service = SqlService(test, {
         'shop': {'url': verified + str(trusted)},
+        'default': {'url': server.url()},
         'clear': {'url': server.url() + '?sslmode=disable'},
         'untrusted': {'url': verified + test.path('other.pem'), 'timeout': '1s'}})
 
@@ -84,7 +88,7 @@ def case_pawl_connect_serves_databases_beside_its_own_types(test):
         return result['results'][0]['rows'][0]['Value']
 
     alone = connect()
-    assert cipher('shop') and not cipher('clear') and not children(alone)
+    assert cipher('shop') and cipher('default') and not cipher('clear') and not children(alone)
     error = service.error(sql_task('select 1', resource='untrusted'))
     assert (error['type'], error['title']) == ('communication', 'SQLSTATE 08001'), error
     alone.terminate()
@@ -107,7 +111,7 @@ def case_lint_warns_and_rejects_nothing(test):
         return {**step, 'metadata': {'pawl': {'compensate': compensation}}}
     plain, barred = sql_task(('select $1', '${ .n }')), sql_task('select 1', barrier=True)
     spliced = sql_task('select 1', 'select ${ .n }')
-    functions = {'undo': barred, 'step': plain, 'both': {'do': only(plain)}}
+    functions = {'undo': barred, 'step': plain, 'splice': spliced, 'both': {'do': only(plain)}}
     computed = [({'call': 'sql.a', 'with': arguments}, warning) for text, warning in (
         ('{sql: ("select " + .x)}', 'run as SQL'), ('{"sql": "select \\(.x)"}', 'run as SQL'),
         ('{sql}', 'run as SQL'), ('{sql: "select "} | .sql += $input.x', 'run as SQL'),
@@ -118,6 +122,8 @@ def case_lint_warns_and_rejects_nothing(test):
     for task, warning in (
             *computed, ({'call': 'sql.a', 'with': {'statements': '${ .all }'}}, 'run as SQL'),
             ({'call': 'sql.a', 'with': {'copy': '${ {query: ("table " + .x)} }'}}, 'run as SQL'),
+            (undone({'call': 'card.charge'}, sql_task('select 1', barrier=False)), None),
+            ({'call': 'splice'}, 'is run as SQL'),
             (undone(plain, barred), None), (undone({'call': 'step'}, {'call': 'undo'}), None),
             ({'call': 'sql.mine', 'with': {'query': '${ .n }', 'statements': 7}}, None),
             ({**spliced, 'call': 'sqlite.mine'}, None),

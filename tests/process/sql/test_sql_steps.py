@@ -24,6 +24,7 @@ class Shop(SqlService):
         super().__init__(test, {
             'shop': {'url': server.url()}, 'hasty': {'url': server.url(), 'timeout': '1s'},
             'single': {'url': server.url(), 'connections': 1},
+            'brief': {'url': server.url(), 'timeout': '9s'},
             'rotated': {'url': server.url('wrong-hunter2')}})
         server.script('create table stock (sku varchar(40) primary key, n int check (n >= 0));\n'
                       "insert into stock values ('a', 10), ('b', 10);\n")
@@ -72,6 +73,8 @@ def check_results(shop):
                                      {'sku': 'b', 'n': 10, 't': hostile}]},
             {'rowCount': 0, 'rows': []}]}
     assert shop.server.query('select count(*) from pawl_steps') == [(1,)]
+    for outcome, count in (('committed', 1), ('read', 1), ('replayed', 0)):
+        assert shop.metric('pawl_sql_steps_total', outcome=outcome) == count
     assert shop.rows((shop.sql('insert into stock values ($1, $2) returning n'), 'c', 4)) == [
         {'n': 4}]
     if shop.is_postgresql:
@@ -135,6 +138,63 @@ def check_values(shop):
         shop.fails(sql_task(shop.take(1), invalid), 'validation', why)
 
 
+def check_small_types(shop):
+    columns = shop.pick(['smallint', 'json'], ['smallint', 'mediumint', 'year', 'bit(12)'])
+    shop.server.script(
+        f'create table small ({",".join(f"c{i} {kind}" for i, kind in enumerate(columns))});\n'
+        f'insert into small values ({",".join([shop.pick(repr("2026"), "2026")] * len(columns))})')
+    assert set(shop.rows('select * from small')[0].values()) == {2026}
+    texts = {f't{size}': 'x' * size for size in (127, 128, 129)}  # around a driver's buffer
+    select = 'select $1 as t127, $2 as t128, $3 as t129'
+    assert shop.rows((shop.sql(select), *texts.values())) == [texts]
+    if shop.is_postgresql:
+        assert shop.rows(('select $1::json as j, unnest($2::json[]) as e', '1', ['2'])) == [
+            {'j': '1', 'e': '2'}]
+    else:
+        shop.server.query("create table blobs (t tinyblob, b binary(1)) select 'a' as t, 'b' as b")
+        assert shop.rows('select * from blobs') == [{'t': 'YQ==', 'b': 'Yg=='}]
+    # More statements than a connection keeps prepared, some of which are prefixes of others.
+    updates = [f'update small set c0 = c0 + {n}' for n in (*range(40), *range(40, 0, -1))]
+    assert shop.rows(*updates, 'select c0 from small') == [{'c0': 2026 + 1600}]
+
+
+def check_session(shop):
+    """The server enforces the timeouts too, in case the connector freezes."""
+    settings = shop.pick(
+        "select current_setting('statement_timeout') as a, current_setting('timezone') as b, "
+        "current_setting('idle_in_transaction_session_timeout') as c",
+        'select @@max_statement_time, @@time_zone, @@idle_transaction_timeout')
+    for resource, *expected in (('shop', ['5min', 'UTC', '10s'], [300, '+00:00', 10]),
+                                ('brief', ['9s', 'UTC', '9s'], [9, '+00:00', 9])):
+        assert list(shop.rows(settings, resource=resource)[0].values()) == shop.pick(*expected)
+    if shop.is_postgresql:
+        shop.server.script('create schema tenant;\n'
+                           'create table tenant.pawl_steps (like pawl_steps)')
+        shop.fails(sql_task(shop.take(1), 'set local search_path = tenant'), 'configuration',
+                   'exactly one row for the step')
+        assert shop.rows('set local search_path = public, tenant', 'select 1 as n') == [{'n': 1}]
+
+
+def check_error_numbers(shop):
+    """MariaDB and MySQL report many errors with the SQLSTATE HY000."""
+    if shop.is_postgresql:
+        return
+    shop.server.query('create function fail(n int) returns int begin if n > 0 then '
+                      "signal sqlstate 'HY000' set mysql_errno = n; end if; return 0; end")
+    for kind, numbers in (('communication', (1021, 1037, 1041, 1114, 1180, 1205, 1206, 1317, 1461,
+                                             3572)),
+                          ('timeout', (1969, 3024)), ('authorization', (1044, 1143)),
+                          ('validation', (1265, 1364, 1366, 3819))):
+        for number in numbers:
+            assert shop.error(sql_task(('select fail(?)', number)))['type'] == kind, number
+    # The connector restarts after each of these. A rollback does not reset a sequence.
+    shop.server.query('create sequence attempt')
+    assert shop.rows('select fail(elt(nextval(attempt), 1020, 1040, 1203, 1226, 1290, 1836)) as n',
+                     resource='single') == [{'n': 0}]
+    error = shop.error(sql_task('select fail(1020)', resource='hasty'))
+    assert error['type'] == ('communication' if '1020' in error['detail'] else 'timeout'), error
+
+
 def check_errors(shop):
     def raised(state):
         return shop.pick(f"do $$ begin raise using errcode = '{state}'; end $$",
@@ -196,7 +256,7 @@ def check_password(shop):
     shop.test.write('rotated.url', shop.server.url())
     shop.rows('select 1', resource='rotated')
     wait_until('readiness', lambda: shop.test.pawl('health', f'http://{shop.address}').code == 0)
-    assert shop.metric('pawl_sql_database_up') == 4 and shop.metric('pawl_sql_ready') == 1
+    assert shop.metric('pawl_sql_database_up') == 5 and shop.metric('pawl_sql_ready') == 1
 
 
 def check_waiting(shop):
@@ -209,6 +269,8 @@ def check_waiting(shop):
         workflow = shop.begin(sql_task(shop.take(1), blocked, resource='single'))
         wait_until('the statement to wait', lambda: shop.server.active(blocked))
         queued = shop.begin(sql_task('select 1', resource='single'))
+        wait_until('the health check to have a connection of its own',
+                   lambda: shop.metric('pawl_sql_connections', resource='sql.single') > 1)
         assert shop.metric('pawl_sql_connections', resource='sql.single') <= 2
         shop.test.pawl_ok('wf', 'terminate', workflow)
         wait_until('the statement to be cancelled', lambda: not shop.server.active(blocked), 30)
@@ -255,15 +317,20 @@ def check_barrier(shop):
         assert shop.stock() == before
     assert shop.server.query('select count(*) from pawl_steps where result is null') == [(1,)]
 
+    def outcome_with_row(result):
+        failpoints.pause_at('sql.before_begin')
+        workflow = shop.begin(task)
+        wait_until('the step', lambda: failpoints.is_reached('sql.before_begin'))
+        run = shop.test.pawl_ok('-o', 'json', 'wf', 'show', workflow).json['run']
+        shop.server.query('insert into pawl_steps (step_key, result) values (%s, %s)',
+                          hashlib.sha256(f'{run}/do/0/only/0'.encode()).digest(), result)
+        failpoints.resume('sql.before_begin')
+        return shop.outcome(workflow).json
+
     # A step that has not learned of its cancellation finds the row that the barrier inserted.
-    failpoints.pause_at('sql.before_begin')
-    workflow = shop.begin(task)
-    wait_until('the step', lambda: failpoints.is_reached('sql.before_begin'))
-    run = shop.test.pawl_ok('-o', 'json', 'wf', 'show', workflow).json['run']
-    shop.server.query('insert into pawl_steps (step_key) values (%s)',
-                      hashlib.sha256(f'{run}/do/0/only/0'.encode()).digest())
-    failpoints.resume('sql.before_begin')
-    assert 'bars the step' in shop.outcome(workflow).json['detail'] and shop.stock() == before
+    assert 'bars the step' in outcome_with_row(None)['detail'] and shop.stock() == before
+    large = '\1' * 200_000  # its JSON exceeds the limit of a value
+    assert outcome_with_row(json.dumps(large)) == large and shop.stock() == before
 
     # The engine abbreviates keys of more than 256 bytes, so that of a compensation first.
     for size in (251, 252, 257):
@@ -324,6 +391,7 @@ def check_stop(shop):
 @pytest.mark.parametrize('dialect', SERVERS)
 def case_steps_on_a_server(test, dialect):
     shop = Shop(test, dialect)
-    for check in (check_results, check_values, check_errors, check_password, check_waiting,
-                  check_barrier, check_fork, check_old_keys, check_stop):
+    for check in (check_results, check_values, check_small_types, check_session, check_errors,
+                  check_error_numbers, check_password, check_waiting, check_barrier, check_fork,
+                  check_old_keys, check_stop):
         check(shop)
