@@ -56,7 +56,8 @@ MUST_USE enum pawl_error wf_decide_whole(struct engine *engine, const struct vie
 void wf_follow(struct dispatch *dispatch, const struct decision *decision);
 
 /* The hand-out recorded for a step, rebuilt from rows: for a session that never received it.
- * PAWL_E_NOT_FOUND: the step is not out under this fence any more. PAWL_E_NOT_LOADED. */
+ * PAWL_E_NOT_FOUND: the step is not out under this fence any more. PAWL_E_NOT_LOADED.
+ * PAWL_E_CORRUPT: it is out, but the rows of handout_out->run do not describe it. */
 MUST_USE enum pawl_error wf_handout(const struct view *view, struct id128 session,
                                     const struct msg_fence *fence, struct arena *arena,
                                     struct msg_handout *handout_out);

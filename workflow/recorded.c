@@ -96,26 +96,37 @@ struct bytes handout_key_prefix(const struct id128 *session)
     return id128_bytes(session);
 }
 
+static enum pawl_error handout_rebuild(const struct changes *rows, struct handout_row handout,
+                                       const struct msg_fence *fence,
+                                       struct msg_handout *handout_out)
+{
+    struct run_row instance;
+    TRY(find_run(rows, handout.run, &instance));
+    const struct step_row *awaited = awaited_step(&instance, handout.step);
+    if (awaited == NULL || awaited->state != STEP_OUT || !fence_equal(&awaited->fence, fence))
+        return PAWL_E_CORRUPT;
+    struct step_row step = *awaited;
+    if (step.arguments_value != 0)
+        TRY(stored_value_find(rows, handout.run, &instance.values, step.arguments_value,
+                              VALUE_BORROWED, &step.arguments));
+    TRY(wf_handout_fill(rows->arena, &instance, handout.run, handout.step, &step, handout_out));
+    const struct checkpoint *checkpoint = wf_checkpoint_of(&instance, handout.step);
+    if (checkpoint == NULL)
+        return PAWL_OK;
+    return stored_value_find(rows, handout.run, &instance.values, checkpoint->number,
+                             VALUE_BORROWED, &handout_out->checkpoint);
+}
+
 enum pawl_error wf_handout(const struct view *view, struct id128 session,
                            const struct msg_fence *fence, struct arena *arena,
                            struct msg_handout *handout_out)
 {
-    struct changes rows = {.view = view, .arena = arena};
-    struct handout_row handout;
-    struct run_row instance;
-    TRY(changes_get_row(&rows, TABLE_HANDOUT, key_handout(arena, session, fence),
-                        &schema_handout_row, &handout));
-    TRY(find_run(&rows, handout.run, &instance));
-    const struct step_row *awaited = awaited_step(&instance, handout.step);
-    if (awaited == NULL || awaited->state != STEP_OUT || !fence_equal(&awaited->fence, fence))
-        return PAWL_E_NOT_FOUND;
-    struct step_row step = *awaited;
-    if (step.arguments_value != 0)
-        TRY(stored_value_get(&rows, handout.run, step.arguments_value, &step.arguments));
-    TRY(wf_handout_fill(arena, &instance, handout.run, handout.step, &step, handout_out));
-    const struct checkpoint *checkpoint = wf_checkpoint_of(&instance, handout.step);
-    if (checkpoint == NULL)
-        return PAWL_OK;
-    return changes_get(&rows, TABLE_VALUE, key_run_number(arena, handout.run, checkpoint->number),
-                       &handout_out->checkpoint);
+    const struct changes rows = {.view = view, .arena = arena};
+    struct handout_row handout = {.step = 0};
+    enum pawl_error error = changes_get_row(
+        &rows, TABLE_HANDOUT, key_handout(arena, session, fence), &schema_handout_row, &handout);
+    handout_out->run = handout.run;
+    TRY(error);
+    error = handout_rebuild(&rows, handout, fence, handout_out);
+    return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
 }

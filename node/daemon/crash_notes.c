@@ -29,6 +29,7 @@ static void defect_log(void *self, enum defect_event event, const struct suspect
     static const char *const messages[] = {
         [DEFECT_CONTAINED] = "contained a failed assertion in the engine; please report it",
         [DEFECT_CRASHED] = "a node crashed in the engine; that work is blocked for an hour",
+        [DEFECT_DISPATCH_FAILED] = "cannot dispatch a step because of a defect; please report it",
         [DEFECT_QUARANTINED] = "quarantined a run; pawl wf retry lifts the quarantine"};
     char run[37] = "none";
     (void)self;

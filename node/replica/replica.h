@@ -35,6 +35,7 @@ enum defect_event {
     DEFECT_QUARANTINED,
     DEFECT_UNBLOCKED,
     DEFECT_VERSION_QUARANTINED,
+    DEFECT_DISPATCH_FAILED,
 };
 
 /* Receives reports of defects in the engine, for the log. `report` may be NULL. */

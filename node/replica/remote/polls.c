@@ -205,8 +205,15 @@ void polls_confirm(struct partition *partition)
 
 /* ---- responses ---- */
 
+/* Ends the poll early, because only the next one frees the slot of a revoked step. */
+static void poll_shorten(struct remote_poll *poll)
+{
+    if (poll->arrived_us + REVOKED_WAIT_US < poll->until_us)
+        poll->until_us = poll->arrived_us + REVOKED_WAIT_US;
+}
+
 /* Returns false if there is no step to return until rows are loaded. */
-static bool steps_find(struct partition *partition, const struct remote_worker *worker,
+static bool steps_find(struct partition *partition, struct remote_worker *worker,
                        const struct fences *recorded, struct poll_answer *answer)
 {
     struct arena *arena = &partition->replica->scratch;
@@ -221,11 +228,18 @@ static bool steps_find(struct partition *partition, const struct remote_worker *
                        input_bytes < ANSWER_INPUT_BYTES;
          i++) {
         struct msg_handout *step = &answer->steps[answer->step_count];
-        if ((fences_have(worker->held, &recorded->at[i]) && !NODE_MUTANT(REMOTE_HELD_IGNORED)) ||
-            wf_handout(&view, worker->session->id, &recorded->at[i], arena, step) != PAWL_OK)
+        const struct msg_fence *fence = &recorded->at[i];
+        if (fences_have(worker->held, fence) && !NODE_MUTANT(REMOTE_HELD_IGNORED))
             continue;
-        input_bytes += step->input.size + step->checkpoint.size;
-        answer->step_count++;
+        const enum pawl_error error = wf_handout(&view, worker->session->id, fence, arena, step);
+        if (error == PAWL_OK) {
+            input_bytes += step->input.size + step->checkpoint.size;
+            answer->step_count++;
+        } else if (error != PAWL_E_NOT_LOADED && error != PAWL_E_NOT_FOUND) {
+            session_delivery_failed(partition, worker->session,
+                                    (struct undelivered){error, step->run, *fence});
+            poll_shorten(&worker->poll);
+        }
     }
     if (reader.missing_count > 0)
         loads_own(partition, LOAD_HANDOUTS, &reader);
@@ -288,8 +302,8 @@ static void examine(struct partition *partition, struct remote_worker *worker)
         !revoked_find(worker, &recorded, &replica->scratch, &answer.revoked) ||
         !steps_find(partition, worker, &recorded, &answer))
         return;
-    if (answer.revoked.count > 0 && poll->arrived_us + REVOKED_WAIT_US < poll->until_us)
-        poll->until_us = poll->arrived_us + REVOKED_WAIT_US;
+    if (answer.revoked.count > 0)
+        poll_shorten(poll);
     if (has_news(worker, &answer) || poll->until_us <= replica->now_us)
         respond(partition, worker, &answer);
     else

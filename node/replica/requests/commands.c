@@ -222,11 +222,16 @@ static void note_refusal(struct partition *partition, const struct command *comm
     struct command again = *command;
     if (command->kind == CMD_TIMER_FIRE)
         timers_pass_over(partition, command->timer_key);
-    if (command->kind == CMD_DISPATCH)
-        dispatch_type_waits(partition->dispatch, command->type,
-                            timekeeper_now_us(partition) + DISPATCH_AGAIN_US);
     if (command->kind == CMD_BATCH_STEP && batch_step_is_given_up(&again.batch_step, error))
         commands_take(partition, &again, (struct origin){0});
+}
+
+static void dispatch_repeat(struct partition *partition, const struct engine_work *work,
+                            enum pawl_error error)
+{
+    const bool is_due = defects_dispatch_failed(partition, work, error);
+    dispatch_type_waits(partition->dispatch, work->command->type,
+                        is_due ? 0 : timekeeper_now_us(partition) + DISPATCH_AGAIN_US);
 }
 
 /* It could not be decided. Steps that wait to be handed out still do. */
@@ -242,7 +247,7 @@ static void give_up(struct partition *partition, const struct command *command,
 
 /* False: no memory; nothing happened. */
 static bool conclude(struct partition *partition, const struct command *command,
-                     struct origin origin, struct decision *decision)
+                     struct origin origin, const struct attempt *attempt, struct decision *decision)
 {
     const size_t payload_bytes = entry_of(partition, command, decision);
     if (command->kind == CMD_STEP_REPORT)
@@ -264,6 +269,8 @@ static bool conclude(struct partition *partition, const struct command *command,
         timers_note_entry(partition, command->kind, outcome->index, payload_bytes);
     if (payload_bytes > 0)
         adopt(partition, decision, outcome, payload_bytes);
+    else if (decision->rejection != PAWL_OK && command->kind == CMD_DISPATCH)
+        dispatch_repeat(partition, &attempt->work, decision->rejection);
     else if (decision->rejection != PAWL_OK)
         note_refusal(partition, command, decision->rejection);
     return true;
@@ -290,7 +297,7 @@ static enum decided decide(struct partition *partition, const struct command *co
         assert(attempt->wanted != NULL || attempt->reader.missing_count > 0);
         return NEEDS_MORE;
     }
-    if (error == PAWL_OK && !conclude(partition, command, origin, &decision))
+    if (error == PAWL_OK && !conclude(partition, command, origin, attempt, &decision))
         error = PAWL_E_NO_MEMORY;
     if (error != PAWL_OK)
         give_up(partition, command, origin, error);

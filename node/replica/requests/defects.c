@@ -1,5 +1,7 @@
 #include "node/replica/requests/defects.h"
 
+#include <stdio.h>
+
 #include "node/replica/base/partition.h"
 #include "node/replica/io/jobs.h"
 #include "node/replica/membership/timekeeper.h"
@@ -220,6 +222,7 @@ void defects_dismiss(struct partition *partition, const struct suspect *suspect)
 {
     struct defects *defects = &partition->defects;
     const size_t at = known_position(defects, suspect);
+    defects->dismissed_run = suspect->run;
     if (at < defects->count && defects->known[at].is_crash)
         defects->known[at].obsolete_term = partition->role.term;
     else if (at < defects->count)
@@ -342,6 +345,26 @@ bool defects_take_single_dispatch(struct partition *partition)
         return false;
     partition->defects.single_dispatch_count--;
     return true;
+}
+
+bool defects_dispatch_failed(struct partition *partition, const struct engine_work *work,
+                             enum pawl_error error)
+{
+    char cause[SUSPECT_CAUSE_BYTES];
+    if (defects_find(partition, engine_work_fingerprint(work), NULL) != NULL)
+        return false;
+    if (work->command->kind == CMD_DISPATCH && !work->command->is_for_one_run) {
+        defects_dispatch_singly(partition);
+        return true;
+    }
+    (void)snprintf(cause, sizeof cause, "the dispatch of a step failed with %s",
+                   pawl_error_name(error));
+    const struct suspect suspect = suspect_of(work, cause);
+    partition->defects.dispatch_failure_count++;
+    report(partition, DEFECT_DISPATCH_FAILED, &suspect);
+    defects_remember(partition, &suspect);
+    /* A suspect that is dismissed every time must not keep the leader busy. */
+    return !id128_equal(suspect.run, partition->defects.dismissed_run);
 }
 
 /* ---- peers ---- */

@@ -61,6 +61,10 @@ void defects_job_failed(struct partition *partition, struct job *job);
 void defects_dispatch_singly(struct partition *partition);
 /* Returns true if this dispatch is one of them. */
 bool defects_take_single_dispatch(struct partition *partition);
+/* Treats an error in the dispatch or delivery of a step like a failed assertion, so that repeating
+ * the work's command quarantines the run. Returns false if an immediate repetition is useless. */
+bool defects_dispatch_failed(struct partition *partition, const struct engine_work *work,
+                             enum pawl_error error);
 
 /* Expires suspects and sends crashes to the peers. It needs no deadline: Raft ticks more often. */
 void defects_due(struct partition *partition);

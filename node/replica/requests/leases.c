@@ -7,7 +7,9 @@
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/io/loads.h"
+#include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/requests/defects.h"
 #include "node/replica/sessions/attaching.h"
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/heartbeats.h"
@@ -172,6 +174,21 @@ static void lose(struct partition *partition, struct client_session *session)
     session_expire_at(partition, session, partition->replica->now_us + AGAIN_US);
 }
 
+/* The loss of the lease is made a suspect, so deciding it quarantines the run. A shortage of memory
+ * is not the run's fault, and the delivery is only repeated. */
+static void undelivered_revoke(struct partition *partition, struct client_session *session)
+{
+    const struct undelivered step = session_take_undelivered(session);
+    if (step.error == PAWL_OK || step.error == PAWL_E_NO_MEMORY || session->losses_waiting > 0)
+        return;
+    const struct command command = {.kind = CMD_LEASE_LOST,
+                                    .lease = {.session = session->id, .fence = step.fence}};
+    const struct engine_work work = {
+        .command = &command, .at_us = timekeeper_now_us(partition), .run = step.run};
+    (void)defects_dispatch_failed(partition, &work, step.error);
+    commands_take(partition, &command, (struct origin){0});
+}
+
 /* All are looked at only when one may be due: seldom, since heartbeats put off what is known. */
 void leases_due(struct partition *partition)
 {
@@ -181,6 +198,7 @@ void leases_due(struct partition *partition)
         return;
     for (struct client_session *s = partition->sessions.all.first; s != NULL; s = next) {
         next = s->link.next;
+        undelivered_revoke(partition, s);
         if (s->is_lost || s->expires_us <= now_us)
             lose(partition, s);
         else

@@ -70,7 +70,8 @@ struct defects {
     uint64_t due_us;                /* of the next expiry check and message to the peers */
     uint64_t unblocked_us;          /* cluster time of the last unblock that this node knows */
     bool must_send_unblock;         /* a peer may not know it */
-    uint64_t assertion_count, quarantine_count;
+    uint64_t assertion_count, dispatch_failure_count, quarantine_count;
+    struct id128 dismissed_run; /* of the suspect that was last found obsolete */
     struct known_suspect known[SUSPECTS_MAX];
     size_t version_count; /* the quarantined versions follow from the known crashes */
     uint64_t version_sums[SUSPECTS_MAX / VERSION_CRASHES];

@@ -136,7 +136,7 @@ static void resend_one(struct partition *partition, struct resend *resend, bool 
     struct memory_reader reader = {
         .memory = partition->memory, .level = MEMORY_HEAD, .arena = &partition->replica->scratch};
     const struct view view = memory_view(&reader);
-    const struct client_session *session = session_find(partition, resend->session);
+    struct client_session *session = session_find(partition, resend->session);
     struct msg_handout handout;
     *is_done_out = true;
     if (session == NULL || !session->is_attached || session->attachment != resend->attachment)
@@ -149,6 +149,10 @@ static void resend_one(struct partition *partition, struct resend *resend, bool 
         *is_done_out = false;
     } else if (error == PAWL_OK) {
         send_again(partition, session, &handout);
+    } else if (error != PAWL_E_NOT_FOUND) {
+        session_delivery_failed(partition, session,
+                                (struct undelivered){error, handout.run, resend->fence});
+        *is_done_out = false;
     }
 }
 

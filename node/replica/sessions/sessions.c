@@ -126,6 +126,23 @@ void session_loss_waits(struct partition *partition, struct id128 id, bool is_wa
     session->losses_waiting += is_waiting ? 1 : -1;
 }
 
+void session_delivery_failed(struct partition *partition, struct client_session *session,
+                             struct undelivered undelivered)
+{
+    enum { DELAY_US = 10000 }; /* keeps the loop from spinning if the quarantine fails too */
+    const uint64_t due_us = partition->replica->now_us + DELAY_US;
+    session->undelivered = undelivered;
+    if (due_us < partition->sessions.due_us)
+        partition->sessions.due_us = due_us;
+}
+
+struct undelivered session_take_undelivered(struct client_session *session)
+{
+    const struct undelivered undelivered = session->undelivered;
+    session->undelivered.error = PAWL_OK;
+    return undelivered;
+}
+
 bool sessions_are_due(struct partition *partition)
 {
     struct sessions *sessions = &partition->sessions;

@@ -31,6 +31,11 @@ struct client_session {
         struct msg_fence *at;
         size_t count, capacity;
     } withdrawn; /* withdrawn.c: ended without a report, and may still run there */
+    struct undelivered {
+        enum pawl_error error; /* PAWL_OK: there is none */
+        struct id128 run;
+        struct msg_fence fence;
+    } undelivered; /* an assignment that cannot be sent; leases.c quarantines its run */
     struct {
         struct buffer card; /* what it said of itself; empty: it serves nothing */
         uint64_t since_us;  /* monotonic */
@@ -72,6 +77,12 @@ void session_expire_at(struct partition *partition, struct client_session *sessi
 void session_lose(struct partition *partition, struct client_session *session);
 /* A command that takes back one of the session's hand-outs begins or ends to wait for rows. */
 void session_loss_waits(struct partition *partition, struct id128 id, bool is_waiting);
+/* Notes that wf_handout has failed for one of the session's assignments. Only the latest is kept,
+ * so the caller tries again until the assignment is gone. */
+void session_delivery_failed(struct partition *partition, struct client_session *session,
+                             struct undelivered undelivered);
+/* Returns that note, and clears it. */
+struct undelivered session_take_undelivered(struct client_session *session);
 /* True: one may be due now. Then all are looked at, and each says with session_expire_at when it
  * is. */
 bool sessions_are_due(struct partition *partition);

@@ -31,6 +31,9 @@ pawl_test(node_origin_test SOURCES origin_test.c ROOMS replica LIBRARIES support
 if(PAWL_FAILPOINTS)
   pawl_test(node_containment_test SOURCES containment_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
+  pawl_test(node_dispatch_failure_test SOURCES dispatch_failure_test.c planted.c ROOMS replica
+    LIBRARIES support_replica)
+  target_link_options(node_dispatch_failure_test PRIVATE -Wl,--wrap=stored_value_find)
   pawl_test(node_deletion_test SOURCES deletion_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
 endif()

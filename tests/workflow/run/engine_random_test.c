@@ -30,7 +30,9 @@ static void event_deliver(struct play *play, void (*send)(struct play *play))
 static void play_once(struct play *play)
 {
     uint64_t kind = play_draw(play, play->is_forked ? 26 : play->is_controlled ? 24 : 20);
-    if (play->is_migrating && play_draw(play, 4) == 0)
+    if (play->sizes != 0 && play->is_controlled && play_draw(play, 8) == 0)
+        play_repair(play);
+    else if (play->is_migrating && play_draw(play, 4) == 0)
         play_migrate(play);
     else if (author_adds_replies && play_draw(play, 4) == 0)
         event_deliver(play, play_signal);
@@ -89,6 +91,7 @@ static bool play_run(struct play *play, uint64_t seed)
     play->is_controlled = seed % 2 == 0;
     play->is_forked = seed % 4 == 0;
     play->is_mapped = play->is_migrating && seed % 3 == 0;
+    play->sizes = seed % 3 != 2 ? seed : 0;
     play->request_last = play->signal_count = 0;
     memset(play->has_session, 0, sizeof play->has_session);
     play->world.random = seed * 0x9e3779b97f4a7c15u;

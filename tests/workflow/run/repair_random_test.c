@@ -31,7 +31,7 @@ struct scenario {
     struct id128 runs[RUNS_MAX];
     size_t run_count;
     uint64_t outcome_count; /* of a step; five of them are failures */
-    bool is_shown, has_batches;
+    bool is_shown, has_batches, is_padded;
     bool has_defects; /* in every fifth seed */
     bool is_fragile;  /* see shapes.h; in every 13th seed */
     uint64_t accepted[CONTROL_FORK + 1], compensated_count, quarantined_count;
@@ -233,6 +233,10 @@ static void operator_act(struct scenario *scenario)
         const struct bytes ids[] = {bytes_string(id), row.workflow_id, {NULL, 0}};
         if (control.act == CONTROL_FORK)
             control.new_id = ids[draw(scenario, 3)];
+        const struct msg_control set = {
+            .run = control.run, .act = CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1n\x01")};
+        if (scenario->is_padded && control.act == CONTROL_RETRY && row.status == RUN_FAULTED)
+            (void)control_send(scenario, set);
         if (control_send(scenario, control))
             return;
     }
@@ -457,6 +461,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     scenario->ledger = (struct effects){.effects = NULL};
     scenario->run_count = 0;
     scenario->has_defects = seed % 5 == 0;
+    scenario->is_padded = seed % 4 == 1;
     scenario->is_fragile = seed % 13 == 6;
     scenario->outcome_count = 10 + draw(scenario, 20);
     const struct bytes types[] = {world_type(&world->lasting, "test", EFFECT_APPLY),
@@ -466,10 +471,9 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     assert(error == PAWL_OK);
     for (unsigned level = 0; level < SHAPE_LEVELS; level++) {
         struct buffer text = {0};
-        shape_write(
-            level,
-            (struct shape_options){seed % 7 == 1, scenario->is_fragile, scenario->has_batches},
-            &world->random, &text);
+        const struct shape_options options = {seed % 7 == 1, scenario->is_fragile,
+                                              scenario->has_batches, scenario->is_padded};
+        shape_write(level, options, &world->random, &text);
         if (scenario->is_shown)
             (void)fwrite(text.data, 1, text.size, stdout);
         (void)decide(scenario, (struct command){.kind = CMD_DEPLOY,

@@ -59,11 +59,10 @@ static struct bytes event_value(struct film *film, struct id128 run,
     bool is_there = world_get(world, TABLE_INSTANCE, key_run(&world->arena, run), &header) &&
                     run_row_read(header, &world->arena, &row) == PAWL_OK;
     assert(is_there);
-    value = inlined_value(&row.values, event->value_number);
     const struct view view = world_view(world);
     const struct changes rows = {.view = &view, .arena = &world->arena};
-    if (value.size == 0)
-        is_there = stored_value_get(&rows, run, event->value_number, &value) == PAWL_OK;
+    is_there = stored_value_find(&rows, run, &row.values, event->value_number, VALUE_BORROWED,
+                                 &value) == PAWL_OK;
     assert(is_there);
     return value;
 }

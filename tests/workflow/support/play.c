@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "tests/workflow/support/sizes.h"
+
 const char *const play_versions[VERSIONS] = {"1.0.0", "2.0.0", "3.0.0"};
 
 bool play_fail(struct play *play, const char *what)
@@ -17,6 +19,18 @@ bool play_fail(struct play *play, const char *what)
 uint64_t play_draw(struct play *play, uint64_t below)
 {
     return world_random(&play->world) % below;
+}
+
+struct bytes play_value(struct play *play, uint64_t n)
+{
+    struct buffer map = {.limit = 0};
+    pack_map(&map, play->sizes != 0 ? 2 : 1);
+    pack_pair_unsigned(&map, "n", n);
+    if (play->sizes != 0)
+        sizes_pad(&map, &play->sizes);
+    const struct bytes value = arena_copy(&play->lasting, buffer_bytes(&map));
+    buffer_done(&map);
+    return value;
 }
 
 bool play_run_choose(struct play *play, struct id128 *run_out)
@@ -283,6 +297,8 @@ const struct decision *play_decide(struct play *play, const struct command *comm
     if (decision->rejection == PAWL_E_CORRUPT || decision->rejection == PAWL_E_INTERNAL ||
         decision->rejection == PAWL_E_EXPRESSION)
         (void)play_fail(play, pawl_error_name(decision->rejection));
+    if (decision->rejection != PAWL_OK && command->kind == CMD_DISPATCH)
+        (void)play_fail(play, "a dispatch has failed");
     (void)(fates_follow(play, decision) && undo_order_check(play, decision));
     if (!deeds_follow(&play->deeds, decision) && !play->is_mapped)
         (void)play_fail(play, "an idempotency key stands for two pieces of work");

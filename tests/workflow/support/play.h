@@ -62,6 +62,7 @@ struct play {
     struct known_start starts[STARTS_MAX];
     size_t start_count;
     uint64_t request_last;
+    uint64_t sizes; /* the random state for sizes.h; 0: values are not padded */
     bool has_session[SESSIONS];
     struct arena lasting;
     char violation[sizeof((struct pawl_diag *)0)->text];
@@ -79,6 +80,8 @@ struct play {
 /* Note a violation; always false. */
 bool play_fail(struct play *play, const char *what);
 uint64_t play_draw(struct play *play, uint64_t below);
+/* Returns {n}, padded to a drawn size. The value lasts as long as the play. */
+struct bytes play_value(struct play *play, uint64_t n);
 /* Any that has a header. False: there is none. */
 bool play_run_choose(struct play *play, struct id128 *run_out);
 /* NULL: nobody has asked anything of it. */
@@ -110,6 +113,8 @@ void play_signals_follow(struct play *play, const struct decision *decision);
 /* ---- What a person does: play_person.c. ---- */
 
 void play_control(struct play *play);
+/* Sets the input of a failed run, and retries it. */
+void play_repair(struct play *play);
 /* Migrates a run, has it go on in some way, and looks at it. */
 void play_migrate(struct play *play);
 void play_fork(struct play *play);

@@ -28,15 +28,14 @@ static void controlled_follow(struct play *play, const struct msg_control *contr
 static void control_fill(struct play *play, struct msg_control *control)
 {
     static const char *const tasks[] = {"t0", "t1", "t2", "t3"};
-    static const uint8_t data[] = {0x81, 0xa1, 'n', 0x03};
     if (control->act == CONTROL_MOVE)
         control->task = bytes_string(tasks[play_draw(play, 4)]);
     if (control->act == CONTROL_MIGRATE)
         control->version = bytes_string(play_versions[play_draw(play, VERSIONS)]);
     if (control->act == CONTROL_SET && play_draw(play, 2) == 0)
-        control->variables = bytes_of(data, sizeof data);
+        control->variables = play_value(play, 3);
     if (control->act >= CONTROL_SET && control->act <= CONTROL_MIGRATE && play_draw(play, 2) == 0)
-        control->input = bytes_of(data, sizeof data);
+        control->input = play_value(play, 3);
 }
 
 static uint8_t act_choose(struct play *play)
@@ -85,6 +84,27 @@ void play_control(struct play *play)
     control_fill(play, &command.control);
     if (play_run_choose(play, &command.control.run))
         control_ask(play, &command);
+}
+
+void play_repair(struct play *play)
+{
+    struct arena arena = {.limit = 0};
+    struct run_row row;
+    if (play->fate_count == 0)
+        return;
+    const struct id128 run = play->world.handouts[play->fate_count - 1].handout.run;
+    const bool has_failed = play_header(play, &arena, run, &row) && row.status == RUN_FAULTED;
+    arena_done(&arena);
+    for (int i = 0; has_failed && i < 2; i++) {
+        const struct command command = {
+            .kind = CMD_CONTROL,
+            .request = world_id(++play->request_last),
+            .control = {.namespace_name = BYTES_LITERAL("test"),
+                        .run = run,
+                        .act = i == 0 ? CONTROL_SET : CONTROL_RETRY,
+                        .input = i == 0 ? play_value(play, 3) : bytes_of(NULL, 0)}};
+        control_ask(play, &command);
+    }
 }
 
 /* ---- Other versions. ---- */

@@ -10,7 +10,6 @@ void play_start(struct play *play)
     char name[8], id[8];
     (void)snprintf(name, sizeof name, "d%u", (unsigned)play_draw(play, DEFINITIONS));
     (void)snprintf(id, sizeof id, "w%u", (unsigned)play_draw(play, 8));
-    static const uint8_t input[] = {0x81, 0xa1, 'n', 0x01};
     struct command command = {
         .kind = CMD_START,
         .request = world_id(++play->request_last),
@@ -18,7 +17,7 @@ void play_start(struct play *play)
                   .definition = arena_copy(&play->lasting, bytes_string(name)),
                   .version = bytes_string(play_versions[play_draw(play, VERSIONS)]),
                   .workflow_id = arena_copy(&play->lasting, bytes_string(id)),
-                  .input = bytes_of(input, sizeof input),
+                  .input = play_value(play, 1),
                   .on_conflict = (uint8_t)play_draw(play, 3),
                   .on_reuse = (uint8_t)play_draw(play, 3)}};
     const struct decision *decision = play_decide(play, &command);
@@ -54,8 +53,7 @@ void play_publish(struct play *play)
     (void)snprintf(id, sizeof id, "e%u", (unsigned)play_draw(play, AUTHOR_EVENTS));
     pack_pair_string(&event, "type", bytes_string(id));
     pack_text(&event, "data");
-    pack_map(&event, 1);
-    pack_pair_unsigned(&event, "n", play_draw(play, 4));
+    pack_value(&event, play_value(play, play_draw(play, 4)));
     command.publish.event = buffer_bytes(&event);
     if (!command.publish.is_for_run || play_run_choose(play, &command.publish.run))
         (void)play_decide(play, &command);
@@ -66,13 +64,12 @@ static struct msg_report report_of(struct play *play, const struct msg_handout *
 {
     static const char *const types[] = {"communication", "timeout", "https://example.com/bad",
                                         "validation"};
-    static const uint8_t output[] = {0x81, 0xa1, 'n', 0x02};
     struct msg_report report = {.run = handout->run,
                                 .step = handout->step,
                                 .fence = handout->fence,
                                 .outcome = REPORT_COMPLETED};
     if (play_draw(play, 3) > 0)
-        report.output = bytes_of(output, sizeof output);
+        report.output = play_value(play, 2);
     if (play_draw(play, 3) > 0)
         return report;
     report.outcome = REPORT_FAILED;

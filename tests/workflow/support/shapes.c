@@ -5,11 +5,13 @@
 
 #include "proto/base/random.h"
 #include "tests/workflow/support/effects.h"
+#include "tests/workflow/support/sizes.h"
 
 enum { DEPTH_MAX = 3 };
 
 struct writer {
     uint64_t *random;
+    uint64_t sizes; /* a random state of its own, so padding changes no shape; 0: no padding */
     struct buffer *text;
     unsigned level, task_count, depth, loop_count, fork_count, concurrent_count;
     bool compensates_widely, is_fragile, has_batches;
@@ -53,7 +55,11 @@ static void step_write(struct writer *writer)
     put(writer, "call: " EFFECT_APPLY ", with: { item: '${ [0");
     for (unsigned i = 0; i < writer->loop_count; i++)
         put(writer, ", $i%u", i);
-    put(writer, "] }' }, metadata: { pawl: { %s", compensation_choose(writer));
+    put(writer, "] }'");
+    if (writer->sizes != 0) /* the rest of the arguments has 15 bytes, and one for each loop */
+        put(writer, ", pad: '${ \"x\" * %zu }'",
+            sizes_draw(&writer->sizes) - 15 - writer->loop_count);
+    put(writer, " }, metadata: { pawl: { %s", compensation_choose(writer));
     if (draw(writer, 4) == 0)
         put(writer, ", compensateOn: [completed, unknown]");
     put(writer, "%s } }", draw(writer, 12) == 0 ? ", atMostOnce: true" : "");
@@ -171,6 +177,7 @@ void shape_write(unsigned level, struct shape_options options, uint64_t *random,
                  struct buffer *text)
 {
     struct writer writer = {.random = random,
+                            .sizes = options.is_padded ? *random : 0,
                             .text = text,
                             .level = level,
                             .compensates_widely = options.compensates_widely,

@@ -14,6 +14,7 @@ struct shape_options {
      * >, the key of the effect, or the run if the outcome is unknown. */
     bool is_fragile;
     bool has_batches; /* most loops have `concurrency`, `tolerate` or `collect` */
+    bool is_padded;   /* the arguments of steps have sizes from sizes.h */
 };
 
 /* Appends the definition `level<level>` of namespace `test`. It may run those of higher levels. */

@@ -208,6 +208,21 @@ static void runs_check(struct world *world, const struct decision *decision)
     }
 }
 
+/* An HTTP worker receives each assignment as it is rebuilt from the rows. */
+static void handouts_check(struct world *world, const struct decision *decision)
+{
+    const struct view view = world_view(world);
+    struct arena arena = {.limit = 0};
+    for (size_t i = 0; i < decision->handout_count; i++) {
+        const struct decision_handout *sent = &decision->handouts[i];
+        struct msg_handout rebuilt;
+        const enum pawl_error error =
+            wf_handout(&view, sent->session, &sent->handout.fence, &arena, &rebuilt);
+        assert(error == PAWL_OK && bytes_equal(rebuilt.input, sent->handout.input));
+    }
+    arena_done(&arena);
+}
+
 static bool is_open(struct bytes header)
 {
     struct arena arena = {.limit = 0};
@@ -266,8 +281,10 @@ void world_adopt(struct world *world, const struct decision *decision)
     for (size_t i = 0; i < decision->handout_count; i++)
         handout_keep(world, &decision->handouts[i]);
     wf_follow(world->dispatch, decision);
-    if (world->is_checked_inside)
-        runs_check(world, decision);
+    if (!world->is_checked_inside)
+        return;
+    runs_check(world, decision);
+    handouts_check(world, decision);
 }
 
 const struct decision *world_decide(struct world *world, const struct command *command)

@@ -74,11 +74,7 @@ enum pawl_error query_value(struct query *query, struct id128 run, const struct 
         *value_out = value_null;
         return PAWL_OK;
     }
-    struct bytes value = inlined_value(values, number);
-    if (value.size == 0)
-        return stored_value_copy(&query->rows, run, number, value_out);
-    *value_out = arena_copy(query->arena, value);
-    return value_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return stored_value_find(&query->rows, run, values, number, VALUE_COPIED, value_out);
 }
 
 bool query_number_take(struct bytes *text, uint64_t most, uint64_t *number_out)

@@ -101,12 +101,17 @@ enum pawl_error stored_value_get(const struct changes *rows, struct id128 run, u
     return PAWL_OK;
 }
 
-enum pawl_error stored_value_copy(const struct changes *rows, struct id128 run, uint32_t number,
-                                  struct bytes *value_out)
+enum pawl_error stored_value_find(const struct changes *rows, struct id128 run,
+                                  const struct list *values, uint32_t number,
+                                  enum value_lifetime lifetime, struct bytes *value_out)
 {
-    struct bytes row;
-    TRY(changes_get(rows, TABLE_VALUE, key_run_number(rows->arena, run, number), &row));
-    return assemble(rows, run, row, value_out);
+    struct bytes stored = inlined_value(values, number);
+    if (stored.size == 0)
+        TRY(changes_get(rows, TABLE_VALUE, key_run_number(rows->arena, run, number), &stored));
+    if (row_is_patch(stored))
+        return assemble(rows, run, stored, value_out);
+    *value_out = lifetime == VALUE_COPIED ? arena_copy(rows->arena, stored) : stored;
+    return value_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 enum pawl_error stored_value_extent(const struct changes *rows, struct id128 run, uint32_t number,

@@ -49,13 +49,19 @@ MUST_USE enum pawl_error patch_encode(const struct patch *base, struct bytes bas
                                       struct bytes value, uint32_t node_count, struct arena *arena,
                                       struct bytes *row_out);
 
-/* Reads a value of a run from its row, and from the sources if that is a patch. Returns the errors
- * of changes_get; a missing source is PAWL_E_CORRUPT. */
+enum value_lifetime {
+    VALUE_BORROWED, /* it may point into the view */
+    VALUE_COPIED,   /* it is in the arena, and so outlives the view */
+};
+
+/* Finds a value of a run wherever it is stored: in `values`, the list in the run's header, in a
+ * row, or in a patch. Returns the errors of changes_get; a missing source is PAWL_E_CORRUPT. */
+MUST_USE enum pawl_error stored_value_find(const struct changes *rows, struct id128 run,
+                                           const struct list *values, uint32_t number,
+                                           enum value_lifetime lifetime, struct bytes *value_out);
+/* Only for the storage code, which knows from a value's slot that the header does not hold it. */
 MUST_USE enum pawl_error stored_value_get(const struct changes *rows, struct id128 run,
                                           uint32_t number, struct bytes *value_out);
-/* The same, but the value is always in the arena, and so outlives the view. */
-MUST_USE enum pawl_error stored_value_copy(const struct changes *rows, struct id128 run,
-                                           uint32_t number, struct bytes *value_out);
 /* Returns, without copying, the bytes of a value from offset `at` to the end of their extent. */
 MUST_USE enum pawl_error stored_value_extent(const struct changes *rows, struct id128 run,
                                              uint32_t number, size_t at, struct bytes *bytes_out);

@@ -88,11 +88,21 @@ static enum pawl_error step_touch(struct decide *decide, struct bytes ready, str
     if (step == NULL)
         return PAWL_E_CORRUPT;
     if (step->arguments_value != 0)
-        TRY(stored_value_get(&decide->changes, place.run, step->arguments_value, &value));
+        TRY(stored_value_find(&decide->changes, place.run, &row.values, step->arguments_value,
+                              VALUE_BORROWED, &value));
     weight->bytes += header.size + value.size;
     weight->writes += writes_of(&row);
     *step_out = step;
     return PAWL_OK;
+}
+
+/* Returns the error, after blaming it on the run of the ready step. */
+static enum pawl_error step_blame(struct decide *decide, struct bytes ready, enum pawl_error error)
+{
+    struct ready_place place;
+    if (key_ready_parse(ready, &place))
+        wf_blame(decide, place.run);
+    return error;
 }
 
 /* Ask for everything at once, so that what is missing is loaded at once. count becomes less when so
@@ -104,8 +114,8 @@ static enum pawl_error ready_touch(struct decide *decide, const struct row *rows
     for (size_t i = 0; i < *count; i++) {
         const struct step_row *step;
         enum pawl_error error = step_touch(decide, rows[i].key, &weight, &step);
-        if (first == PAWL_OK)
-            first = error;
+        if (error != PAWL_OK && first == PAWL_OK)
+            first = step_blame(decide, rows[i].key, error);
         if (is_enough(&weight))
             *count = i + 1;
     }
@@ -170,8 +180,8 @@ static enum pawl_error picks_touch(struct decide *decide, const struct queues *q
             error = step_is_astray(decide, queues, step, &is_astray);
         if (is_astray)
             *astray_out = &picks[i];
-        if (first == PAWL_OK)
-            first = error;
+        if (error != PAWL_OK && first == PAWL_OK)
+            first = step_blame(decide, picks[i].step, error);
         if (is_enough(&weight))
             *count = i + 1;
     }

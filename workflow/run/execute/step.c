@@ -84,9 +84,6 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
                            &schema_step_row, &over, !step->has_row);
 }
 
-/* Each decision writes the arguments of all lanes again, unless they are in rows of their own. */
-enum { LANE_ARGUMENTS_BYTES_MAX = 48 };
-
 enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
                              struct step_row *step)
 {

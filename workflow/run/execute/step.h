@@ -4,6 +4,10 @@
 
 #include "workflow/run/eval/run.h"
 
+/* Each decision writes the arguments of all lanes again, unless they are in rows of their own.
+ * Public for tests. */
+enum { LANE_ARGUMENTS_BYTES_MAX = 48 };
+
 /* The token whose step it is; NULL: none's any more. */
 struct token *wf_step_token(const struct run *run, uint32_t number);
 /* A step that is awaited, or one that has ended. */

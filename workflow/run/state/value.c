@@ -7,7 +7,6 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/storage/sharing.h"
 
-#define VALUE_INLINED_BYTES_MAX 1024 /* of a value in a header */
 _Static_assert(VALUE_INLINED_BYTES_MAX < SHARED_BYTES_MIN, "the source of a patch needs a row");
 
 enum pawl_error wf_values_open(struct decide *decide, struct run *run)

@@ -6,6 +6,8 @@
 #include "workflow/run/eval/run.h"
 #include "workflow/run/storage/slot.h"
 
+#define VALUE_INLINED_BYTES_MAX 1024 /* of a value in a header; public for tests */
+
 /* Bytes of a value; number 0 is null. */
 MUST_USE enum pawl_error wf_value_get(struct decide *decide, struct run *run, uint32_t number,
                                       struct bytes *value_out);
