@@ -399,6 +399,7 @@ static const struct field request_row_fields[] = {
     FIELD(struct request_row, namespace_name, 6, FIELD_STRING),
     FIELD(struct request_row, content, 7, FIELD_U32),
     FIELD(struct request_row, is_queued, 12, FIELD_BOOL),
+    FIELD(struct request_row, incident_last, 13, FIELD_U32),
 };
 SCHEMA_LOOPS(request_row)
 const struct schema schema_request_row =

@@ -217,7 +217,7 @@ struct pending_undo {
     struct bytes visit; /* of the task, as in its row */
     struct bytes item;  /* of the innermost batch around the task (run/state/item.h) */
     bool is_inherited;  /* the run's heir undoes it */
-    bool is_overdue;    /* an item of a batch was interrupted before it had run this one */
+    bool is_overdue;    /* a compensation was interrupted before it had finished this one */
     bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
 };
 
@@ -435,6 +435,7 @@ struct handout_row {
 struct request_row {
     uint8_t kind;             /* enum command_kind */
     uint32_t content;         /* a sum of what was asked for; 0: none is kept */
+    uint32_t incident_last;   /* CONTROL that resolved an incident: the run's newest before it */
     struct bytes answer;      /* DEPLOY; START: if the run failed in that decision */
     struct id128 run;         /* START */
     struct bytes workflow_id; /* START; empty: the request had to serve as one */

@@ -380,6 +380,13 @@ enum pawl_error wf_control_once(struct decide *decide)
     return is_so(decide, &run, &acts[control->act]) ? PAWL_OK : wf_control_carry_out(decide, &run);
 }
 
+static bool names_incident(const struct msg_control *control)
+{
+    return control->incident != 0 &&
+           (control->act == CONTROL_GIVE_UP || control->act == CONTROL_RETRY ||
+            control->act == CONTROL_SKIP);
+}
+
 /* Records a termination, and the resolution of an incident by its number, which is how clients
  * resolve all incidents of a cause. A batch has one record of its own. */
 static enum pawl_error control_audit(struct decide *decide, const struct run *run)
@@ -387,9 +394,7 @@ static enum pawl_error control_audit(struct decide *decide, const struct run *ru
     const struct msg_control *control = &decide->command->control;
     const struct run_row *row = &run->row;
     const bool is_give_up = control->act == CONTROL_GIVE_UP;
-    const bool resolves =
-        is_give_up || control->act == CONTROL_RETRY || control->act == CONTROL_SKIP;
-    if (resolves && control->incident != 0) {
+    if (names_incident(control)) {
         struct incident_row incident;
         TRY(changes_get_row(&decide->changes, TABLE_INCIDENT,
                             key_run_number(decide->arena, run->id, control->incident),
@@ -406,18 +411,40 @@ static enum pawl_error control_audit(struct decide *decide, const struct run *ru
     return PAWL_OK;
 }
 
+/* Clients resolve all incidents of a run under one request ID. The ID covers those that were open
+ * at its first use, so a repeated request spares a task that has stopped again. */
+static enum pawl_error is_unresolved(struct decide *decide, const struct request_row *request,
+                                     bool *is_unresolved_out)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct incident_row incident;
+    *is_unresolved_out = false;
+    if (!names_incident(control) || control->incident > request->incident_last)
+        return PAWL_OK;
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_INCIDENT,
+                        key_run_number(decide->arena, control->run, control->incident),
+                        &schema_incident_row, &incident);
+    *is_unresolved_out = error == PAWL_OK && incident.resolved_us == 0;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
 enum pawl_error wf_control(struct decide *decide)
 {
     const struct msg_control *control = &decide->command->control;
     struct run run;
-    bool is_answered;
+    struct request_row request;
+    bool is_known, has_work = true;
     TRY(control_check(decide));
     TRY(wf_permit(decide, control->namespace_name));
     const struct act *act = &acts[control->act];
-    TRY(wf_request_answered(decide, &is_answered));
-    if (is_answered)
-        return PAWL_OK;
+    TRY(wf_request_find(decide, &request, &is_known));
+    if (is_known)
+        TRY(is_unresolved(decide, &request, &has_work));
+    if (!has_work)
+        return wf_request_answered(decide, &is_known);
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+    const uint32_t incident_last = names_incident(control) ? run.row.incident_last : 0;
     struct token *token;
     if (control->visit.size > 0)
         TRY(wf_precondition_check(decide, &run, control->visit, &token));
@@ -426,8 +453,12 @@ enum pawl_error wf_control(struct decide *decide)
         TRY(control_audit(decide, &run));
     }
     TRY(answer_make(decide, &run));
-    if (!control->is_dry_run)
-        return wf_request_answer_keep(decide);
-    wf_decision_forget(decide);
-    return PAWL_OK;
+    if (control->is_dry_run)
+        wf_decision_forget(decide);
+    if (control->is_dry_run || is_known)
+        return PAWL_OK;
+    request =
+        (struct request_row){.answer = decide->decision->answer, .incident_last = incident_last};
+    TRY(wf_request_keep(decide, &request));
+    return wf_request_expire(decide, decide->command->request);
 }

@@ -232,8 +232,10 @@ enum pawl_error wf_request_alias_keep(struct decide *decide)
     error = row_get(decide, command->request, &kept);
     if (error != PAWL_OK) /* a dry run is not remembered */
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    struct request_row row = {
-        .kind = kept.kind, .content = kept.content, .answer = decide->decision->answer};
+    struct request_row row = {.kind = kept.kind,
+                              .content = kept.content,
+                              .incident_last = kept.incident_last,
+                              .answer = decide->decision->answer};
     if (command->kind == CMD_CREDENTIAL)
         TRY(first_request_add(decide, &row.answer));
     TRY(changes_put_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, command->alias),
