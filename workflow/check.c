@@ -355,7 +355,9 @@ static void check_apart(const struct check *check, const struct token_row *a,
         assert(left[i].collected == right[i].collected);
         if (left[i].round == right[i].round)
             continue;
-        assert(check->definition->tasks[left[i].task]->concurrency > 1);
+        /* A migration can lower the concurrency of running lanes to 1. */
+        assert(check->definition->tasks[left[i].task]->concurrency >
+               (check->row.past_versions.count > 0 ? 0u : 1u));
         assert(left[i].items == right[i].items);
         assert((left[i].round < right[i].round) == (left[i].at < right[i].at));
         return;

@@ -36,6 +36,8 @@ pawl_test(workflow_batch_loop_test SOURCES run/batch_loop_test.c support/inspect
   LIBRARIES support_workflow TIMEOUT 300)
 pawl_test(workflow_batch_renewal_test SOURCES run/batch_renewal_test.c support/inspect.c
   ROOMS workflow LIBRARIES support_workflow TIMEOUT 300)
+pawl_test(workflow_batch_migration_test SOURCES tasks/batch_migration_test.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_batch_deploy_test SOURCES run/batch_deploy_test.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_listen_test SOURCES run/listen_test.c ROOMS workflow LIBRARIES support_workflow)

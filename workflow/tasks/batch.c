@@ -8,6 +8,7 @@
  * 3. A failure counts when it is caught. The item then compensates in PHASE_TOLERATED, and only
  * afterwards does `collect` see it.
  * 4. An error of `collect` or `while` is one of the loop, and is never tolerated.
+ * 5. After a migration has changed `concurrency`, the lanes adapt whenever an item finishes.
  */
 #include <assert.h>
 
@@ -159,6 +160,24 @@ static enum pawl_error lane_enter(struct decide *decide, struct run *run, struct
     return wf_renewals_restore(decide, run, token);
 }
 
+/* Adds up to `count` lanes for the items after the token's, which is the highest. */
+static enum pawl_error lanes_open(struct decide *decide, struct run *run, struct token *token,
+                                  uint32_t count)
+{
+    for (; count > 0; count--) {
+        struct task_frame next;
+        bool exists;
+        TRY(item_find(decide, run, token, wf_token_top(token), &next, &exists));
+        if (!exists)
+            break;
+        TRY(wf_token_split(decide, token, &token));
+        *wf_token_top(token) = next;
+        TRY(lane_enter(decide, run, token));
+        run->has_opened_lanes = run->row.has_lanes = true;
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error batch_run(struct decide *decide, struct run *run, struct token *token,
                                  const struct task *task)
 {
@@ -170,17 +189,7 @@ static enum pawl_error batch_run(struct decide *decide, struct run *run, struct 
     if (!exists)
         return batch_leave(decide, run, token, 0);
     TRY(lane_enter(decide, run, token));
-    for (uint32_t lane = 1; lane < task->concurrency; lane++) {
-        struct task_frame next;
-        TRY(item_find(decide, run, token, wf_token_top(token), &next, &exists));
-        if (!exists)
-            break;
-        TRY(wf_token_split(decide, token, &token));
-        *wf_token_top(token) = next;
-        TRY(lane_enter(decide, run, token));
-        run->has_opened_lanes = run->row.has_lanes = true;
-    }
-    return PAWL_OK;
+    return lanes_open(decide, run, token, task->concurrency - 1);
 }
 
 /* Returns the frame that `other` has of the token's innermost task, or NULL if it is outside. */
@@ -222,6 +231,56 @@ static enum pawl_error batch_is_finishing(struct decide *decide, struct run *run
     return *is_last_out ? for_item_is_last(decide, run, last, is_last_out) : PAWL_OK;
 }
 
+static bool is_idle_lane(const struct token *token, const struct token *other)
+{
+    return other != token && other->row.state == TOKEN_JOINED &&
+           other->frame_count == token->frame_count && lane_of(token, other) != NULL;
+}
+
+/* Returns the number of other lanes that have an item. The tokens of a lane are adjacent. */
+static uint32_t busy_count(const struct run *run, const struct token *token)
+{
+    uint32_t count = 0, round = wf_token_top(token)->round;
+    for (const struct token *other = run->tokens; other != NULL; other = other->next) {
+        const struct task_frame *lane = lane_of(token, other);
+        if (other == token || lane == NULL || is_idle_lane(token, other))
+            continue;
+        count += lane->round != round;
+        round = lane->round;
+    }
+    return count;
+}
+
+static void lane_idle(const struct decide *decide, struct token *token)
+{
+    wf_token_wait(token, TOKEN_JOINED);
+    token->row.due_us = decide->context->now_us;
+}
+
+/* Starts as many items as `concurrency` allows now. A surplus lane stays idle until another one has
+ * a higher item, because lanes_scan needs the highest. */
+static enum pawl_error lanes_adapt(struct decide *decide, struct run *run, struct token *token,
+                                   const struct task_frame *next)
+{
+    const uint32_t concurrency = wf_run_task(run, next)->concurrency;
+    const uint32_t busy = busy_count(run, token);
+    if (busy >= concurrency) {
+        lane_idle(decide, token);
+        return PAWL_OK;
+    }
+    for (struct token **at = &run->tokens; *at != NULL;) {
+        if (is_idle_lane(token, *at)) {
+            *at = (*at)->next;
+            run->has_lost_tokens = true;
+        } else {
+            at = &(*at)->next;
+        }
+    }
+    *wf_token_top(token) = *next;
+    TRY(lane_enter(decide, run, token));
+    return lanes_open(decide, run, token, concurrency - busy - 1);
+}
+
 /* Gives a free lane the next item. The last lane that finds none finishes the loop. */
 static enum pawl_error lane_continue(struct decide *decide, struct run *run, struct token *token)
 {
@@ -231,14 +290,15 @@ static enum pawl_error lane_continue(struct decide *decide, struct run *run, str
     const struct task_frame *last = lanes_scan(run, token, &is_alone);
     TRY(item_find(decide, run, token, last, &next, &exists));
     frame->context = 0;
+    if (exists && run->row.past_versions.count > 0)
+        return lanes_adapt(decide, run, token, &next);
     if (exists) {
         *frame = next;
         TRY(lane_enter(decide, run, token));
     } else if (is_alone) {
         return batch_leave(decide, run, token, next.round);
     } else {
-        wf_token_wait(token, TOKEN_JOINED);
-        token->row.due_us = decide->context->now_us;
+        lane_idle(decide, token);
     }
     return PAWL_OK;
 }
@@ -327,7 +387,7 @@ static void batch_check(const struct task *task, const struct token_row *token,
     assert(is_tolerated == (is_top && token->undoing.is_on));
     assert(is_tolerated == (frame->error != 0));
     assert(!is_tolerated || (frame->collected != 0 && token->undoing.scope == task->index));
-    assert(!is_top || token->state != TOKEN_JOINED || task->concurrency > 1);
+    assert(!is_top || token->state != TOKEN_JOINED || task->concurrency > 0);
 }
 
 static const struct task_kind task_batch = {

@@ -548,14 +548,14 @@ static void test_fork_rejects_a_history_with_ambiguous_timers(void **state)
            "which item a timer belonged to");
 }
 
-static void test_migration_keeps_the_options_of_an_active_loop(void **state)
+static void test_migration_keeps_an_active_loop_concurrent(void **state)
 {
     (void)state;
     start(TOLERANT("1.0.0", "concurrency: 2"));
-    assert_int_equal(deploy(TOLERANT("2.0.0", "concurrency: 3")), PAWL_OK);
+    assert_int_equal(deploy(TOLERANT("2.0.0", "tolerate: 0")), PAWL_OK);
     assert_int_equal(deploy(TOLERANT("3.0.0", "concurrency: 2")), PAWL_OK);
     struct msg_control migrate = {.act = CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0")};
-    reject(migrate, "its concurrency, tolerate or collect differs");
+    reject(migrate, "cannot gain or lose 'concurrency'");
     migrate.version = BYTES_LITERAL("3.0.0");
     accept(migrate);
     for (int i = 0; i < 6; i++)
@@ -591,7 +591,7 @@ int main(void)
         cmocka_unit_test_teardown(test_move_only_leaves_the_loop, finish),
         cmocka_unit_test_teardown(test_fork_replays_the_loop_but_does_not_start_inside_it, finish),
         cmocka_unit_test_teardown(test_fork_rejects_a_history_with_ambiguous_timers, finish),
-        cmocka_unit_test_teardown(test_migration_keeps_the_options_of_an_active_loop, finish),
+        cmocka_unit_test_teardown(test_migration_keeps_an_active_loop_concurrent, finish),
         cmocka_unit_test_teardown(test_set_variables_reach_running_and_later_items, finish),
         cmocka_unit_test_teardown(test_retry_finishes_an_interrupted_compensation, finish),
         cmocka_unit_test(test_a_lane_adds_few_bytes_to_a_step),

@@ -211,7 +211,7 @@ static void batch_write(struct author *author)
     const unsigned concurrency = pick(author, 4); /* 0: it is sequential */
     say(author, "for: { in: '%s' }, metadata: { pawl: { ", arrays[pick(author, 4)]);
     if (concurrency > 0)
-        say(author, "concurrency: %u, ", concurrency);
+        say(author, "concurrency: %u, ", is_turned(author) ? concurrency % 3 + 1 : concurrency);
     say(author, "tolerate: %u, ", pick(author, 4));
     say(author, "collect: '%s' } }, ", results[pick(author, 4)]);
     if (concurrency == 0 && chance(author, 20))

@@ -1,5 +1,6 @@
 #include "workflow/run/control/items.h"
 
+#include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/state/item.h"
 
@@ -31,18 +32,34 @@ static bool has_compensating_batch(const struct definition *definition, const st
     return false;
 }
 
-static enum pawl_error task_check(struct decide *decide, const struct counterparts *tasks,
-                                  uint32_t index)
+static bool tolerates(const struct task *task)
+{
+    const struct bytes option = value_map_part(task_options(task), BYTES_LITERAL("tolerate"));
+    int64_t count;
+    return option.size > 0 && value_integer(option, &count) && count > 0;
+}
+
+/* Only a tolerant sequential loop keeps the input that passes to the next item after a failure. */
+static bool batch_can_become(const struct task *task, const struct task *other)
+{
+    if (task->is_batch != other->is_batch || (task->concurrency > 0) != (other->concurrency > 0))
+        return false;
+    return !task->is_batch || task->concurrency > 0 || tolerates(task) || !tolerates(other);
+}
+
+static enum pawl_error task_check(struct decide *decide, const struct run *run,
+                                  const struct counterparts *tasks, uint32_t index)
 {
     const struct task *from = tasks->from->tasks[index];
     const struct task *to = tasks->to->tasks[tasks->there[index]];
     const char *reason = NULL;
     if (to->index == 0) /* the migration reports a missing task itself */
         return PAWL_OK;
-    if (!batch_is_same(from, to))
-        reason = "its concurrency, tolerate or collect differs, and the loop has started: let it "
-                 "finish, or move the run out of it";
-    else if (from->concurrency > 1 && decide->command->control.input.size > 0)
+    if (!batch_can_become(from, to))
+        reason = "a running loop cannot gain or lose 'concurrency' or its list of results, and a "
+                 "sequential one cannot gain 'tolerate': let it finish, or move the run out of it";
+    else if ((from->concurrency > 1 || (from->concurrency == 1 && run->row.has_lanes)) &&
+             decide->command->control.input.size > 0)
         reason = "all of its running items would receive the same input: migrate without one";
     else if (task_may_repeat(to) && !task_may_repeat(from) &&
              has_compensating_batch(tasks->from, from)) /* wf_visit_discard has relied on that */
@@ -55,19 +72,67 @@ static enum pawl_error task_check(struct decide *decide, const struct counterpar
                      TEXT_OF(from->pointer), reason);
 }
 
+/* Counts the lanes of the running loops. The tokens of a lane are adjacent. */
+struct lane_census {
+    uint32_t *most;               /* by task of the target version */
+    uint32_t current[FRAMES_MAX]; /* by depth, in the previous token */
+    struct token previous;
+};
+
+static enum pawl_error place_check(struct decide *decide, const struct run *run,
+                                   const struct counterparts *tasks, const struct token *token,
+                                   struct lane_census *census)
+{
+    const uint32_t shared = wf_frames_shared(&census->previous, token);
+    for (uint32_t i = 1; i < token->frame_count; i++) {
+        uint32_t *most = &census->most[tasks->there[token->frames[i].task]];
+        TRY(task_check(decide, run, tasks, token->frames[i].task));
+        if (i >= shared)
+            census->current[i] = 1;
+        else if (token->frames[i].round != census->previous.frames[i].round)
+            census->current[i]++;
+        *most = census->current[i] > *most ? census->current[i] : *most;
+    }
+    census->previous = *token;
+    return PAWL_OK;
+}
+
+/* Returns how many tokens the task can have, if its loops have at least the given lanes. */
+static uint32_t width_of(const struct definition *definition, const struct task *task,
+                         const uint32_t *lanes)
+{
+    uint32_t width = 0;
+    for (uint32_t i = task->index + 1; i <= task->last; i = definition->tasks[i]->last + 1) {
+        const uint32_t inside = width_of(definition, definition->tasks[i], lanes);
+        width = task->kind->has_branches ? width + inside : inside > width ? inside : width;
+    }
+    if (task->concurrency > 0)
+        width *= lanes[task->index] > task->concurrency ? lanes[task->index] : task->concurrency;
+    return width > BRANCHES_MAX ? BRANCHES_MAX + 1 : width > 0 ? width : 1;
+}
+
 enum pawl_error wf_items_migration_check(struct decide *decide, const struct run *run,
                                          const struct counterparts *tasks)
 {
     const struct token_row *failed = run->failed.elements;
+    struct lane_census census = {
+        .most = arena_array(decide->arena, tasks->to->task_count, sizeof *census.most)};
+    if (census.most == NULL)
+        return PAWL_E_NO_MEMORY;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        for (uint32_t i = 1; i < token->frame_count; i++)
-            TRY(task_check(decide, tasks, token->frames[i].task));
-    for (size_t k = 0; k < run->failed.count; k++) {
-        const struct task_frame *frames = failed[k].frames.elements;
-        for (size_t i = 1; i < failed[k].frames.count; i++)
-            TRY(task_check(decide, tasks, frames[i].task));
+        TRY(place_check(decide, run, tasks, token, &census));
+    for (size_t i = 0; i < run->failed.count; i++) {
+        const struct token place = {.frames = failed[i].frames.elements,
+                                    .frame_count = (uint32_t)failed[i].frames.count};
+        TRY(place_check(decide, run, tasks, &place, &census));
     }
-    return PAWL_OK;
+    if (width_of(tasks->to, tasks->to->tasks[0], census.most) <= BRANCHES_MAX)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "cannot migrate to version %.*s: with the items that are running, the run "
+                     "could exceed %d concurrent branches; migrate to a version that only lowers "
+                     "'concurrency' first",
+                     TEXT_OF(tasks->to->version), BRANCHES_MAX);
 }
 
 /* ---- forks ---- */
