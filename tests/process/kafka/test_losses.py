@@ -84,7 +84,8 @@ def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
     kafka.produce('orders', [start_event('e3', 'hear', 'late'), *notes[280:]])
     wait_committed(kafka, 'orders', [256])
     bridge.wait_metric('partition_paused', 1)
-    full = Gateway(test).start().post('/v1/namespaces/shop/workflows/late/signals', {'type': 'a'})
+    full = Gateway(test).start().post('/v1/namespaces/shop/workflows/late/signals',
+                                      {'type': 'note'})
     assert (full.status, full.json['retryable'], full.headers['Retry-After']) == (429, True, '1')
     shop(test, 'event', 'publish', 'open')
     assert shop(test, 'wf', 'result', 'late') == list(range(300))

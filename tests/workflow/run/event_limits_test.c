@@ -217,7 +217,7 @@ static void test_run_holds_no_more_signals_than_it_may(void **state)
     assert_int_equal(start(world, "deaf")->rejection, PAWL_OK);
     for (int i = 0; i < ARRIVALS_MAX; i++)
         assert_int_equal(publish(world, 1, 1, 0, "deaf")->rejection, PAWL_OK);
-    assert_refused(publish(world, 1, 1, 0, "deaf"), PAWL_E_QUOTA, "no more until it listens");
+    assert_refused(publish(world, 1, 1, 0, "deaf"), PAWL_E_CONFLICT, "never listens for");
 }
 
 int main(void)

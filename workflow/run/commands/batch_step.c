@@ -55,6 +55,7 @@ static enum pawl_error run_signal(struct decide *decide)
         return PAWL_OK;
     if (control->reason.size > 0)
         TRY(wf_journal(decide, &run, &sent));
+    TRY(wf_signal_settle(decide, &run, asked->event));
     return wf_run_finish(decide, &run);
 }
 

@@ -109,8 +109,10 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
         TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)
                                     : signal_give(decide, &run, event, &sent, &is_known));
     }
-    if (!is_known)
+    if (!is_known) {
         TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
+        TRY(wf_signal_settle(decide, &run, event));
+    }
     TRY(answer_make(decide, event, is_known, &run));
     /* The request of a start expires after its run has finished. */
     TRY(run.is_new

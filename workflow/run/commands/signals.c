@@ -1,5 +1,6 @@
 #include "workflow/run/commands/signals.h"
 
+#include "workflow/definition/clauses/event_filter.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
@@ -24,10 +25,39 @@ enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes e
         return wf_refuse_ended(decide, run);
     TRY(wf_id_queue_reject(decide, run, true));
     TRY(wf_run_define(decide, run));
-    /* A full mailbox is backpressure: the same signal succeeds once the run has listened. */
-    const bool is_full = run->row.arrivals.count >= ARRIVALS_MAX;
-    const enum pawl_error error = wf_event_receive(decide, run, event, sent, is_known_out);
-    return error == PAWL_E_LIMIT && is_full ? PAWL_E_QUOTA : error;
+    return wf_event_receive_unbounded(decide, run, event, sent, is_known_out);
+}
+
+static bool may_listen_for(const struct definition *definition, struct bytes type)
+{
+    for (uint32_t i = 0; i < definition->task_count; i++) {
+        const struct task *task = definition->tasks[i];
+        for (uint32_t k = 0; k < task->filter_count; k++)
+            if (task->filters[k].type.size == 0 || bytes_equal(task->filters[k].type, type))
+                return true;
+    }
+    return false;
+}
+
+enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct bytes event)
+{
+    if (run->row.arrivals.count <= ARRIVALS_MAX)
+        return PAWL_OK;
+    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
+    if (!may_listen_for(run->definition, type))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run already has %d unconsumed signals, and its definition never "
+                         "listens for '%.*s'; nothing was changed; check the signal's type",
+                         ARRIVALS_MAX, TEXT_OF(type));
+    const enum pawl_error error = wf_event_offer_now(decide, run, NULL);
+    if (error != PAWL_E_BUSY) /* an earlier event comes first */
+        TRY(error);
+    if (run->row.arrivals.count <= ARRIVALS_MAX)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+                     "the run already has %d unconsumed signals, and no task can consume this one "
+                     "now; nothing was changed; send it again later",
+                     ARRIVALS_MAX);
 }
 
 static struct command start_of(const struct decide *decide, struct bytes namespace_name)

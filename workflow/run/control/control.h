@@ -65,9 +65,13 @@ MUST_USE enum pawl_error wf_move(struct decide *decide, struct run *run);
 /* set.c */
 MUST_USE enum pawl_error wf_set(struct decide *decide, struct run *run);
 /* signals.c: an event for this run alone. is_known_out: it has had that one before, and nothing
- * happens; else the run is still to be finished. */
+ * happens; else wf_signal_settle follows, and the run is still to be finished. */
 MUST_USE enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
                                    const struct journal_event *sent, bool *is_known_out);
+/* If that signal has overfilled the run's mailbox, a waiting task consumes it now. Otherwise returns
+ * PAWL_E_QUOTA, or PAWL_E_CONFLICT if no task of the definition could ever consume it. */
+MUST_USE enum pawl_error wf_signal_settle(struct decide *decide, struct run *run,
+                                          struct bytes event);
 /* migrate.c */
 MUST_USE enum pawl_error wf_migrate(struct decide *decide, struct run *run);
 

@@ -287,7 +287,8 @@ static enum pawl_error event_again(struct replay *replay, const struct journal_e
 {
     bool is_known;
     if (event->kind == EV_EVENT_RECEIVED)
-        return wf_event_receive(replay->decide, replay->run, event->value, event, &is_known);
+        return wf_event_receive_unbounded(replay->decide, replay->run, event->value, event,
+                                          &is_known);
     const enum pawl_error error = wf_event_take_again(replay->decide, replay->run, event->value);
     TRY(error == PAWL_E_CONFLICT ? otherwise(replay, event) : error);
     return wf_advance(replay->decide, replay->run);

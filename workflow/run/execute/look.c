@@ -170,11 +170,6 @@ static enum pawl_error arrive(struct decide *decide, struct run *run, struct byt
     TRY(had_find(decide, run, event, &key, is_known_out));
     if (*is_known_out)
         return PAWL_OK;
-    if (run->row.arrivals.count >= ARRIVALS_MAX)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_LIMIT,
-            "the run already has %d unconsumed events, and accepts no more until it listens",
-            ARRIVALS_MAX);
     TRY(had_note(decide, run, key));
     TRY(wf_value_receive(decide, run, event, &value));
     TRY(arrival_add(decide, run, value, number));
@@ -184,11 +179,24 @@ static enum pawl_error arrive(struct decide *decide, struct run *run, struct byt
     return wf_journal(decide, run, &told);
 }
 
-enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct bytes event,
-                                 const struct journal_event *sent, bool *is_known_out)
+enum pawl_error wf_event_receive_unbounded(struct decide *decide, struct run *run,
+                                           struct bytes event, const struct journal_event *sent,
+                                           bool *is_known_out)
 {
     TRY(arrive(decide, run, event, wf_event_number(decide), sent, is_known_out));
     return wf_coming_expect(decide, run);
+}
+
+enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct bytes event,
+                                 const struct journal_event *sent, bool *is_known_out)
+{
+    TRY(wf_event_receive_unbounded(decide, run, event, sent, is_known_out));
+    if (run->row.arrivals.count <= ARRIVALS_MAX)
+        return PAWL_OK;
+    return diag_fail(
+        &decide->decision->diag, PAWL_E_LIMIT,
+        "the run already has %d unconsumed events, and accepts no more until it listens",
+        ARRIVALS_MAX);
 }
 
 /* An event at a topic: whoever wants it gets it, now or later. */

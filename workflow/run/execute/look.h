@@ -14,6 +14,12 @@ MUST_USE enum pawl_error wf_event_is_had(struct decide *decide, const struct run
 MUST_USE enum pawl_error wf_event_receive(struct decide *decide, struct run *run,
                                           struct bytes event, const struct journal_event *sent,
                                           bool *is_known_out);
+/* The same, even if the run has ARRIVALS_MAX events. A task must then consume the event before the
+ * run is written. */
+MUST_USE enum pawl_error wf_event_receive_unbounded(struct decide *decide, struct run *run,
+                                                    struct bytes event,
+                                                    const struct journal_event *sent,
+                                                    bool *is_known_out);
 /* Offers the event that the run has just received to its tasks in this decision, so that nothing
  * can come between. `token` is the one that the sender means, or NULL. Returns PAWL_E_CONFLICT if
  * that token does not take the event, and PAWL_E_BUSY if an earlier event has to be taken first. */
