@@ -121,8 +121,7 @@ static enum pawl_error error_judge(const struct compile *compile, struct bytes n
 
 /* ---- how it ended ---- */
 
-/* The workflow itself for what is no task. */
-static const struct task *task_at(const struct definition *definition, struct bytes pointer)
+const struct task *task_at(const struct definition *definition, struct bytes pointer)
 {
     for (uint32_t i = 1; i < definition->task_count; i++)
         if (bytes_equal(definition->tasks[i]->pointer, pointer))
@@ -133,13 +132,27 @@ static const struct task *task_at(const struct definition *definition, struct by
 static const char *sentence_of(const struct played *played, char text[400])
 {
     struct bytes says = {NULL, 0};
+    struct problem problem;
     (void)value_string(played->result, &says);
     switch (played->end) {
     case PLAYED_COMPLETED:
         snprintf(text, 400, "the workflow completed with %s", shown(played->result).text);
         break;
     case PLAYED_FAILED:
-        snprintf(text, 400, "the workflow failed with %s", shown(played->result).text);
+        problem_unpack(played->result, &problem);
+        says = utf8_cut(problem_reason(&problem), 240);
+        snprintf(text, 400, "the workflow failed with status %d: %.*s", (int)problem.status,
+                 (int)says.size, (const char *)says.data);
+        break;
+    case PLAYED_CANCELLED:
+        snprintf(text, 400, "the workflow was cancelled");
+        break;
+    case PLAYED_OPEN:
+        if (played->type.size > 0)
+            snprintf(text, 400, "the workflow is still open: '%.*s' is running",
+                     TEXT_OF(played->type));
+        else
+            snprintf(text, 400, "the workflow is still open: %.*s", TEXT_OF(says));
         break;
     case PLAYED_ASKS:
         snprintf(text, 400, "the workflow has an incident at '%.*s': %s", TEXT_OF(played->task),
@@ -174,28 +187,32 @@ static enum pawl_error end_judge(const struct compile *compile, const struct sce
     char came[400];
     struct bytes name;
     const struct task *asks = task_at(definition, played->task);
-    const bool is_error = expected->error.size > 0, is_incident = expected->incident.size > 0;
-    const enum played_end wanted = is_error      ? PLAYED_FAILED
-                                   : is_incident ? PLAYED_ASKS
-                                                 : PLAYED_COMPLETED;
-    const struct bytes node = is_error                    ? expected->error
-                              : is_incident               ? expected->incident
-                              : expected->output.size > 0 ? expected->output
-                                                          : scenario->node;
-    if (played->end != wanted)
-        return compile_go_on(compile, compile_fail(compile, node, PAWL_E_INVALID, "%s; expected %s",
-                                                   sentence_of(played, came),
-                                                   is_error      ? "an error"
-                                                   : is_incident ? "an incident"
-                                                                 : "it to complete"));
-    if (is_error)
+    static const struct {
+        enum played_end end;
+        const char *text;
+    } ends[] = {[EXPECT_COMPLETED] = {PLAYED_COMPLETED, "it to complete"},
+                [EXPECT_FAILED] = {PLAYED_FAILED, "an error"},
+                [EXPECT_INCIDENT] = {PLAYED_ASKS, "an incident"},
+                [EXPECT_CANCELLED] = {PLAYED_CANCELLED, "it to be cancelled"},
+                [EXPECT_OPEN] = {PLAYED_OPEN, "it to be open"}};
+    const struct bytes node = expected->end_node;
+    const bool needs_stop =
+        expected->end == EXPECT_OPEN && scenario->stop_us == UINT64_MAX && played->took_us > 0;
+    if ((played->end == PLAYED_WAITS ? PLAYED_OPEN : played->end) != ends[expected->end].end)
+        return compile_go_on(
+            compile,
+            compile_fail(compile, node, PAWL_E_INVALID, "%s; expected %s%s",
+                         sentence_of(played, came), ends[expected->end].text,
+                         needs_stop ? "; to check earlier, add 'stop: { after: DURATION }'" : ""));
+    if (expected->error.size > 0)
         return error_judge(compile, expected->error, played->result);
-    if (!is_incident)
-        return expected->output.size > 0
-                   ? value_judge(compile, expected->output, played->result, "output")
-                   : PAWL_OK;
-    if (value_string(node, &name) && task_is_named(definition, asks->index, name))
+    if (expected->output.size > 0)
+        return value_judge(compile, expected->output, played->result, "output");
+    if (!value_string(expected->incident, &name))
         return PAWL_OK;
+    for (size_t i = 0; i < played->incidents.count; i++)
+        if (task_is_named(definition, task_at(definition, played->incidents.name[i])->index, name))
+            return PAWL_OK;
     snprintf(came, sizeof came, "'%.*s'", TEXT_OF(asks->name));
     return fail(compile, node, "the task with the incident", came, shown(node).text);
 }

@@ -26,7 +26,10 @@ enum pawl_error stand_in_write(const struct scenarios *scenarios, const struct t
     struct buffer source = {.limit = 0};
     char text[600], type[NAME_BYTES_MAX + sizeof STAND_IN];
     *stand_in_out = (struct stand_in){.namespace_name = space};
-    if (name.size == 0 || is_staged(scenarios, space, name))
+    if (name.size == 0 ||
+        memchr(name.data, '$', name.size) != NULL) /* no definition has this name */
+        return PAWL_OK;
+    if (is_staged(scenarios, space, name))
         return PAWL_OK;
     if (bytes_equal(version, BYTES_LITERAL("latest")))
         version = BYTES_LITERAL("1.0.0");

@@ -14,6 +14,7 @@
 #include "workflow/engine.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/shelf.h"
+#include "workflow/trial/agenda.h"
 #include "workflow/trial/answer.h"
 #include "workflow/trial/outside.h"
 #include "workflow/trial/trail.h"
@@ -49,7 +50,8 @@ struct play {
     struct shelf rows;
     struct decision decision;
     uint64_t now_us, index;
-    struct id128 run; /* of the definition; it may run others */
+    uint64_t cancel_us; /* UINT64_MAX: no cancel is pending */
+    struct id128 run;   /* of the definition; it may run others */
     bool has_ended;
     struct call *calls;
     struct step *steps;
@@ -364,28 +366,6 @@ static enum pawl_error begin(struct play *play)
 
 /* ---- going on ---- */
 
-/* The first timer; moves_out: one of them does more than to forget what is old. */
-static enum pawl_error timer_find(struct play *play, struct row *timer_out, bool *moves_out)
-{
-    const struct view view = shelf_view(&play->rows);
-    struct bytes begin = {NULL, 0};
-    struct row row;
-    struct timer_row timer;
-    size_t count;
-    *moves_out = false;
-    for (*timer_out = (struct row){.key = begin}; !*moves_out;
-         begin = arena_next(&play->work, row.key)) {
-        TRY(view.scan(view.self, TABLE_TIMER, begin, bytes_of(NULL, 0), 1, &row, &count));
-        if (count == 0)
-            return PAWL_OK;
-        TRY(codec_decode(&schema_timer_row, row.value, &play->work, &timer, NULL));
-        *moves_out = timer.kind != TIMER_REQUEST_EXPIRY && timer.kind != TIMER_EVENT_EXPIRY;
-        if (begin.size == 0)
-            *timer_out = row;
-    }
-    return PAWL_OK;
-}
-
 static struct call *call_next(const struct play *play)
 {
     struct call *next = NULL;
@@ -475,10 +455,13 @@ static enum pawl_error end_find(struct play *play)
     if (error != PAWL_OK && error != PAWL_E_WORKFLOW_FAILED)
         return error;
     for (size_t i = 0; i < play->scenario->event_count; i++)
-        if (play->scenario->events[i].starts && !play->is_published[i])
+        if (play->scenario->events[i].starts && !play->is_published[i] &&
+            play->scenario->now_us + play->scenario->events[i].after_us <= play->scenario->stop_us)
             return PAWL_OK; /* another run follows */
     play->has_ended = true;
-    play->played->end = error == PAWL_OK ? PLAYED_COMPLETED : PLAYED_FAILED;
+    play->played->end = error == PAWL_OK             ? PLAYED_COMPLETED
+                        : play->played->is_cancelled ? PLAYED_CANCELLED
+                                                     : PLAYED_FAILED;
     play->played->result = answer;
     return PAWL_OK;
 }
@@ -496,46 +479,55 @@ static enum pawl_error wait_find(struct play *play, struct bytes *says_out)
     return PAWL_OK;
 }
 
-/* Nothing can happen any more. */
+/* Nothing can happen any more, or not before the scenario's `stop`. */
 static enum pawl_error standstill(struct play *play)
 {
     struct played *played = play->played;
     play->has_ended = true;
-    played->end = played->task.size > 0 ? PLAYED_ASKS : PLAYED_WAITS;
-    if (played->end == PLAYED_ASKS)
+    played->end = play->scenario->stop_us != UINT64_MAX ? PLAYED_OPEN : PLAYED_WAITS;
+    if (played->end == PLAYED_OPEN)
+        play->now_us = play->scenario->stop_us;
+    if (played->incidents.count > 0) {
+        played->end = PLAYED_ASKS;
+        played->task = played->incidents.name[played->incidents.count - 1];
+        played->result = played->causes.name[played->causes.count - 1];
         return PAWL_OK;
+    }
     for (size_t i = 0; i < play->call_count; i++)
         if (!play->calls[i].is_over)
             played->type = play->calls[i].handout.type;
     return played->type.size > 0 ? PAWL_OK : wait_find(play, &played->result);
 }
 
-/* The next event from outside; NULL: there are no more. */
-static const struct timed_event *event_next(const struct play *play)
+static enum pawl_error cancel(struct play *play)
 {
-    const struct timed_event *next = NULL;
-    for (size_t i = 0; i < play->scenario->event_count; i++) {
-        const struct timed_event *event = &play->scenario->events[i];
-        if (!play->is_published[i] && (next == NULL || event->after_us < next->after_us))
-            next = event;
-    }
-    return next;
+    struct command command = {.kind = CMD_CONTROL,
+                              .control = {.namespace_name = definition_namespace(play->definition),
+                                          .run = play->run,
+                                          .act = CONTROL_CANCEL}};
+    play->now_us = play->cancel_us;
+    play->cancel_us = UINT64_MAX;
+    return decide(play, &command);
 }
 
 static enum pawl_error turn(struct play *play)
 {
     struct call *call = call_next(play);
-    const struct timed_event *event = event_next(play);
+    const struct timed_event *event = agenda_event(play->scenario, play->is_published);
     struct row timer;
     bool moves;
-    TRY(timer_find(play, &timer, &moves));
-    if (!moves && call == NULL && event == NULL)
+    TRY(agenda_timer(&play->rows, &play->work, &timer, &moves));
+    if (!moves && call == NULL && event == NULL && play->cancel_us == UINT64_MAX)
         return standstill(play);
     const uint64_t timer_us = timer.key.size > 0 ? timer_key_due_us(timer.key) : UINT64_MAX;
     const uint64_t call_us = call != NULL ? call->due_us : UINT64_MAX;
     const uint64_t event_us = event != NULL ? play->scenario->now_us + event->after_us : UINT64_MAX;
     const uint64_t answer_us = call_us <= event_us ? call_us : event_us;
     const uint64_t due_us = timer_us <= answer_us ? timer_us : answer_us;
+    if (play->cancel_us < due_us)
+        return cancel(play);
+    if (play->scenario->stop_us < due_us)
+        return standstill(play);
     play->now_us = due_us > play->now_us ? due_us : play->now_us;
     if (timer_us > answer_us)
         return call_us <= event_us ? call_answer(play, call) : event_publish(play, event);
@@ -568,6 +560,7 @@ enum pawl_error scenario_play(const struct scenarios *scenarios, size_t number, 
                         .played = played_out,
                         .diag = diag,
                         .arena = arena,
+                        .cancel_us = scenario->cancel_us,
                         .now_us = scenario->now_us};
     *played_out = (struct played){.result = value_null};
     const enum pawl_error error = run(&play);

@@ -15,6 +15,8 @@ enum played_end {
     PLAYED_WAITS,      /* for ever: for an answer to `type`, or for what result says */
     PLAYED_ENDLESS,    /* it has done much, and has not ended */
     PLAYED_REJECTED,   /* scenario_play returned an error */
+    PLAYED_CANCELLED,
+    PLAYED_OPEN, /* at the scenario's `stop`; result: what it waits for */
 };
 
 struct names {
@@ -42,6 +44,8 @@ struct played {
     struct names emitted;    /* types of events */
     struct bytes shown;      /* the answer to REQUEST_SHOW, if the scenario expects attributes */
     struct names replies;    /* values */
+    struct names incidents, causes; /* of the open incidents: pointers, and details as values */
+    bool is_cancelled;
     uint64_t took_us;
     struct played_step *steps;
     size_t step_count, step_capacity;

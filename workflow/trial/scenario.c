@@ -192,11 +192,17 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
     static const struct key_rule rules[] = {
         {"path", NULL},       {"compensations", NULL}, {"undone", NULL},   {"output", NULL},
         {"error", NULL},      {"took", NULL},          {"incident", NULL}, {"emitted", NULL},
-        {"attributes", NULL}, {"replies", NULL},       {NULL, NULL}};
+        {"attributes", NULL}, {"replies", NULL},       {"status", NULL},   {NULL, NULL}};
     struct bytes node, text;
     struct duration took;
     if (!node_get(map, "expect", &node))
         return PAWL_OK;
+    static const char *const statuses[] = {"open", "cancelled"};
+    for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++)
+        if (node_get(node, statuses[i], &text))
+            return compile_fail(compile, node_key(node, statuses[i]), PAWL_E_INVALID,
+                                "'expect' has no key '%s'; write 'status: %s'", statuses[i],
+                                statuses[i]);
     CHECK(compile, node_want_keys(compile, node, "'expect'", rules));
     (void)node_get(node, "path", &expected->path);
     const bool is_legacy = node_get(node, "undone", &expected->undone);
@@ -227,6 +233,90 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
     return PAWL_OK;
 }
 
+static enum pawl_error status_read(const struct compile *compile, struct bytes node,
+                                   enum expected_end *end_out)
+{
+    static const char *const names[] = {[EXPECT_COMPLETED] = "completed",
+                                        [EXPECT_FAILED] = "failed",
+                                        [EXPECT_INCIDENT] = "incident",
+                                        [EXPECT_CANCELLED] = "cancelled",
+                                        [EXPECT_OPEN] = "open"};
+    struct suggestion suggestion;
+    struct bytes text;
+    TRY(node_want_string(compile, node, "'status'", &text));
+    suggestion_begin(&suggestion);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        *end_out = (enum expected_end)i;
+        if (bytes_equal(text, bytes_string(names[i])))
+            return PAWL_OK;
+        suggestion_offer(&suggestion, text, bytes_string(names[i]));
+    }
+    return compile_fail(
+        compile, node, PAWL_E_INVALID,
+        "'status' is '%.*s'; expected completed, failed, cancelled, open or incident%s",
+        TEXT_OF(text), suggestion.text);
+}
+
+static enum pawl_error end_read(const struct compile *compile, struct bytes expect,
+                                struct scenario *scenario)
+{
+    static const char *const keys[] = {
+        [EXPECT_COMPLETED] = "output", [EXPECT_FAILED] = "error", [EXPECT_INCIDENT] = "incident"};
+    struct expected *expected = &scenario->expected;
+    struct bytes node;
+    const bool has_status = node_get(expect, "status", &node);
+    expected->end = scenario->cancel_us != UINT64_MAX ? EXPECT_CANCELLED : EXPECT_COMPLETED;
+    expected->end_node = has_status ? node : scenario->node;
+    if (has_status)
+        TRY(status_read(compile, node, &expected->end));
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        if (!node_get(expect, keys[i], &node))
+            continue;
+        if (has_status && expected->end != i)
+            return compile_fail(compile, node_key(expect, keys[i]), PAWL_E_INVALID,
+                                "'%s' contradicts 'status'; remove one of them", keys[i]);
+        expected->end = (enum expected_end)i;
+        expected->end_node = node;
+    }
+    return PAWL_OK;
+}
+
+/* Reads `KEY: { after: DURATION }`. `what` is the key in quotes. */
+static enum pawl_error moment_read(struct compile *compile, struct bytes node, const char *what,
+                                   uint64_t start_us, uint64_t *us_out)
+{
+    static const struct key_rule rules[] = {{"after", NULL}, {NULL, NULL}};
+    struct duration after;
+    struct bytes part;
+    if (value_kind_of(node) != VALUE_MAP)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "%s needs the time since the start, as in { after: PT5M }", what);
+    TRY(node_want_keys(compile, node, what, rules));
+    TRY(node_want(compile, node, what, "after", &part));
+    TRY(compile_duration(compile, part, "'after'", &after));
+    if (after.text != NULL)
+        return compile_fail(compile, part, PAWL_E_INVALID,
+                            "'after' cannot be an expression; write a duration such as PT5M");
+    *us_out = start_us + after.us;
+    return PAWL_OK;
+}
+
+static enum pawl_error moments_read(struct compile *compile, struct bytes map,
+                                    struct scenario *scenario)
+{
+    struct bytes node;
+    scenario->cancel_us = scenario->stop_us = UINT64_MAX;
+    if (node_get(map, "stop", &node))
+        CHECK(compile, moment_read(compile, node, "'stop'", scenario->now_us, &scenario->stop_us));
+    if (!node_get(map, "cancel", &node))
+        return PAWL_OK;
+    TRY(moment_read(compile, node, "'cancel'", scenario->now_us, &scenario->cancel_us));
+    if (scenario->cancel_us > scenario->stop_us)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'cancel' comes after 'stop', so it never happens; cancel earlier");
+    return PAWL_OK;
+}
+
 static enum pawl_error now_read(struct compile *compile, struct bytes node, uint64_t *now_us)
 {
     struct bytes text = {NULL, 0};
@@ -244,7 +334,8 @@ static enum pawl_error scenario_read(struct compile *compile, const struct node_
                                      struct scenario *scenario)
 {
     static const struct key_rule rules[] = {{"input", NULL},  {"now", NULL},    {"steps", NULL},
-                                            {"events", NULL}, {"expect", NULL}, {NULL, NULL}};
+                                            {"events", NULL}, {"cancel", NULL}, {"stop", NULL},
+                                            {"expect", NULL}, {NULL, NULL}};
     struct bytes node;
     *scenario = (struct scenario){
         .name = pair->key, .node = pair->key_node, .input = value_null, .now_us = BEGIN_US};
@@ -254,7 +345,9 @@ static enum pawl_error scenario_read(struct compile *compile, const struct node_
         CHECK(compile, now_read(compile, node, &scenario->now_us));
     CHECK(compile, steps_read(compile, pair->value, &scenario->steps));
     CHECK(compile, events_read(compile, pair->value, scenario));
-    return expected_read(compile, pair->value, &scenario->expected);
+    CHECK(compile, moments_read(compile, pair->value, scenario));
+    TRY(expected_read(compile, pair->value, &scenario->expected));
+    return end_read(compile, value_map_part(pair->value, BYTES_LITERAL("expect")), scenario);
 }
 
 static enum pawl_error file_read(struct compile *compile, bool needs_path,

@@ -40,8 +40,18 @@ struct answers_list {
     size_t count;
 };
 
+enum expected_end {
+    EXPECT_COMPLETED,
+    EXPECT_FAILED,
+    EXPECT_INCIDENT,
+    EXPECT_CANCELLED,
+    EXPECT_OPEN
+};
+
 /* Nodes; empty: nothing is expected. */
 struct expected {
+    enum expected_end end;
+    struct bytes end_node;     /* the member that implies `end`, or the scenario's name */
     struct bytes path, undone; /* tasks that ran; what was called to undo them */
     struct bytes emitted;      /* types of events */
     struct bytes replies;      /* values of pawl.reply, as they were sent */
@@ -62,7 +72,8 @@ struct timed_event {
 struct scenario {
     struct bytes name, node; /* the name's */
     struct bytes input;
-    uint64_t now_us; /* when it begins */
+    uint64_t now_us;             /* when it begins */
+    uint64_t cancel_us, stop_us; /* by the same clock; UINT64_MAX: never */
     struct answers_list steps;
     struct timed_event *events;
     size_t event_count;

@@ -39,13 +39,25 @@ static bool is_compensate_task(const struct trail *trail, struct bytes pointer)
     return false;
 }
 
-static void incident_note(const struct trail *trail, const struct journal_event *event)
+static enum pawl_error incident_add(const struct trail *trail, const struct journal_event *event)
 {
     struct buffer detail = {.limit = 0};
     pack_string(&detail, event->detail);
-    trail->played->task = arena_copy(trail->arena, event->task);
-    trail->played->result = arena_copy(trail->arena, buffer_bytes(&detail));
+    const enum pawl_error error =
+        names_add(trail->arena, buffer_bytes(&detail), &trail->played->causes);
     buffer_done(&detail);
+    TRY(error);
+    return names_add(trail->arena, event->task, &trail->played->incidents);
+}
+
+static void incident_remove(struct played *played, struct bytes task)
+{
+    for (size_t i = 0; i < played->incidents.count; i++)
+        if (bytes_equal(played->incidents.name[i], task)) {
+            played->incidents.name[i] = played->incidents.name[--played->incidents.count];
+            played->causes.name[i] = played->causes.name[--played->causes.count];
+            return;
+        }
 }
 
 enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event)
@@ -70,7 +82,13 @@ enum pawl_error trail_note(const struct trail *trail, const struct journal_event
     case EV_REPLY_SENT:
         return names_add(trail->arena, event->value, &trail->played->replies);
     case EV_INCIDENT_RAISED:
-        incident_note(trail, event);
+        return incident_add(trail, event);
+    case EV_INCIDENT_RESOLVED:
+        incident_remove(trail->played, event->task);
+        return PAWL_OK;
+    case EV_WORKFLOW_STARTED:
+    case EV_WORKFLOW_CANCELLED:
+        trail->played->is_cancelled = event->kind == EV_WORKFLOW_CANCELLED;
         return PAWL_OK;
     default:
         return PAWL_OK;

@@ -1,7 +1,8 @@
 /* pawl def test: plays scenarios of definitions, and tells what does not come true.
  *
- * All that was found is one value first: a list of {file, scenario, failures[]}, where a file that
- * cannot be played has no scenario. Text, JSON and JUnit's XML say the same of it.
+ * All that was found is one value first: a list of {file, scenario, failures[], path[], error or
+ * incident}, where a file that cannot be played has only its failures. Text, JSON and JUnit's XML
+ * say the same of it.
  */
 #include "programs/cli/definition/trial.h"
 
@@ -17,6 +18,7 @@
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
+#include "workflow/trial/judge.h"
 
 struct report {
     struct buffer results; /* one behind the other */
@@ -193,6 +195,15 @@ static void trial_close(struct trial *trial)
     arena_done(&trial->arena);
 }
 
+static void path_pack(const struct definition *definition, const struct names *path,
+                      struct buffer *out)
+{
+    pack_text(out, "path");
+    pack_array(out, (uint32_t)path->count);
+    for (size_t i = 0; i < path->count; i++)
+        pack_string(out, task_at(definition, path->name[i])->name);
+}
+
 static enum pawl_error scenario_try(struct trial *trial, size_t number, struct report *report)
 {
     const struct scenario *scenario = &trial->scenarios.scenario[number];
@@ -200,11 +211,17 @@ static enum pawl_error scenario_try(struct trial *trial, size_t number, struct r
     const size_t before = findings->count;
     struct played played;
     TRY(authoring_run_scenario(&trial->scenarios, number, findings, &played));
-    pack_map(&report->results, 3);
+    const bool has_cause = played.end == PLAYED_FAILED || played.end == PLAYED_ASKS;
+    pack_map(&report->results, 4U + has_cause);
     pack_pair_string(&report->results, "file", bytes_string(trial->path));
     pack_pair_string(&report->results, "scenario", scenario->name);
     failures_pack(trial->path, findings->finding + before, findings->count - before,
                   &report->results);
+    path_pack(trial->staged[0].definition, &played.path, &report->results);
+    if (has_cause) {
+        pack_text(&report->results, played.end == PLAYED_FAILED ? "error" : "incident");
+        pack_value(&report->results, played.result);
+    }
     report->count++;
     report->failed_count += findings->count > before;
     return PAWL_OK;
@@ -239,6 +256,39 @@ static void failure_print(FILE *file, struct bytes failure)
     field_print(file, failure, "text");
 }
 
+static void member_print(FILE *file, struct bytes map, const char *key, const char *label)
+{
+    const struct bytes text = value_map_string(map, bytes_string(key));
+    if (text.size == 0)
+        return;
+    fprintf(file, "        %s: ", label);
+    text_print(file, text);
+    fputc('\n', file);
+}
+
+/* Prints the error or the incident of a scenario's run, and both ends of its path. */
+static void outcome_print(FILE *file, struct bytes result)
+{
+    enum { PATH_END_TASKS = 20 };
+    const struct bytes error = value_map_part(result, BYTES_LITERAL("error"));
+    struct elements path = elements_of(value_map_part(result, BYTES_LITERAL("path")));
+    struct bytes name;
+    member_print(file, error, "type", "error");
+    member_print(file, error, "title", "title");
+    member_print(file, error, "detail", "detail");
+    member_print(file, error, "instance", "at");
+    member_print(file, result, "incident", "incident");
+    for (uint32_t i = 0; element_next(&path, &name) && value_string(name, &name); i++) {
+        if (i < PATH_END_TASKS || path.left < PATH_END_TASKS) {
+            fputs(i == 0 ? "        path: [" : ", ", file);
+            text_print(file, name);
+            fputs(path.left == 0 ? "]\n" : "", file);
+        } else if (i == PATH_END_TASKS) {
+            fprintf(file, ", (%u more)", path.left + 1 - PATH_END_TASKS);
+        }
+    }
+}
+
 static void results_print(struct bytes results, const struct report *report)
 {
     struct elements elements = elements_of(results);
@@ -256,6 +306,8 @@ static void results_print(struct bytes results, const struct report *report)
             fputs("        ", stdout);
             failure_print(stdout, failure);
             fputc('\n', stdout);
+            if (failures.left == 0)
+                outcome_print(stdout, result);
         }
     }
     printf("%u scenario%s, %u failed\n", report->count, report->count == 1 ? "" : "s",
@@ -292,23 +344,30 @@ static void xml_write(FILE *file, struct bytes text)
         if (strchr("<>&\"", c) != NULL && c != '\0')
             fprintf(file, "&#%d;", c);
         else
-            fputc((unsigned char)c < 0x20 ? ' ' : c, file);
+            fputc((unsigned char)c < 0x20 && c != '\n' ? ' ' : c, file);
     }
 }
 
-static void failure_write(FILE *file, struct bytes failure)
+static void xml_print(FILE *file, void (*print)(FILE *file, struct bytes value), struct bytes value)
 {
     char *text = NULL;
     size_t size = 0;
     FILE *memory = open_memstream(&text, &size);
     if (memory == NULL)
         return;
-    failure_print(memory, failure);
+    print(memory, value);
     fclose(memory);
-    fputs("<failure message=\"", file);
     xml_write(file, bytes_of((const uint8_t *)text, size));
-    fputs("\"/>", file);
     free(text);
+}
+
+static void failure_write(FILE *file, struct bytes failure, struct bytes result)
+{
+    fputs("<failure message=\"", file);
+    xml_print(file, failure_print, failure);
+    fputs("\">", file);
+    xml_print(file, outcome_print, result);
+    fputs("</failure>", file);
 }
 
 static enum pawl_error junit_write(const char *path, struct bytes results,
@@ -332,7 +391,7 @@ static enum pawl_error junit_write(const char *path, struct bytes results,
         xml_write(file, name.size > 0 ? name : BYTES_LITERAL("the file"));
         fputs("\">", file);
         while (element_next(&failures, &failure))
-            failure_write(file, failure);
+            failure_write(file, failure, result);
         fputs("</testcase>\n", file);
     }
     fputs("</testsuite>\n", file);

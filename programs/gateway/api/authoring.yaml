@@ -149,7 +149,7 @@ components:
         message: { type: string }
         code:
           type: string
-          description: The rule of a warning about the flow of data, such as `no-such-field`.
+          description: The rule of a warning about data or control flow, such as `no-such-field`.
         line: { type: integer, description: Starts at 1. Absent if the finding has no position. }
         column: { type: integer, description: Starts at 1 and counts Unicode code points. }
     LintResult:
@@ -216,8 +216,9 @@ components:
           type: object
           additionalProperties: true
           description: >-
-            One scenario, with the members `input`, `steps`, `events`, `now` and `expect` of a
-            scenario file. The default is a scenario with a null input and no responses.
+            One scenario, with the members `input`, `steps`, `events`, `now`, `cancel`, `stop` and
+            `expect` of a scenario file. The default is a scenario with a null input and no
+            responses.
         scenarios:
           type: string
           description: >-
@@ -252,11 +253,13 @@ components:
           description: The expectations that did not hold. Positions refer to `scenarios`.
         status:
           type: string
-          enum: [completed, failed, incident, unanswered, blocked, endless, rejected]
+          enum: [completed, failed, incident, unanswered, blocked, endless, rejected, cancelled,
+                 open]
           description: >-
             How the run ended. `unanswered`: the scenario has no response for a step. `blocked`: the
             run would wait forever. `endless`: it was stopped after 20,000 actions. `rejected`: the
-            engine rejected the start or a mocked response.
+            engine rejected the start or a mocked response. `cancelled` and `open` occur only in a
+            scenario with `cancel` or `stop`.
         output: { description: 'The output, if the run completed.' }
         error: { description: 'The problem object, if the run failed.' }
         task: { type: string, description: The task with the incident or the unanswered step. }

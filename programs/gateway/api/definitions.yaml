@@ -146,7 +146,7 @@ components:
       properties:
         severity: {type: string, enum: [error, warning]}
         <<: *finding
-        code: {type: string, description: The rule of a warning about the flow of data.}
+        code: {type: string, description: The rule of a warning about data or control flow.}
     DefinitionSummary:
       type: object
       required: [namespace, name, version, deployedAt]

@@ -19,6 +19,10 @@ static const char *status_of(enum played_end end)
         return "blocked";
     case PLAYED_ENDLESS:
         return "endless";
+    case PLAYED_CANCELLED:
+        return "cancelled";
+    case PLAYED_OPEN:
+        return "open";
     case PLAYED_REJECTED:
         break;
     }
@@ -57,7 +61,8 @@ static const char *result_member(const struct played *played)
         return "output";
     if (played->end == PLAYED_FAILED)
         return "error";
-    const bool has_stopped = played->end == PLAYED_ASKS || played->end == PLAYED_WAITS;
+    const bool has_stopped =
+        played->end == PLAYED_ASKS || played->end == PLAYED_WAITS || played->end == PLAYED_OPEN;
     return has_stopped && value_kind_of(played->result) == VALUE_STRING ? "message" : NULL;
 }
 

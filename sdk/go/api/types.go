@@ -88,7 +88,7 @@ type ControlResult struct {
 // DefinitionFinding is a schema of the HTTP API. An error or a warning in the text of a
 // definition.
 type DefinitionFinding struct {
-	// The rule of a warning about the flow of data.
+	// The rule of a warning about data or control flow.
 	Code string `json:"code,omitempty"`
 	// From 1, or 0 if there is no source position.
 	Column int64 `json:"column"`

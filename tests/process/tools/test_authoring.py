@@ -79,6 +79,23 @@ scenarios: { whole: { expect: { output: 7 } } }
     expect(test, 'a definition that is not there', 1, ['def', 'test', scenarios], 'sold.yaml')
 
 
+def case_a_failed_scenario_prints_the_error_and_the_path(test):
+    flow(test, 'many', "{ for: { in: '[range(50)]' }, do: [ { sell: { call: sell } } ] }")
+    detail = 'the shelf is empty, ' * 40 + 'sorry'
+    scenarios = test.write('many.test.yaml', f'''
+definition: many.yaml
+steps: {{ sell: [ {{ times: 44 }}, {{ error: {{ type: runtime, detail: '{detail}' }} }} ] }}
+scenarios: {{ all: {{}} }}
+''')
+    junit = test.path('junit.xml')
+    outcome = (rf'detail: {detail}\n +at: /do/0/only/do/0/sell\n'
+               r' +path: \[(sell, ){20}\(5 more\)(, sell){20}\]')
+    expect(test, 'as text', 1, ['def', 'test', scenarios, '--junit', junit], outcome)
+    assert re.search(outcome, ElementTree.parse(junit).find('testcase/failure').text)
+    [result] = expect(test, 'as JSON', 1, ['def', 'test', scenarios, '-o', 'json']).json
+    assert (result['error']['detail'], result['path']) == (detail, ['sell'] * 45)
+
+
 def case_versions(test):
     old = flow(test, 'old', "{ call: sell }")
     new = flow(test, 'new', "{ wait: PT1S, then: only }")

@@ -315,7 +315,7 @@ static void test_what_does_not_come_true_is_told_where_it_was_expected(void **st
           "10: the duration is PT0S; expected \"PT1S\""}},
         {TRIP,
          FILE "steps: { book: {}, rent: {} }\nscenarios:\n  a: {}\n",
-         {"4: the workflow failed with {\"type\":\"a://full\""}},
+         {"4: the workflow failed with status 1: a://full"}},
         {HEAD "do: [ { a: { set: { b: { c: 1, d: [ 1, 2 ] }, e: 1 } } } ]\n",
          FILE "scenarios:\n"
               "  a:\n"
@@ -351,6 +351,78 @@ static void test_workflow_that_does_not_end_is_told(void **state)
               "  b: { expect: { incident: charge } }\n",
          {"5: the task with the incident is 'pay'; expected \"charge\""}},
     };
+    CHECK_ALL(examples);
+}
+
+#define SAGA                                                                                       \
+    HEAD "do:\n"                                                                                   \
+         "- room: { call: book, metadata: { pawl: { compensate: { call: free } } } }\n"            \
+         "- stay: { wait: P1D }\n"
+#define PAUSING(name)                                                                              \
+    "{ " name ": { try: [ { s: { call: book } } ], catch: { when: .status == 1 },"                 \
+    " metadata: { pawl: { onFault: pause } } } }"
+#define ONE(members) FILE "steps: { book: {} }\nscenarios: { a: { " members " } }\n"
+#define CANCEL       "cancel: { after: PT1H }, "
+#define STOP         "stop: { after: PT2H }, "
+#define FAILING      "steps: { book: { error: { type: runtime, status: 500, detail: No room } } }, "
+
+static void test_cancel(void **state)
+{
+    static const struct example examples[] = {
+        {SAGA, ONE(CANCEL "expect: { compensations: [free], took: PT1H }"), {NULL}},
+        {SAGA, ONE("cancel: { after: PT0S }, expect: { path: [room, stay] }"), {NULL}},
+        {SAGA,
+         ONE(CANCEL "steps: { book: { after: never } }, expect: { compensations: [] }"),
+         {NULL}},
+        {SAGA,
+         ONE(CANCEL "steps: { free: { error: runtime } }, expect: { incident: room }"),
+         {NULL}},
+        {SAGA,
+         ONE("cancel: { after: P1D }"),
+         {"3: completed with null; expected it to be cancelled"}},
+        {SAGA, ONE(CANCEL FAILING), {"3: failed with status 500: No room; expected it to be"}},
+        {SAGA, ONE(CANCEL "expect: { status: failed }"), {"3: was cancelled; expected an error"}},
+        {SAGA "- " PAUSING("p"),
+         ONE("cancel: { after: P2D }, expect: { status: open }, steps: { s: { error: runtime }, "
+             "free: { after: never } }"),
+         {NULL}},
+    };
+    (void)state;
+    CHECK_ALL(examples);
+}
+
+static void test_open_runs_and_incidents(void **state)
+{
+    static const char both[] =
+        HEAD "do: [ { f: { fork: { branches: [" PAUSING("p") ", " PAUSING("q") "] } } } ]";
+    static const struct example examples[] = {
+        {SAGA, ONE(STOP "expect: { status: open, path: [room, stay], took: PT2H }"), {NULL}},
+        {SAGA, ONE("steps: { book: { after: never } }, expect: { status: open }"), {NULL}},
+        {SAGA, ONE("stop: { after: P1D }"), {NULL}},
+        {SAGA, ONE(STOP), {"3: the workflow is still open"}},
+        {SAGA, ONE("expect: { status: open }"), {"3: expected it to be open; to check earlier"}},
+        {both, ONE(FAILING "expect: { incident: p }"), {NULL}},
+        {both, ONE(FAILING "expect: { incident: q }"), {NULL}},
+        {both, ONE(FAILING STOP "expect: { status: incident }"), {NULL}},
+        {both, ONE(FAILING "expect: { status: open }"), {"3: has an incident"}},
+    };
+    (void)state;
+    CHECK_ALL(examples);
+}
+
+static void test_mistyped_cancel_stop_and_status(void **state)
+{
+    static const struct example examples[] = {
+        {SAGA, ONE("expect: { open: true }"), {"3: write 'status: open'"}},
+        {SAGA, ONE("cancel: true"), {"3: as in { after: PT5M }"}},
+        {SAGA, ONE("stop: { afer: PT1S }"), {"3: did you mean 'after'?"}},
+        {SAGA, ONE("cancel: { after: room }"), {"3: 'after' is"}},
+        {SAGA, ONE("cancel: { after: '${ .n }' }"), {"3: cannot be an expression"}},
+        {SAGA, ONE(CANCEL "stop: { after: PT1S }"), {"3: 'cancel' comes after 'stop'"}},
+        {SAGA, ONE("expect: { status: canceled }"), {"3: did you mean 'cancelled'?"}},
+        {SAGA, ONE("expect: { status: open, output: 1 }"), {"3: 'output' contradicts 'status'"}},
+    };
+    (void)state;
     CHECK_ALL(examples);
 }
 
@@ -421,6 +493,9 @@ int main(void)
         cmocka_unit_test(test_committed_steps_are_not_compensated),
         cmocka_unit_test(test_what_does_not_come_true_is_told_where_it_was_expected),
         cmocka_unit_test(test_workflow_that_does_not_end_is_told),
+        cmocka_unit_test(test_cancel),
+        cmocka_unit_test(test_open_runs_and_incidents),
+        cmocka_unit_test(test_mistyped_cancel_stop_and_status),
         cmocka_unit_test(test_mocks_and_arguments_match_the_schemas_of_steps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,6 +13,8 @@ const STATUSES: Record<TestResult['status'], [Tone, string]> = {
   blocked: ['warning', 'Waits forever'],
   endless: ['danger', 'Does not finish'],
   rejected: ['danger', 'Rejected'],
+  cancelled: ['neutral', 'Cancelled'],
+  open: ['accent', 'Still open'],
 };
 
 function Result({ result }: { result: TestResult }) {
