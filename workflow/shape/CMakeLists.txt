@@ -1,2 +1,3 @@
 pawl_room(shape
+  FOLDERS . lint
   ROOMS tasks definition expression proto)

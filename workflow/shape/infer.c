@@ -4,6 +4,7 @@
 
 #include "workflow/definition/read/node.h"
 #include "workflow/expression/syntax/compile.h"
+#include "workflow/shape/known.h"
 #include "workflow/shape/operations.h"
 
 struct binding {
@@ -189,7 +190,7 @@ static const struct shape *key_apply(struct interpreter *self, const struct node
         guard_add(self->with.guards, misuse.field);
     misuse.is_guarded = is_guarded(self->with.guards, misuse.field);
     report(self, misuse, source);
-    return value;
+    return value == &shape_any ? known_member(self->with.shapes, target) : value;
 }
 
 static const struct shape *infer_index(struct interpreter *self, const struct node *node,
@@ -259,8 +260,10 @@ static const struct shape *infer_alternative(struct interpreter *self, const str
 {
     const struct shape *left =
         infer_expecting(self, node->child[0], input, &self->absence_expected);
-    left = shape_only(self->with.shapes, left, ~(unsigned)KIND_NULL);
-    return either(self, left, infer(self, node->child[1], input));
+    const struct shape *right = infer(self, node->child[1], input);
+    if (known_is_column(left)) /* it covers any default */
+        return left;
+    return either(self, shape_only(self->with.shapes, left, ~(unsigned)KIND_NULL), right);
 }
 
 static const struct shape *infer_if(struct interpreter *self, const struct node *node,
@@ -378,6 +381,14 @@ static const struct shape *infer_operate(struct interpreter *self, const struct 
     if (operation >= OPERATE_EQUAL &&
         ((a == KIND_STRING && b == KIND_NUMBER) || (a == KIND_NUMBER && b == KIND_STRING)))
         report(self, misuse, NULL);
+    misuse.kind = operation >= OPERATE_LESS ? MISUSE_ORDER : MISUSE_EQUALITY;
+    for (int side = 0; side < 2 && operation >= OPERATE_EQUAL; side++) {
+        const struct node *other = node->child[side];
+        misuse.target = side == 0 ? left : right;
+        misuse.other = side == 0 ? right : left;
+        misuse.literal = other->kind == NODE_CONSTANT ? &other->constant : NULL;
+        report(self, misuse, node->child[!side]);
+    }
     return result;
 }
 

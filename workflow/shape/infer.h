@@ -8,6 +8,8 @@
 
 enum { GUARDS_MAX = 16, ACCESS_PATH_BYTES = 120 };
 
+struct datum;
+
 /* Something that an expression does with a value and probably should not. */
 struct misuse {
     enum {
@@ -16,9 +18,14 @@ struct misuse {
         MISUSE_ITERATION,
         MISUSE_OPERANDS, /* arithmetic that fails for `target` and `other` */
         MISUSE_COMPARISON,
+        /* The observer judges whether these are mistakes: */
+        MISUSE_EQUALITY,  /* of `target` and `other`, reported once for each side */
+        MISUSE_ORDER,     /* likewise */
+        MISUSE_CONDITION, /* the whole expression, without a `target` */
     } kind;
     const struct shape *input; /* `.` at this point of the expression */
     const struct shape *target, *other;
+    const struct datum *literal;  /* the value of `other`, or NULL */
     struct bytes field;           /* empty: the key is not a literal string */
     char path[ACCESS_PATH_BYTES]; /* the text that yields `target`; empty for `.` */
     bool is_guarded;              /* the task tests whether the field exists */

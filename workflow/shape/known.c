@@ -20,6 +20,7 @@
 #define TIME                                                                                       \
     CLOSED("iso8601, epoch", "iso8601: " STRING ", epoch: "                                        \
            CLOSED("seconds, milliseconds", "seconds: " INTEGER ", milliseconds: " INTEGER))
+#define ROW "{type: object, x-member: {x-column: true}}"
 #define ATTRIBUTES "specversion, id, source, type, time"
 #define ATTRIBUTE_SCHEMAS                                                                          \
     "specversion: " STRING ", id: " STRING ", source: " STRING ", type: " STRING ", time: " STRING
@@ -37,7 +38,7 @@ static const char schemas[] =
     "envelope: " OPEN(ATTRIBUTES, ATTRIBUTE_SCHEMAS ", data: {}") "\n"
     "human: " CLOSED("value, by, at", "value: {}, by: {type: [string, 'null']}, at: " STRING) "\n"
     "sql: " OBJECT("results",
-        "results: " LIST(OBJECT("", "rowCount: " INTEGER ", rows: " LIST("{type: object}"))) ","
+        "results: " LIST(OBJECT("", "rowCount: " INTEGER ", rows: " LIST(ROW))) ","
         " skipped: {type: boolean}") "\n"
     "copy: " OBJECT("rows", "rows: " INTEGER ", after: {type: [array, 'null']}") "\n"
     "tool: " OBJECT("",
@@ -56,6 +57,23 @@ const struct shape *known_shape(const struct known *known, struct shapes *shapes
                                 uint32_t origin)
 {
     return shape_of_schema(shapes, value_map_part(known->schemas, bytes_string(name)), origin);
+}
+
+const struct shape *known_member(struct shapes *shapes, const struct shape *object)
+{
+    const struct bytes schema = object->field_count == 0
+                                    ? value_map_part(object->schema, BYTES_LITERAL("x-member"))
+                                    : bytes_of(NULL, 0);
+    struct shape member = shape_any;
+    member.origin = object->origin;
+    member.schema = schema;
+    return known_is_column(&member) ? shape_make(shapes, member) : &shape_any;
+}
+
+bool known_is_column(const struct shape *shape)
+{
+    return shape->kinds == KIND_ANY && shape->field_count == 0 && shape->origin != 0 &&
+           value_map_is_true(shape->schema, BYTES_LITERAL("x-column"));
 }
 
 void known_init(struct known *known, struct shapes *shapes, const struct definition *definition)

@@ -21,6 +21,9 @@ void known_init(struct known *known, struct shapes *shapes, const struct definit
 /* `name` is a key of the table in known.c. */
 const struct shape *known_shape(const struct known *known, struct shapes *shapes, const char *name,
                                 uint32_t origin);
+/* Returns an unlisted field of an open object: any value, marked if the object is a SQL row. */
+const struct shape *known_member(struct shapes *shapes, const struct shape *object);
+bool known_is_column(const struct shape *shape);
 /* Returns NULL if the type is not declared. */
 const struct declared_step *known_step(const struct known *known, struct bytes type);
 /* Returns the result of a step or a human task. */

@@ -45,8 +45,11 @@ void scope_test(const struct data_flow *flow, struct scope scope,
                 const struct expression *condition)
 {
     scope.is_condition = true;
-    if (condition != NULL)
-        (void)evaluate(flow, &scope, condition);
+    if (condition == NULL)
+        return;
+    (void)evaluate(flow, &scope, condition);
+    if (flow->observe != NULL)
+        flow->observe(flow->user, &scope, condition, &(struct misuse){.kind = MISUSE_CONDITION});
 }
 
 static const struct shape *container_render(const struct data_flow *flow, struct scope scope,

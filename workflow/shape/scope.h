@@ -22,11 +22,13 @@ struct state {
 /* The result for one task. A shape is NULL if no run computes it. */
 struct task_shapes {
     struct state entry;
-    uint32_t entry_read_in;     /* the latest pass that used `entry` */
-    bool has_grown;             /* `entry` has, since it was last used */
-    const struct shape *input;  /* after input.from */
-    struct state result;        /* before output.as */
-    const struct shape *output; /* after output.as */
+    uint32_t entry_read_in;       /* the latest pass that used `entry` */
+    bool has_grown;               /* `entry` has, since it was last used */
+    const struct shape *input;    /* after input.from */
+    struct state result;          /* before output.as */
+    const struct shape *output;   /* after output.as */
+    const struct shape *exported; /* $context after export.as */
+    struct state branch_end;      /* of a branch of a fork */
     const struct shape *arguments, *undo_arguments;
     const struct shape *items;        /* of for.in */
     const struct variable *variables; /* of the enclosing tasks */

@@ -197,6 +197,7 @@ static const struct shape *export_apply(struct walk *walk, struct scope scope,
         validated(walk, scope.task, scope_render(walk->flow, scope, clauses->export_as),
                   clauses->export_schema);
     walk->contexts = shape_union(walk->shapes, walk->contexts, context);
+    shapes_of(walk, scope.task)->exported = context != &shape_never ? context : NULL;
     return context;
 }
 
@@ -350,6 +351,7 @@ static struct state fork_visit(struct walk *walk, struct scope scope)
     walk->run_context = outer != NULL ? outer : scope.context;
     for (uint32_t i = 0, branch = task->first; i < spec->count; i++) {
         const struct state end = list_visit(walk, branch, state_of(scope), scope.variables);
+        walk->flow->tasks[branch].branch_end = end;
         outputs[i] = end.data;
         all.data = shape_union(walk->shapes, all.data, end.data);
         all.context = shape_union(walk->shapes, all.context, end.context);

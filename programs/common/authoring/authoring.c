@@ -8,7 +8,7 @@
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/zones.h"
-#include "workflow/shape/warnings.h"
+#include "workflow/shape/lint/warnings.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/time/tzif.h"
 #include "workflow/trial/judge.h"

@@ -10,7 +10,7 @@
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/finding.h"
 #include "workflow/shape/flow.h"
-#include "workflow/shape/warnings.h"
+#include "workflow/shape/lint/warnings.h"
 #include "workflow/tasks/kinds.h"
 
 /* clang-format off */
@@ -69,7 +69,8 @@ static bool is_as_expected(const struct row *row)
     bool is_right = found.error_count == 0;
     for (size_t i = 0; i < found.count; i++) {
         const struct finding *finding = &found.finding[i];
-        if (finding->code == NULL || strcmp(finding->code, "unused-schema") == 0)
+        if (finding->code == NULL || strcmp(finding->code, "unused-schema") == 0 ||
+            strcmp(finding->code, "discarded-export") == 0) /* see hazards_test.c */
             continue;
         count++;
         snprintf(text, sizeof text, "%s: %s", finding->code, finding->diag.text);
@@ -162,7 +163,7 @@ static void test_missing_fields(void **state)
         {TASKS("set: { n: 1 }", "if: .m != null, set: '${ .m }'"), NULL},
         {THEN_SET("set: '${ . + { n: 1 } }'", ".amount + .n"), NULL},
         {THEN_SET("set: '${ { (.amount | tostring): 1 } }'", ".amount"), NULL},
-        {THEN_SET("set: { n: 1 }, if: .amount", ".amount + .n"), NULL},
+        {THEN_SET("set: { n: 1 }, if: .amount > 1", ".amount + .n"), NULL},
         {THEN_SET("set: { n: 1 }, output: { schema: { document: { properties: { m: {} } } } }",
                   ".n"),
          NULL},

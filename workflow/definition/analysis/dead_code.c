@@ -1,6 +1,7 @@
 #include "workflow/definition/analysis/dead_code.h"
 
 #include "workflow/expression/truth.h"
+#include "workflow/time/duration.h"
 
 static struct bytes part_of(struct bytes map, const char *key)
 {
@@ -144,41 +145,64 @@ static bool is_constant(const struct duration *duration)
     return duration->is_given && duration->text == NULL;
 }
 
-static bool is_shorter(const struct duration *limit, const struct duration *wait)
+static bool is_shorter(const struct duration *limit, uint64_t us)
 {
-    return is_constant(limit) && limit->us < wait->us;
+    return is_constant(limit) && limit->us < us;
 }
 
 /* Returns the name of a limit of `around` that ends the wait inside it, or NULL. */
-static const char *limit_find(const struct task *around, const struct task *wait)
+static const char *limit_find(const struct task *around, const struct task *wait, uint64_t us)
 {
     const struct catch_spec *spec = around->catch_spec;
-    if (is_shorter(&around->timeout, wait->spec))
+    if (is_shorter(&around->timeout, us))
         return "timeout";
     if (spec != NULL && spec->retry != NULL && (spec->first == 0 || wait->index < spec->first) &&
-        is_shorter(&spec->retry->attempt_limit, wait->spec))
+        is_shorter(&spec->retry->attempt_limit, us))
         return "limit.attempt.duration";
     return NULL;
 }
 
+/* Returns the least time in which the periods of a gather complete it, or 0 if that is unknown. */
+static uint64_t gather_us(struct bytes gather)
+{
+    const struct bytes periods[] = {part_of(gather, "quiet"), part_of(gather, "max")};
+    const char *problem;
+    int64_t least = INT64_MAX, us, count;
+    if (value_integer(part_of(gather, "count"), &count) && count == 1)
+        return 0;
+    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+        if (periods[i].size == 0)
+            continue;
+        if (!duration_read(periods[i], &us, &problem))
+            return 0;
+        least = us < least ? us : least;
+    }
+    return least == INT64_MAX ? 0 : (uint64_t)least + 1; /* they start with the first event */
+}
+
 static enum pawl_error wait_check(struct compile *compile, const struct task *task)
 {
-    if (!is_kind(task, "wait") || !is_constant(task->spec))
+    if (!task->gathers && (!is_kind(task, "wait") || !is_constant(task->spec)))
         return PAWL_OK;
+    const uint64_t us = task->gathers ? gather_us(part_of(task_options(task), "gather"))
+                                      : ((const struct duration *)task->spec)->us;
+    const char *claim =
+        task->gathers ? "times out unless its batch fills up" : "can never complete";
+    const char *remedy = task->gathers ? "; shorten 'quiet' or 'max', or raise that limit" : "";
     const struct task *limited = task;
     const char *limit;
-    while ((limit = limit_find(limited, task)) == NULL) {
+    while ((limit = limit_find(limited, task, us)) == NULL) {
         if (limited->index == 0)
             return PAWL_OK;
         limited = compile->tasks[limited->owner];
     }
     TRY(limited->index == 0
             ? compile_warn(compile, task->name,
-                           "'%.*s' can never complete: it waits longer than the workflow's timeout",
-                           TEXT_OF(task->name))
+                           "'%.*s' %s: it waits longer than the workflow's timeout%s",
+                           TEXT_OF(task->name), claim, remedy)
             : compile_warn(compile, task->name,
-                           "'%.*s' can never complete: it waits longer than the %s of '%.*s'",
-                           TEXT_OF(task->name), limit, TEXT_OF(limited->name)));
+                           "'%.*s' %s: it waits longer than the %s of '%.*s'%s",
+                           TEXT_OF(task->name), claim, limit, TEXT_OF(limited->name), remedy));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }

@@ -214,19 +214,33 @@ static uint32_t loop_end(const struct compile *compile, const struct task *start
     return last;
 }
 
+/* Lint cannot see the definition of a child, and takes it for a saga if its parent is one. */
+static bool is_saga(const struct compile *compile)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++)
+        if (compile->tasks[i]->compensation != NULL ||
+            bytes_equal(value_map_string(compile->tasks[i]->source, BYTES_LITERAL("call")),
+                        BYTES_LITERAL("pawl.compensate")))
+            return true;
+    return compile->definition->compensates_on_fault;
+}
+
 /* Warns once for each outermost loop. */
 static enum pawl_error uncommitted_find(struct compile *compile)
 {
+    const bool has_saga_children = is_saga(compile);
     for (uint32_t first = 1; first < compile->task_count; first++) {
         const uint32_t last = loop_end(compile, compile->tasks[first]);
         for (uint32_t i = first; i <= last; i++) {
             const struct task *task = compile->tasks[i];
-            if (task->compensation == NULL || is_committed(compile, i, first, last))
+            const bool is_child = task->awaits_child && has_saga_children;
+            if ((task->compensation == NULL && !is_child) || is_committed(compile, i, first, last))
                 continue;
             TRY(compile_warn(compile, task->name,
-                             "'%.*s' stores a compensation in each iteration, and the run pauses "
+                             "'%.*s' stores a compensation in each iteration%s, and the run pauses "
                              "at %d; end the iteration with 'call: pawl.commit'",
-                             TEXT_OF(task->name), UNDOS_PENDING_MAX));
+                             TEXT_OF(task->name), is_child ? " whose child leaves one" : "",
+                             UNDOS_PENDING_MAX));
             compile_mark_pedantic(compile);
             break;
         }

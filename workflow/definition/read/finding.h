@@ -14,7 +14,7 @@ struct finding {
     enum pawl_error error; /* PAWL_OK: a warning, of what is allowed and probably not meant */
     struct pawl_diag diag;
     bool is_pedantic; /* a warning that fails a strict linter only on request */
-    const char *code; /* names the rule of a warning about the flow of data; else NULL */
+    const char *code; /* names the rule of a warning; may be NULL */
 };
 
 struct findings {

@@ -1,9 +1,13 @@
-#include "workflow/shape/warnings.h"
+#include "workflow/shape/lint/warnings.h"
 
 #include "workflow/definition/analysis/uncorrelated.h"
 #include "workflow/definition/read/compile.h"
-#include "workflow/shape/arguments.h"
-#include "workflow/shape/remedy.h"
+#include "workflow/shape/lint/arguments.h"
+#include "workflow/shape/lint/conditions.h"
+#include "workflow/shape/lint/exports.h"
+#include "workflow/shape/lint/remedy.h"
+#include "workflow/shape/lint/retries.h"
+#include "workflow/shape/lint/routing.h"
 #include "workflow/shape/walk.h"
 
 enum { WARNINGS_MAX = 1000, REPLACEMENTS_MAX = 32 };
@@ -11,6 +15,7 @@ enum { WARNINGS_MAX = 1000, REPLACEMENTS_MAX = 32 };
 struct warning {
     const struct expression *expression;
     struct bytes node, field;
+    enum truth truth; /* of a constant condition */
     const char *code;
     struct pawl_diag diag;
 };
@@ -102,11 +107,40 @@ static struct phrase operand_phrase(const struct data_flow *flow, const struct s
     return phrase_of("%s (%s)", kinds_phrase(operand).text, origin_phrase(flow, operand, "").text);
 }
 
+static struct bytes trimmed_text(const struct expression *expression)
+{
+    struct bytes text = expression_text(expression);
+    while (text.size > 1 && (text.data[0] <= ' ' || text.data[text.size - 1] <= ' '))
+        text = bytes_of(text.data + (text.data[0] <= ' '), text.size - 1);
+    return text;
+}
+
+static const char *condition_explain(const struct data_flow *flow, const struct scope *scope,
+                                     struct warning *warning)
+{
+    const struct verdict verdict = condition_judge(flow, scope, warning->expression);
+    if (verdict.truth == TRUTH_UNKNOWN)
+        return NULL;
+    warning->truth = verdict.truth;
+    (void)diag_fail(&warning->diag, PAWL_E_INVALID, "'%.*s' is always %s: %s",
+                    TEXT_OF(trimmed_text(warning->expression)),
+                    verdict.truth == TRUTH_ALWAYS ? "true" : "false", verdict.cause.text);
+    return "constant-condition";
+}
+
 /* Writes the text of a warning and returns its code, or NULL if the misuse is harmless. */
 static const char *misuse_explain(const struct data_flow *flow, const struct scope *scope,
                                   const struct expression *expression, const struct misuse *misuse,
                                   struct pawl_diag *diag)
 {
+    if (misuse->kind == MISUSE_EQUALITY || misuse->kind == MISUSE_ORDER) {
+        const struct phrase mistake = comparison_explain(flow, misuse);
+        if (mistake.text[0] == '\0')
+            return NULL;
+        (void)diag_fail(diag, PAWL_E_INVALID, "'%.*s' %s", TEXT_OF(trimmed_text(expression)),
+                        mistake.text);
+        return misuse->kind == MISUSE_ORDER ? "string-order" : "constant-condition";
+    }
     /* A field that is tested for may be absent, but a default also hides a typo. */
     if (misuse->is_guarded && (misuse->target->rest == REST_OPEN ||
                                !remedy_is_new(flow, scope, misuse, expression_text(expression))))
@@ -116,9 +150,7 @@ static const char *misuse_explain(const struct data_flow *flow, const struct sco
     if (misuse->kind == MISUSE_UNLISTED_FIELD)
         return NULL;
     const struct phrase target = operand_phrase(flow, scope, misuse->target);
-    struct bytes text = expression_text(expression);
-    while (text.size > 1 && (text.data[0] == ' ' || text.data[text.size - 1] == ' '))
-        text = bytes_of(text.data + (text.data[0] == ' '), text.size - 1);
+    const struct bytes text = trimmed_text(expression);
     if (misuse->kind == MISUSE_ITERATION)
         (void)diag_fail(diag, PAWL_E_INVALID,
                         "'%.*s' always fails: it iterates over %s; give it an array", TEXT_OF(text),
@@ -144,9 +176,12 @@ static void misuse_note(void *user, const struct scope *scope, const struct expr
     if (linter->count == WARNINGS_MAX)
         return;
     for (size_t i = linter->count; i > 0 && linter->warnings[i - 1]->expression == expression; i--)
-        if (bytes_equal(linter->warnings[i - 1]->field, misuse->field))
+        if (misuse->kind == MISUSE_CONDITION ||
+            bytes_equal(linter->warnings[i - 1]->field, misuse->field))
             return;
-    draft.code = misuse_explain(linter->flow, scope, expression, misuse, &draft.diag);
+    draft.code = misuse->kind == MISUSE_CONDITION
+                     ? condition_explain(linter->flow, scope, &draft)
+                     : misuse_explain(linter->flow, scope, expression, misuse, &draft.diag);
     struct warning *warning =
         draft.code != NULL ? shapes_alloc(linter->flow->shapes, 0, sizeof *warning) : NULL;
     if (warning == NULL)
@@ -184,7 +219,7 @@ static bool holds_for_all_uses(const struct linter *linter, const struct warning
     for (size_t i = 0; i < linter->count; i++) {
         const struct warning *other = linter->warnings[i];
         warned += is_same_text(warning, other->node, other->expression) &&
-                  bytes_equal(warning->field, other->field);
+                  bytes_equal(warning->field, other->field) && warning->truth == other->truth;
     }
     return warned >= uses;
 }
@@ -203,20 +238,26 @@ static enum pawl_error items_check(struct compile *compile, const struct data_fl
     return PAWL_OK;
 }
 
+static enum pawl_error complexity_warn(struct compile *compile)
+{
+    TRY(compile_warn(compile, node_key(compile->document, "do"),
+                     "the flow of data is too complex and was not checked; move parts of the "
+                     "definition into child workflows"));
+    compile_mark_code(compile, "too-complex");
+    return PAWL_OK;
+}
+
 static enum pawl_error warnings_add(struct compile *compile, struct arena *arena)
 {
+    TRY(routing_check(compile));
+    TRY(retries_check(compile, arena)); /* before the inference can fill the arena */
     struct linter linter = {.compile = compile,
                             .flow = data_flow_solve(compile->definition, arena),
                             .warnings = arena_array(arena, WARNINGS_MAX, sizeof *linter.warnings)};
     if (linter.flow != NULL && linter.warnings != NULL)
         data_flow_observe(linter.flow, misuse_note, &linter);
-    if (linter.flow == NULL || linter.warnings == NULL || linter.flow->shapes->is_exhausted) {
-        TRY(compile_warn(compile, node_key(compile->document, "do"),
-                         "the flow of data is too complex and was not checked; move parts of the "
-                         "definition into child workflows"));
-        compile_mark_code(compile, "too-complex");
-        return PAWL_OK;
-    }
+    if (linter.flow == NULL || linter.warnings == NULL || linter.flow->shapes->is_exhausted)
+        return complexity_warn(compile);
     for (size_t i = 0; i < linter.count; i++) {
         if (!holds_for_all_uses(&linter, linter.warnings[i]))
             continue;
@@ -225,7 +266,9 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     }
     for (uint32_t i = 1; i < compile->task_count; i++)
         TRY(items_check(compile, linter.flow, compile->tasks[i]));
-    return arguments_check(compile, linter.flow);
+    TRY(arguments_check(compile, linter.flow));
+    TRY(exports_check(compile, linter.flow));
+    return linter.flow->shapes->is_exhausted ? complexity_warn(compile) : PAWL_OK;
 }
 
 enum pawl_error data_flow_check(struct compile *compile)

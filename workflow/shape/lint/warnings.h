@@ -1,4 +1,4 @@
-/* The lint warnings about the flow of data. All are pedantic and have a code. */
+/* The lint warnings about the flow of data and of control. All are pedantic and have a code. */
 #ifndef PAWL_WORKFLOW_SHAPE_WARNINGS_H
 #define PAWL_WORKFLOW_SHAPE_WARNINGS_H
 

@@ -1,8 +1,8 @@
-#include "workflow/shape/arguments.h"
+#include "workflow/shape/lint/arguments.h"
 
 #include "workflow/definition/read/compile.h"
 #include "workflow/shape/json_schema.h"
-#include "workflow/shape/remedy.h"
+#include "workflow/shape/lint/remedy.h"
 
 struct comparison {
     struct shapes *shapes;

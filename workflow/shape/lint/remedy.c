@@ -1,4 +1,4 @@
-#include "workflow/shape/remedy.h"
+#include "workflow/shape/lint/remedy.h"
 
 #include <stdarg.h>
 #include <stdio.h>

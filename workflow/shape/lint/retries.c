@@ -1,0 +1,263 @@
+#include "workflow/shape/lint/retries.h"
+
+#include "workflow/expression/truth.h"
+#include "workflow/shape/lint/field_use.h"
+#include "workflow/tasks/for_items.h"
+#include "workflow/tasks/kinds.h"
+#include "workflow/tasks/specs.h"
+
+static bool is_tried_by(const struct task *task, const struct task *around)
+{
+    const struct catch_spec *spec = around->catch_spec;
+    return spec != NULL && task->index <= around->last &&
+           (spec->first == 0 || task->index < spec->first);
+}
+
+static bool is_absent_or(const struct expression *condition, enum truth truth)
+{
+    return condition == NULL || expression_truth(expression_text(condition)) == truth;
+}
+
+static bool takes_every_error(const struct catch_spec *spec)
+{
+    const struct error_filter *filter = &spec->filter;
+    return (spec->has_do || spec->retry == NULL) && !filter->has_status &&
+           filter->type.size + filter->instance.size + filter->title.size + filter->detail.size ==
+               0 &&
+           is_absent_or(spec->when, TRUTH_ALWAYS) && is_absent_or(spec->except_when, TRUTH_NEVER);
+}
+
+/* The errors of expressions do not count. */
+static bool can_fail(const struct task *task)
+{
+    return task->call_type.size > 0 || task->awaits_child || task->kind == &task_raise ||
+           task->timeout.is_given ||
+           task->input_schema.size + task->output_schema.size + task->export_schema.size > 0;
+}
+
+/* Returns a `try`, this one or one inside it, that keeps all failures from its pause, or NULL. */
+static const struct task *catch_all_find(const struct compile *compile, const struct task *pausing)
+{
+    const struct task *found = NULL;
+    for (uint32_t i = pausing->index; i <= pausing->last; i++) {
+        const struct task *task = compile->tasks[i];
+        const struct catch_spec *spec = task->catch_spec;
+        if (task != pausing && can_fail(task))
+            return NULL;
+        if (spec != NULL && takes_every_error(spec)) {
+            found = found != NULL ? found : task;
+            i = spec->first != 0 ? spec->first - 1 : task->last;
+        } else if (spec != NULL && spec->retry != NULL && spec->retry->attempt_limit.is_given) {
+            return NULL;
+        }
+    }
+    return found;
+}
+
+/* ---- what a second attempt repeats ---- */
+
+/* Follows, in document order, the fields that can differ between two attempts of a `try`. */
+struct attempt {
+    struct compile *compile;
+    const struct task *repeating;
+    struct field_set context;
+    struct field_set *exported; /* by task: what it and the later tasks of the `try` export */
+    bool has_new_list[DEFINITION_TASKS_MAX];
+};
+
+static bool template_varies(const struct attempt *attempt, const struct template *template,
+                            const struct field_set *dot, const struct field_set *input)
+{
+    const struct {
+        uint32_t root;
+        const struct field_set *varying;
+    } roots[] = {{ROOT_DOT, dot},
+                 {SLOT_OUTPUT, dot},
+                 {SLOT_INPUT, input},
+                 {SLOT_CONTEXT, &attempt->context}};
+    for (size_t i = 0; i < sizeof roots / sizeof roots[0]; i++) {
+        const struct field_use use = roots[i].root == SLOT_CONTEXT
+                                         ? template_updates(template, SLOT_CONTEXT)
+                                         : template_reads(template, roots[i].root);
+        if (use.reads_clock || field_sets_overlap(&use.read, roots[i].varying))
+            return true;
+    }
+    return false;
+}
+
+/* Replaces `data` with the varying fields of a template's result. `root` stands for `input`. */
+static void template_follow(const struct attempt *attempt, const struct template *template,
+                            uint32_t root, const struct field_set *input, struct field_set *data)
+{
+    struct field_set result = {0};
+    if (template == NULL)
+        return;
+    if (template->kind == TEMPLATE_MAP) {
+        for (size_t i = 0; i < template->count; i++)
+            if (template_varies(attempt, &template->parts[i], data, input))
+                field_set_add(&result,
+                              &(struct field_set){.name = {template->keys[i]}, .count = 1});
+    } else if (template_varies(attempt, template, data, input)) {
+        result = template_updates(template, root).written;
+        field_set_add(&result, input);
+    }
+    if (template->kind == TEMPLATE_EXPRESSION &&
+        template_reads(template, SLOT_CONTEXT).read.has_unknown)
+        field_set_add(&result, &attempt->context);
+    *data = result;
+}
+
+static bool list_varies(const struct attempt *attempt, const struct task *loop,
+                        const struct field_set *input)
+{
+    const struct for_spec *spec = loop->spec;
+    const struct field_use use = template_reads(spec->in, SLOT_CONTEXT);
+    return template_varies(attempt, spec->in, input, input) ||
+           field_sets_overlap(&use.read, &attempt->context) ||
+           field_sets_overlap(&use.read, &attempt->exported[loop->index]);
+}
+
+static void list_follow(struct attempt *attempt, uint32_t first, struct field_set *data);
+
+static void body_follow(struct attempt *attempt, const struct task *task,
+                        const struct field_set *input, struct field_set *data)
+{
+    if (task->kind == &task_for || task->is_batch)
+        attempt->has_new_list[task->index] = list_varies(attempt, task, input);
+    if (task->kind == &task_set || task->kind == &task_function)
+        template_follow(attempt, task->spec, ROOT_DOT, input, data);
+    data->has_unknown |= task->kind == &task_call || task->awaits_child ||
+                         task->kind == &task_listen || task->kind == &task_subscription;
+    list_follow(attempt, task->first, data);
+    for (uint32_t i = task->index + 1; i <= task->last; i = attempt->compile->tasks[i]->last + 1) {
+        if (task->kind->has_branches ? i == task->first
+                                     : task->catch_spec == NULL || i != task->catch_spec->first)
+            continue;
+        struct field_set other = *input;
+        list_follow(attempt, i, &other);
+        field_set_add(data, &other);
+    }
+}
+
+static void list_follow(struct attempt *attempt, uint32_t first, struct field_set *data)
+{
+    for (uint32_t i = first; i != 0; i = attempt->compile->tasks[i]->next) {
+        const struct task *task = task_extended(attempt->compile->tasks[i]);
+        const struct field_set entry = *data;
+        template_follow(attempt, task->input_from, ROOT_DOT, &entry, data);
+        const struct field_set input = *data;
+        body_follow(attempt, task, &input, data);
+        template_follow(attempt, task->output_as, SLOT_INPUT, &input, data);
+        if (task->export_as != NULL && template_varies(attempt, task->export_as, data, &input)) {
+            const struct field_use use = template_updates(task->export_as, SLOT_CONTEXT);
+            field_set_add(&attempt->context, &use.written);
+        }
+        if (task->condition != NULL)
+            field_set_add(data, &entry);
+    }
+}
+
+/* A retry does not restore $context, so an export after the start of a loop changes its list. */
+static void exports_collect(struct attempt *attempt)
+{
+    struct field_set later = {0};
+    for (uint32_t i = attempt->repeating->last; i > attempt->repeating->index; i--) {
+        const struct task *task = attempt->compile->tasks[i];
+        if (task->export_as != NULL && is_tried_by(task, attempt->repeating) &&
+            compile_concurrent_loop(attempt->compile, task) ==
+                compile_concurrent_loop(attempt->compile, attempt->repeating)) {
+            const struct field_use use = template_updates(task->export_as, SLOT_CONTEXT);
+            field_set_add(&later, &use.written);
+            later.has_unknown = false;
+        }
+        attempt->exported[i] = later;
+    }
+}
+
+static bool has_effect(const struct task *task)
+{
+    const struct bytes with = value_map_part(task->source, BYTES_LITERAL("with"));
+    const struct bytes method = value_map_string(with, BYTES_LITERAL("method"));
+    return task->call_type.size > 0 && !task->is_human &&
+           !value_map_is_true(with, BYTES_LITERAL("readOnly")) &&
+           !bytes_equal(method, BYTES_LITERAL("get")) && !bytes_equal(method, BYTES_LITERAL("GET"));
+}
+
+/* Tests the tried tasks after `task`, up to `last`. */
+static bool has_later(const struct attempt *attempt, const struct task *task, uint32_t last,
+                      bool (*test)(const struct task *task))
+{
+    for (uint32_t i = task->index + 1; i <= last; i++)
+        if (is_tried_by(attempt->compile->tasks[i], attempt->repeating) &&
+            test(attempt->compile->tasks[i]))
+            return true;
+    return false;
+}
+
+static enum pawl_error repetition_check(const struct attempt *attempt, const struct task *task)
+{
+    struct compile *compile = attempt->compile;
+    const struct task *repeating = attempt->repeating;
+    if (attempt->has_new_list[task->index] && has_later(attempt, task, task->last, has_effect)) {
+        TRY(compile_warn(compile, task->name,
+                         "a retry of '%.*s' computes the list of '%.*s' again; if the list has "
+                         "changed, items get the idempotency keys of other items, and a worker "
+                         "can skip them as done; compute the list before the 'try', or retry "
+                         "inside the loop",
+                         TEXT_OF(repeating->name), TEXT_OF(task->name)));
+        compile_mark_code(compile, "recomputed-list");
+    }
+    if (task->kind != &task_subflow)
+        return PAWL_OK;
+    const struct task *start = task; /* of what can run after the child has started */
+    for (const struct task *at = task; at != repeating; at = compile->tasks[at->owner])
+        start = at->kind->has_rounds || at->kind->has_branches ? at : start;
+    if (task->awaits_child || has_later(attempt, start, repeating->last, can_fail)) {
+        TRY(compile_warn(compile, task->name,
+                         "a retry of '%.*s' starts '%.*s' as a new child, which repeats completed "
+                         "steps under new idempotency keys; move the child out of this 'try', and "
+                         "retry or pause inside the child",
+                         TEXT_OF(repeating->name), TEXT_OF(task->name)));
+        compile_mark_code(compile, "repeated-child");
+    }
+    return PAWL_OK;
+}
+
+static bool has_retries(const struct task *task)
+{
+    const struct retry_policy *retry = task->catch_spec != NULL ? task->catch_spec->retry : NULL;
+    return retry != NULL && (!retry->has_count || retry->count > 0);
+}
+
+enum pawl_error retries_check(struct compile *compile, struct arena *arena)
+{
+    struct attempt attempt = {
+        .compile = compile,
+        .exported = arena_array(arena, compile->task_count, sizeof *attempt.exported)};
+    if (attempt.exported == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        const struct task *catching = task->asks_person ? catch_all_find(compile, task) : NULL;
+        if (catching != NULL) {
+            TRY(compile_warn(compile, node_key(task_options(task), "onFault"),
+                             "'%.*s' never pauses for a failed step, because the catch of '%.*s' "
+                             "takes every error and the run continues; give that catch only a "
+                             "'retry', such as '{ limit: { attempt: { count: 0 } } }', or end its "
+                             "'do' with a 'raise'",
+                             TEXT_OF(task->name), TEXT_OF(catching->name)));
+            compile_mark_code(compile, "unreachable-pause");
+        }
+        /* The outermost `try` that repeats covers those inside it. */
+        if (attempt.repeating != NULL && is_tried_by(task, attempt.repeating)) {
+            TRY(repetition_check(&attempt, task));
+        } else if (has_retries(task) || (task->asks_person && catching == NULL)) {
+            struct field_set data = {0};
+            attempt.repeating = task;
+            attempt.context = data;
+            exports_collect(&attempt);
+            list_follow(&attempt, task->first, &data);
+        }
+    }
+    return PAWL_OK;
+}

@@ -1,0 +1,139 @@
+#include "workflow/shape/lint/routing.h"
+
+#include "workflow/tasks/kinds.h"
+#include "workflow/tasks/specs.h"
+
+/* Returns the task of the same list to which a flow leads, or 0 if it leaves the list. */
+static uint32_t flow_target(const struct task *task, const struct flow *flow)
+{
+    return flow->kind == FLOW_TASK ? flow->task : flow->kind == FLOW_CONTINUE ? task->next : 0;
+}
+
+/* Returns the task as its list has it, with all extensions around it. */
+static const struct task *listed(const struct compile *compile, const struct task *task)
+{
+    while (compile->tasks[task->owner]->extension != NULL &&
+           compile->tasks[task->owner]->extension->inner == task)
+        task = compile->tasks[task->owner];
+    return task;
+}
+
+static enum pawl_error decision_check(struct compile *compile, const struct task *task)
+{
+    const struct switch_spec *spec = task->spec;
+    const struct flow *first = &spec->cases[0].flow;
+    const struct task *outer = listed(compile, task);
+    const uint32_t target = flow_target(outer, first);
+    struct way_on way;
+    uint32_t count = 0;
+    for (; task->kind->way(task, count, &way); count++)
+        if (flow_target(outer, way.flow) != target ||
+            (target == 0 && way.flow->kind != first->kind))
+            return PAWL_OK;
+    if (count == 1) /* a lone default is a jump */
+        return PAWL_OK;
+    const char *quote = target != 0 ? "'" : "";
+    const struct bytes name = target != 0 ? compile->tasks[target]->name : BYTES_LITERAL("the end");
+    TRY(compile_warn(compile, task->name,
+                     "'%.*s' decides nothing: it leads to %s%.*s%s whichever case matches%s",
+                     TEXT_OF(task->name), quote, TEXT_OF(name), quote,
+                     count > spec->count
+                         ? ", and if none does; add a default case that leads elsewhere"
+                         : "; give one case another 'then'"));
+    compile_mark_code(compile, "ineffective-switch");
+    return PAWL_OK;
+}
+
+static enum pawl_error child_name_check(struct compile *compile, const struct task *task)
+{
+    const struct bytes name = workflow_run_by(task);
+    if (name.size == 0 || (name.data[0] != '.' && memchr(name.data, '$', name.size) == NULL))
+        return PAWL_OK;
+    TRY(compile_warn(compile, name,
+                     "'%.*s' always fails, because the name of a child workflow is not evaluated; "
+                     "choose between literal names with a 'switch'",
+                     TEXT_OF(task->name)));
+    compile_mark_code(compile, "computed-child-name");
+    return PAWL_OK;
+}
+
+/* ---- replies ---- */
+
+/* Finds the tasks that can run after a gather and before the next `listen`. */
+struct search {
+    const struct compile *compile;
+    uint32_t gather;
+    uint32_t reached_from[DEFINITION_TASKS_MAX]; /* the gather; 0: not reached */
+    bool is_left[DEFINITION_TASKS_MAX];
+    uint32_t pending[DEFINITION_TASKS_MAX], pending_count;
+};
+
+static void task_reach(struct search *search, uint32_t index)
+{
+    index = task_extended(search->compile->tasks[index])->index;
+    if (search->reached_from[index] != 0)
+        return;
+    search->reached_from[index] = search->gather;
+    search->pending[search->pending_count++] = index;
+}
+
+static void task_leave(struct search *search, const struct task *task)
+{
+    const struct task *outer = listed(search->compile, task);
+    struct way_on way;
+    if (task->index == 0 || search->is_left[task->index])
+        return;
+    search->is_left[task->index] = true;
+    for (uint32_t i = 0; task_way(task, i, &way); i++) {
+        if (flow_target(outer, way.flow) != 0)
+            task_reach(search, flow_target(outer, way.flow));
+        else if (way.flow->kind != FLOW_END)
+            task_leave(search, search->compile->tasks[outer->owner]);
+    }
+}
+
+static void gather_follow(struct search *search, const struct task *gather)
+{
+    struct task *const *tasks = search->compile->tasks;
+    search->gather = gather->index;
+    task_leave(search, gather);
+    while (search->pending_count > 0) {
+        const struct task *task = tasks[search->pending[--search->pending_count]];
+        if (task->kind == &task_listen)
+            continue;
+        if (task->first == 0)
+            task_leave(search, task);
+        for (uint32_t i = task->first; i != 0 && i <= task->last;
+             i = task->kind->has_branches ? tasks[i]->last + 1 : 0)
+            task_reach(search, i);
+        if (task->catch_spec != NULL && task->catch_spec->first != 0 &&
+            task_extended(tasks[task->first])->kind != &task_listen)
+            task_reach(search, task->catch_spec->first);
+    }
+}
+
+enum pawl_error routing_check(struct compile *compile)
+{
+    struct search search = {.compile = compile};
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (task->gathers && ((const struct listen_spec *)task->spec)->gather.count > 1)
+            gather_follow(&search, task);
+        if (task->kind == &task_switch)
+            TRY(decision_check(compile, task));
+        if (task->kind == &task_subflow)
+            TRY(child_name_check(compile, task));
+    }
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (task->kind != &task_reply || search.reached_from[i] == 0)
+            continue;
+        TRY(compile_warn(
+            compile, task->name,
+            "'%.*s' answers only the last signal that '%.*s' gathers, and the other "
+            "senders get no reply; listen without 'gather', and reply inside 'foreach'",
+            TEXT_OF(task->name), TEXT_OF(compile->tasks[search.reached_from[i]]->name)));
+        compile_mark_code(compile, "reply-after-gather");
+    }
+    return PAWL_OK;
+}
