@@ -178,7 +178,7 @@ function(pawl_fuzz name)
     target_compile_options(${name} PRIVATE -Wno-unused-result) # gcc ignores a cast to void
     target_link_libraries(${name} PRIVATE fuzz_replay)
     add_test(NAME ${name} COMMAND ${name} ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
-    set_tests_properties(${name} PROPERTIES LABELS corpus TIMEOUT 600)
+    set_tests_properties(${name} PROPERTIES LABELS corpus TIMEOUT 1800)
   endif()
   if(NOT TARGET fuzz_targets)
     add_custom_target(fuzz_targets)

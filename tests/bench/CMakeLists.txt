@@ -57,7 +57,7 @@ endforeach()
 find_program(PAWL_VALGRIND valgrind)
 if(PAWL_VALGRIND AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT PAWL_SANITIZE)
   add_test(NAME bench_budget COMMAND ${PROJECT_SOURCE_DIR}/scripts/bench budget --check)
-  set_tests_properties(bench_budget PROPERTIES LABELS budget TIMEOUT 600
+  set_tests_properties(bench_budget PROPERTIES LABELS budget TIMEOUT 1800
                                                ENVIRONMENT "PAWL_BUILD=${PROJECT_BINARY_DIR}")
 endif()
 

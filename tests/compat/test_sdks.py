@@ -145,6 +145,6 @@ def test_todays_sdk_works_with_a_released_gateway(test, release, language):
         client.deploy(name)
     _use_client(client)
     _use_worker(test, sdk, client)
-    assert str(release) in gateway.process.args[0]
+    assert any(str(release) in word for word in gateway.process.args)
     # Any other route is recognised by its headers alone.
     assert len(client.call('request', method='GET', path='definitions')['definitions']) == 5

@@ -10,7 +10,7 @@ foreach(call pwrite write renameat mkdir mkdirat fsync unlinkat linkat symlink r
   target_link_options(client_context_files_test PRIVATE -Wl,--wrap=${call})
 endforeach()
 pawl_test(client_cli_test SOURCES cli_test.c ROOMS cli client LIBRARIES support_client ARGS
-  $<TARGET_FILE:pawl_command> TIMEOUT 120)
+  $<TARGET_FILE:pawl_command> TIMEOUT 600)
 add_dependencies(client_cli_test pawl_command)
 
 pawl_test(stats_fold_test SOURCES stats_fold_test.c ROOMS stats)

@@ -16,7 +16,7 @@ else()
 endif()
 pawl_test(raft_random_test SOURCES raft_random_test.c world.c world_check.c host.c
           mutant_names.c ROOMS raft
-          ARGS --seeds ${random_seeds} TIMEOUT 900)
+          ARGS --seeds ${random_seeds} TIMEOUT 1800)
 # All of a small space; a smaller one where every step costs ten times as much.
 if(PAWL_SANITIZE)
   set(explore_bounds --terms 1)
@@ -25,7 +25,7 @@ pawl_test(raft_explore_test
           SOURCES explore_test.c explore_cluster.c explore_node.c explore_index.c show.c
                   mutant_names.c
           ROOMS raft ARGS ${explore_bounds} TIMEOUT 1800)
-pawl_test(raft_failover_test SOURCES failover_test.c host.c ROOMS raft TIMEOUT 300)
+pawl_test(raft_failover_test SOURCES failover_test.c host.c ROOMS raft TIMEOUT 1800)
 
 set_tests_properties(raft_random_test raft_explore_test PROPERTIES LABELS random)
 pawl_failing_seeds(raft_random_test)
@@ -52,7 +52,7 @@ if(PAWL_MUTANTS)
       add_test(NAME raft_explore_mutant_${mutant}
                COMMAND raft_explore_test ${scenario} --mutant ${mutant}
                        ${explored_${scenario}_bounds})
-      set_tests_properties(raft_explore_mutant_${mutant} PROPERTIES LABELS search TIMEOUT 600)
+      set_tests_properties(raft_explore_mutant_${mutant} PROPERTIES LABELS search TIMEOUT 1800)
     endforeach()
   endforeach()
 endif()

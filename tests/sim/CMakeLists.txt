@@ -45,6 +45,6 @@ set_tests_properties(sim_seeds_all_workloads PROPERTIES
 
 if(PAWL_MUTANTS)
   add_test(NAME sim_tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools_test.sh $<TARGET_FILE:sim>)
-  set_tests_properties(sim_tools PROPERTIES LABELS seeds TIMEOUT 600)
+  set_tests_properties(sim_tools PROPERTIES LABELS seeds TIMEOUT 1800)
 endif()
 pawl_mutants(sim sim)

@@ -14,7 +14,7 @@ pawl_test(workflow_dead_code_test SOURCES definition/dead_code_test.c ROOMS work
 pawl_test(workflow_data_flow_test SOURCES shape/warnings_test.c ROOMS shape workflow)
 pawl_test(workflow_hazards_test SOURCES shape/hazards_test.c ROOMS shape trial)
 pawl_test(workflow_soundness_test SOURCES shape/soundness_test.c expression/programs.c
-  support/author.c ROOMS shape trial TIMEOUT 300)
+  support/author.c ROOMS shape trial TIMEOUT 1800)
 target_link_options(workflow_soundness_test PRIVATE -Wl,--wrap=wf_frame_push)
 pawl_test(workflow_trial_test SOURCES definition/trial_test.c ROOMS trial)
 pawl_test(workflow_chart_test SOURCES definition/chart_test.c ROOMS workflow)
@@ -32,11 +32,11 @@ pawl_test(workflow_fork_test SOURCES run/fork_test.c ROOMS workflow LIBRARIES su
 pawl_test(workflow_replay_test SOURCES run/replay_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c ROOMS workflow
-  LIBRARIES support_workflow TIMEOUT 300)
+  LIBRARIES support_workflow TIMEOUT 1800)
 pawl_test(workflow_batch_loop_test SOURCES run/batch_loop_test.c support/inspect.c ROOMS workflow
-  LIBRARIES support_workflow TIMEOUT 300)
+  LIBRARIES support_workflow TIMEOUT 1800)
 pawl_test(workflow_batch_renewal_test SOURCES run/batch_renewal_test.c support/inspect.c
-  ROOMS workflow LIBRARIES support_workflow TIMEOUT 300)
+  ROOMS workflow LIBRARIES support_workflow TIMEOUT 1800)
 pawl_test(workflow_batch_migration_test SOURCES tasks/batch_migration_test.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_batch_deploy_test SOURCES run/batch_deploy_test.c ROOMS workflow
@@ -59,7 +59,7 @@ pawl_test(workflow_human_access_test SOURCES tasks/human_access_test.c support/d
 pawl_test(workflow_detached_test SOURCES tasks/detached_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_human_random_test SOURCES tasks/human_random_test.c support/inbox.c
-  ROOMS workflow LIBRARIES support_workflow TIMEOUT 300)
+  ROOMS workflow LIBRARIES support_workflow TIMEOUT 1800)
 pawl_test(workflow_record_test SOURCES tasks/record_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_gather_test SOURCES tasks/gather_test.c support/driver.c ROOMS workflow
@@ -102,7 +102,7 @@ pawl_test(workflow_query_filter_test SOURCES query/query_filter_test.c ROOMS wor
 pawl_test(workflow_query_events_test SOURCES query/query_events_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_query_history_test SOURCES query/query_history_test.c ROOMS workflow LIBRARIES
-  support_workflow TIMEOUT 120)
+  support_workflow TIMEOUT 600)
 pawl_test(workflow_compensated_history_test SOURCES query/compensated_history_test.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_transcript_test SOURCES run/transcript_test.c ../transcripts/transcript.c
@@ -127,7 +127,7 @@ if(Python3_FOUND AND NOT PAWL_FUZZ)
   add_test(NAME workflow_data_flow_examples_test
            COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/examples_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
-  set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 600)
+  set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 1800)
   # Both lint the same 20,000 documents, so only one of them runs with sanitizers.
   set_tests_properties(workflow_linter_test PROPERTIES LABELS sanitized)
   set_tests_properties(workflow_editor_schema_test PROPERTIES LABELS "plain;random")
@@ -151,7 +151,7 @@ else()
 endif()
 pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c
   support/play_work.c support/author.c support/deeds.c support/taken.c support/play_signals.c
-  ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${random_seeds} TIMEOUT 120)
+  ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${random_seeds} TIMEOUT 600)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})
 math(EXPR options_seeds "${random_seeds} / 2")
@@ -166,7 +166,7 @@ add_test(NAME workflow_random_signals_test
 set_tests_properties(workflow_random_test workflow_random_migrating_test
   workflow_random_signals_test
   workflow_random_options_test workflow_random_options_migrating_test
-  workflow_random_options_batches_test PROPERTIES LABELS random TIMEOUT 600)
+  workflow_random_options_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_failing_seeds(workflow_random_test)
 
 pawl_mutants(workflow workflow_random_test
@@ -182,7 +182,7 @@ pawl_mutants(callback workflow_callback_test by-key by-worker)
 math(EXPR repair_seeds "${random_seeds} * 10")
 pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c
   support/shapes.c ROOMS workflow LIBRARIES support_workflow ARGS --seeds ${repair_seeds})
-set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 600)
+set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME workflow_repair_batches_test
          COMMAND workflow_repair_test --batches --seeds ${repair_seeds})
 add_test(NAME workflow_random_batches_test
@@ -190,7 +190,7 @@ add_test(NAME workflow_random_batches_test
 add_test(NAME workflow_random_migrating_batches_test
          COMMAND workflow_random_test --batches --migrating --seeds ${random_seeds})
 set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
-  workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 600)
+  workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects

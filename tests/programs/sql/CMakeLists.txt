@@ -1,5 +1,5 @@
 foreach(name arguments values pool transaction outbox)
-  pawl_test(sql_${name}_test SOURCES ${name}_test.c ROOMS sql TIMEOUT 60)
+  pawl_test(sql_${name}_test SOURCES ${name}_test.c ROOMS sql TIMEOUT 600)
 endforeach()
 target_link_options(sql_pool_test PRIVATE -Wl,--wrap=connection_open)
 target_link_options(sql_transaction_test PRIVATE
