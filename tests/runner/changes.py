@@ -2,6 +2,8 @@
 
 A file whose users are unknown selects the whole first tier.
 """
+import contextlib
+import dataclasses
 import re
 import subprocess
 import sys
@@ -22,6 +24,8 @@ WHOLE = (
     (rf'{BUILD}/tests/sim/sim$|tests/sim/failing_seeds', ('seeds',)),
     (r'packaging/|tests/conformance/', ('cases',)),
     (r'ctest:architecture_', ('layering',)),
+    (r'docs/reference/openapi\.json', ('console-lint',)),
+    (r'tests/style/|\.clang-format', ('style-rules',)),
     (r'tests/mutants/', ('mutants',)),
     (r'tests/lint/|\.clang-tidy|ruff\.toml', ('linters',)),
 )
@@ -29,6 +33,12 @@ WHOLE = (
 EVERYTHING = (r'(examples|scripts|cmake|tests/runner)/(?!test_)|tests/process/support/.*\.yaml$'
               r'|(.*/)?(CMakeLists\.txt|.*\.cmake|requirements\.txt)$'
               r'|CMakePresets\.json|pytest\.ini|tests/minimum')
+# Uses that neither the build nor a string shows.
+HIDDEN = (
+    (rf'{BUILD}/client/libpawl\.so', ('ctest:client_installed_test', 'ctest:client_cmake_test')),
+    (r'sdk/python/', ('tests/process/tools/test_manual.py',)),
+)
+PAGE = r'.*\.md$|docs/images/'
 C_SOURCE = r'.*\.(c|h|def)$'
 
 
@@ -40,15 +50,18 @@ def _git(*words: str) -> list[str]:
     return re.findall(r'[^\0\n]+', ended.stdout)
 
 
+def _branch_point() -> str:
+    for branch in ('origin/main', 'main'):
+        with contextlib.suppress(ValueError):
+            return _git('merge-base', 'HEAD', branch)[0][:12]
+    return 'HEAD'
+
+
 def since(commit: str) -> tuple[str, list[str]]:
     """Returns the commit, and the files that differ from it, including deleted and new ones."""
-    if not commit:
-        try:
-            commit = _git('merge-base', 'HEAD', '@{upstream}')[0][:12]
-        except ValueError:
-            commit = 'HEAD'
-    return commit, sorted({*_git('diff', '--name-only', '--no-renames', '-z', commit, '--'),
-                           *_git('ls-files', '--others', '--exclude-standard', '-z')})
+    new = _git('ls-files', '--others', '--exclude-standard', '-z')
+    commit = commit or _branch_point()
+    return commit, sorted({*new, *_git('diff', '--name-only', '--no-renames', '-z', commit, '--')})
 
 
 def configure() -> None:
@@ -62,7 +75,7 @@ def read_users() -> Users:
 
 
 def _affected(path: str, users: Users) -> set[str]:
-    if path.endswith('.md'):
+    if re.match(PAGE, path):
         # The gateway embeds some pages, but only the cases that read a page depend on its text.
         waiting = {node for node in users.building(path) if not node.startswith(BUILD)}
         waiting |= users.reading(path)
@@ -72,7 +85,8 @@ def _affected(path: str, users: Users) -> set[str]:
     while waiting := waiting - found:
         found |= waiting
         for node in list(waiting):
-            waiting |= users.building(node)
+            waiting.update(users.building(node),
+                           *(more for pattern, more in HIDDEN if re.match(pattern, node)))
             if node.endswith('.py') and not _is_case(node):  # a case may run it as a program
                 waiting |= users.reading(node)
             if program := re.fullmatch(rf'{BUILD}/bin/pawl-(\w+)', node):
@@ -101,7 +115,7 @@ def _cases(name: str, folders: tuple[str, ...], nodes: Collection[str]) -> Itera
 
 def _linters(paths: Collection[str]) -> Iterator[Job]:
     existing = [path for path in paths if (ROOT / path).is_file()]
-    yield JOBS['style'] if '.clang-format' in paths else JOBS['style'].only(*paths)
+    yield JOBS['style-rules'].only(*paths)
     if any(not path.endswith('.md') for path in existing):
         yield JOBS['linters'].only(*existing)
     for path in paths:
@@ -111,24 +125,47 @@ def _linters(paths: Collection[str]) -> Iterator[Job]:
             yield JOBS['sdk-lint']
 
 
+def _is_known(path: str, found: Collection[str]) -> bool:
+    """Returns whether `found` has all the tests that the file can affect."""
+    if re.match(PAGE, path):
+        return True
+    if re.match(EVERYTHING, path) or (_is_case(path) and not (ROOT / path).exists()):
+        return False
+    if re.match(C_SOURCE, path) and not any(node.startswith(BUILD) for node in found):
+        return False
+    return any(_whole(node) or _is_case(node) or node.startswith('ctest:') for node in found)
+
+
+def _sources(paths: Collection[str]) -> Iterator[str]:
+    """Replaces a program's build rules and deleted files with the sources of that program."""
+    for path in paths:
+        program = re.match(r'programs/(?!common/)\w+/', path)
+        if program and (path.endswith('/CMakeLists.txt') or not (ROOT / path).exists()):
+            files = (ROOT / program[0]).rglob('*.c')
+            yield from [str(file.relative_to(ROOT)) for file in files] or [path]
+        elif not path.startswith('.github/'):
+            yield path
+
+
 def select(paths: Collection[str], users: Users) -> list[Job]:
     """Returns the jobs for these changed files, without the jobs that they need."""
     nodes, whole = {'ctest:docs_pages_test'}, set[str]()
-    for path in paths:
+    for path in _sources(paths):
         found = _affected(path, users)
         nodes |= found
         whole.update(*map(_whole, found))
-        is_known = any(_whole(node) or _is_case(node) or node.startswith('ctest:')
-                       for node in found)
         if re.match(C_SOURCE, path):
             whole.add('layering')
-            is_known = is_known and any(node.startswith(BUILD) for node in found)
-        if not path.endswith('.md') and (re.match(EVERYTHING, path) or not is_known):
+        if not _is_known(path, found) and not whole.issuperset(TIERS['features']):
+            print(f'{path} may affect any test')
             whole.update(TIERS['features'])
     tests = sorted(node.removeprefix('ctest:') for node in nodes if node.startswith('ctest:'))
     named = ('-R', f'^({"|".join(tests)})$')
-    chosen = [*_linters(paths), JOBS['ctest'].only(*named), *_cases('cases', CASE_FOLDERS, nodes),
-              *_cases('sdk-cases', ('tests/sdk',), nodes)]
+    chosen = [*_linters(paths), JOBS['ctest'].only(*named), *_cases('cases', CASE_FOLDERS, nodes)]
+    for job in _cases('sdk-cases', ('tests/sdk',), nodes):
+        # Only the cases of the packages need the libraries that sdk-unit downloads.
+        chosen.append(job if 'test_packages.py' in job.line else
+                      dataclasses.replace(job, needs=('build-sim', 'build-sdks')))
     if users.labelled('random').intersection(tests):
         chosen.append(JOBS['random'].only(*named))
     if any(re.match(r'tests/compat/(?!README)', path) for path in paths):

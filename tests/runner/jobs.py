@@ -1,9 +1,11 @@
 """Runs jobs in lanes: each lane runs one job at a time, and the lanes run concurrently."""
+import contextlib
 import dataclasses
 import enum
 import os
 import re
 import shlex
+import signal
 import subprocess
 import time
 from collections.abc import Iterable, Iterator, Mapping
@@ -11,6 +13,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRESS_S = 30
+CLEAN_UP_S = 15
 PROGRESS = re.compile(r'^\[(\d+/\d+)\]|\[ *(\d+%)\]|^ *(\d+/\d+) Test', re.M)
 
 
@@ -29,6 +32,7 @@ class Job:
     after: tuple[str, ...] = ()  # if these jobs run, they finish first
     arguments: tuple[str, ...] = ()  # of the command
     is_partial: bool = False  # it runs only some of its cases
+    needs_terminal: bool = False  # for sudo; the other jobs have process groups of their own
 
     def only(self, *arguments: str) -> 'Job':
         """Returns the job with arguments that select some of its cases."""
@@ -61,7 +65,15 @@ class _Running:
         self.job, self.log, self.started = job, logs / job.name, time.monotonic()
         with self.log.open('w') as log:
             self.process = subprocess.Popen(['bash', '-c', job.line], cwd=ROOT, stdout=log,
-                                            stderr=log, stdin=subprocess.DEVNULL)
+                                            stderr=log, stdin=subprocess.DEVNULL,
+                                            process_group=None if job.needs_terminal else 0)
+
+    def send(self, number: int) -> None:
+        if self.job.needs_terminal:
+            self.process.send_signal(number)
+        else:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.process.pid, number)
 
     def poll(self) -> Outcome | None:
         pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
@@ -106,6 +118,8 @@ def run(jobs: Iterable[Job], logs: Path) -> Iterator[Outcome]:
                 print('  running:', ', '.join(each.progress() for each in running.values()))
     finally:
         for each in running.values():
-            each.process.terminate()
+            each.send(signal.SIGINT)
         for each in running.values():
-            each.process.wait()
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                each.process.wait(CLEAN_UP_S)
+            each.send(signal.SIGKILL)

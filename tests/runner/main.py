@@ -17,7 +17,7 @@ from jobs import ROOT, Job, Lane
 from tiers import JOBS, STAGES, TIERS
 
 LOGS = ROOT / 'build' / 'test-log'
-INSTALL = Job('install', Lane.SERIAL, 'scripts/install --tests')
+INSTALL = Job('install', Lane.SERIAL, 'scripts/install --tests', needs_terminal=True)
 EPILOG = """
 A job that fails stops only the jobs that need it. A job also fails if it has fewer cases than
 tests/minimum lists; a case that cannot run here is reported as skipped, and counts. build/test-log
@@ -45,7 +45,7 @@ def _parse() -> argparse.Namespace:
         choice.add_argument(f'--{tier}', dest='tier', action='store_const', const=tier, help=text)
     choice.add_argument('--changed', nargs='?', const='', metavar='COMMIT',
                         help='run the tests that the change since COMMIT can affect, and its '
-                             'linters (default: what the upstream branch does not have)')
+                             'linters (default: where this branch left the main branch)')
     choice.add_argument('--only', nargs='+', metavar='NAME', help='run these stages or jobs')
     parser.add_argument('--list', action='store_true', help='print the commands, and run none')
     for option in {'--seeds', '--fuzz-seconds', '--mutant-seeds'}.intersection(sys.argv):
@@ -102,6 +102,7 @@ def main() -> int:
     if options.tier == 'changed':
         print(f'files changed since {options.base}: {len(options.paths)}')
         if not options.paths:
+            print('no test ran; to test committed work, name the commit before it')
             return 0
     if options.list:
         print(*(f'{job.name}: {job.line}' for job in _choose(options)), sep='\n')
@@ -120,6 +121,6 @@ def main() -> int:
 
 
 if __name__ == '__main__':
-    for each in (signal.SIGINT, signal.SIGTERM):
+    for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(each, lambda number, _: sys.exit(128 + number))
     sys.exit(main())

@@ -94,9 +94,11 @@ def read(outcome: Outcome, minimum: Mapping[str, int]) -> Result:
     if outcome.status != 0 and not result.failed:
         result.failed = 1
         result.notes += text.splitlines()[-100:]
-    if not result.failed and not job.is_partial and result.cases < minimum.get(job.name, 0):
-        result.failed = 1
-        result.notes.append(f'fewer cases than the {minimum[job.name]} in tests/minimum')
+    expected = minimum.get(job.name, result.cases)
+    if not result.failed and not job.is_partial and result.cases != expected:
+        result.failed = int(result.cases < expected)
+        result.notes.append(f'tests/minimum lists {expected} cases; '
+                            + ('some are missing' if result.failed else 'raise it'))
     return result
 
 

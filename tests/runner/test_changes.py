@@ -12,8 +12,8 @@ def test_the_changed_files(tmp_path, monkeypatch):
     monkeypatch.setattr(changes, 'ROOT', tmp_path)
     subprocess.run(['sh', '-ec', """
         commit() { git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a; }
-        git init -q; for name in same edited moved; do echo $name >$name; done
-        echo ignored >.gitignore; commit; git branch upstream; git branch -qu upstream
+        git init -qb main; for name in same edited moved; do echo $name >$name; done
+        echo ignored >.gitignore; commit; git switch -qc fix
         git mv moved 'ä b'; commit; echo >edited; touch new ignored"""], cwd=tmp_path, check=True)
     assert changes.since('')[1] == ['edited', 'moved', 'new', 'ä b']
     assert changes.since('HEAD') == ('HEAD', ['edited', 'new'])
@@ -29,9 +29,14 @@ def test_the_selection():
                 for job in changes.select(paths, users)}
 
     page = select('docs/start.md')
-    assert page.keys() == {'style', 'ctest', 'cases'}
+    assert page.keys() == {'style-rules', 'ctest', 'cases'}
     assert 'test_manual.py::test_the_tutorial' in page['cases'] and 'docs_pages' in page['ctest']
     assert 'workflow_language_test' in select('docs/reference/language/tasks.md')['ctest']
+
+    for path in ('raft/README.md', 'docs/images/designer.png', '.github/workflows/test.yaml'):
+        assert 'all' not in select(path).values() and 'sdk-cases' not in select(path), path
+    assert 'test_sql_steps.py' in select('programs/sql/deleted.c')['cases']
+    assert 'client_installed_test' in select('client/libpawl.map')['ctest']
 
     for program, prefix in CASES.items():
         main = f'programs/{program.removeprefix("pawl-")}/main.c'
@@ -52,6 +57,7 @@ def test_the_selection():
     assert select('sdk/go/client.go').keys() >= {'sdk-lint', 'sdk-unit', 'sdk-cases'}
     assert select('console/src/lib/json.ts').keys() >= {'console-lint', 'console-unit', 'browser'}
 
-    for path in ('unknown.xyz', 'raft/deleted.c', 'cmake/pawl.cmake', 'examples/hello/hello.yaml'):
+    for path in ('unknown.xyz', 'raft/deleted.c', 'cmake/pawl.cmake', 'examples/hello/hello.yaml',
+                 'tests/gateway/test_deleted.py'):
         chosen = select('docs/start.md', path)
         assert {chosen[name] for name in TIERS['features']} == {'all'}, path

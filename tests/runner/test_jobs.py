@@ -35,6 +35,16 @@ def test_a_failure_stops_only_the_jobs_that_need_it(tmp_path):
     assert ran['build'].notes == ['the cause']
 
 
+def test_an_interrupted_run_leaves_no_process(tmp_path):
+    lock, ready = tmp_path / 'lock', tmp_path / 'ready'
+    outcomes = jobs.run([
+        Job('a', Lane.WAITING, f"flock {lock} sh -c 'touch {ready}; sleep 300' & wait"),
+        Job('b', Lane.SERIAL, f'until rm {ready}; do sleep 0.1; done')], tmp_path)
+    assert next(outcomes).job.name == 'b'
+    outcomes.close()
+    subprocess.run(['flock', '--timeout=60', lock, 'true'], check=True)
+
+
 def test_too_few_cases_fail_a_whole_job(tmp_path):
     job = Job('seeds', Lane.SERIAL, 'echo runs 7')
     assert run(tmp_path, job, seeds=7)['seeds'].failed == 0

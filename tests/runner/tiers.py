@@ -77,7 +77,7 @@ JOBS = {job.name: job for job in (
     _pytest('release-cases', 'release', '(release or quick) and not integration',
             *_marked('release|quick'), needs=('build-console',)),
     _pytest('tsan-cases', 'tsan', 'tsan', *_marked('tsan'), prefix=TSAN),
-    Job('style', Lane.SERIAL, 'python3 tests/style/style.py .'),
+    Job('style-rules', Lane.SERIAL, 'python3 tests/style/style.py .'),
     Job('sdk-lint', Lane.SERIAL, 'scripts/build-sdks --lint', ('build-typescript',), ('sdk-unit',)),
     _console('console-lint', Lane.SERIAL, 'lint', 'typecheck'),
     Job('linters', Lane.COMPUTING, 'nice scripts/lint'),
@@ -92,7 +92,7 @@ JOBS = {job.name: job for job in (
     _pytest('quick-cases', 'sim', 'quick and not integration', *_marked('quick'),
             needs=('build-console',)),
 
-    Job('install-integration', Lane.WAITING, 'scripts/install --integration'),
+    Job('install-integration', Lane.WAITING, 'scripts/install --integration', needs_terminal=True),
     _pytest('artifacts', 'release', 'integration and not kafka',
             *(f'--deselect={path}' for path in ('tests/debian', *LONG_CASES)),
             needs=(*_TOOLS, 'build-sim', 'build-console'), after=('build-sdks',)),
@@ -107,16 +107,16 @@ JOBS = {job.name: job for job in (
 TIERS = {
     'features': ('collect', 'cases', 'sdk-unit', 'sdk-cases', 'browser', 'console-unit', 'ctest',
                  'seeds'),
-    'thorough': ('style', 'linters', 'sdk-lint', 'console-lint', 'sanitized', 'asan-ctest',
+    'thorough': ('style-rules', 'linters', 'sdk-lint', 'console-lint', 'sanitized', 'asan-ctest',
                  'tsan-ctest', 'tsan-cases', 'mutants', 'more-seeds', 'random', 'compat',
                  'release-cases', 'instructions', 'layering'),
-    'quick': ('style', 'linters', 'layering', 'ctest', 'seeds', 'quick-cases'),
+    'quick': ('style-rules', 'linters', 'layering', 'ctest', 'seeds', 'quick-cases'),
     'integration': ('artifacts', 'long-cases', 'long-seeds', 'ingress', 'kafka', 'debian'),
 }
 
 # Further names for --only.
 STAGES = {
-    'lint': ('style', 'linters'),
+    'lint': ('style-rules', 'linters'),
     'release': ('release-cases', 'instructions'),
     'process': ('cases', 'compat'),
     'sdk': ('sdk-lint', 'sdk-unit', 'sdk-cases'),

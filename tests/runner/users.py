@@ -39,6 +39,8 @@ def _names(word: str, path: str) -> bool:
         # A pattern without a folder is mostly applied to a temporary one.
         is_specific = word == '*.md' or re.match(r'\w+/', word) is not None
         return is_specific and fnmatch.fnmatchcase(f'/{path}', f'*/{word}')
+    if word == 'README.md':  # of these, tests read only the top one and those of the examples
+        return re.fullmatch(r'(examples/.*/)?README\.md', path) is not None
     return f'/{path}'.endswith(f'/{word}') or ('/' in word and path.startswith(f'{word}/'))
 
 
@@ -91,7 +93,7 @@ class Users:
 
     def labelled(self, label: str) -> set[str]:
         """Returns the names of the tests that have this CTest label."""
-        pattern = rf'^set_tests_properties\(\W*([\w-]+).* LABELS "{label}"'
+        pattern = rf'^set_tests_properties\(\W*([\w-]+).* LABELS "[^"]*\b{label}\b'
         return set(re.findall(pattern, self._ctest, re.M))
 
     @functools.cached_property

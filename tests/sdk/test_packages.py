@@ -54,7 +54,8 @@ def write_examples(test, guide, name):
 def make_repository(test, *paths):
     """Return a git repository with these parts of the checkout, without build products."""
     repository = test.path('pawl')
-    for path in run(test, ROOT, 'git', 'ls-files', '-co', '--exclude-standard', *paths).split():
+    listed = run(test, ROOT, 'git', 'ls-files', '-coz', '--exclude-standard', *paths).split('\0')
+    for path in (path for path in listed if os.path.isfile(f'{ROOT}/{path}')):
         os.makedirs(os.path.dirname(f'{repository}/{path}'), exist_ok=True)
         shutil.copy(f'{ROOT}/{path}', f'{repository}/{path}')
     for words in (['init', '-b', 'main'], ['add', '.'], ['commit', '--no-gpg-sign', '-m', 'sdk']):

@@ -97,7 +97,7 @@ def free_ports(count):
     """Below the range from which the system takes ports of outgoing connections, so that they stay
     free between two lives of a node."""
     for _ in range(200):
-        base = random.SystemRandom().randrange(10000, 30000)
+        base = random.SystemRandom().randrange(30100, 32700)  # `pawl dev` uses lower ones
         if all(_is_port_free(base + i) and _reserve(base + i) for i in range(count)):
             return list(range(base, base + count))
     raise Failed('no free ports were found')
