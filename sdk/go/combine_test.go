@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"testing"
 	"time"
 
@@ -125,4 +126,135 @@ func TestOnlySmallStartsSignalsAndWaitsReachTheCombiner(t *testing.T) {
 	if own, err := NewClient(options); err != nil || own.gateways.combiner != nil {
 		t.Errorf("a client with the caller's HTTP client must not combine calls: %v", err)
 	}
+}
+
+// heldCombiner sends its groups to the handler, and only when the test flushes it.
+func heldCombiner(t *testing.T, handler http.HandlerFunc) (*combiner, *gateway) {
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	client, err := NewClient(ClientOptions{Connection: Connection{URL: server.URL, Token: "t"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := client.gateways.combiner
+	if c.firstLineTimeout != 2*time.Second {
+		t.Errorf("the first line is awaited for %v", c.firstLineTimeout)
+	}
+	c.firstLineTimeout, c.open = time.Hour, []*group{{}}
+	return c, &client.gateways.all[0]
+}
+
+func TestAGroupIsBoundedAndHasOneGatewayAndSetOfHeaders(t *testing.T) {
+	c, to := heldCombiner(t, nil)
+	own := http.Header{"Authorization": {"a"}, "Idempotency-Key": {"k"}, "Traceparent": {"p"},
+		"Prefer": {"wait=7"}, "Content-Type": {"application/json"}}
+	g := c.join(to, own, &member{})
+	if !g.accepts(to, http.Header{"Authorization": {"a"}}) || g.accepts(&gateway{}, own) {
+		t.Error("a group must depend on the gateway, and not on the headers of one call")
+	}
+	for _, other := range []http.Header{{}, {"Authorization": {"A"}}, {"Authorization": {"a", "b"}},
+		{"Authorization": {"a"}, "X-Tenant": {"a"}}, {"X-Tenant": {""}}} {
+		if g.accepts(to, other) {
+			t.Errorf("the group accepts %v", other)
+		}
+	}
+	item := itemOf(attempt{method: "POST", path: "w", headers: own, wait: 7 * time.Second})
+	if string(item) != `{"waitMs":7000,"method":"POST","path":"w","idempotencyKey":"k","traceparent":"p"}` {
+		t.Errorf("got the call %s", item)
+	}
+	for size, want := range map[int]int{1: 128, 32768: 16} {
+		c.open = []*group{{}}
+		for i := 0; i <= want; i++ {
+			c.join(to, own, &member{item: make([]byte, size)})
+		}
+		if got := len(c.open[1].members); got != want {
+			t.Errorf("a group has %d calls of %d bytes, want %d", got, size, want)
+		}
+	}
+}
+
+func TestTheNinthCallJoinsAGroupAndKeepsItsTimeout(t *testing.T) {
+	c, to := heldCombiner(t, http.NotFound)
+	for others := 7; others <= 8; others++ {
+		c.inFlight.Store(int32(others))
+		failure := c.exchange(context.Background(), to, attempt{
+			method: "POST", path: "workflows", headers: http.Header{}, timeout: time.Millisecond}, nil)
+		hasJoined := len(c.open) > 1
+		if hasJoined != (others == 8) || (hasJoined && failure.Code != "TIMEOUT") {
+			t.Errorf("after %d calls: joined %v, %v", others, hasJoined, failure)
+		}
+	}
+}
+
+func TestTheResponseDecidesTheOutcomeOfACombinedCall(t *testing.T) {
+	const problem = `{"code":"QUOTA","outcome":"none","retryable":true}`
+	const line = `{"index":%d,"status":429,"retryAfterMs":7000,"body":` + problem + "}\n"
+	for _, each := range []struct {
+		status     int // 0: the response never starts
+		body, want string
+		pause      time.Duration
+	}{
+		{200, "\n" + fmt.Sprintf(line+line, 1, 0), "QUOTA none 7s", 0},
+		{200, "\n", "NETWORK unknown 0s", 0},
+		{200, "\n" + fmt.Sprintf(line, 2), "NETWORK unknown 0s", 0},
+		{200, "\n" + fmt.Sprintf(line, -1), "NETWORK unknown 0s", 0},
+		{200, "\n{\"index\":0}\n", "NETWORK unknown 0s", 0},
+		{429, problem, "ALONE none 0s", time.Minute},
+		{500, `{"code":"IO","outcome":"unknown","retryable":true}`, "IO unknown 0s", time.Minute},
+		{0, "", "TIMEOUT unknown 0s", time.Minute},
+	} {
+		each := each
+		c, to := heldCombiner(t, func(w http.ResponseWriter, r *http.Request) {
+			_, _ = io.ReadAll(r.Body)
+			switch {
+			case path.Base(r.URL.Path) != "calls":
+				http.Error(w, `{"code":"ALONE","outcome":"none","retryable":false}`, http.StatusConflict)
+			case each.status == 0:
+				<-r.Context().Done()
+			case each.status == http.StatusOK:
+				w.Header().Set("Content-Type", combinedMediaType)
+				fmt.Fprint(w, each.body)
+			default:
+				http.Error(w, each.body, each.status)
+			}
+		})
+		if each.status == 0 {
+			c.firstLineTimeout = time.Millisecond
+		}
+		before := time.Now()
+		failures := exchangeTwo(c, to)
+		for _, failure := range failures {
+			if got := fmt.Sprint(failure.Code, " ", failure.Outcome, " ", failure.RetryAfter); got != each.want {
+				t.Errorf("%+v: got %s", each, got)
+			}
+		}
+		if failures[0] == failures[1] {
+			t.Errorf("%+v: two calls share an error, and so its idempotency key", each)
+		}
+		isPaused := c.join(to, nil, &member{answered: make(chan memberAnswer, 1)}) == nil
+		c.mutex.Lock()
+		since := c.pausedUntil.Add(-each.pause)
+		c.mutex.Unlock()
+		if isPaused != (each.pause > 0) || (isPaused && (since.Before(before) || since.After(time.Now()))) {
+			t.Errorf("%+v: paused %v, since %v", each, isPaused, since)
+		}
+	}
+}
+
+func exchangeTwo(c *combiner, to *gateway) [2]*Error {
+	c.inFlight.Store(singleCallsMax)
+	failures := make(chan *Error)
+	for i := 0; i < 2; i++ {
+		go func() {
+			failures <- c.exchange(context.Background(), to, attempt{
+				method: "POST", path: "workflows", headers: http.Header{}, timeout: time.Minute}, nil)
+		}()
+	}
+	for haveJoined := false; !haveJoined; time.Sleep(time.Millisecond) {
+		c.mutex.Lock()
+		haveJoined = c.open[len(c.open)-1].waiting == 2
+		c.mutex.Unlock()
+	}
+	c.flush()
+	return [2]*Error{<-failures, <-failures}
 }

@@ -1,8 +1,9 @@
 """Calls that share a request behave like requests of their own."""
 import json
+import time
 from typing import Any
 
-from cluster import wait_until
+from cluster import STALL_S, wait_until
 from gateway import token_of
 from serving import SHOP, check_problem, open_shop, start
 
@@ -27,6 +28,8 @@ def send(gateway: Any, *calls: Any, **named: Any) -> list[Any]:
     response = gateway.post(CALLS, {'calls': calls}, **named)
     assert response.status == 200, response
     assert response.headers['Pawl-Api'] == '1'
+    assert response.headers['Content-Type'] == 'application/x-ndjson'
+    assert response.headers['X-Accel-Buffering'] == 'no'
     lines = sorted(map(json.loads, response.body.splitlines()[1:]), key=lambda line: line['index'])
     assert [line['index'] for line in lines] == list(range(len(calls)))
     return lines
@@ -64,10 +67,39 @@ def test_each_call_has_its_own_key_permission_and_error(test: Any) -> None:
         assert statuses(gateway, *calls[1:]) == [200, 200]
 
     many = [starting('echo', f'many-{n}') for n in range(257)]
-    for wrong in ([], many, [many[0], {}]):
+    malformed = ({'waitMs': -1}, {'waitMs': 300_001}, {'method': 'DELETE'}, {'path': 'w' * 2049},
+                 {'idempotencykey': 'k'})
+    for wrong in ([], many, [many[0], {}], *([many[0], many[1] | more] for more in malformed)):
         check_problem(gateway.post(CALLS, {'calls': wrong}), 400, 'INVALID')
+    assert gateway.post(CALLS, {'calls': many[:1]}, token=None).status == 401
     assert gateway.get(f'{SHOP}/workflows/many-0').status == 404
     assert statuses(gateway, *many[:256]) == [201] * 256
+    check_only_its_operations_and_namespace_are_reached(gateway)
+    check_each_call_has_its_own_trace_and_wait(test, gateway)
+
+
+def check_only_its_operations_and_namespace_are_reached(gateway: Any) -> None:
+    others = [{'method': method, 'path': path} for method, path in map(str.split, (
+        'GET workflows', 'GET workflows/t', 'GET workflows/t/history', 'GET tasks', 'POST events',
+        'POST workflows/t/cancel', 'POST workflows/t/pause', 'POST workflows/t/result',
+        'POST calls', 'GET ../shop/workflows/t/result'))]
+    for line in send(gateway, *others):
+        assert 'not those of a start' in line['body']['detail'] and 'retryAfterMs' not in line
+    elsewhere = gateway.post('/v1/namespaces/other/calls', {'calls': [waiting('many-0')]})
+    assert json.loads(elsewhere.body)['status'] == 404
+
+
+def check_each_call_has_its_own_trace_and_wait(test: Any, gateway: Any) -> None:
+    own, shared = (f'00-{digit * 32}-{digit * 16}-01' for digit in '12')
+    headers = {'traceparent': shared, 'Idempotency-Key': 'shared', 'Prefer': 'wait=60'}
+    assert statuses(gateway, starting('echo', 'traced', traceparent=own),
+                    starting('echo', 'plain'), headers=headers) == [201, 201]
+    feed = test.pawl_ok('-o', 'json', 'events', '--type', 'workflow-started').out.splitlines()
+    assert {event['workflowId']: event['traceparent'] for event in map(json.loads, feed)
+            if event.get('traceparent')} == {'traced': own}
+    before = time.monotonic()
+    assert statuses(gateway, waiting('t') | {'waitMs': 1}) == [202]
+    assert time.monotonic() - before > 0.9  # rounded up to a second
 
 
 def test_each_call_is_logged_and_counted_under_its_operation(test: Any) -> None:
@@ -91,7 +123,7 @@ def test_each_call_is_logged_and_counted_under_its_operation(test: Any) -> None:
 
 
 def test_waits_end_one_by_one_or_with_the_client_or_the_gateway(test: Any) -> None:
-    gateway = open_shop(test)
+    gateway = open_shop(test, '--idle-timeout', f'{STALL_S}s')
     send(gateway, starting('await', 'slow'), starting('await', 'quick'))
     body = {'calls': [waiting('slow'), waiting('quick')]}
     abandoned = gateway.send('POST', CALLS, body)
@@ -104,6 +136,10 @@ def test_waits_end_one_by_one_or_with_the_client_or_the_gateway(test: Any) -> No
     assert stream.readline() == b'\n'
     send(gateway, signalling('quick'))
     assert json.loads(stream.readline())['body']['workflowId'] == 'quick'
+    wait_until('the answered call to release its share',
+               lambda: gateway.metric('share_used{resource="connections"}') == 1)
+    # A stream whose lines have been read outlasts the idle timeout.
+    assert statuses(gateway, waiting('slow') | {'waitMs': 1000 * STALL_S + 1}) == [202]
     gateway.terminate()
     assert json.loads(stream.read())['status'] == 202
     pending.hang_up()
@@ -114,7 +150,8 @@ def test_each_call_counts_for_the_rate(test: Any) -> None:
     gateway = open_shop(test, '--rate', '3/h')
     lines = send(gateway, *(starting('echo', str(n)) for n in range(5)))
     assert [line['status'] for line in lines] == [201, 201, 201, 429, 429]
-    assert lines[4]['retryAfterMs'] > 1000
+    assert 600_000 < lines[4]['retryAfterMs'] <= 3_600_000
+    assert test.pawl_ok('wf', 'count', namespace='shop').out.strip() == '3'
 
 
 def test_each_call_counts_as_a_connection(test: Any) -> None:

@@ -63,6 +63,9 @@ def test_each_start_has_its_own_answer_and_acts_once(sdk: Any, fault: str) -> No
     assert sorted(client.call('search', query='definition = await', pageSize=1000)) == sorted(names)
     assert {request.headers['X-Operation'] for request in proxy.seen('calls')
             if b'"await"' in request.body} == {'start'}
+    # Without the token, the fallback would hide that every combined request is rejected.
+    assert {request.headers['Authorization'] for request in proxy.seen('calls')} == {
+        proxy.seen('result')[0].headers['Authorization']}
 
 
 # To delay a response, the proxy buffers all of it.

@@ -10,19 +10,26 @@ import type { HttpRequest, HttpResponse, Transport } from '../dist/platform.js';
 const START = { method: 'POST', path: '/v1/namespaces/n/workflows', headers: {}, body: '{}' };
 const LIMITS = { timeoutMs: 9000, waitMs: 0, signal: undefined };
 
+type Own = Partial<HttpRequest & { waitMs: number }>;
+type Sent = HttpRequest & { respond: (status: number, text: string) => void };
+
 afterEach(() => void vi.useRealTimers());
 
-function busyCombiner(
-  canCombine = true,
-): [HttpRequest[], (own?: Partial<HttpRequest>) => Promise<unknown>] {
+function busyCombiner(canCombine = true): [Sent[], (own?: Own) => Promise<unknown>] {
   vi.useFakeTimers();
-  const requests: HttpRequest[] = [];
+  const requests: Sent[] = [];
   const combiner = new Combiner('url', {
     canCombine,
     close: () => undefined,
-    send: (request) => new Promise<HttpResponse>(() => requests.push(request)),
+    send: (request) =>
+      new Promise<HttpResponse>((resolve) => {
+        const respond: Sent['respond'] = (status, text) => {
+          resolve({ status, text, header: () => undefined, mayBeResent: false });
+        };
+        requests.push({ ...request, respond });
+      }),
   });
-  const send = (own?: Partial<HttpRequest>): Promise<unknown> =>
+  const send = (own?: Own): Promise<unknown> =>
     combiner.send({ ...START, ...LIMITS, ...own }).catch((error: unknown) => error);
   for (let i = 0; i < 8; i++) void send();
   expect(requests.splice(0)).toHaveLength(8);
@@ -100,4 +107,79 @@ test('a raw request is sent alone, because only headers identify its answer', ()
   const gateways = new Gateways(['url'], { ...nodePlatform({}), transport });
   for (let i = 0; i < 10; i++) void gateways.send({ ...START, ...LIMITS, isAnswer: undefined });
   expect(send).toHaveBeenCalledTimes(10);
+});
+
+const callsOf = ({ body = '' }: HttpRequest): unknown[] | undefined =>
+  (JSON.parse(body) as { calls?: unknown[] }).calls;
+
+test('a group has one namespace and token, and each call its key and wait', async () => {
+  const [requests, send] = busyCombiner();
+  const headers = { Authorization: 'a' };
+  void send({ headers: { ...headers, 'Idempotency-KEY': 'k', Prefer: 'wait=7' }, waitMs: 7000 });
+  void send({ headers, timeoutMs: 20_000, path: `${START.path}?a=b` });
+  void send({ headers: { Authorization: 'b' } });
+  void send({ headers, path: '/v1/namespaces/other/workflows' });
+  await vi.advanceTimersByTimeAsync(1);
+  expect(requests.map(callsOf)).toMatchObject([
+    [{ idempotencyKey: 'k', waitMs: 7000 }, { path: 'workflows?a=b' }],
+    undefined,
+    undefined,
+  ]);
+  expect(requests[0]).toMatchObject({ timeoutMs: 20_000, headers: { authorization: 'a' } });
+});
+
+test.for<[number, number]>([
+  [1, 128],
+  [32768, 16],
+])('a group of calls with %i bytes has at most %i', async ([size, count]) => {
+  const [requests, send] = busyCombiner();
+  for (let i = 0; i < count + 2; i++) void send({ body: '1'.repeat(size) });
+  await vi.advanceTimersByTimeAsync(1);
+  expect(requests.map((request) => callsOf(request)?.length)).toEqual([count, 2]);
+});
+
+test.for(['none', 'unknown'])(
+  'a problem with the outcome %s pauses for a minute',
+  async (outcome) => {
+    const [requests, send] = busyCombiner();
+    const first = send();
+    void send();
+    await vi.advanceTimersByTimeAsync(1000);
+    requests.pop()?.respond(404, JSON.stringify({ code: 'NOT_FOUND', outcome, retryable: false }));
+    await vi.advanceTimersByTimeAsync(0);
+    const repeated = requests.splice(0).map(({ timeoutMs }) => timeoutMs);
+    expect(repeated).toEqual(outcome === 'none' ? [8000, 8000] : []);
+    if (outcome === 'unknown') expect(await first).toMatchObject({ outcome });
+    for (const ms of [59_999, 1]) {
+      await vi.advanceTimersByTimeAsync(ms);
+      void send();
+      expect(requests).toHaveLength(1);
+    }
+  },
+);
+
+test('a call without a line has an unknown outcome, and combining continues', async () => {
+  const [requests, send] = busyCombiner();
+  const [lost, throttled, alsoLost] = [send(), send(), send()];
+  await vi.advanceTimersByTimeAsync(2000);
+  const request = requests.pop();
+  request?.onLine?.('');
+  await vi.advanceTimersByTimeAsync(2000);
+  request?.onLine?.('{"index":1,"status":429,"retryAfterMs":7000,"body":{}}');
+  request?.respond(200, '');
+  expect(((await throttled) as HttpResponse).header('retry-after')).toBe('7');
+  expect(await lost).toMatchObject({ code: 'NETWORK', outcome: 'unknown', retryable: true });
+  expect(await lost).not.toBe(await alsoLost);
+  void send();
+  expect(requests).toHaveLength(0);
+});
+
+test('a call that has finished is no longer in flight', async () => {
+  const send = vi.fn(() => Promise.reject(new Error('lost')));
+  const combiner = new Combiner('url', { canCombine: true, close: () => undefined, send });
+  for (let count = 1; count <= 9; count++) {
+    const call = combiner.send({ ...START, ...LIMITS });
+    expect(send).toHaveBeenCalledTimes(count);
+    await expect(call).rejects.toThrow('lost');
+  }
 });

@@ -1,0 +1,111 @@
+import json
+import time
+from typing import Any
+
+import pytest
+
+from pawl import PawlError, _combiner
+from pawl._gateways import Attempt, Gateway, Request
+from pawl._groups import Group, Groups, Member
+
+GATEWAY, OTHER_GATEWAY = (Gateway(f"http://{name}.invalid", False, None) for name in "ab")
+PROBLEM = {"code": "QUOTA", "outcome": "none", "retryable": True}
+
+
+def member(headers: dict[str, str] | None = None, body: bytes = b"{}", **attempt: Any) -> Member:
+    request = Request("POST", "/v1/namespaces/n/workflows?a=b", body, headers or {}, bool)
+    usual = Attempt(GATEWAY, "t", 600, 0, time.monotonic())
+    return Member(request, usual._replace(**attempt), lambda: None)
+
+
+@pytest.fixture
+def groups() -> Groups:
+    busy = Groups()
+    busy.join(finished := member())
+    busy.leave(finished, None)
+    assert [busy.join(member()) for _ in range(8)] == [None] * 8
+    return busy
+
+
+def send(groups: Groups, *members: Member) -> tuple[Group, Request, Attempt]:
+    (group,) = {groups.join(each) for each in members}
+    assert group
+    groups.close(group)
+    combined = group.request()
+    assert combined
+    return group, *combined
+
+
+def test_a_group_has_one_token_gateway_loop_and_set_of_headers(groups: Groups) -> None:
+    members = [member(), member(token="other"), member(gateway=OTHER_GATEWAY),
+               member({"X-Tenant": "a"}), member({"X-Tenant": "A"})]
+    assert len({*map(groups.join, members), groups.join(member(), "loop")}) == 6
+
+
+def test_each_call_keeps_its_key_trace_and_wait(groups: Groups) -> None:
+    own = {"idempotency-KEY": "k", "traceparent": "p", "x-tenant": "a"}
+    group, request, attempt = send(groups, member(own, wait=7),
+                                   member({"X-Tenant": "a"}, timeout=900))
+    call = {"method": "POST", "path": "workflows?a=b", "waitMs": 0, "body": {}}
+    assert json.loads(request.body or b"")["calls"] == [
+        call | {"idempotencyKey": "k", "traceparent": "p", "waitMs": 7000}, call]
+    assert (request.path, attempt.timeout, attempt.wait) == ("/v1/namespaces/n/calls", 900, 0)
+    assert request.headers == {
+        "X-Tenant": "a", "Accept": "application/x-ndjson", "Accept-Encoding": "identity"}
+    late = groups.join(member(own))
+    assert late
+    assert late is not group
+    assert late.request() is None
+    assert not late.waiting
+
+
+@pytest.mark.parametrize(("size", "count"), [(1, 128), (32768, 16)])
+def test_a_group_is_bounded(groups: Groups, size: int, count: int) -> None:
+    joined = [groups.join(member(body=b"1" * size)) for _ in range(count + 1)]
+    assert joined.count(joined[0]) == count
+
+
+@pytest.mark.parametrize(("error", "is_repeated_alone"), [
+    (PawlError("rejected", response=PROBLEM), True),
+    (PawlError("may have run", response=PROBLEM, outcome="unknown"), False),
+    (PawlError("not connected"), False),
+])
+def test_a_request_without_a_stream_pauses_combining_for_a_minute(
+    groups: Groups, monkeypatch: pytest.MonkeyPatch, error: PawlError, is_repeated_alone: bool
+) -> None:
+    now = 100
+    monkeypatch.setattr(time, "monotonic", lambda: now)
+    group, *_ = send(groups, member(), member())
+    groups.finish(group, error)
+    assert group.first.result is (None if is_repeated_alone else error)
+    now += 59
+    assert groups.join(member()) is None
+    now += 1
+    assert groups.join(member())
+
+
+def test_a_call_without_a_line_has_an_unknown_outcome(groups: Groups) -> None:
+    members = member(), member(), member()
+    group, *_ = send(groups, *members)
+    group.wants_more_after(
+        b'\n{"index":1,"status":429,"retryAfterMs":7000,"body":%b}\n' % json.dumps(PROBLEM).encode()
+    )
+    groups.finish(group, None)
+    errors = [pytest.raises(PawlError, each.answer).value for each in members]
+    assert [(error.outcome, error.retryable, error.retry_after) for error in errors] == [
+        ("unknown", True, None), ("none", True, 7), ("unknown", True, None)]
+    assert errors[0] is not errors[2]  # Each gets its own idempotency key.
+    assert groups.join(member())
+
+
+@pytest.mark.parametrize("is_streaming", [False, True])
+def test_only_a_stream_is_awaited_beyond_two_seconds(groups: Groups, is_streaming: bool) -> None:
+    group, _, attempt = send(groups, member(), member())
+    assert next(_combiner._waits(groups, group, attempt._replace(timeout=1))) == 1
+    waits = _combiner._waits(groups, group, attempt._replace(started=attempt.started - 100))
+    assert next(waits) == 2
+    if is_streaming:
+        group.wants_more_after(b"\n")
+        assert 2 < next(waits) <= 500
+    assert pytest.raises(PawlError, next, waits).value.outcome == "unknown"
+    assert bool(groups.join(member())) == is_streaming
