@@ -362,7 +362,10 @@ def test_mistakes_are_reported_with_their_position(test):
         assert outcome.code == 2 and message in outcome.err and 'hooks.yaml:1:' in outcome.err
         assert 'hunter2' not in outcome.err
     path = test.write('hooks.yaml', 'callbacks: true')
-    assert 'is valid' in test.pawl_ok('hooks', path, '--check').out
+    valid = test.pawl_ok('hooks', path, '--check')
+    assert 'is valid' in valid.out and valid.err == ''
+    assert test.pawl_ok('hooks', path, '--check', '-o', 'json').json == {
+        'paths': 0, 'callbacks': True}
     assert '--allow-plain-http' in test.pawl('hooks', path, '--listen', '0.0.0.0:0').err
     assert 'both' in test.pawl('hooks', path, '--tls-key', path).err
 

@@ -7,7 +7,8 @@
 #include "runtime/clock.h"
 #include "tests/programs/texts.h"
 
-#define VERIFY             "verify: { scheme: token, header: X-Gitlab-Token, secret: { env: SECRET } }"
+#define VERIFY "verify: { scheme: token, header: X-Gitlab-Token, secret: { env: SECRET } }"
+
 #define RULE(path, action) "in: [ { path: " path ", " VERIFY ", " action " } ]"
 #define START(more)        RULE("/a", "start: { definition: d, " more " }")
 

@@ -1,5 +1,5 @@
-/* The signatures of webhooks and the tokens of callback URLs. The expected digests are from Python's
- * hmac and hashlib. */
+/* The signatures of webhooks and the tokens of callback URLs. The expected digests are from
+ * Python's hmac and hashlib. */
 #include "programs/hooks/signature.h"
 
 #include "proto/text/callback_token.h"

@@ -130,6 +130,26 @@ static void test_only_a_start_passes_a_waiting_signal(void **state)
     assert_string_equal(advance(true), "wwdw");
 }
 
+/* Also lets a millisecond pass. */
+static void window_end(void)
+{
+    delivery_end(&delivery);
+    for (const uint64_t ended_ms = clock_monotonic_ms(); clock_monotonic_ms() == ended_ms;)
+        continue;
+}
+
+static void test_an_expired_signal_waits_again_when_it_is_retried(void **state)
+{
+    (void)state;
+    outbox_reset();
+    for (int window = 0; window < 3; window++) {
+        rows_clear();
+        (void)row_add("brief", 'a', PAWL_E_NOT_FOUND);
+        assert_string_equal(window_send(), window == 1 ? "r" : "w");
+        window_end();
+    }
+}
+
 static void test_a_signal_expires_unless_its_start_is_held_back(void **state)
 {
     (void)state;
@@ -142,11 +162,8 @@ static void test_a_signal_expires_unless_its_start_is_held_back(void **state)
         (void)row_add("brief", 'b', PAWL_E_NOT_FOUND);
         (void)row_add("s", 'c', PAWL_E_NOT_FOUND);
         assert_string_equal(window_send(), window == 0 ? "whwww" : "whrrw");
-        delivery_end(&delivery);
-        for (const uint64_t ended_ms = clock_monotonic_ms(); clock_monotonic_ms() == ended_ms;)
-            continue;
+        window_end();
     }
-    assert_int_equal(delivery.waiting_count, 1); /* a retried row waits again */
     assert_int_equal(row_add("default", 'a', PAWL_OK)->request.rule->wait_ms, 30000);
 }
 
@@ -191,6 +208,7 @@ int main(void)
         TEST(test_at_most_64_rows_are_in_flight),
         TEST(test_a_row_that_stays_holds_back_only_its_workflow),
         TEST(test_only_a_start_passes_a_waiting_signal),
+        TEST(test_an_expired_signal_waits_again_when_it_is_retried),
         TEST(test_a_signal_expires_unless_its_start_is_held_back),
         TEST(test_a_row_takes_a_rule_of_its_exact_topic),
         TEST(test_a_request_id_is_unique_within_the_resource_and_the_topic),

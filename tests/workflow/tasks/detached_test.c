@@ -81,6 +81,9 @@ static void test_each_outcome_needs_the_permission_to_serve_the_step(void **stat
     finish.finish.output = value_null;
     assert_int_equal(decide_as(SCANNER, finish), PAWL_OK);
     assert_true(is_repeated());
+    finish.finish.output = value_empty_map;
+    assert_int_equal(decide_as(SCANNER, finish), PAWL_E_STALE);
+    assert_non_null(strstr(driven.decision.diag.text, "with another result"));
     assert_int_equal(decide_as(caller("weak", weak[1], NULL), finish), PAWL_E_FORBIDDEN);
     finish.finish.namespace_name = BYTES_LITERAL("other");
     assert_int_equal(decide_as(SCANNER, finish), PAWL_E_FORBIDDEN);
