@@ -170,14 +170,19 @@ bool counterpart_has_branches(const struct counterparts *found, const struct tas
     return a > task->last && b > other->last;
 }
 
-bool batch_is_same(const struct task *task, const struct task *other)
+static bool tolerates(const struct task *task)
 {
-    static const char *const keys[] = {"concurrency", "tolerate", "collect"};
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
-        if (!bytes_equal(value_map_part(task_options(task), bytes_string(keys[i])),
-                         value_map_part(task_options(other), bytes_string(keys[i]))))
-            return false;
-    return true;
+    const struct bytes option = value_map_part(task_options(task), BYTES_LITERAL("tolerate"));
+    int64_t count;
+    return option.size > 0 && value_integer(option, &count) && count > 0;
+}
+
+/* Only a tolerant sequential loop keeps the input that passes to the next item after a failure. */
+bool batch_can_become(const struct task *task, const struct task *other)
+{
+    if (task->is_batch != other->is_batch || (task->concurrency > 0) != (other->concurrency > 0))
+        return false;
+    return !task->is_batch || task->concurrency > 0 || tolerates(task) || !tolerates(other);
 }
 
 /* ---- where they lead ---- */

@@ -205,8 +205,8 @@ static bool around_check(struct difference *difference, const struct task *task,
         because = "is missing in the new version; map it to its replacement";
     else if (counterpart_entry(tasks, around) != there)
         because = "is inside another task in the new version";
-    else if (!batch_is_same(around, tasks->to->tasks[there]))
-        because = "has another concurrency, tolerate or collect in the new version";
+    else if (!batch_can_become(around, tasks->to->tasks[there]))
+        because = "gains or loses concurrency, tolerate or collect in the new version";
     else if (tasks->to->tasks[there]->kind != around->kind)
         because = "is another kind of task in the new version";
     else if (around->kind->has_branches && !counterpart_has_branches(tasks, around))

@@ -32,21 +32,6 @@ static bool has_compensating_batch(const struct definition *definition, const st
     return false;
 }
 
-static bool tolerates(const struct task *task)
-{
-    const struct bytes option = value_map_part(task_options(task), BYTES_LITERAL("tolerate"));
-    int64_t count;
-    return option.size > 0 && value_integer(option, &count) && count > 0;
-}
-
-/* Only a tolerant sequential loop keeps the input that passes to the next item after a failure. */
-static bool batch_can_become(const struct task *task, const struct task *other)
-{
-    if (task->is_batch != other->is_batch || (task->concurrency > 0) != (other->concurrency > 0))
-        return false;
-    return !task->is_batch || task->concurrency > 0 || tolerates(task) || !tolerates(other);
-}
-
 static enum pawl_error task_check(struct decide *decide, const struct run *run,
                                   const struct counterparts *tasks, uint32_t index)
 {
