@@ -72,7 +72,7 @@ static enum pawl_error place_check(struct decide *decide, const struct run *run,
     for (uint32_t i = 1; i < token->frame_count; i++) {
         uint32_t *most = &census->most[tasks->there[token->frames[i].task]];
         TRY(task_check(decide, run, tasks, token->frames[i].task));
-        if (i >= shared)
+        if (census->previous.frames == NULL || i >= shared)
             census->current[i] = 1;
         else if (token->frames[i].round != census->previous.frames[i].round)
             census->current[i]++;
