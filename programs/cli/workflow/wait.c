@@ -144,6 +144,17 @@ static bool is_listening(struct session *session, const struct pawl_target *run)
     return is_found;
 }
 
+/* `event` must be an element of `list`. */
+static bool is_first_of_type(struct bytes list, struct bytes event)
+{
+    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
+    struct node_elements events = node_elements_of(list);
+    for (struct bytes other; node_element_next(&events, &other) && other.data != event.data;)
+        if (bytes_equal(value_map_string(other, BYTES_LITERAL("type")), type))
+            return false;
+    return true;
+}
+
 /* An event is suspicious if it is still buffered after the run was seen listening. That proves no
  * mismatch: a later decision consumes it, which a new leader makes only after loading its rows. */
 void pending_events_print(struct session *session, const struct pawl_target *target, FILE *file)
@@ -159,9 +170,12 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
             : "until the workflow reaches a listen task that matches it";
     if (pawl_show(session->pawl, &run, &answer, NULL) == PAWL_OK) {
         const void *data = pawl_answer_msgpack(answer, &size);
-        struct node_elements events =
-            node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("pendingEvents")));
+        const struct bytes list =
+            value_map_part(bytes_of(data, size), BYTES_LITERAL("pendingEvents"));
+        struct node_elements events = node_elements_of(list);
         while (node_element_next(&events, &event)) {
+            if (!is_first_of_type(list, event))
+                continue;
             fputs("note: the event \"", file);
             text_print(file, value_map_string(event, BYTES_LITERAL("type")));
             fprintf(file, "\" is buffered %s\n", reason);
