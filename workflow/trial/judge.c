@@ -93,15 +93,18 @@ static enum pawl_error value_judge(const struct compile *compile, struct bytes n
     return fail(compile, node, what, shown(value).text, shown(node).text);
 }
 
-/* The members that are named. A text is the type. */
+/* The members that are named. A text is the type, and an integer is the status. */
 static enum pawl_error error_judge(const struct compile *compile, struct bytes node,
                                    struct bytes error)
 {
     struct node_pairs pairs = node_pairs_of(node);
     struct node_pair pair;
     struct bytes type, part;
+    int64_t status;
     if (value_string(node, &type))
         pair = (struct node_pair){.key = BYTES_LITERAL("type"), .value = node};
+    else if (value_integer(node, &status))
+        pair = (struct node_pair){.key = BYTES_LITERAL("status"), .value = node};
     else if (!node_pair_next(&pairs, &pair))
         return PAWL_OK;
     do {

@@ -186,6 +186,21 @@ static enum pawl_error events_read(struct compile *compile, struct bytes map,
     return PAWL_OK;
 }
 
+/* `error: true` expects any error, as `error: {}` does. */
+static enum pawl_error expected_error_read(const struct compile *compile, struct bytes expect,
+                                           struct bytes *error_out)
+{
+    struct bytes type;
+    int64_t status;
+    if (!node_get(expect, "error", error_out) || value_kind_of(*error_out) == VALUE_MAP ||
+        value_string(*error_out, &type) || value_integer(*error_out, &status) ||
+        value_map_is_true(expect, BYTES_LITERAL("error")))
+        return PAWL_OK;
+    return compile_fail(compile, *error_out, PAWL_E_INVALID,
+                        "'error' must be a type, a status, or a map of the error's members; "
+                        "to expect any error, write 'status: failed'");
+}
+
 static enum pawl_error expected_read(struct compile *compile, struct bytes map,
                                      struct expected *expected)
 {
@@ -213,7 +228,7 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
         (void)node_get(node, "compensations", &expected->undone);
     (void)node_get(node, "emitted", &expected->emitted);
     (void)node_get(node, "output", &expected->output);
-    (void)node_get(node, "error", &expected->error);
+    CHECK(compile, expected_error_read(compile, node, &expected->error));
     CHECK(compile, names_check(compile, expected->path, "'path'"));
     CHECK(compile,
           names_check(compile, expected->undone, is_legacy ? "'undone'" : "'compensations'"));

@@ -97,6 +97,15 @@ static void test_file_that_is_wrong_is_told_whole(void **state)
         {CHARGE, FILE "scenarios: {}\n", {"2: no scenario"}},
         {CHARGE, FILE "scenarios: [\n", {"3: "}},
         {CHARGE,
+         FILE "scenarios:\n  a: { expect: { error: [ timeout ] } }\n"
+              "  b: { expect: { error: false } }\n",
+         {"3: 'error' must be a type, a status", "4: 'error' must be a type, a status"}},
+        {HEAD "do: [ { r: { raise: { error: { type: runtime, status: 500 } } } } ]\n",
+         FILE "scenarios:\n  a: { expect: { error: true } }\n"
+              "  b: { expect: { error: 500 } }\n"
+              "  c: { expect: { error: 404 } }\n",
+         {"5: the error's status is 500; expected 404"}},
+        {CHARGE,
          "steps: { x: { outptu: 1, after: soon, times: often } }\n"
          "scenarios: { a: { now: noon, expect: { path: a, output: 1, error: 2 } } }\n",
          {"1: is missing 'definition'", "1: did you mean 'output'?", "1: 'after' is",
