@@ -33,6 +33,7 @@
 #define CHILD               RUN("kid", "")
 #define FOR(list, tasks)    TASK("f", "for: { in: '" list "' }, do: [" tasks "]")
 #define PAY                 TASK("pay", "call: pay, with: { id: '${ $item }' }")
+#define MIXED(base)         TASK("a", "call: a, output: { as: '" base "{ ids: $input.ids, t }' }")
 #define AS(text)            ", export: { as: '" text "' }"
 #define EXPORT(name, text)  TASK(name, "wait: PT1S" AS(text))
 #define START               EXPORT("start", "{ x: 0, to: { street: 1, flat: 2 } }")
@@ -140,7 +141,10 @@ static void test_pause_behind_a_catch_all(void **state)
         {PAUSE(TRY_(CALL("a"), ""), RETRY(1)), "the catch of 't' takes", DOWN("status: completed")},
         {PAUSE(CALL("a"), RETRY(0)), NULL, DOWN("incident: p, path: [a]")},
         {PAUSE(CALL("a"), "do: [" RAISE "]"), NULL, DOWN("incident: p")},
-        {PAUSE(RAISE, "do: [" CALL("a") "]"), NULL, DOWN("incident: p")},
+        {PAUSE(CALL("a"), "do: [" CALL("b") "]"), "under its 'try'", DOWN("path: [a, b]")},
+        {PAUSE(RAISE, "do: [" CALL("a") "]"), "under its 'try'", DOWN("incident: p")},
+        {PAUSE(CALL("a"), "do: [" CALL("b") RAISE "]"), NULL, DOWN("incident: p")},
+        {PAUSE(TRY_(RAISE, "do: [" CALL("a") "]"), RETRY(0)), NULL, DOWN("incident: p")},
         {PAUSE(CALL("a"), "when: .status == 404"), NULL, DOWN("incident: p")},
         {PAUSE(CALL("a"), "errors: { with: { status: 404 } }"), NULL, DOWN("incident: p")},
         {PAUSE(TRY_(CALL("b"), "") CALL("a"), RETRY(0)), NULL, DOWN("incident: p")},
@@ -159,6 +163,13 @@ static void test_children(void **state)
          DOWN("status: failed, path: [c, a, c, a]")},
         {TRY_(CALL("a") RUN("kid", ", await: false"), RETRY(1)), NULL, NULL},
         {TRY_(CALL("a"), RETRY(1) ", do: [" CHILD "]") CHILD, NULL, NULL},
+        {TRY_(CHILD CALL("a"), "then: t"), "a retry of 't' starts 'c'",
+         "steps: { a: [{ error: runtime }, {}] }, expect: { path: [c, a, c, a] }"},
+        {CALL("a") TRY_(CHILD, "then: a"), "new child", NULL},
+        {TRY_(CHILD, "then: z") TASK("a", "call: a, then: end") TASK("z", "wait: PT1S, then: t"),
+         "new child", NULL},
+        {TRY_(CHILD, "then: b") CALL("a") CALL("b"), NULL, NULL},
+        {TRY_(CHILD, "then: s") CALL("a") SWITCH("t", ""), NULL, NULL},
         {TRY_(CHILD, RETRY(0)), NULL, NULL},
         {RUN("${ .kind }", ""), "is not evaluated", "expect: { status: failed }"},
         {RUN("pay-${ .kind }", ""), "is not evaluated", NULL},
@@ -196,6 +207,13 @@ static void test_recomputed_lists(void **state)
         {EXPORT("e", "{ l: .ids }")
              TRY_(TASK("a", "call: a" AS("$context + { t: . }")) FOR("$context.l", PAY), RETRY(1)),
          NULL, NULL},
+        {TRY_(MIXED("") FOR(".ids", PAY), RETRY(1)), NULL, NULL},
+        {TRY_(MIXED("$input + ") FOR(".ids", PAY), RETRY(1)), NULL, NULL},
+        {TRY_(MIXED("") FOR(".t", PAY), RETRY(1)), "again", NULL},
+        {TRY_(CALL("b") MIXED("") FOR(".ids", PAY), RETRY(1)), "again", NULL},
+        {TRY_(TASK("a", "call: a" AS("{ l: $input.ids, t: . }")) FOR("$context.l", PAY), RETRY(1)),
+         NULL, NULL},
+        {TRY_(CALL("a") FOR(".", PAY), "then: t"), NULL, NULL},
         {TRY_(CALL("a") FOR(".", SET("$item")), RETRY(1)), NULL, NULL},
     };
     (void)state;
@@ -298,6 +316,10 @@ static void test_strings_ordered_against_numbers(void **state)
         {SQL("select user_id") SET(ROW ".user_id > 0"), NULL, NULL},
         {IF("(.price // 0) > 9"), "can be a string", RUNS},
         {IF(".ids[1] > \"1\""), "a number in quotes", SKIPS},
+        {IF(".ids[1] >= \"2024\" or .ids[1] < \"19991231\" or .ids[1] < \"09\""), NULL, NULL},
+        {IF(".ids[1] > \"1000\""), "apply 'tostring' to it", SKIPS},
+        {IF(".ids[1] > \"200000\""), "if the value is a number", SKIPS},
+        {IF("(.ids[1] | tostring) > \"1\""), NULL, RUNS},
         {IF(".price > \"1\""), NULL, NULL},
         {IF(".ids[1] > \"2026-01-01\""), NULL, NULL},
     };
@@ -313,7 +335,13 @@ static void test_decisions(void **state)
         {SWITCH("a", "") CALL("a"), "and if none does", NULL},
         {SWITCH("end", TASK("other", "then: end")), "leads to the end", NULL},
         {SWITCH("b", "") CALL("a") CALL("b"), NULL, NULL},
-        {SWITCH("continue", TASK("other", "then: end")), NULL, NULL},
+        {SWITCH("continue", TASK("other", "then: end")), "leads to the end whichever", NULL},
+        {SWITCH("exit", TASK("other", "then: end")), "leads to the end whichever", NULL},
+        {DO("d", SWITCH("exit", "")) CALL("a"), "the end of its list", "expect: { path: [s, a] }"},
+        {FOR(".ids", SWITCH("exit", "")), "the end of its list", "expect: { path: [s, s] }"},
+        {DO("d", SWITCH("exit", "") CALL("a")), NULL, NULL},
+        {DO("d", SWITCH("end", TASK("other", "then: exit"))) CALL("a"), NULL,
+         "expect: { path: [s] }"},
         {TASK("s", "switch: [" TASK("only", "then: a") "]") CALL("a"), NULL, NULL},
     };
     (void)state;

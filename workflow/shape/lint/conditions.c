@@ -87,6 +87,15 @@ static bool is_plain_number(struct bytes sql, const char *path)
     return strcmp(last_word, "id") == 0 || strcmp(last_word, "count") == 0;
 }
 
+/* Returns true for digits that are usually text: "2024", "202401", "20240131" or "09". */
+static bool is_date_or_code(struct bytes digits)
+{
+    return (digits.size > 1 && digits.data[0] == '0') ||
+           ((digits.size == 4 ||
+             ((digits.size == 6 || digits.size == 8) && !has_at(digits, 4, "00"))) &&
+            (has_at(digits, 0, "19") || has_at(digits, 0, "20")));
+}
+
 static bool is_quoted_number(const struct datum *literal)
 {
     if (literal == NULL || literal->kind != DATUM_STRING)
@@ -97,6 +106,8 @@ static bool is_quoted_number(const struct datum *literal)
         digits += text.data[i] >= '0' && text.data[i] <= '9';
         points += text.data[i] == '.';
     }
+    if (digits == text.size && is_date_or_code(text))
+        return false;
     return digits > 0 && points <= 1 && digits + points + (text.data[0] == '-') == text.size;
 }
 
@@ -104,9 +115,9 @@ static struct phrase order_explain(const struct data_flow *flow, const struct mi
 {
     const struct shape *target = misuse->target;
     if ((target->kinds & KIND_NUMBER) != 0 && is_quoted_number(misuse->literal))
-        return phrase_of(
-            "orders a value against a number in quotes, and every string is greater "
-            "than every number; remove the quotes, or convert the value with 'tostring'");
+        return phrase_of("orders a value against a number in quotes, and every string is greater "
+                         "than every number; remove the quotes if the value is a number, or else "
+                         "apply 'tostring' to it");
     if ((misuse->other->kinds & ~(unsigned)KIND_NULL) != KIND_NUMBER)
         return (struct phrase){""};
     if ((target->kinds & ~(unsigned)KIND_NULL) == (KIND_STRING | KIND_NUMBER))

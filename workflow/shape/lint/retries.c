@@ -1,7 +1,9 @@
 #include "workflow/shape/lint/retries.h"
 
+#include "workflow/expression/syntax/compile.h"
 #include "workflow/expression/truth.h"
 #include "workflow/shape/lint/field_use.h"
+#include "workflow/shape/lint/routing.h"
 #include "workflow/tasks/for_items.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -35,14 +37,21 @@ static bool can_fail(const struct task *task)
            task->input_schema.size + task->output_schema.size + task->export_schema.size > 0;
 }
 
-/* Returns a `try`, this one or one inside it, that keeps all failures from its pause, or NULL. */
-static const struct task *catch_all_find(const struct compile *compile, const struct task *pausing)
+static bool is_raise(const struct task *task)
+{
+    return task->kind == &task_raise;
+}
+
+/* Returns a `try`, this one or one inside it, that keeps all failures from its pause, or NULL.
+ * `handler_fails` selects the tasks that count as failures in the catch of `pausing`. */
+static const struct task *catch_all_find(const struct compile *compile, const struct task *pausing,
+                                         bool (*handler_fails)(const struct task *task))
 {
     const struct task *found = NULL;
     for (uint32_t i = pausing->index; i <= pausing->last; i++) {
         const struct task *task = compile->tasks[i];
         const struct catch_spec *spec = task->catch_spec;
-        if (task != pausing && can_fail(task))
+        if (task != pausing && (is_tried_by(task, pausing) ? can_fail(task) : handler_fails(task)))
             return NULL;
         if (spec != NULL && takes_every_error(spec)) {
             found = found != NULL ? found : task;
@@ -52,6 +61,20 @@ static const struct task *catch_all_find(const struct compile *compile, const st
         }
     }
     return found;
+}
+
+static enum pawl_error pause_check(struct compile *compile, const struct task *task)
+{
+    const struct task *catching = catch_all_find(compile, task, is_raise);
+    if (catching == NULL)
+        return PAWL_OK;
+    TRY(compile_warn(compile, node_key(task_options(task), "onFault"),
+                     "'%.*s' never pauses for a failed step under its 'try', because the catch of "
+                     "'%.*s' takes every error; give that catch only a 'retry', such as "
+                     "'{ limit: { attempt: { count: 0 } } }', or end its 'do' with a 'raise'",
+                     TEXT_OF(task->name), TEXT_OF(catching->name)));
+    compile_mark_code(compile, "unreachable-pause");
+    return PAWL_OK;
 }
 
 /* ---- what a second attempt repeats ---- */
@@ -85,6 +108,59 @@ static bool template_varies(const struct attempt *attempt, const struct template
     return false;
 }
 
+/* Collects the varying fields of a template's result, which may build on the value of `root`. */
+struct variation {
+    const struct attempt *attempt;
+    const struct field_set *dot, *input;
+    uint32_t root;
+    struct field_set *result;
+};
+
+static void member_follow(const struct variation *variation, struct bytes key,
+                          const struct template *value)
+{
+    if (template_varies(variation->attempt, value, variation->dot, variation->input))
+        field_set_add(variation->result, &(struct field_set){.name = {key}, .count = 1});
+}
+
+static bool has_literal_keys(const struct node *object)
+{
+    for (uint32_t i = 0; i < object->count; i += 2)
+        if (object->child[i]->kind != NODE_CONSTANT ||
+            object->child[i]->constant.kind != DATUM_STRING)
+            return false;
+    return true;
+}
+
+/* The parser limits the depth. */
+static void fields_follow(const struct variation *variation, const struct template *template)
+{
+    const struct node *node =
+        template->kind == TEMPLATE_EXPRESSION ? template->expression->root : NULL;
+    struct expression child = {0};
+    const struct template part = {.kind = TEMPLATE_EXPRESSION, .expression = &child};
+    if (template->kind == TEMPLATE_MAP) {
+        for (size_t i = 0; i < template->count; i++)
+            member_follow(variation, template->keys[i], &template->parts[i]);
+    } else if (node != NULL && node->kind == NODE_OBJECT && has_literal_keys(node)) {
+        for (uint32_t i = 0; i < node->count; i += 2) {
+            child.root = node->child[i + 1];
+            member_follow(variation, datum_bytes(node->child[i]->constant), &part);
+        }
+    } else if (node != NULL && node->kind == NODE_OPERATE &&
+               (node->operation == OPERATE_ADD || node->operation == OPERATE_MULTIPLY)) {
+        for (uint32_t i = 0; i < node->count; i++) {
+            child.root = node->child[i];
+            fields_follow(variation, &part);
+        }
+    } else if (template_varies(variation->attempt, template, variation->dot, variation->input)) {
+        const struct field_use use = template_updates(template, variation->root);
+        field_set_add(variation->result, &use.written);
+        if (variation->root != SLOT_CONTEXT)
+            field_set_add(variation->result, variation->input);
+    }
+}
+
 /* Replaces `data` with the varying fields of a template's result. `root` stands for `input`. */
 static void template_follow(const struct attempt *attempt, const struct template *template,
                             uint32_t root, const struct field_set *input, struct field_set *data)
@@ -92,15 +168,7 @@ static void template_follow(const struct attempt *attempt, const struct template
     struct field_set result = {0};
     if (template == NULL)
         return;
-    if (template->kind == TEMPLATE_MAP) {
-        for (size_t i = 0; i < template->count; i++)
-            if (template_varies(attempt, &template->parts[i], data, input))
-                field_set_add(&result,
-                              &(struct field_set){.name = {template->keys[i]}, .count = 1});
-    } else if (template_varies(attempt, template, data, input)) {
-        result = template_updates(template, root).written;
-        field_set_add(&result, input);
-    }
+    fields_follow(&(struct variation){attempt, data, input, root, &result}, template);
     if (template->kind == TEMPLATE_EXPRESSION &&
         template_reads(template, SLOT_CONTEXT).read.has_unknown)
         field_set_add(&result, &attempt->context);
@@ -148,10 +216,11 @@ static void list_follow(struct attempt *attempt, uint32_t first, struct field_se
         const struct field_set input = *data;
         body_follow(attempt, task, &input, data);
         template_follow(attempt, task->output_as, SLOT_INPUT, &input, data);
-        if (task->export_as != NULL && template_varies(attempt, task->export_as, data, &input)) {
-            const struct field_use use = template_updates(task->export_as, SLOT_CONTEXT);
-            field_set_add(&attempt->context, &use.written);
-        }
+        struct field_set exported = {0};
+        if (task->export_as != NULL)
+            fields_follow(&(struct variation){attempt, data, &input, SLOT_CONTEXT, &exported},
+                          task->export_as);
+        field_set_add(&attempt->context, &exported);
         if (task->condition != NULL)
             field_set_add(data, &entry);
     }
@@ -184,21 +253,21 @@ static bool has_effect(const struct task *task)
 }
 
 /* Tests the tried tasks after `task`, up to `last`. */
-static bool has_later(const struct attempt *attempt, const struct task *task, uint32_t last,
-                      bool (*test)(const struct task *task))
+static bool has_later(const struct compile *compile, const struct task *repeating,
+                      const struct task *task, uint32_t last, bool (*test)(const struct task *task))
 {
     for (uint32_t i = task->index + 1; i <= last; i++)
-        if (is_tried_by(attempt->compile->tasks[i], attempt->repeating) &&
-            test(attempt->compile->tasks[i]))
+        if (is_tried_by(compile->tasks[i], repeating) && test(compile->tasks[i]))
             return true;
     return false;
 }
 
-static enum pawl_error repetition_check(const struct attempt *attempt, const struct task *task)
+static enum pawl_error loop_check(const struct attempt *attempt, const struct task *task)
 {
     struct compile *compile = attempt->compile;
     const struct task *repeating = attempt->repeating;
-    if (attempt->has_new_list[task->index] && has_later(attempt, task, task->last, has_effect)) {
+    if (attempt->has_new_list[task->index] &&
+        has_later(compile, repeating, task, task->last, has_effect)) {
         TRY(compile_warn(compile, task->name,
                          "a retry of '%.*s' computes the list of '%.*s' again; if the list has "
                          "changed, items get the idempotency keys of other items, and a worker "
@@ -207,12 +276,26 @@ static enum pawl_error repetition_check(const struct attempt *attempt, const str
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
         compile_mark_code(compile, "recomputed-list");
     }
+    return PAWL_OK;
+}
+
+/* Returns true for a `try` that a policy or an operator can retry. */
+static bool can_retry(const struct compile *compile, const struct task *task)
+{
+    const struct retry_policy *retry = task->catch_spec != NULL ? task->catch_spec->retry : NULL;
+    return (retry != NULL && (!retry->has_count || retry->count > 0)) ||
+           (task->asks_person && catch_all_find(compile, task, can_fail) == NULL);
+}
+
+static enum pawl_error child_check(struct compile *compile, const struct task *repeating,
+                                   const struct task *task)
+{
     if (task->kind != &task_subflow)
         return PAWL_OK;
     const struct task *start = task; /* of what can run after the child has started */
     for (const struct task *at = task; at != repeating; at = compile->tasks[at->owner])
         start = at->kind->has_rounds || at->kind->has_branches ? at : start;
-    if (task->awaits_child || has_later(attempt, start, repeating->last, can_fail)) {
+    if (task->awaits_child || has_later(compile, repeating, start, repeating->last, can_fail)) {
         TRY(compile_warn(compile, task->name,
                          "a retry of '%.*s' starts '%.*s' as a new child, which repeats completed "
                          "steps under new idempotency keys; move the child out of this 'try', and "
@@ -223,14 +306,9 @@ static enum pawl_error repetition_check(const struct attempt *attempt, const str
     return PAWL_OK;
 }
 
-static bool has_retries(const struct task *task)
-{
-    const struct retry_policy *retry = task->catch_spec != NULL ? task->catch_spec->retry : NULL;
-    return retry != NULL && (!retry->has_count || retry->count > 0);
-}
-
 enum pawl_error retries_check(struct compile *compile, struct arena *arena)
 {
+    const struct task *restarting = NULL;
     struct attempt attempt = {
         .compile = compile,
         .exported = arena_array(arena, compile->task_count, sizeof *attempt.exported)};
@@ -238,20 +316,17 @@ enum pawl_error retries_check(struct compile *compile, struct arena *arena)
         return PAWL_E_NO_MEMORY;
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
-        const struct task *catching = task->asks_person ? catch_all_find(compile, task) : NULL;
-        if (catching != NULL) {
-            TRY(compile_warn(compile, node_key(task_options(task), "onFault"),
-                             "'%.*s' never pauses for a failed step, because the catch of '%.*s' "
-                             "takes every error and the run continues; give that catch only a "
-                             "'retry', such as '{ limit: { attempt: { count: 0 } } }', or end its "
-                             "'do' with a 'raise'",
-                             TEXT_OF(task->name), TEXT_OF(catching->name)));
-            compile_mark_code(compile, "unreachable-pause");
-        }
+        if (task->asks_person)
+            TRY(pause_check(compile, task));
         /* The outermost `try` that repeats covers those inside it. */
+        if (restarting != NULL && is_tried_by(task, restarting))
+            TRY(child_check(compile, restarting, task));
+        else if (can_retry(compile, task) || catch_jumps_back(compile, task))
+            restarting = task;
+        /* A jump gives the steps new keys, so it cannot confuse the items of a loop. */
         if (attempt.repeating != NULL && is_tried_by(task, attempt.repeating)) {
-            TRY(repetition_check(&attempt, task));
-        } else if (has_retries(task) || (task->asks_person && catching == NULL)) {
+            TRY(loop_check(&attempt, task));
+        } else if (can_retry(compile, task)) {
             struct field_set data = {0};
             attempt.repeating = task;
             attempt.context = data;

@@ -18,22 +18,65 @@ static const struct task *listed(const struct compile *compile, const struct tas
     return task;
 }
 
+/* Returns true if a path inside one list leads from task `from` to task `to`. */
+static bool leads_to(const struct compile *compile, uint32_t from, uint32_t to)
+{
+    bool is_seen[DEFINITION_TASKS_MAX] = {true}; /* 0 leaves the list */
+    uint32_t pending[DEFINITION_TASKS_MAX] = {from}, count = from != 0;
+    struct way_on way;
+    is_seen[from] = true;
+    while (count > 0 && !is_seen[to]) {
+        const struct task *task = compile->tasks[pending[--count]];
+        for (uint32_t i = 0; task_way(task, i, &way); i++) {
+            const uint32_t target = flow_target(task, way.flow);
+            if (!is_seen[target])
+                pending[count++] = target;
+            is_seen[target] = true;
+        }
+    }
+    return is_seen[to];
+}
+
+bool catch_jumps_back(const struct compile *compile, const struct task *task)
+{
+    const struct task *outer = listed(compile, task);
+    const uint32_t failure = flow_target(outer, task_flow_caught(task));
+    const uint32_t success = flow_target(outer, &task->flow);
+    return failure != success && leads_to(compile, failure, outer->index) &&
+           (failure == outer->index || !leads_to(compile, success, outer->index));
+}
+
+/* Returns the same kind for all flows that leave a task's list with the same effect. */
+static enum flow_kind exit_kind(const struct compile *compile, const struct task *task,
+                                const struct flow *flow)
+{
+    const struct extension_spec *extension = compile->tasks[task->owner]->extension;
+    for (uint32_t i = extension != NULL ? extension->before : 0; i != 0;
+         i = compile->tasks[i]->next)
+        if (i == task->index)
+            return flow->kind; /* `exit` skips the extended task */
+    return task->owner == 0 || flow->kind == FLOW_END ? FLOW_END : FLOW_EXIT;
+}
+
 static enum pawl_error decision_check(struct compile *compile, const struct task *task)
 {
     const struct switch_spec *spec = task->spec;
     const struct flow *first = &spec->cases[0].flow;
     const struct task *outer = listed(compile, task);
     const uint32_t target = flow_target(outer, first);
+    const enum flow_kind leaving = exit_kind(compile, outer, first);
     struct way_on way;
     uint32_t count = 0;
     for (; task->kind->way(task, count, &way); count++)
         if (flow_target(outer, way.flow) != target ||
-            (target == 0 && way.flow->kind != first->kind))
+            (target == 0 && exit_kind(compile, outer, way.flow) != leaving))
             return PAWL_OK;
     if (count == 1) /* a lone default is a jump */
         return PAWL_OK;
     const char *quote = target != 0 ? "'" : "";
-    const struct bytes name = target != 0 ? compile->tasks[target]->name : BYTES_LITERAL("the end");
+    const struct bytes name =
+        target != 0 ? compile->tasks[target]->name
+                    : bytes_string(leaving == FLOW_END ? "the end" : "the end of its list");
     TRY(compile_warn(compile, task->name,
                      "'%.*s' decides nothing: it leads to %s%.*s%s whichever case matches%s",
                      TEXT_OF(task->name), quote, TEXT_OF(name), quote,
