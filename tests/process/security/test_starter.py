@@ -23,7 +23,7 @@ def case_children_and_forks_keep_the_starter(test):
     def starter(workflow):
         return json.loads(test.pawl_ok('wf', 'result', workflow, namespace='shop').out)['by']
 
-    test.cluster(1).form()
+    node = test.cluster(1).form().leader()
     for name in ('ada', 'bob'):
         test.pawl_ok('auth', 'create', name, '--can', 'start,read,control', '--out',
                      test.path(name), namespace='shop')
@@ -51,7 +51,7 @@ def case_children_and_forks_keep_the_starter(test):
     _deploy(test, 'later', hold)
     for name in ('ada', 'till'):
         ask(name, f'wf start later --id {name}')
-    test.pawl_ok('wf', 'start', 'later', '--id', 'local', namespace='shop')
+    test.pawl_ok('wf', 'start', 'later', '--id', 'local', at=node, namespace='shop')
     _deploy(test, 'later', hold, WHO, version='2.0.0')
     _deploy(test, 'later', hold, _run('who'), version='3.0.0')
     for name, version in (('ada', '2.0.0'), ('till', '3.0.0'), ('local', '2.0.0')):
