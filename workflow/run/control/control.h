@@ -68,7 +68,7 @@ MUST_USE enum pawl_error wf_set(struct decide *decide, struct run *run);
  * happens; else wf_signal_settle follows, and the run is still to be finished. */
 MUST_USE enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
                                    const struct journal_event *sent, bool *is_known_out);
-/* If that signal has overfilled the run's mailbox, a waiting task consumes it now. Otherwise returns
+/* If that signal has overfilled the mailbox, a waiting task consumes it now. Otherwise returns
  * PAWL_E_QUOTA, or PAWL_E_CONFLICT if no task of the definition could ever consume it. */
 MUST_USE enum pawl_error wf_signal_settle(struct decide *decide, struct run *run,
                                           struct bytes event);
