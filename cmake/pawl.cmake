@@ -31,6 +31,9 @@ function(pawl_limit_lto target)
      OR folder MATCHES "^(node|raft|programs/gateway)")
     return()
   endif()
+  # The release's inlining makes these guesses wrong. The test builds still check them.
+  target_compile_options(${target} PRIVATE
+    $<$<CONFIG:Release>:-Wno-maybe-uninitialized -Wno-format-truncation -Wno-stringop-truncation>)
   if(folder MATCHES "^programs/" AND NOT folder MATCHES "^programs/common/")
     set_target_properties(${target} PROPERTIES INTERPROCEDURAL_OPTIMIZATION_RELEASE OFF)
     target_link_options(${target} PRIVATE $<$<CONFIG:Release>:-fno-lto>)
