@@ -1,5 +1,6 @@
 /* Determines which of its input and variables an expression reads. */
-#include "workflow/expression/expression.h"
+#include "workflow/expression/reads.h"
+
 #include "workflow/expression/syntax/walk.h"
 
 /* These nodes evaluate their children on the input, and do not look at it themselves. */
@@ -70,4 +71,13 @@ bool expression_reads_member(const struct expression *expression, uint32_t slot,
         return false;
     return expression_has_node(expression, selects_member, &search) ||
            (search.is_named && search.whole_use_count > 0);
+}
+
+void expression_note_member(const struct expression *expression, uint32_t slot, struct bytes name,
+                            bool *uses_whole, bool *has_name)
+{
+    struct member_search search = {.slot = slot, .name = name};
+    (void)expression_has_node(expression, selects_member, &search);
+    *uses_whole |= search.whole_use_count > 0;
+    *has_name |= search.is_named;
 }

@@ -45,7 +45,9 @@ struct compile {
     const struct key_rule *keys;          /* that tasks of some kind have */
     const char *variables[VARIABLES_MAX]; /* of the enclosing tasks, outermost first */
     uint32_t variable_count;
-    bool reads_context;         /* somewhere but in an export */
+    bool reads_context; /* somewhere but in an export */
+    /* An expression uses all of $workflow; one has the name `startedBy`. */
+    bool uses_whole_workflow, names_starter;
     struct pending_flow *flows; /* of the list being read, newest first */
     struct definition_warning *warnings;
     size_t warning_count, warning_capacity;

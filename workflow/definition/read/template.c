@@ -10,6 +10,7 @@
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
 #include "workflow/expression/patterns.h"
+#include "workflow/expression/reads.h"
 
 #define BIT(slot) ((uint64_t)1 << (slot))
 
@@ -89,6 +90,16 @@ static enum pawl_error site_note(struct compile *compile, struct bytes node,
     return PAWL_OK;
 }
 
+static void starter_note(struct compile *compile, const struct expression *expression)
+{
+    const struct bytes name = BYTES_LITERAL("startedBy");
+    expression_note_member(expression, SLOT_WORKFLOW, name, &compile->uses_whole_workflow,
+                           &compile->names_starter);
+    if ((compile->uses_whole_workflow && compile->names_starter) ||
+        expression_reads_member(expression, SLOT_WORKFLOW, name))
+        compile->definition->reads_starter = true;
+}
+
 static enum pawl_error expression_read(struct compile *compile, struct bytes node,
                                        struct bytes text, enum expression_place place,
                                        const struct expression **expression_out)
@@ -113,9 +124,8 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
         compile_need_level(compile, expression_level(*expression_out));
         compile->reads_context |= place != PLACE_EXPORT &&
                                   (expression_slots_used(*expression_out) & BIT(SLOT_CONTEXT)) != 0;
-        if (compile->definition != NULL &&
-            expression_reads_member(*expression_out, SLOT_WORKFLOW, BYTES_LITERAL("startedBy")))
-            compile->definition->reads_starter = true;
+        if (compile->definition != NULL)
+            starter_note(compile, *expression_out);
         if (compile->task != NULL)
             reads_note(compile->task, *expression_out, place);
         if (compile->zone_exists != NULL &&
