@@ -37,6 +37,7 @@
 #define ONLY(a)           INPUT "do: [ { a: { " a " } } ]"
 #define SET(text)         "{ s: { set: '${ " text " }' } }"
 #define CHOICE(more)      "{ s: { switch: [ { x: { when: .amount > 5, then: end } } ]" more " } }"
+#define REST              "{ r: { wait: PT1S } }"
 #define LISTEN(to)        ONLY("listen: { to: " to " }")
 #define MINE              "{ with: { type: t, subject: '${ $workflow.id }' } }"
 #define MCP(method)       "call: mcp, with: { method: " method ", parameters: { name: n }," \
@@ -102,9 +103,9 @@ static void test_replaced_data(void **state)
         {THEN_IF(GET, ".amount > 500"),
          "replaced-data: '.amount' reads the result of 'a', which has replaced the data that had "
          "this field; write '$workflow.input.amount', or declare the result in output.schema"},
-        {INPUT "do: [ { a: { call: x } }, { b: { " GET " } }, " CHOICE("") " ]",
+        {INPUT "do: [ { a: { call: x } }, { b: { " GET " } }, " CHOICE("") ", " REST " ]",
          "replaced-data: '.amount' reads the result of 'b'"},
-        {"do: [ { n: { set: { amount: 1 } } }, { a: { " GET " } }, " CHOICE("") " ]",
+        {"do: [ { n: { set: { amount: 1 } } }, { a: { " GET " } }, " CHOICE("") ", " REST " ]",
          "replaced-data: '.amount' reads the result of 'a', which has replaced the data that had "
          "this field; keep the data with 'output: { as: $input }' on 'a'"},
         {THEN_IF(GET, "$workflow.input.amount > 500"), NULL},
@@ -117,7 +118,7 @@ static void test_replaced_data(void **state)
         {THEN_IF(GET ", output: { as: $input }", ".amount > 500"), NULL},
         {THEN_IF(GET ", output: { schema: { document: {} } }", ".amount > 500"), NULL},
         {INPUT "do: [ " CHOICE("") ", { c: { call: x, then: s } } ]", NULL},
-        {"do: [ { a: { " GET " } }, " CHOICE("") " ]", NULL},
+        {"do: [ { a: { " GET " } }, " CHOICE("") ", " REST " ]", NULL},
     };
     (void)state;
     ROWS_CHECK(rows);
