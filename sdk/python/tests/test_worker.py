@@ -10,6 +10,7 @@ from dataclasses import dataclass
 import pytest
 
 from pawl import PawlError, Step, StepCancelled, StepError, Worker, WorkflowFailed
+from pawl._worker import _Run
 from pawl.testing import make_step
 
 
@@ -151,6 +152,28 @@ def test_signals(client, deploy):
     worker.run()
     assert exit_codes == [-signal.SIGTERM]
     assert signal.getsignal(signal.SIGTERM) == signal.SIG_DFL
+
+
+def test_signals_during_the_start_are_counted(client, deploy, monkeypatch):
+    deploy("early")
+    worker, is_running = Worker(drain_timeout=3600), threading.Event()
+
+    @worker.step("early")
+    def early(step):
+        is_running.set()
+        step.sleep(3600)
+
+    def start_slowly(*arguments):
+        run = _Run(*arguments)
+        is_running.wait()
+        signal.raise_signal(signal.SIGTERM)
+        signal.raise_signal(signal.SIGINT)
+        return run
+
+    monkeypatch.setattr("pawl._worker._Run", start_slowly)
+    client.start("early")
+    worker.run()
+    assert worker.state == "stopped"
 
 
 def test_a_rejected_worker_ends_with_the_error(pawl_dev):

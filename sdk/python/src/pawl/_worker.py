@@ -230,6 +230,7 @@ class Worker:
         self._run: _Run | None = None
         self._start_error: Exception | None = None
         self._is_stop_pending = False
+        self._early_signals = 0
 
     @property
     def state(self) -> State:
@@ -343,8 +344,8 @@ class Worker:
     def _signalled(self) -> None:
         if self._run and self._is_running():
             self._run.stop(hurry=True)
-        else:
-            self.stop()
+        else:  # A handler can already be running before `_start` has stored the run.
+            self._early_signals += 1
 
     def _start(self, loop: asyncio.AbstractEventLoop | None) -> _Run:
         if self._is_running():
@@ -357,6 +358,9 @@ class Worker:
             self._start_error = error
             raise
         self._start_error = None
+        for _ in range(self._early_signals):
+            self._run.stop(hurry=True)
+        self._early_signals = 0
         if self._is_stop_pending:
             self.stop()
         return self._run
