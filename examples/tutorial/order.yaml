@@ -7,16 +7,26 @@ document:
 do:
   - reserve:
       call: reserve
-      metadata: { pawl: { compensate: { call: release, with: { item: '${ .item }' } } } }
+      with: { item: '${ $workflow.input.item }' }
+      metadata:
+        pawl: { compensate: { call: release, with: { item: '${ $workflow.input.item }' } } }
   - charge:
       call: charge
-      with: { item: '${ .item }', amount: '${ .amount }', address: '${ .address }' }
-      metadata: { pawl: { compensate: { call: refund, with: { amount: '${ .amount }' } } } }
+      with: { amount: '${ $workflow.input.amount }' }
+      metadata:
+        pawl: { compensate: { call: refund, with: { amount: '${ $workflow.input.amount }' } } }
   - approval:
-      listen: { to: { one: { with: { type: approved }, correlate: {} } } }
-      metadata: { pawl: { since: run } }
-      output: { as: $input }
-      timeout: { after: P2D }
+      if: ${ $workflow.input.amount > 40 }
+      try:
+        - answer:
+            listen: { to: { one: { with: { type: approved }, correlate: {} } } }
+            metadata: { pawl: { since: run } }
+            timeout: { after: P2D }
+      catch: { errors: { with: { type: timeout } }, then: undo }
   - ship:
       call: ship
-      with: { address: '${ .address }' }
+      with: { address: '${ $workflow.input.address }' }
+      then: end
+  - undo:
+      call: pawl.compensate
+      output: { as: { expired: true } }

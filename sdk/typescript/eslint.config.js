@@ -3,13 +3,16 @@ import js from '@eslint/js';
 import { defineConfig } from 'eslint/config';
 import ts from 'typescript-eslint';
 
+// The types of a starter are checked in the project that `pawl init` writes.
+const untyped = ['**/test/*.ts', 'examples/starter/**/*.ts'];
+
 export default defineConfig(
   { ignores: ['**/dist', '**/src/openapi.ts'] },
   js.configs.recommended,
-  { files: ['**/test/*.ts'], extends: [ts.configs.recommended] },
+  { files: untyped, extends: [ts.configs.recommended] },
   {
     files: ['**/*.ts'],
-    ignores: ['**/test/*.ts'],
+    ignores: untyped,
     extends: [ts.configs.recommendedTypeChecked],
     languageOptions: { parserOptions: { projectService: true } },
   },

@@ -144,8 +144,10 @@ def main():
             jobs = [] if sys.argv[1:] else [pool.submit(check_can_fail, tool)]
             if tool == "clang-tidy":
                 jobs += [pool.submit(run_clang_tidy, path) for path in files]
-            elif files:
-                jobs.append(pool.submit(run, tool, files))
+            else:  # The starters have modules with equal names, which mypy rejects in one run.
+                apart = [path for path in files if path.startswith("examples/starter/")]
+                groups = [[path for path in files if path not in apart], *([p] for p in apart)]
+                jobs += [pool.submit(run, tool, group) for group in groups if group]
             findings = "".join(job.result() for job in jobs)
             print(f"{findings}{tool}: {len(files)} files, {'FAILED' if findings else 'clean'}")
             failed = failed or bool(findings)

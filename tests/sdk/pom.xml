@@ -46,6 +46,7 @@
                     <directory>${top}/tests/sdk/drivers/java</directory>
                     <directory>${top}/tests/bench/sdk/java</directory>
                     <directory>${top}/examples/shop/notification/src</directory>
+                    <directory>${top}/examples/starter/java</directory>
                   </sourceDirectories>
                   <excludes>**/OrderTypes.java</excludes>
                 </configuration>

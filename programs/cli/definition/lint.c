@@ -15,7 +15,7 @@ static const char *severity(const struct finding *finding)
     return finding->error == PAWL_OK ? "warning" : "error";
 }
 
-static void finding_print(const char *path, const struct finding *finding)
+void finding_print(const char *path, const struct finding *finding)
 {
     const struct pawl_diag *diag = &finding->diag;
     fputs(path, stderr);

@@ -4,11 +4,13 @@
 
 struct arguments;
 struct definition;
+struct finding;
 struct findings;
 
 /* Give it back with definition_free. NULL: what is wrong with it was printed. */
 struct definition *definition_of(const struct arguments *arguments, const char *path);
 /* All that is wrong with what was read from there. */
 void findings_print(const char *path, const struct findings *findings);
+void finding_print(const char *path, const struct finding *finding);
 
 #endif

@@ -126,22 +126,27 @@ static void look(struct session *session, const struct pawl_target *target, stru
     hint_print(bytes_string(now.says.text));
 }
 
-static bool is_listening(struct session *session, const struct pawl_target *run)
+/* An event of a type that the run listens for can still be buffered: a later decision consumes it,
+ * which a new leader makes only after loading its rows. */
+static const char *buffered_reason(const struct pawl_answer *why, struct bytes type)
 {
-    struct pawl_answer *answer;
-    struct bytes wait;
-    size_t size;
-    bool is_found = false;
-    if (pawl_why(session->pawl, run, &answer, NULL) == PAWL_OK) {
-        const void *data = pawl_answer_msgpack(answer, &size);
-        struct node_elements waits =
-            node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("waits")));
-        while (node_element_next(&waits, &wait))
-            is_found |= bytes_equal(value_map_string(wait, BYTES_LITERAL("because")),
-                                    BYTES_LITERAL("event"));
+    const char *reason = "until the workflow reaches a listen task that matches it";
+    char quoted[NAME_BYTES_MAX + 3];
+    size_t size = 0;
+    const void *data = why != NULL ? pawl_answer_msgpack(why, &size) : NULL;
+    struct node_elements waits =
+        node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("waits")));
+    snprintf(quoted, sizeof quoted, "'%.*s'", (int)type.size, (const char *)type.data);
+    for (struct bytes wait; node_element_next(&waits, &wait);) {
+        const struct bytes says = value_map_string(wait, BYTES_LITERAL("says"));
+        if (!bytes_equal(value_map_string(wait, BYTES_LITERAL("because")), BYTES_LITERAL("event")))
+            continue;
+        if (says.size > 0 && memmem(says.data, says.size, quoted, strlen(quoted)) != NULL)
+            return "for the listening task, which takes it if its filter matches";
+        reason =
+            "although the workflow is listening; if it stays buffered, check its type and data";
     }
-    pawl_answer_free(answer);
-    return is_found;
+    return reason;
 }
 
 /* `event` must be an element of `list`. */
@@ -155,8 +160,6 @@ static bool is_first_of_type(struct bytes list, struct bytes event)
     return true;
 }
 
-/* An event is suspicious if it is still buffered after the run was seen listening. That proves no
- * mismatch: a later decision consumes it, which a new leader makes only after loading its rows. */
 void pending_events_print(struct session *session, const struct pawl_target *target, FILE *file)
 {
     struct pawl_answer *answer;
@@ -164,10 +167,8 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
     struct bytes event;
     size_t size;
     run.timeout_ms = LOOK_TIMEOUT_MS;
-    const char *reason =
-        is_listening(session, &run)
-            ? "although the workflow is listening; if it stays buffered, check its type and data"
-            : "until the workflow reaches a listen task that matches it";
+    struct pawl_answer *why = NULL;
+    const bool has_waits = pawl_why(session->pawl, &run, &why, NULL) == PAWL_OK;
     if (pawl_show(session->pawl, &run, &answer, NULL) == PAWL_OK) {
         const void *data = pawl_answer_msgpack(answer, &size);
         const struct bytes list =
@@ -177,10 +178,12 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
             if (!is_first_of_type(list, event))
                 continue;
             fputs("note: the event \"", file);
-            text_print(file, value_map_string(event, BYTES_LITERAL("type")));
-            fprintf(file, "\" is buffered %s\n", reason);
+            const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
+            text_print(file, type);
+            fprintf(file, "\" is buffered %s\n", buffered_reason(has_waits ? why : NULL, type));
         }
     }
+    pawl_answer_free(why);
     pawl_answer_free(answer);
 }
 

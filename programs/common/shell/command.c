@@ -74,6 +74,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_STRICT] = {"strict", 0, KIND_FLAG, 0, NULL},
     [OPTION_PEDANTIC] = {"pedantic", 0, KIND_FLAG, 0, NULL},
     [OPTION_LANG] = {"lang", 0, KIND_CHOICE, 0, "python|ts|go|java"},
+    [OPTION_CODE] = {"code", 0, KIND_FLAG, 0, NULL},
     [OPTION_PACKAGE] = {"package", 0, KIND_TEXT, 0, "NAME"},
     [OPTION_LEARN] = {"learn", 0, KIND_FLAG, 0, NULL},
     [OPTION_JUNIT] = {"junit", 0, KIND_TEXT, 0, "FILE"},

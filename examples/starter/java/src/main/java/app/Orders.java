@@ -1,0 +1,53 @@
+package app;
+
+import example.pawl.Step;
+import example.pawl.StepException;
+import example.pawl.StepType;
+import example.pawl.Worker;
+import java.math.BigDecimal;
+import java.util.List;
+
+/** Serves the steps of workflows/order.yaml. Replace the log lines with calls to your services. */
+public final class Orders {
+  record Charge(BigDecimal amount) {}
+
+  record Payment(String paymentId) {}
+
+  record Parcel(String address) {}
+
+  record Shipment(String shippedTo) {}
+
+  private Orders() {}
+
+  static Object log(Object input, Step step) {
+    System.out.println(step.workflowId() + ": " + step.type() + " " + input);
+    return input;
+  }
+
+  static Payment charge(Charge charge, Step step) {
+    // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    log(charge, step);
+    return new Payment(step.idempotencyKey());
+  }
+
+  static Shipment ship(Parcel parcel, Step step) {
+    if (parcel.address() == null) {
+      throw new StepException("validation", "the order has no address").nonRetryable();
+    }
+    log(parcel, step);
+    return new Shipment(parcel.address());
+  }
+
+  static Worker register(Worker worker) {
+    for (String type : List.of("reserve", "release", "refund")) {
+      worker.handle(new StepType<Object, Object>(type) {}, Orders::log);
+    }
+    worker.handle(new StepType<Charge, Payment>("charge") {}, Orders::charge);
+    return worker.handle(new StepType<Parcel, Shipment>("ship") {}, Orders::ship);
+  }
+
+  public static void main(String[] args) {
+    System.out.println("serving; press Ctrl-C to stop");
+    register(Worker.builder().build()).run(); // reads PAWL_URL and PAWL_TOKEN
+  }
+}

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+
+import { makeStep, testNamespace } from 'pawl-sdk/testing';
+
+import { createWorker, ship } from './order.js';
+
+await test('shipping needs an address', () => {
+  assert.throws(() => ship(makeStep({ address: null })), /no address/);
+});
+
+await test('an order ships', async (context) => {
+  const { client, deploy, ...connection } = await testNamespace();
+  await deploy(await readFile('workflows/order.yaml', 'utf8'));
+  const worker = createWorker(connection);
+  context.after(() => worker.stop());
+  void worker.run();
+  const input = { item: 'book', amount: 20, address: '1 Main St' };
+  assert.deepEqual(await client.execute('order', { input }), { shippedTo: '1 Main St' });
+});

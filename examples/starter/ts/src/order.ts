@@ -1,0 +1,28 @@
+// The steps of workflows/order.yaml. Replace the log lines with calls to your services.
+import { type Step, StepError, Worker, type WorkerOptions } from 'pawl-sdk';
+
+function record(step: Step<unknown>): void {
+  console.log(`${step.workflowId}: ${step.type} ${JSON.stringify(step.input)}`);
+}
+
+function charge(step: Step<{ amount: number }>): { paymentId: string } {
+  // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+  record(step);
+  return { paymentId: step.idempotencyKey };
+}
+
+export function ship(step: Step<{ address: string | null }>): { shippedTo: string } {
+  if (!step.input.address) {
+    throw new StepError('the order has no address', { type: 'validation', retryable: false });
+  }
+  record(step);
+  return { shippedTo: step.input.address };
+}
+
+export function createWorker(options?: WorkerOptions): Worker {
+  const worker = new Worker(options);
+  for (const type of ['reserve', 'release', 'refund']) worker.step(type, record);
+  worker.step('charge', charge);
+  worker.step('ship', ship);
+  return worker;
+}

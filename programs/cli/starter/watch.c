@@ -1,0 +1,156 @@
+#include "programs/cli/starter/watch.h"
+
+#include <fts.h>
+#include <pthread.h>
+#include <stdlib.h>
+
+#include "programs/cli/starter/watched_file.h"
+#include "programs/common/shell/session.h"
+
+enum { INTERVAL_MS = 150, NAMES_SHOWN = 5 };
+
+struct watch {
+    pthread_mutex_t mutex;
+    struct buffer roots;
+    struct project project;
+};
+
+struct watch *watch_new(const struct arguments *arguments, const char *connection)
+{
+    struct watch *watch = calloc(1, sizeof *watch);
+    if (watch != NULL)
+        *watch = (struct watch){.mutex = PTHREAD_MUTEX_INITIALIZER,
+                                .project = {.arguments = arguments, .connection = connection}};
+    return watch;
+}
+
+/* A folder also holds scenarios, dependencies and the temporary files of editors. */
+static bool is_skipped(const FTSENT *entry)
+{
+    const char *name = entry->fts_name, *extension = strrchr(name, '.');
+    if (name[0] == '.')
+        return true;
+    if (entry->fts_info == FTS_D)
+        return strcmp(name, "node_modules") == 0 || strcmp(name, "vendor") == 0;
+    return extension == NULL || strstr(name, ".test.") != NULL || strcmp(name, "pawl.yaml") == 0 ||
+           (strcmp(extension, ".yaml") != 0 && strcmp(extension, ".yml") != 0 &&
+            strcmp(extension, ".json") != 0);
+}
+
+/* An editor may truncate a file before it writes, so a change must last for one interval. */
+static void file_notice(struct project *project, const char *namespace_name, const char *path)
+{
+    struct watched_file **link = &project->files;
+    while (*link != NULL && (strcmp((*link)->path, path) != 0 ||
+                             strcmp((*link)->namespace_name, namespace_name) != 0))
+        link = &(*link)->next;
+    if (*link == NULL)
+        *link = watched_file_new(namespace_name, path);
+    struct watched_file *file = *link;
+    if (file == NULL)
+        return;
+    file->missed_scans = 0;
+    if (file_has_changed(path, &file->version) && project->has_started)
+        file->state = WATCHED_CHANGING;
+    else if (file->state == WATCHED_CHANGING)
+        file->state = WATCHED_SAVED;
+}
+
+static int name_compare(const FTSENT **a, const FTSENT **b)
+{
+    return strcmp((*a)->fts_name, (*b)->fts_name);
+}
+
+static void root_scan(struct project *project, const char *namespace_name, char *path)
+{
+    FTS *tree = fts_open((char *[]){path, NULL}, FTS_LOGICAL | FTS_NOCHDIR, name_compare);
+    if (tree == NULL)
+        return;
+    for (FTSENT *entry = fts_read(tree); entry != NULL; entry = fts_read(tree))
+        if (entry->fts_level > 0 && is_skipped(entry))
+            (void)fts_set(tree, entry, FTS_SKIP);
+        else if (entry->fts_info == FTS_F || entry->fts_info == FTS_NS)
+            file_notice(project, namespace_name, entry->fts_path);
+    (void)fts_close(tree);
+}
+
+/* An editor may also rename the file for a moment. */
+static void missing_remove(struct project *project)
+{
+    for (struct watched_file **link = &project->files; *link != NULL;) {
+        struct watched_file *file = *link;
+        if (file->missed_scans++ < 2) {
+            link = &file->next;
+            continue;
+        }
+        *link = file->next;
+        watched_file_remove(project, file);
+    }
+}
+
+static void scan(struct watch *watch)
+{
+    struct project *project = &watch->project;
+    for (size_t at = 0; at < watch->roots.size;) {
+        char *namespace_name = (char *)watch->roots.data + at;
+        char *path = namespace_name + strlen(namespace_name) + 1;
+        root_scan(project, namespace_name, path);
+        at += strlen(namespace_name) + strlen(path) + 2;
+    }
+    missing_remove(project);
+    for (struct watched_file *file = project->files; file != NULL; file = file->next)
+        if (file->state == WATCHED_SAVED)
+            watched_file_read(project, file);
+    for (struct watched_file *file = project->files; file != NULL; file = file->next)
+        if (file->state == WATCHED_VALID || file->state == WATCHED_AFFECTED)
+            watched_file_deploy(project, file);
+}
+
+static void *watch_run(void *self)
+{
+    struct watch *watch = self;
+    for (;;) {
+        pause_ms(INTERVAL_MS);
+        pthread_mutex_lock(&watch->mutex);
+        scan(watch);
+        pthread_mutex_unlock(&watch->mutex);
+    }
+    return NULL;
+}
+
+static enum pawl_error watch_start(struct watch *watch, struct pawl_diag *diag)
+{
+    pthread_t thread;
+    scan(watch);
+    watch->project.has_started = true;
+    if (pthread_create(&thread, NULL, watch_run, watch) != 0)
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
+    (void)pthread_detach(thread);
+    return PAWL_OK;
+}
+
+enum pawl_error watch_set(struct watch *watch, struct bytes roots, struct pawl_diag *diag)
+{
+    pthread_mutex_lock(&watch->mutex);
+    buffer_reset(&watch->roots);
+    buffer_append(&watch->roots, roots.data, roots.size);
+    enum pawl_error error = watch->roots.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    if (error == PAWL_OK && !watch->project.has_started)
+        error = watch_start(watch, diag);
+    pthread_mutex_unlock(&watch->mutex);
+    return error;
+}
+
+void watch_names_print(struct watch *watch)
+{
+    size_t count = 0;
+    pthread_mutex_lock(&watch->mutex);
+    for (const struct watched_file *file = watch->project.files; file != NULL; file = file->next)
+        if (file->state == WATCHED_DEPLOYED && count++ < NAMES_SHOWN)
+            printf("%s%s/%s", count > 1 ? ", " : "", file->namespace_name, file->name);
+    pthread_mutex_unlock(&watch->mutex);
+    if (count == 0)
+        fputs("nothing yet", stdout);
+    if (count > NAMES_SHOWN)
+        printf(" and %zu more", count - NAMES_SHOWN);
+}
