@@ -25,7 +25,9 @@ def test_the_examples(test):
     test.cluster(1).form()
     gateway = Gateway(test).start()
     run_examples(test, gateway, pathlib.Path(ROOT, 'docs/guides/http.md').read_text())
-    test.spawn('greeter', test.words('run', '--type', 'greet', '--', test.pawl_path, 'expr',
-                                     r'{greeting: "hello \(.name)"}'))
+    test.pawl_ok('def', 'deploy', f'{ROOT}/examples/tutorial/order.yaml')
+    test.environment['PATH'] = f'{pathlib.Path(test.pawl_path).parent}:{test.environment["PATH"]}'
+    test.spawn('worker', test.words('run', '--type', 'reserve,charge,ship', '--',
+                                    f'{ROOT}/examples/tutorial/worker.sh'))
     readme = pathlib.Path(ROOT, 'README.md').read_text()
     run_examples(test, gateway, re.search(r'^## Over HTTP\n(.*?)^## ', readme, re.S | re.M)[1])

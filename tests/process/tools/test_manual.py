@@ -56,14 +56,22 @@ def start_dev(test):
 
 
 def test_the_first_workflow_of_the_readme(test):
-    assert blocks('README.md', 'yaml') == [example('hello/hello.yaml')]
-    assert blocks('README.md', 'python') == [example('hello/worker.py')]
+    assert blocks('README.md', 'python')[0] == example('hello/worker.py')
     start_dev(test)
-    test.environment.update(PIP_NO_INDEX='1', PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels')
-    exports = re.findall(r'export PAWL_.*\n', pathlib.Path(test.path('dev.log')).read_text())
-    output = run_shell(test, 'readme', ''.join(exports) + blocks('README.md', 'sh')[1])
-    assert '{"said":"hello Ada"}' in output
-    assert 'workflow-completed' in output
+    banner = pathlib.Path(test.path('dev.log')).read_text()
+    test.environment.update(re.findall(r'(PAWL_\w+)=(\S+)', banner),
+                            PYTHONPATH=f'{ROOT}/sdk/python/src')
+    python = f'{ROOT}/build/tools/venv/bin/python'
+    test.spawn('hello', [python, f'{ROOT}/examples/hello/worker.py'])
+    worker = test.spawn('orders', [python, test.path('orders/worker.py')])
+    test.pawl_ok('def', 'deploy', f'{ROOT}/examples/hello/hello.yaml',
+                 test.write('checkout.yaml', blocks('README.md', 'yaml')[0]))
+    assert '{"said":"hello Ada"}' in test.pawl_ok('wf', 'start', 'hello', '-i', '{"name": "Ada"}',
+                                                  '--wait').out
+    assert test.pawl('wf', 'start', 'checkout', '--id', 'c', '-i', '{}', '--wait').code == 8
+    test.pawl_ok('wf', 'cancel', 'c')
+    wait_until('the compensations', lambda: re.search(r'refund \{.paymentId.*c: release',
+                                                      worker.log(), re.S))
 
 
 def test_the_worker_of_the_library_guide(test):
@@ -76,7 +84,7 @@ def test_the_worker_of_the_library_guide(test):
 
 def normalised(text):
     """Masks what differs between two runs. A signal may or may not be consumed already."""
-    for pattern, mask in ((r'^note: the event "approved" is buffered .*\n', ''),
+    for pattern, mask in ((r'^note: the event "approved" is buffered (until|for) .*\n', ''),
                           (r'[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}', 'ID'),
                           (r'\d{4}-\d\d-\d\dT[\d:.]+Z', 'TIME'),
                           (r'\d+ (s|minutes|hours|days)\b', 'DURATION'),
@@ -115,19 +123,23 @@ def check_console(dev_log):
 def test_the_tutorial(test):
     assert blocks('docs/start.md', 'yaml') == [example('tutorial/order.yaml')]
     page = pathlib.Path(ROOT, 'docs/start.md').read_text()
-    (path, _), *commands, (clean_up, _) = re.findall(
+    *commands, (clean_up, _) = re.findall(
         r'^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?', page, re.S | re.M)
     terminals = {}
+    path = 'export PATH=$PWD/build/release/bin:$PATH; cd /tmp/\n'
+    test.environment.update(PIP_NO_INDEX='1', PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels')
 
     def log(name):
         return pathlib.Path(test.path(f'{name}.log')).read_text()
 
     for number, (script, text) in enumerate(commands):
-        shown, name = text.replace('/tmp/', test.path('')), script.split()[1]
-        if name in ('dev', 'run'):
-            terminals[name] = start_shell(test, name, f'{path}exec {script}')
+        shown = text.replace('/tmp/', test.path(''))
+        if number < 2:
+            name, (first, last) = ('dev', 'run')[number], script.splitlines()
+            terminals[name] = start_shell(test, name, f'{path}{first}\nexec {last}')
             wait_until(script, lambda name=name, shown=shown: matches(log(name), shown))
-        elif script.startswith(('pawl wf why', 'pawl cluster status')):  # a reader takes longer
+            path += 'cd /tmp/orders\n' + re.search(r'export .*\n', log('dev'))[0]
+        elif script.startswith('pawl wf why'):  # a reader takes longer
             wait_until(script, lambda script=script, shown=shown:
                        matches(run_shell(test, 'look', path + script), shown))
         else:
@@ -135,6 +147,7 @@ def test_the_tutorial(test):
             assert matches(output, shown), output
             assert 'history' not in script or max(map(len, output.splitlines())) <= 120
     wait_until('the killed node to restart', lambda: 'is being restarted' in log('dev'))
+    wait_until('the save', lambda: re.search(r'prints `(deployed .*)`', page)[1] in log('dev'))
     check_console(log('dev'))
     for name in ('run', 'dev'):
         terminals[name].send_signal(signal.SIGINT)
@@ -149,5 +162,5 @@ def test_the_tutorial(test):
     assert list(dict.fromkeys(steps('o2'))) == ['reserve', 'charge', 'ship']
     assert 'the order has no address' in output
     assert steps('o3') == ['reserve', 'charge', 'ship']
-    assert 'o3: ship {"address":"3 Park Rd"}' in output
+    assert "o3: ship {'address': '3 Park Rd'}" in output
     assert steps('o4') == ['reserve', 'charge', 'refund', 'release']

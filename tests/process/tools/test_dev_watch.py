@@ -1,0 +1,91 @@
+"""`pawl dev FILE` deploys definitions when they are saved."""
+import json
+import pathlib
+
+import pytest
+
+from cluster import wait_until
+
+pytestmark = pytest.mark.sanitized
+LISTEN = ('{ hold: { if: .hold, listen: { to: { one: { with: { type: go }, correlate: {} } } },'
+          ' timeout: { after: P1D } } }')
+
+
+def definition(name, *tasks, version='1.0.0', namespace='default'):
+    return (f"# 1.0.0\ndocument: {{ title: 'üü 1.0.0', version: '{version}', dsl: '1.0.3',"
+            f" namespace: {namespace}, name: {name}, metadata: {{ pawl: {{ defaults: safe }} }} }}"
+            '\ndo:\n' + ''.join(f'  - {task}\n' for task in tasks))
+
+
+def answer(number):
+    return f'{{ answer: {{ set: {{ n: {number} }} }} }}'
+
+
+class Project:
+    def __init__(self, test, **files):
+        self.test, self.folder = test, pathlib.Path(test.path('my flows'))
+        (self.folder / 'deep').mkdir(parents=True)
+        for name, text in files.items():
+            (self.folder / f'{name}.yaml').write_text(text)
+        test.write('pawl.yaml', 'namespaces: { default: { definitions: [ my flows ] } }\n')
+        self.start()
+
+    def start(self):
+        test = self.test
+        self.dev = test.spawn(f'dev-{len(test.programs)}', [
+            test.pawl_path, 'dev', test.path('pawl.yaml'), '--listen', '127.0.0.1:0', '--data',
+            test.path('d')])
+        wait_until('the banner', lambda: 'Ctrl-C to stop\n' in self.dev.log())
+
+    def save(self, name, text, printed):
+        before = len(self.dev.log())
+        (self.folder / '.new.yaml').write_text(text)
+        (self.folder / '.new.yaml').replace(self.folder / f'{name}.yaml')
+        wait_until(printed, lambda: printed in self.dev.log()[before:])
+        return self.dev.log()[before:]
+
+    def run(self, name):
+        return json.loads(self.test.pawl_ok('wf', 'start', name, '-i', '{}', '--wait').out)['n']
+
+
+def test_a_save_changes_new_runs_only(test):
+    project = Project(test, a=definition('a', LISTEN, answer(1)), **{'a.test': 'scenarios: {}'})
+    banner = project.dev.log().splitlines()
+    assert len(banner) == 5 and '/v1/login' in banner[0] and 'default/a;' in banner[2], banner
+    test.pawl_ok('wf', 'start', 'a', '--id', 'open', '-i', '{"hold": true}')
+    second = definition('a', LISTEN, answer(2))
+    project.save('a', second, 'deployed default/a@1.0.0+dev.0002')
+    assert project.run('a') == 2
+    assert test.pawl_ok('def', 'show', 'a', '--source').out == second.replace(
+        "version: '1.0.0", "version: '1.0.0+dev.0002")
+    test.pawl_ok('wf', 'signal', 'open', 'go')
+    assert test.pawl_ok('wf', 'result', 'open').json == {'n': 1}
+
+    for text, printed in ((second.replace('set:', 'sett:'), 'a.yaml:5:'), ('', 'error'),
+                          (definition('a', answer(9), namespace='other'), "is 'other'")):
+        assert printed in project.save('a', text, 'was not deployed')
+        assert project.run('a') == 2
+    project.save('a', second, 'unchanged default/a@1.0.0+dev.0002')
+
+    project.dev.terminate()
+    assert project.dev.wait() == 0
+    project.start()
+    project.save('a', definition('a', LISTEN, answer(1)), 'deployed default/a@1.0.0+dev.0003')
+    assert project.run('a') == 1
+    test.pawl_ok('def', 'deploy', test.write('b.yaml', definition('a', answer(5), version='2.0.0')))
+    project.save('a', second, 'deployed default/a@2.0.0+dev.0001')
+    assert project.run('a') == 2
+
+
+def test_children_copies_and_older_versions(test):
+    def parent(name, version):
+        return definition(name, '{ go: { run: { workflow: { namespace: default, name: child,'
+                                f" version: '{version}' }} }} }} }}")
+    project = Project(test, parent=parent('parent', '1.0.0'), pinned=parent('pinned', '0.9.0'))
+    project.save('deep/child', definition('child', answer(1)), 'deployed default/child@')
+    project.save('old', definition('child', answer(0), version='0.9.0'), 'child@0.9.0\n')
+    project.save('deep/child', definition('child', answer(2)), 'deployed default/child@')
+    project.save('copy', definition('child', answer(3)), 'child.yaml also defines child@1.0.0')
+    assert (project.run('parent'), project.run('pinned')) == (2, 0)
+    (project.folder / 'deep/child.yaml').unlink()
+    wait_until('the copy to take over', lambda: project.run('parent') == 3)

@@ -1,0 +1,87 @@
+"""The commands in the README of each project of `pawl init` work outside the checkout."""
+import contextlib
+import os
+import pathlib
+import re
+import signal
+import subprocess
+
+import pytest
+
+from cluster import ROOT, wait_until
+
+# Only the project's copy has the SDK; other artifacts are those that scripts/build-java downloaded.
+MAVEN_SETTINGS = '''<settings><localRepository>{}</localRepository><mirrors><mirror>
+<id>cache</id><mirrorOf>*,!pawl-sdk</mirrorOf><url>file://{}/.m2/repository</url>
+</mirror></mirrors></settings>'''
+TWO_PASSED = {'python': '2 passed', 'ts': r'pass [12]\n.*fail 0', 'go': r'(?s)(--- PASS.*){2}',
+              'java': 'Tests run: 2, Failures: 0'}
+
+
+def start(test, project, name, script):
+    log = pathlib.Path(test.path(f'{name}.log'))
+    with log.open('w') as output:
+        shell = subprocess.Popen(['bash', '-ec', script], cwd=project, env=test.environment,
+                                 stdout=output, stderr=output, start_new_session=True)
+
+    def stop():
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(shell.pid, signal.SIGKILL)
+        shell.wait()
+    test.defer(stop)
+    return shell, log
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('words', ['python', 'ts', 'go', 'java', 'python --code', 'ts --code'])
+def test_the_readme(test, words):
+    project = pathlib.Path(test.path('My Orders'))
+    test.pawl_ok('init', project, '--lang', *words.split())
+    settings = test.write('settings.xml',
+                          MAVEN_SETTINGS.format(test.path('m2'), os.environ['HOME']))
+    (project / '.mvn').mkdir()
+    (project / '.mvn/maven.config').write_text(f'--settings={settings}\n--batch-mode\n')
+    test.environment.update(
+        HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1', GOPROXY='off',
+        GOFLAGS='-buildvcs=false -trimpath -v', PIP_NO_INDEX='1', PIP_COMPILE='0',
+        PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels', JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1',
+        PATH=f'{os.path.dirname(test.pawl_path)}:{os.environ["PATH"]}')
+    dev, worker, order, tests = re.findall(r'```sh\n(.*?)\n```',
+                                           (project / 'README.md').read_text(), re.S)
+
+    def run(script):
+        shell, log = start(test, project, 'command', script)
+        assert shell.wait() == 0, log.read_text()
+        return log.read_text()
+
+    install, serve = worker.splitlines()
+    run(install)
+    assert re.search(TWO_PASSED[words.split()[0]], run(tests))
+    _, banner = start(test, project, 'dev', f'{dev} --listen 127.0.0.1:0')
+    exports = wait_until('the banner', lambda: re.search(r'export .*\n', banner.read_text()))[0]
+    shell, log = start(test, project, 'worker', exports + serve)
+    wait_until('the worker', lambda: shell.poll() is not None or (
+        'charge' in test.pawl_ok('worker', 'ls').out and 'order' in test.pawl_ok('def', 'ls').out),
+        300)
+    assert shell.poll() is None, log.read_text()
+    assert '{"shippedTo":"1 Main St"}' in run(order)
+    assert len(banner.read_text().splitlines()) == 5
+    if words == 'go':
+        assert run('gofmt -l *.go && go vet . 2>/dev/null') == ''
+
+
+def test_init_replaces_no_file(test):
+    project = pathlib.Path(test.path('orders'))
+    project.mkdir()
+    (project / 'worker.py').write_text('mine')
+    refused = test.pawl('init', project)
+    assert refused.code == 4 and 'worker.py exists' in refused.err
+    assert test.pawl('init', project, '--lang', 'go', '--code').code == 2
+    assert [path.read_text() for path in project.iterdir()] == ['mine']
+
+    (project / 'worker.py').rename(project / 'workflows')  # a failure half way
+    assert 'cannot write' in test.pawl('init', project).err
+    assert [path.read_text() for path in project.rglob('*') if path.is_file()] == ['mine']
+    (project / 'workflows').rename(project / 'notes')
+    test.pawl_ok('init', project)
+    test.pawl_ok('def', 'lint', '--pedantic', project / 'workflows/order.yaml')
