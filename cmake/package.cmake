@@ -103,6 +103,14 @@ pawl_install_code(node [[
 install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
 install(DIRECTORY packaging/prometheus packaging/grafana DESTINATION share/pawl COMPONENT node
   PATTERN *_test.yaml EXCLUDE)
+# Other tools build these, so they may be missing. A build tree has links to them.
+function(pawl_share folder name)
+  set(folder ${PROJECT_SOURCE_DIR}/build/${folder})
+  file(CREATE_LINK ${folder} ${PROJECT_BINARY_DIR}/share/pawl/${name} SYMBOLIC)
+  install(DIRECTORY ${folder}/ DESTINATION share/pawl/${name} OPTIONAL COMPONENT node)
+endfunction()
+pawl_share(manual manual)
+pawl_share(sdk-packages sdk)
 # The manual keeps its place relative to the examples and the header, to which it links.
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
   PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE
@@ -123,5 +131,11 @@ foreach(pair "node pawl" "kafka pawl-kafka" "sql pawl-sql" "library libpawl0"
   install(FILES packaging/copyright ${PROJECT_BINARY_DIR}/debian/changelog.gz
     DESTINATION share/doc/${name} COMPONENT ${component})
 endforeach()
+
+# Part of every program in the archive. Other builds declare it for the linters.
+add_library(archive_support OBJECT EXCLUDE_FROM_ALL
+  packaging/archive/glibc.c packaging/archive/paths.c)
+target_link_libraries(archive_support PUBLIC pawl_runtime)
+set_target_properties(archive_support PROPERTIES INTERPROCEDURAL_OPTIMIZATION_RELEASE OFF)
 
 include(CPack)

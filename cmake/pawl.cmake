@@ -47,6 +47,11 @@ set(PAWL_SANITIZE "" CACHE STRING
 option(PAWL_FUZZ "Build the fuzz targets with libFuzzer (needs clang)" OFF)
 option(PAWL_MUTANTS "Compile the run-time mutants in; test builds only" OFF)
 option(PAWL_FAILPOINTS "Compile the failpoints in; test builds only" OFF)
+# A user's compiler may have new warnings. scripts/test sets the variable, for the release build.
+option(PAWL_WERROR "Treat warnings as errors" ${PAWL_FAILPOINTS})
+if("$ENV{PAWL_WERROR}")
+  set_property(CACHE PAWL_WERROR PROPERTY VALUE ON)
+endif()
 
 # Test builds link about 200 programs, which lld does several times faster.
 find_program(PAWL_LLD ld.lld)
@@ -67,6 +72,11 @@ add_compile_options(-Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wstr
 # Another project's compiler may have more warnings, and its build type may define NDEBUG.
 if(NOT PROJECT_IS_TOP_LEVEL)
   add_compile_options(-Wno-error -UNDEBUG)
+elseif(NOT PAWL_WERROR)
+  add_compile_options(-Wno-error)
+endif()
+if(PAWL_ARCHIVE)
+  add_compile_options(-include ${PROJECT_SOURCE_DIR}/packaging/archive/glibc.h)
 endif()
 if(PAWL_SANITIZE)
   add_compile_options(-fsanitize=${PAWL_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
@@ -109,6 +119,9 @@ function(pawl_program target)
   set_target_properties(${target} PROPERTIES OUTPUT_NAME ${PROGRAM_NAME}
     RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
   target_link_libraries(${target} PRIVATE pawl_${PROGRAM_ROOM})
+  if(PAWL_ARCHIVE)
+    target_link_libraries(${target} PRIVATE archive_support)
+  endif()
   pawl_limit_lto(${target})
   install(TARGETS ${target} RUNTIME COMPONENT ${PROGRAM_COMPONENT})
   add_dependencies(programs ${target})

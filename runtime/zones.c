@@ -5,16 +5,28 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "proto/base/arena.h"
 #include "proto/base/array.h"
+#include "runtime/prefix.h"
 #include "workflow/time/tzif.h"
+
+static char directory[PATH_MAX] = ZONES_DIRECTORY;
+
+/* The archive has zones for a machine without tzdata. */
+static void directory_find(void)
+{
+    if (access(ZONES_DIRECTORY "/Etc", F_OK) != 0 &&
+        access(prefix_path("share/pawl/zoneinfo", directory), F_OK) != 0)
+        snprintf(directory, sizeof directory, ZONES_DIRECTORY);
+}
 
 /* Returns false if the file is not a zone, or if there is no memory for it. */
 static bool zone_load(const char *path, struct arena *arena, struct zone_name *zone_out)
 {
     uint8_t content[ZONE_FILE_BYTES_MAX];
-    struct zone_name zone = {.name = bytes_string(path + sizeof ZONES_DIRECTORY)};
+    struct zone_name zone = {.name = bytes_string(path + strlen(directory) + 1)};
     FILE *file = tzif_name_is_valid(zone.name) ? fopen(path, "re") : NULL;
     if (file == NULL)
         return false;
@@ -37,8 +49,7 @@ static int compare(const void *a, const void *b)
 
 static struct zones zones_load(struct arena *arena)
 {
-    static char root[] = ZONES_DIRECTORY;
-    char *const roots[] = {root, NULL};
+    char *const roots[] = {directory, NULL};
     struct zones zones = {.count = 0};
     size_t capacity = 0;
     FTS *tree = fts_open(roots, FTS_LOGICAL | FTS_NOCHDIR, NULL);
@@ -60,6 +71,7 @@ static struct zones installed;
 static void installed_load(void)
 {
     static struct arena arena;
+    directory_find();
     installed = zones_load(&arena);
 }
 

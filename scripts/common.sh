@@ -20,6 +20,12 @@ want_number() {
     [[ ${2:-} =~ ^[1-9][0-9]{0,17}$ ]] || usage "$1 takes a positive whole number"
 }
 
+# digest_of PATH...: print a checksum of the files, without the output of builds.
+digest_of() {
+    find "$@" -regextype egrep -regex '.*/(node_modules|dist|target|__pycache__|openapi\.ts)' \
+        -prune -o -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum
+}
+
 # open_log NAME: set `log` to an empty directory for this run's output.
 open_log() {
     log=$PWD/build/$1

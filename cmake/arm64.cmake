@@ -1,0 +1,13 @@
+# The toolchain of scripts/build-arm64: Debian's cross compiler, and its libraries in PAWL_SYSROOT.
+set(CMAKE_SYSTEM_NAME Linux)
+set(CMAKE_SYSTEM_PROCESSOR aarch64)
+list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES PAWL_SYSROOT)
+set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
+set(CMAKE_SYSROOT ${PAWL_SYSROOT})
+set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -cpu neoverse-n1 -L ${PAWL_SYSROOT})
+set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
+set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
+set(CMAKE_FIND_ROOT_PATH_MODE_PACKAGE ONLY)
+set(ENV{PKG_CONFIG_SYSROOT_DIR} ${PAWL_SYSROOT})
+set(ENV{PKG_CONFIG_LIBDIR}
+  ${PAWL_SYSROOT}/usr/lib/aarch64-linux-gnu/pkgconfig:${PAWL_SYSROOT}/usr/share/pkgconfig)
