@@ -5,6 +5,21 @@ from typing import TYPE_CHECKING
 
 from pawl._async_client import AsyncClient, AsyncEventFeed, AsyncWorkflow
 from pawl._client import Client, EventFeed, Workflow
+from pawl._code.context import Context
+from pawl._code.declarations import (
+    Decision,
+    DeclaredChild,
+    DeclaredHuman,
+    DeclaredSignal,
+    DeclaredStep,
+    WorkflowFunction,
+    child,
+    human,
+    signal,
+    step,
+    workflow,
+)
+from pawl._code.operations import Operation, StepFailed, WorkflowCodeError
 from pawl._errors import FeedGap, PawlError, StepCancelled, StepError, WorkflowFailed
 from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
@@ -20,20 +35,35 @@ __all__ = [
     "AsyncWorkflow",
     "Call",
     "Client",
+    "Context",
+    "Decision",
+    "DeclaredChild",
+    "DeclaredHuman",
+    "DeclaredSignal",
+    "DeclaredStep",
     "Definition",
     "EventFeed",
     "FeedGap",
+    "Operation",
     "PawlError",
     "Step",
     "StepCancelled",
     "StepError",
+    "StepFailed",
     "StepType",
     "Worker",
     "Workflow",
+    "WorkflowCodeError",
     "WorkflowFailed",
+    "WorkflowFunction",
     "add_log_fields",
+    "child",
+    "human",
     "log_fields",
     "register_shapes",
+    "signal",
+    "step",
+    "workflow",
 ]
 
 if TYPE_CHECKING:

@@ -15,11 +15,16 @@ from typing import Any, Literal, Self, TypeVar, overload
 
 import httpx
 
+from pawl._client import Client
+from pawl._code.declarations import WorkflowFunction
+from pawl._code.host import Host
+from pawl._errors import PawlError
 from pawl._gateways import Gateways, Settings
 from pawl._handlers import Executor, Handler
 from pawl._held import HeldSteps
 from pawl._logs import log
 from pawl._middleware import Middleware, check
+from pawl._retries import is_transient
 from pawl._session import Session
 from pawl._step import Step
 from pawl._token import identity_of
@@ -33,6 +38,7 @@ _CONCURRENCY_MAX = 4096
 _TOKEN_INTERVAL = 1.0
 _CANCEL_TIMEOUT = 2.0
 _LEAVE_TIMEOUT = 3.0
+_DEPLOY_INTERVAL = 1.0
 
 
 class _Run:
@@ -48,6 +54,7 @@ class _Run:
         self.done: Future[None] = Future()
         self.is_finished = False
         self._drain_timeout = worker._drain_timeout
+        self._host = worker._host
         self._stops = 0
         self._error: Exception | None = None
         # Unlike a lock, a SimpleQueue may be used by a signal handler.
@@ -157,6 +164,7 @@ class _Run:
             for session in self._sessions:
                 session.leave(_LEAVE_TIMEOUT)
             self._executor.close()
+            self._host.close()
             if self._own_loop:
                 self._own_loop.call_soon_threadsafe(self._own_loop.stop)
         except Exception as error:
@@ -199,6 +207,9 @@ class Worker:
     When it stops, handlers have `drain_timeout` seconds to finish. `name` and `version` appear in
     `pawl worker ls`.
 
+    The worker deploys and serves `workflows`, with the handlers of their steps, and keeps up to
+    `cache_size` suspended functions. Its start then waits until the cluster is reachable.
+
     As a context manager, the worker runs in the background and drains at the end of the block.
     It installs no signal handlers then. With `async with`, coroutines run on the current loop.
     """
@@ -216,6 +227,8 @@ class Worker:
         version: str = "",
         headers: Mapping[str, str] | None = None,
         http_client: httpx.Client | None = None,
+        workflows: Sequence[WorkflowFunction[Any, Any]] = (),
+        cache_size: int = 2000,
     ) -> None:
         if not 1 <= concurrency <= _CONCURRENCY_MAX:
             raise ValueError(f"concurrency must be 1 to {_CONCURRENCY_MAX}, not {concurrency}")
@@ -230,10 +243,18 @@ class Worker:
         self._run: _Run | None = None
         self._start_error: Exception | None = None
         self._is_stop_pending = False
+        self._is_deploying = False
+        self._host = Host(workflows, cache_size, lambda: Client(
+            url, token=token, namespace=namespace, tls=tls, headers=headers, http_client=http_client
+        ))
+        for type, handler in self._host.handlers():
+            self.step(type)(handler)
 
     @property
     def state(self) -> State:
         """What the worker is doing. It is ready only while it is `"serving"`."""
+        if self._is_deploying:
+            return "starting"
         if self._start_error:
             return "failed"
         return self._run.state if self._run else "stopped"
@@ -287,6 +308,7 @@ class Worker:
         unreachable cluster is retried forever.
         """
         with _on_signals(self._signalled, True):
+            self._deploy()
             done = self._start(None).done
             while not done.done():
                 # The timeout runs the handler of a signal that another thread has received.
@@ -300,6 +322,7 @@ class Worker:
         Inside a server that handles signals itself, use `async with worker` instead.
         """
         with _on_signals(self._signalled, handle_signals):
+            await self._deploy_async()
             run = self._start(asyncio.get_running_loop())
             done = asyncio.wrap_future(run.done)
             try:
@@ -320,6 +343,7 @@ class Worker:
             self._run.stop()
 
     def __enter__(self) -> Self:
+        self._deploy()
         self._start(None)
         return self
 
@@ -329,6 +353,7 @@ class Worker:
         self._run.done.result()
 
     async def __aenter__(self) -> Self:
+        await self._deploy_async()
         self._start(asyncio.get_running_loop())
         return self
 
@@ -345,6 +370,28 @@ class Worker:
             self._run.stop(hurry=True)
         else:
             self.stop()
+
+    def _deploy(self) -> None:
+        self._is_deploying = True
+        try:
+            while self._is_deploying and not self._is_stop_pending:
+                try:
+                    return self._host.deploy()
+                except Exception as error:
+                    self._start_error = error
+                    if not (isinstance(error, PawlError) and is_transient(error)):
+                        raise
+                    log.warning("cannot deploy the workflows, retrying: %s", error)
+                    time.sleep(_DEPLOY_INTERVAL)
+        finally:
+            self._is_deploying = False
+
+    async def _deploy_async(self) -> None:
+        if self._host.workflows:
+            try:
+                await asyncio.to_thread(self._deploy)
+            finally:
+                self._is_deploying = False  # Ends the thread after a cancellation.
 
     def _start(self, loop: asyncio.AbstractEventLoop | None) -> _Run:
         if self._is_running():

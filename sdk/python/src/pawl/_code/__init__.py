@@ -1,0 +1,1 @@
+"""Workflows as code. docs/internals/code.md describes the protocol."""

@@ -1,0 +1,223 @@
+"""Drives a function from one operation to the next. This module does no I/O."""
+
+import contextlib
+import contextvars
+import json
+import os
+import sysconfig
+import traceback
+from collections.abc import Coroutine, Iterable, Mapping
+from typing import Any
+
+from pawl._code.context import Context
+from pawl._code.declarations import WorkflowFunction
+from pawl._code.definition import Json
+from pawl._code.operations import (
+    Operation,
+    StepFailed,
+    WorkflowCodeError,
+    copied,
+    created,
+    source_line,
+)
+from pawl._errors import StepError
+from pawl._values import convert
+
+_STDLIB = sysconfig.get_path("stdlib")
+_PACKAGE = os.path.dirname(os.path.dirname(__file__)) + os.sep
+_FOREIGN = ("a workflow function can await only its operations; use ctx.all, ctx.race or "
+            "ctx.sleep instead of asyncio, and do I/O in a step")
+_STATUSES = {"configuration": 400, "validation": 400, "expression": 400, "authentication": 401,
+             "authorization": 403, "timeout": 408}
+_CLOSES_MAX = 100
+# Functions that catch GeneratorExit forever. The collector would resume them inside another run.
+_unclosable: list[object] = []
+
+
+def journal(history: Iterable[Mapping[str, Any]]) -> list[Json]:
+    """Return the outputs of the code steps that resumed the function."""
+    return [
+        event["value"] for event in history
+        if event["event"] == "step-completed"
+        and event["task"].endswith(("/pawl-code", "/pawl-catch"))
+        and isinstance(event.get("value"), dict) and "received" in event["value"]
+    ]
+
+
+def status_of(error: StepError | StepFailed) -> int:
+    return error.status or _STATUSES.get(error.type, 500)
+
+
+def _is_library(path: str) -> bool:
+    return path.startswith(_PACKAGE) or (path.startswith(_STDLIB) and "-packages" not in path)
+
+
+def _shown(entry: Json, other: Json) -> str:
+    """Return an operation as a call, with the part of its arguments that differs from `other`."""
+    texts = [json.dumps(each["arguments"], sort_keys=True) for each in (entry, other)]
+    start = max(len(os.path.commonprefix(texts)) - 100, 0)
+    text = texts[0][start:]
+    return f"{entry['operation']}({'...' * (start > 0)}{text[:200]}{'...' * (len(text) > 200)})"
+
+
+class Execution:
+    """One call of a function. Close it after any error."""
+
+    def __init__(self, workflow: WorkflowFunction[Any, Any], version: str) -> None:
+        self.sequence = 0
+        self.fence: str | None = None
+        self.cursor: str | None = None
+        self.source = workflow._source
+        self.pending: Operation[Any] | None = None
+        self.failure: Exception | None = None
+        self._workflow = workflow
+        self._version = version
+        self._created: list[Operation[Any]] = []
+        self._variables = contextvars.copy_context()
+        self._variables.run(created.set, self._created)
+        self._coroutine: Coroutine[Any, Any, Any] | None = None
+
+    def advance(self, received: Json, fence: str) -> Json:
+        """Give the function its input or a result, and return the next entry of the journal.
+
+        Raises StepFailed if `received` is an error that the function does not catch.
+        """
+        try:
+            result = self._result(received) if self.sequence else self._start(received)
+        except (ValueError, TypeError, LookupError, AttributeError) as error:
+            subject = f"result of {self.pending.name}" if self.pending else "input"
+            raise self._defect(
+                f"the {subject} is invalid: {error}; correct it with "
+                """`pawl wf set ID --input '{"value": ...}'`, and retry"""
+            ) from error
+        self._context._time = received["time"]
+        name, arguments = self._resume(result)
+        self.sequence, self.fence = self.sequence + 1, fence
+        return {"sequence": self.sequence, "fence": fence, "source": self.source,
+                "operation": name, "arguments": arguments, "received": received}
+
+    def replay(self, entries: Iterable[Json]) -> None:
+        """Advance through recorded entries, and check that the function repeats each of them."""
+        for recorded in entries:
+            if recorded["sequence"] != self.sequence + 1:
+                raise self._defect(f"the history is missing operation {self.sequence + 1}")
+            try:
+                entry = self.advance(recorded["received"], recorded["fence"])
+            except StepFailed as error:
+                entry = {"operation": "fail", "arguments": str(error)}
+            if any(entry[key] != recorded[key] for key in ("operation", "arguments")):
+                raise self._defect(
+                    f"operation {recorded['sequence']} is now {_shown(entry, recorded)}, but the "
+                    f"history has {_shown(recorded, entry)} from {recorded['source']}; restore the "
+                    "code or make it deterministic, and retry"
+                )
+
+    def close(self) -> None:
+        if self._coroutine:
+            for _ in range(_CLOSES_MAX):  # Each `await` in a `finally` suspends it again.
+                with contextlib.suppress(Exception):
+                    return self._variables.run(self._coroutine.close)
+            _unclosable.append(self._coroutine)
+
+    def _defect(self, message: str, source: str | None = None) -> WorkflowCodeError:
+        return WorkflowCodeError(f"{source or self.source}: {message}")
+
+    def _start(self, received: Json) -> None:
+        value = convert(copied(received["value"]), self._workflow._input_type, "value")
+        self._context = Context(self._version, received["workflowId"], received["seed"])
+        self._coroutine = self._workflow.function(self._context, value)
+
+    def _result(self, received: Json) -> Any:
+        if self.pending is None:
+            raise self._defect("the function has already finished; fork the run to repeat a step")
+        if received.get("error"):  # One part of `all` or `race` can ask whether it is caught.
+            for part in self.pending.parts:
+                if part.name == received.get("completed"):
+                    return self._outcome(part, received)
+        return self._outcome(self.pending, received)
+
+    def _outcome(self, operation: Operation[Any], received: Json) -> Any:
+        """Return the result of an operation, or its StepFailed."""
+        name, value = operation.name, received.get("value")
+        if received.get("completed") != name:
+            raise self._defect(
+                f"{name} has no result, because the run was moved or version {self._version} does "
+                "not use it; fork or cancel the run", operation.source,
+            )
+        if received.get("error"):
+            return StepFailed(name, received["error"])
+        if name == "all":
+            pairs = zip(operation.parts, received["value"], strict=True)
+            results = [self._outcome(*pair) for pair in pairs]
+        elif name == "race":
+            index, outcome = received["value"]
+            results = [index, self._outcome(operation.parts[index], outcome)]
+        else:
+            return operation.read(copied(value))
+        return next((r for r in results if isinstance(r, StepFailed)), operation.read(results))
+
+    def _resume(self, result: Any) -> tuple[str, Any]:
+        assert self._coroutine
+        self.pending = None
+        self._created.clear()
+        resume: Any = self._coroutine.send
+        if isinstance(result, StepFailed):
+            resume = self._coroutine.throw
+        try:
+            awaited = self._variables.run(resume, result)
+        except StopIteration as stop:
+            self._check_awaited([])
+            try:
+                return "return", copied(stop.value)
+            except ValueError as error:
+                raise self._defect(f"the output {error}", self._workflow._source) from None
+        except Exception as error:
+            if error is result:
+                self._check_awaited([])
+                raise
+            return "fail", self._failed(error)
+        if not isinstance(awaited, Operation):
+            raise self._defect(_FOREIGN, self._suspended_at())
+        self.source = awaited.source
+        self._check_awaited([*awaited.parts, awaited])
+        for part in awaited.parts:
+            kind = part.use["kind"] if part.use else part.name
+            if not (part.use or kind == "sleep") or (awaited.name, kind) == ("all", "signal"):
+                raise self._defect(f"ctx.{awaited.name} cannot contain {kind}; await it separately")
+        self.pending = awaited
+        return awaited.name, awaited.arguments
+
+    def _failed(self, error: Exception) -> Json:
+        frames = [(f.f_code.co_filename, line) for f, line in traceback.walk_tb(error.__traceback__)]
+        own = [source_line(*frame) for frame in frames if not _is_library(frame[0])]
+        self.source = own[-1] if own else self.source
+        if not isinstance(error, StepError | StepFailed):
+            is_foreign = f"{os.sep}asyncio{os.sep}" in frames[-1][0]
+            message = _FOREIGN if is_foreign else f"{type(error).__name__}: {error}"
+            callers = "".join(f"\n  called from {source}" for source in reversed(own[:-1]))
+            raise self._defect(message + callers) from error
+        self._check_awaited([])
+        self.failure = error
+        return {"type": error.type, "status": status_of(error), "title": error.title,
+                "detail": error.detail}
+
+    def _suspended_at(self) -> str | None:
+        source, coroutine = None, self._coroutine
+        while frame := getattr(coroutine, "cr_frame", None):
+            if not _is_library(frame.f_code.co_filename):
+                source = source_line(frame.f_code.co_filename, frame.f_lineno)
+            coroutine = getattr(coroutine, "cr_await", None)
+        return source
+
+    def _check_awaited(self, awaited: list[Operation[Any]]) -> None:
+        unused = dict.fromkeys(self._created, True)
+        for operation in awaited:
+            name, declared = operation.name, self._workflow._uses.get(operation.name)
+            if not unused.pop(operation, False):
+                raise self._defect(f"{name} is awaited twice; call it again", operation.source)
+            if operation.use and not (declared and declared._use == operation.use):
+                raise self._defect(f"{name} is not in the workflow's uses; add it in a new version",
+                                   operation.source)
+        for operation in unused:
+            raise self._defect(f"{operation.name} is not awaited; add await, or pass it to ctx.all",
+                               operation.source)

@@ -1,0 +1,172 @@
+"""Runs and replays workflow functions without a cluster."""
+
+import contextlib
+import datetime
+import math
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any, Generic
+
+from pawl._code.declarations import Declaration, DeclaredChild, WorkflowFunction
+from pawl._code.definition import Json
+from pawl._code.execution import Execution, journal, status_of
+from pawl._code.operations import Operation, StepFailed, WorkflowCodeError, copied
+from pawl._errors import StepError
+from pawl._typed import Input, Output, types_of
+from pawl._values import convert
+
+_OPERATIONS_MAX = 100_000
+_START = datetime.datetime(2030, 1, 1, tzinfo=datetime.UTC)
+_Function = WorkflowFunction[Any, Any]
+
+
+@dataclass(frozen=True)
+class FinishedRun(Generic[Output]):
+    """`calls` has the name and arguments of each step, compensation and child, in order."""
+
+    output: Output
+    calls: list[tuple[str, Any]]
+    elapsed: datetime.timedelta
+
+
+class _Uncaught(Exception):
+    """Carries an incident past the parents of its run, which cannot catch it."""
+
+
+class _Driver:
+    """Does the cluster's part for one run. `time` is infinite after a wait that never ends."""
+
+    def __init__(
+        self, workflow: _Function, mocks: Mapping[str, Callable[[Any], Any]],
+        calls: list[tuple[str, Any]], time: float,
+    ) -> None:
+        self.workflow, self.mocks, self.calls, self.time = workflow, mocks, calls, time
+        self.compensations: list[tuple[str, Any]] = []
+
+    def run(self, input: Any, version: str) -> Any:
+        received = {"value": copied(input), "workflowId": "test", "seed": str(len(self.calls))}
+        entries = []
+        with contextlib.closing(Execution(self.workflow, version)) as execution:
+            while True:
+                try:
+                    entries.append(execution.advance(received | {"time": self.time}, "test"))
+                except StepFailed as error:
+                    raise _Uncaught(error) from None
+                if not (pending := execution.pending):
+                    break
+                received = self._perform(pending)
+                if math.isinf(self.time) or len(entries) > _OPERATIONS_MAX:
+                    raise WorkflowCodeError(f"{pending.source}: the run never finishes with these "
+                                            f"mocks; it is waiting for {pending.name}")
+        with contextlib.closing(Execution(self.workflow, version)) as second:
+            second.replay(entries)
+        if execution.failure:
+            raise execution.failure
+        return entries[-1]["arguments"]
+
+    def _perform(self, operation: Operation[Any]) -> Json:
+        try:
+            return {"completed": operation.name, "value": copied(self._value(operation))}
+        except (StepError, StepFailed) as error:
+            if not operation.use:
+                raise _Uncaught(error) from None
+            return {"completed": operation.name, "error": {
+                "type": error.type, "status": status_of(error), "title": error.title,
+                "detail": error.detail,
+            }}
+
+    def _value(self, operation: Operation[Any]) -> Any:
+        match operation.use["kind"] if operation.use else operation.name:
+            case "sleep":
+                self.time += operation.arguments / 1000
+            case "commit":
+                self.compensations.clear()
+            case "compensate":
+                while self.compensations:
+                    name, arguments = self.compensations.pop()
+                    self.calls.append((name, arguments))
+                    self.mocks.get(name, copied)(copied(arguments))
+            case "all" | "race":
+                return self._concurrently(operation)
+            case "signal" | "human" as kind:
+                mock = self.mocks.get(operation.name)
+                if mock and (data := mock(copied(operation.arguments))) is not None:
+                    at = datetime.datetime.fromtimestamp(self.time, datetime.UTC)
+                    decision = {"value": data, "by": "approver", "at": f"{at:%FT%T}Z"}
+                    return [data] if kind == "signal" else decision
+                self.time += operation.arguments.get("timeoutMs", math.inf) / 1000
+            case _:
+                return self._call(operation)
+        return None
+
+    def _concurrently(self, operation: Operation[Any]) -> Any:
+        start, ends, outcomes = self.time, [], []
+        for part in operation.parts:
+            self.time = start
+            outcomes.append(self._perform(part))
+            ends.append(self.time)
+            if operation.name == "race" and self.time == start:
+                break
+        if operation.name == "all":
+            self.time = max(ends, default=start)
+            return outcomes
+        self.time = min(ends)
+        return [ends.index(self.time), outcomes[ends.index(self.time)]]
+
+    def _call(self, operation: Operation[Any]) -> Any:
+        name, arguments = operation.name, operation.arguments
+        declared = self.workflow._uses[name]
+        self.calls.append((name, arguments))
+        if name in self.mocks:
+            output = copied(self.mocks[name](copied(arguments)))
+            if other := declared._use.get("compensate"):
+                self.compensations.append((other["name"], {"input": arguments, "output": output}))
+            return output
+        if declared._use.get("wait") is False:
+            return None
+        if isinstance(declared, DeclaredChild) and isinstance(declared._workflow, WorkflowFunction):
+            child = _Driver(declared._workflow, self.mocks, self.calls, self.time)
+            try:
+                return child.run(arguments, child.workflow.version)
+            finally:
+                self.time = child.time
+                self.compensations += child.compensations
+        raise WorkflowCodeError(f"{operation.source}: {name} has no mock")
+
+
+def run(
+    workflow: WorkflowFunction[Input, Output], input: Input,
+    mocks: Mapping[Any, Callable[[Any], Any]] | None = None, *, version: str | None = None,
+    now: datetime.datetime = _START,
+) -> FinishedRun[Output]:
+    """Run a function in memory without sleeping, and then replay it to expose nondeterminism.
+
+    `mocks` maps items of `uses`, or their names, to functions of the arguments as JSON data. A mock
+    fails its step, without retries, by raising StepError. A signal or a decision does not arrive if
+    its mock is missing or returns None. Raises the error that would stop or fail the run.
+    """
+    named = {k.name if isinstance(k, Declaration) else k: mock for k, mock in (mocks or {}).items()}
+    driver = _Driver(workflow, named, [], now.timestamp())
+    try:
+        output = driver.run(input, version or workflow.version)
+    except _Uncaught as uncaught:
+        raise uncaught.args[0] from None
+    elapsed = datetime.timedelta(seconds=round(driver.time - now.timestamp(), 3))
+    return FinishedRun(convert(output, types_of(workflow)[1], "output"), driver.calls, elapsed)
+
+
+def replay(
+    workflow: _Function, history: Iterable[Mapping[str, Any]], *, version: str | None = None
+) -> None:
+    """Raise WorkflowCodeError unless the function repeats the operations in a run's history.
+
+    `ctx.version` is that of the run. Pass `version` to check a migration instead.
+    """
+    events = list(history)
+    scheduled = [event["type"] for event in events
+                 if event["event"] == "step-scheduled" and event["task"].endswith("/pawl-code")]
+    name, _, recorded = (scheduled or [""])[-1].partition(":")
+    if name != workflow.name:
+        raise ValueError(f"the history has no code step of the workflow {workflow.name!r}")
+    with contextlib.closing(Execution(workflow, version or recorded)) as execution:
+        execution.replay(journal(events))
