@@ -34,7 +34,7 @@ file(CONFIGURE OUTPUT dev_demo_definitions.c CONTENT
   "const char *const dev_demo_definitions[] = {\n@demo_texts@0};\n" @ONLY)
 
 pawl_room(cli
-  FOLDERS workflow definition types admin starter .
+  FOLDERS code workflow definition types admin starter .
   ROOMS admin authoring exec shell client trial shape tasks definition schema expression proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c
     ${CMAKE_CURRENT_BINARY_DIR}/starter_files.c

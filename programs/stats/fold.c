@@ -328,6 +328,7 @@ static enum pawl_error event_apply(struct fold *fold)
     /* Some operations leave a faulted run closed. Any other event shows that it runs again. */
     if (is_faulted(fold) && !(has_rule && rule->apply == on_operation))
         TRY(run_reopen(fold));
+    TRY(fold_code_position(fold));
     if (is_open(fold))
         TRY(fold_waits(fold));
     return has_rule ? rule->apply(fold, rule->slot) : PAWL_OK;

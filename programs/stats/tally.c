@@ -284,11 +284,21 @@ enum pawl_error tally_duration(struct tally *tally, uint64_t ms)
     return delta_add(tally, SUMS_OF_RUNS);
 }
 
+/* Returns false for scaffolding, which is not counted. */
+static bool task_label_begin(struct tally *tally, struct bytes task, enum slot slot)
+{
+    char label[CODE_LABEL_BYTES];
+    const char *remark = slot == SLOT_COMPENSATIONS ? "compensation" : tally->code.source;
+    label_begin(tally);
+    pack_string(&tally->label, tally->code.is_code ? code_label(task, remark, label) : task);
+    return !tally->code.is_code || !code_is_scaffolding(task);
+}
+
 enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes branch,
                            enum slot slot, int sign)
 {
-    label_begin(tally);
-    pack_string(&tally->label, task);
+    if (!task_label_begin(tally, task, slot))
+        return PAWL_OK;
     if (branch.size > 0)
         pack_string(&tally->label, branch);
     buffer_reset(&tally->delta);
@@ -299,8 +309,8 @@ enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes 
 enum pawl_error tally_task_time(struct tally *tally, struct bytes task, enum slot histogram,
                                 uint64_t ms, int sign)
 {
-    label_begin(tally);
-    pack_string(&tally->label, task);
+    if (!task_label_begin(tally, task, histogram))
+        return PAWL_OK;
     buffer_reset(&tally->delta);
     sums_append_sample(&tally->delta, histogram, ms, sign);
     return delta_add(tally, SUMS_OF_TASKS);

@@ -4,6 +4,7 @@
 
 #include "programs/stats/layout.h"
 #include "programs/stats/sums.h"
+#include "proto/value/code_step.h"
 
 /* The run that is being counted. The caller sets the first members; the buffers start zeroed. */
 struct tally {
@@ -12,8 +13,9 @@ struct tally {
     struct bytes version;
     struct bytes attributes; /* a map, or no bytes */
     uint64_t started_ms;
-    uint64_t hour_ms; /* the start of its row in TABLE_HOURS */
-    bool has_minutes; /* the run is recent enough for the sums by minute */
+    uint64_t hour_ms;          /* the start of its row in TABLE_HOURS */
+    bool has_minutes;          /* the run is recent enough for the sums by minute */
+    struct code_position code; /* its tasks are then counted by name and source line */
     struct buffer label, delta, row;
 };
 

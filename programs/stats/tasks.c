@@ -48,6 +48,26 @@ enum pawl_error fold_first_version_save(struct fold *fold, struct bytes version)
                : fold->rows->put(fold->rows->self, key_bytes(&key), version);
 }
 
+enum pawl_error fold_code_position(struct fold *fold)
+{
+    struct code_position *position = &fold->tally.code;
+    struct key key;
+    struct bytes row;
+    run_part_key(fold, STEP_VERSIONS, &key);
+    key_append(&key, BYTES_LITERAL("c"));
+    TRY(rows_get(fold->rows, &key, &row));
+    if (row.size > sizeof position->source)
+        return PAWL_E_CORRUPT;
+    *position = (struct code_position){.is_code = row.size > 0};
+    if (row.size > 0)
+        memcpy(position->source, row.data, row.size - 1);
+    if (!is_open(fold) ||
+        !code_position_follow(position, fold->event.name, fold->event.task, fold->event.value))
+        return PAWL_OK;
+    return fold->rows->put(fold->rows->self, key_bytes(&key),
+                           bytes_of(position->source, strlen(position->source) + 1));
+}
+
 enum pawl_error fold_on_task(struct fold *fold, enum slot slot)
 {
     if (!is_open(fold) || fold->event.task.size == 0)

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "proto/value/code_step.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/read/bundle.h"
 #include "workflow/definition/read/compile.h"
@@ -46,6 +47,8 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
         .fetched = bytes_of(definition->value.data + reading->begin, reading->end - reading->begin),
     };
     TRY(compile_document(compile));
+    if (code_is_generated(value))
+        return PAWL_OK;
     return reading->check != NULL && reading->findings->error_count == 0 ? reading->check(compile)
                                                                          : PAWL_OK;
 }

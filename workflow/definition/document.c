@@ -1,6 +1,7 @@
 #include "workflow/definition/document.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/value/code_step.h"
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/repeated_child.h"
@@ -368,7 +369,8 @@ enum pawl_error compile_document(struct compile *compile)
         CHECK(compile, compile_depth_check(compile));
     if (compile_is_new(compile) && compile->definition->is_safe)
         TRY(repeated_children_reject(compile));
-    if (compile->findings != NULL && compile->findings->error_count == 0) {
+    if (compile->findings != NULL && compile->findings->error_count == 0 &&
+        !code_is_generated(compile->document)) {
         TRY(traps_find(compile));
         TRY(dead_code_find(compile));
         TRY(connector_arguments_check(compile));

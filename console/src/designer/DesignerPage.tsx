@@ -1,5 +1,6 @@
 import { useEffect, useMemo } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router-dom';
+import { isCode } from '../code/code';
 import { useNamespace } from '../shell/session';
 import { Empty, ErrorState, Loading } from '../ui';
 import './controls/controls.css';
@@ -20,12 +21,18 @@ function DraftRedirect({ name, version }: { name?: string; version?: string }) {
   const navigate = useNavigate();
   const { data, error } = useDeployed(namespace, name, version);
   useEffect(() => {
-    if (name !== undefined && !data) return;
+    if (name !== undefined && (!data || isCode(data.definition))) return;
     const draft = data
       ? draftOf(namespace, sourceOf(data))
       : (listDrafts(namespace)[0] ?? draftOf(namespace, emptyDefinition(namespace)));
     navigate({ search: `draft=${draft.id}` }, { replace: true });
   }, [namespace, name, data, navigate]);
+  if (isCode(data?.definition))
+    return (
+      <Empty icon="file" title={`${name} is written as code`}>
+        Change its function instead.
+      </Empty>
+    );
   if (!error) return <Loading />;
   return (
     <div className="page">

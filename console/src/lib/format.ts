@@ -71,6 +71,7 @@ export function capitalize(text: string): string {
 export function taskName(pointer: string): string {
   return pointer
     .slice(pointer.lastIndexOf('/') + 1)
+    .replace(/^pawl-(?=(code|catch|all|race)$)/, '')
     .replaceAll('~1', '/')
     .replaceAll('~0', '~');
 }

@@ -2,6 +2,7 @@ import { useMemo, useState } from 'react';
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../api/client';
 import { useDefinition } from '../api/definitions';
+import { isCode } from '../code/code';
 import { Diagram, type Overlay } from '../diagram/Diagram';
 import { formatDuration, formatNumber, taskName } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
@@ -113,6 +114,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
   const { report, name, version } = props;
   const data = { report, scope: { ...props.scope, version } };
   const definition = useDefinition(data.scope.namespace, name, version);
+  const hasCode = isCode(definition.data?.definition);
   const [measureId, setMeasure] = useSearchParam('heat');
   const [selected, setSelected] = useState<string | null>(null);
   const tasks = useMemo(() => tasksOf(report, version), [report, version]);
@@ -146,30 +148,32 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
     },
   ];
   return (
-    <div className="measure-tasks">
-      <Figure
-        {...data}
-        title={`Heat map of ${version}`}
-        rows={() => taskRows(tasks)}
-        controls={
-          <Choice label="Heat" value={measure.id} options={MEASURES} onChange={setMeasure} />
-        }
-        flush
-      >
-        <div className={`measure-diagram heat-${measure.id}`}>
-          <Loaded query={definition}>
-            {({ definition }) => (
-              <Diagram
-                document={definition}
-                overlay={overlay}
-                selected={selected}
-                onSelect={setSelected}
-                label={`Heat map of ${name}`}
-              />
-            )}
-          </Loaded>
-        </div>
-      </Figure>
+    <div className={hasCode ? undefined : 'measure-tasks'}>
+      {!hasCode && (
+        <Figure
+          {...data}
+          title={`Heat map of ${version}`}
+          rows={() => taskRows(tasks)}
+          controls={
+            <Choice label="Heat" value={measure.id} options={MEASURES} onChange={setMeasure} />
+          }
+          flush
+        >
+          <div className={`measure-diagram heat-${measure.id}`}>
+            <Loaded query={definition}>
+              {({ definition }) => (
+                <Diagram
+                  document={definition}
+                  overlay={overlay}
+                  selected={selected}
+                  onSelect={setSelected}
+                  label={`Heat map of ${name}`}
+                />
+              )}
+            </Loaded>
+          </div>
+        </Figure>
+      )}
       <div className="measure-stack">
         <Figure
           {...data}

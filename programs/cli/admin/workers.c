@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "programs/cli/admin/commands.h"
+#include "programs/cli/code/view.h"
 #include "programs/cli/workflow/loops.h"
 #include "programs/cli/workflow/outcomes.h"
 #include "programs/cli/workflow/wait.h"
@@ -247,7 +248,13 @@ static enum exit_code why(struct session *session, const struct pawl_target *tar
     const enum pawl_error error = pawl_why(session->pawl, target, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
         return session_missed(session);
-    const enum exit_code code = session_answered(session, error, why_print);
+    struct buffer labelled = {0};
+    enum exit_code code = EXIT_OK;
+    if (error == PAWL_OK && !wants_json(session->arguments) && code_why_pack(session, &labelled))
+        why_print(buffer_bytes(&labelled));
+    else
+        code = session_answered(session, error, why_print);
+    buffer_done(&labelled);
     if (code == EXIT_OK && !wants_json(session->arguments))
         pending_events_print(session, target, stderr);
     return code;

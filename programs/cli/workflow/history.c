@@ -7,6 +7,7 @@
  */
 #include <stdio.h>
 
+#include "programs/cli/code/view.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
 #include "programs/cli/workflow/history_table.h"
@@ -64,8 +65,12 @@ struct bytes history_events(const struct pawl_answer *answer)
 static void rows_begin(struct history_pages *pages, const struct pawl_answer *page)
 {
     const struct session *session = pages->user;
-    history_table_print(history_events(page), !pages->has_begun,
-                        session->arguments->values[OPTION_WIDE] != NULL);
+    const bool is_wide = session->arguments->values[OPTION_WIDE] != NULL;
+    struct buffer shown = {0};
+    code_history_pack(&pages->code, history_events(page), &shown);
+    history_table_print(is_wide || shown.is_failed ? history_events(page) : buffer_bytes(&shown),
+                        !pages->has_begun, is_wide);
+    buffer_done(&shown);
 }
 
 static void json_begin(struct history_pages *pages, const struct pawl_answer *page)

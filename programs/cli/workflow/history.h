@@ -3,6 +3,7 @@
 #define PAWL_CLI_HISTORY_H
 
 #include "programs/common/shell/session.h"
+#include "proto/value/code_step.h"
 
 enum { HISTORY_PLACE_BYTES = 64 };
 
@@ -10,6 +11,7 @@ struct history_pages {
     struct pawl_target run; /* whose; `after`: from where on */
     void (*tell)(struct history_pages *pages, const struct pawl_answer *page);
     void *user;
+    struct code_position code;
     bool has_begun; /* a page was told */
     char
         told[HISTORY_PLACE_BYTES]; /* `next` of the last one; "": it came from an earlier release */

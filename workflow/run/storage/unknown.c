@@ -3,6 +3,8 @@
 #include <assert.h>
 
 #include "proto/base/array.h"
+#include "proto/value/code_step.h"
+#include "workflow/definition/definition.h"
 #include "workflow/run/decision/timer_rows.h"
 
 struct unknowns {
@@ -51,6 +53,10 @@ static void list_remove(struct unknowns *list, size_t at)
 enum pawl_error wf_unknown_add(struct decide *decide, struct run *run,
                                const struct unknown_step *step)
 {
+    /* A code step only chooses the next operation, and has no effect. */
+    if (code_is_scaffolding(step->task) && run->definition != NULL &&
+        code_is_generated(definition_value(run->definition)))
+        return PAWL_OK;
     TRY(list_load(decide, run));
     for (size_t i = 0; i < run->unknowns->count; i++)
         if (bytes_equal(run->unknowns->steps[i].key, step->key))

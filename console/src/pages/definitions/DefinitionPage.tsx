@@ -2,6 +2,7 @@ import { lazy, Suspense, useState } from 'react';
 import { Link, useSearchParams } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { useDefinition, useVersions } from '../../api/definitions';
+import { isCode } from '../../code/code';
 import { download } from '../../lib/files';
 import { useSearchParam } from '../../lib/hooks';
 import { stringifyJson, valueAt } from '../../lib/json';
@@ -194,10 +195,12 @@ function Version({ name, versions, latest }: { name: string; versions: Versions;
             <Icon name="chart" />
             Statistics
           </Link>
-          <Link className="button" to={designerLink(namespace, name, version)}>
-            <Icon name="edit" />
-            Edit
-          </Link>
+          {!isCode(query.data?.definition) && (
+            <Link className="button" to={designerLink(namespace, name, version)}>
+              <Icon name="edit" />
+              Edit
+            </Link>
+          )}
           <Button
             variant="primary"
             icon="play"

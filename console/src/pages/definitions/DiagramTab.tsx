@@ -4,6 +4,8 @@ import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { refetchInterval, refresh } from '../../api/queries';
+import { isCode } from '../../code/code';
+import { CodeSteps } from '../../code/CodeSteps';
 import { Diagram } from '../../diagram/Diagram';
 import type { RunCount } from '../../diagram/overlay';
 import { plural, taskName } from '../../lib/format';
@@ -84,6 +86,8 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
     `${query} and status in (running, waiting, paused, faulted)`,
   );
   const overlay = useMemo(() => ({ runs: data?.runs }), [data?.runs]);
+  if (isCode(definition.definition))
+    return <CodeSteps document={definition.definition} runs={data?.runs} />;
   return (
     <div className="stack">
       {error ? (

@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { useGraphs } from '../../api/definitions';
+import { isCode, isScaffolding, withLines } from '../../code/code';
 import { Conversation } from '../../conversation/Conversation';
 import { transcriptOf } from '../../conversation/messages';
 import { Diagram } from '../../diagram/Diagram';
@@ -38,7 +39,9 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   const history = useHistory({ namespace, run }, status);
   const [wantedTab, setTab] = useSearchParam('tab', 'timeline');
   const [selected, setSelected] = useState<string | null>(null);
-  const events = history.data?.events ?? NO_EVENTS;
+  const stored = history.data?.events ?? NO_EVENTS;
+  const hasCode = isCode(definition.data?.definition);
+  const events = useMemo(() => (hasCode ? withLines(stored) : stored), [hasCode, stored]);
 
   const targets = useMemo(() => events.flatMap((event) => targetVersionOf(event) ?? []), [events]);
   const graphs = useGraphs(namespace, workflow.definition, targets);
@@ -71,29 +74,30 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   );
   const spans = useMemo(
     () =>
-      (tab === 'timeline' || tab === 'human'
-        ? spansOf(aligned.events, aligned.current)
-        : []
-      ).filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected)),
-    [tab, aligned, selected],
+      (tab === 'timeline' || tab === 'human' ? spansOf(aligned.events, aligned.current) : [])
+        .filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected))
+        .filter(({ first }) => !hasCode || !isScaffolding(first)),
+    [tab, aligned, selected, hasCode],
   );
   const omission = omissionOf(history.data);
 
   return (
-    <div className="activity">
-      <section className="card diagram-card" aria-label="Diagram">
-        <Loaded query={definition}>
-          {({ definition, name }) => (
-            <Diagram
-              document={definition}
-              overlay={overlay}
-              selected={selected}
-              onSelect={setSelected}
-              label={`Diagram of ${name}`}
-            />
-          )}
-        </Loaded>
-      </section>
+    <div className={hasCode ? 'activity without-diagram' : 'activity'}>
+      {!hasCode && (
+        <section className="card diagram-card" aria-label="Diagram">
+          <Loaded query={definition}>
+            {({ definition, name }) => (
+              <Diagram
+                document={definition}
+                overlay={overlay}
+                selected={selected}
+                onSelect={setSelected}
+                label={`Diagram of ${name}`}
+              />
+            )}
+          </Loaded>
+        </section>
+      )}
       <section className="card panel" aria-label="Activity">
         <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
           {tab === 'data' && <Data workflow={workflow} />}
@@ -117,7 +121,12 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
                   tab === 'timeline' ? (
                     <Timeline workflow={workflow} spans={spans} />
                   ) : (
-                    <HistoryList run={run} events={shown} isComplete={!previous && !selected} />
+                    <HistoryList
+                      run={run}
+                      events={shown}
+                      isHidden={hasCode ? isScaffolding : undefined}
+                      isComplete={!previous && !selected}
+                    />
                   )
                 }
               </Loaded>

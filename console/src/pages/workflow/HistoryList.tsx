@@ -63,20 +63,26 @@ interface HistoryListProps {
   run: string;
   events: readonly HistoryEvent[];
   isComplete: boolean;
+  /** Leaves events out of the list, but not out of the download. */
+  isHidden?: (event: HistoryEvent) => boolean;
 }
 
-export function HistoryList({ run, events, isComplete }: HistoryListProps) {
+export function HistoryList({ run, events, isComplete, isHidden }: HistoryListProps) {
   const [filter, setFilter] = useState('');
   const [newestFirst, setNewestFirst] = useState(true);
   const rows = useMemo(() => {
     const words = filter.toLowerCase().split(' ').filter(Boolean);
-    const shown = words.length ? events.filter((event) => matches(event, words)) : [...events];
+    const shown = events.filter(
+      (event) => !isHidden?.(event) && (!words.length || matches(event, words)),
+    );
     return newestFirst ? shown.reverse() : shown;
-  }, [events, filter, newestFirst]);
+  }, [events, filter, newestFirst, isHidden]);
   const save = () =>
     download(
       `${run}.jsonl`,
-      events.map((event) => `${stringifyJson({ ...event, key: undefined })}\n`).join(''),
+      events
+        .map((event) => `${stringifyJson({ ...event, key: undefined, code: undefined })}\n`)
+        .join(''),
     );
   return (
     <>
@@ -121,7 +127,7 @@ export function HistoryList({ run, events, isComplete }: HistoryListProps) {
               <span className="grow truncate">
                 {itemName(event)}{' '}
                 <span className="muted">
-                  {[event.type, detailOf(event)].filter(Boolean).join(' · ')}
+                  {[event.code?.line ?? event.type, detailOf(event)].filter(Boolean).join(' · ')}
                 </span>
               </span>
             </>

@@ -23,7 +23,14 @@ function noteOf({ kind, state, first, last, opened }: Span): string {
   const attempt = kind === 'step' && (first.attempt ?? 1) > 1 && `attempt ${first.attempt}`;
   const outcome = (state === 'failed' || state === 'abandoned') && state;
   const remark = last?.event === 'step-abandoned' && last.detail;
-  return [kind !== 'step' && kind, opened && 'human task', attempt, outcome, remark]
+  return [
+    first.code?.line,
+    kind !== 'step' && kind,
+    opened && 'human task',
+    attempt,
+    outcome,
+    remark,
+  ]
     .filter(Boolean)
     .join(', ');
 }
@@ -34,13 +41,15 @@ function Details({ span, workflow, now }: { span: Span; workflow: Workflow; now:
   const input =
     span.state === 'open'
       ? workflow.steps.find(({ step }) => step === first.step)?.input
-      : undefined;
+      : isStep
+        ? first.code?.arguments
+        : undefined;
   const resultLabel = span.state === 'failed' ? 'Error' : isStep ? 'Output' : 'Value';
   return (
     <>
       <Facts
         items={[
-          ['Task', first.task],
+          first.code ? ['Line', first.code.line] : ['Task', first.task],
           ['Type', first.type],
           ['Started', first.time],
           ['Queued for', isStep && formatDuration((dispatched ?? end) - start)],

@@ -48,15 +48,18 @@ export function childLink(workflow: Schemas['Workflow'], type: string, id: strin
 interface WhyProps {
   workflow: Schemas['Workflow'];
   waits: Wait[];
+  /** The source line that a workflow written as code has reached. */
+  line?: string;
   onOperation: (operation: Operation, task?: string) => void;
   onSignal: (wait: Wait) => void;
 }
 
 /** Says what the workflow is waiting for, or why it failed, next to the actions that help. */
-export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
+export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) {
   const controlDenial = useDenial('control');
   const signalDenial = useDenial('signal');
   const workDenial = useDenial('work');
+  const where = line && !waits.some(({ reason }) => reason === 'compensation') ? ` (${line})` : '';
   const explained = waits
     .filter(({ reason, step }) => reason !== 'paused' || !step) // The pause has its own notice.
     .filter(({ reason }) => reason !== 'unknown-outcomes') // So have these.
@@ -113,7 +116,7 @@ export function Why({ workflow, waits, onOperation, onSignal }: WhyProps) {
       <Notice
         key={index}
         tone={tone}
-        title={wait.task ? `${title} at ${taskName(wait.task)}` : title}
+        title={wait.task ? `${title} at ${taskName(wait.task)}${where}` : title}
         actions={actions}
       >
         {capitalize(wait.message)}

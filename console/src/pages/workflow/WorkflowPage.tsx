@@ -3,6 +3,7 @@ import { Link, Navigate, useLocation, useSearchParams } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';
+import { isCode, lineOf } from '../../code/code';
 import { displayValue } from '../../lib/json';
 import { definitionLink, searchLink, workflowLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
@@ -153,6 +154,7 @@ function RunView({ state }: { state: RunState }) {
         <Why
           workflow={workflow}
           waits={waits}
+          line={isCode(document) ? lineOf(workflow.variables) : undefined}
           onOperation={(operation, task) => open({ kind: 'control', operation, task })}
           onSignal={(wait) => open({ kind: 'signal', wait })}
         />

@@ -5,6 +5,8 @@ import type { Schemas } from '../../api/client';
 export type HistoryEvent = Schemas['HistoryEvent'] & {
   /** Identifies the event in this tab; it does not change when earlier events are loaded. */
   key: number;
+  /** The operation that the event starts, in a workflow written as code. */
+  code?: { line?: string; arguments: unknown };
 };
 
 /** Returns the detail for display. The stored ones of a compensation say "undo" and "2 undone". */

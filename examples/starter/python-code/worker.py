@@ -1,0 +1,59 @@
+"""An order as a function. Replace the log lines with calls to your services."""
+import logging
+from typing import Any
+
+import pawl
+
+log = logging.getLogger(__name__)
+
+
+def record(step: pawl.Step[Any]) -> None:
+    log.info("%s: %s %s", step.workflow_id, step.type, step.input)
+
+
+@pawl.step("release")
+def release(step: pawl.Step[Any]) -> None:
+    record(step)
+
+
+@pawl.step("reserve", compensate=release)
+def reserve(step: pawl.Step[str]) -> None:
+    record(step)
+
+
+@pawl.step("refund")
+def refund(step: pawl.Step[Any]) -> None:
+    record(step)  # a compensation receives the `input` and `output` of its step
+
+
+@pawl.step("charge", compensate=refund)
+def charge(step: pawl.Step[float]) -> str:
+    # A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    record(step)
+    return step.idempotency_key
+
+
+@pawl.step("ship")
+def ship(step: pawl.Step[str]) -> dict[str, str]:
+    record(step)
+    return {"shippedTo": step.input}
+
+
+approved = pawl.signal("approved")
+
+
+# The function is replayed, so effects and clocks belong in steps. Raise the version when you
+# change `uses`, or the order of the steps.
+@pawl.workflow("order", "1.0.0", uses=[reserve, charge, approved, ship])
+async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
+    await reserve(cart["item"])
+    await charge(cart["amount"])
+    if cart["amount"] > 40 and not await approved(timeout=2 * 86400):
+        await ctx.compensate()
+        return {"expired": True}
+    return await ship(cart["address"])
+
+
+if __name__ == "__main__":
+    logging.basicConfig(level=logging.INFO, format="%(message)s")
+    pawl.Worker(workflows=[order]).run()  # reads PAWL_URL and PAWL_TOKEN
