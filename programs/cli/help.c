@@ -89,7 +89,8 @@ static void list_write(FILE *file, const char *noun)
 static void overview_write(FILE *file)
 {
     fputs("usage: pawl COMMAND [ARGUMENTS] [OPTIONS]\n", file);
-    for (const struct noun *at = nouns; at->name != NULL; at++) {
+    const struct noun *at = nouns;
+    for (; strcmp(at->group, "parts") != 0; at++) {
         if (at == nouns || strcmp(at[-1].group, at->group) != 0)
             fprintf(file, "%s\n", at->group);
         if (at[1].name != NULL && strcmp(at[1].group, at->group) == 0) {
@@ -98,6 +99,9 @@ static void overview_write(FILE *file)
         }
         fprintf(file, "  %-10s%s\n", at->name, at->summary);
     }
+    fputs("parts of serve, to run separately:", file);
+    for (; at->name != NULL; at++)
+        fprintf(file, " %s%s", at->name, at[1].name != NULL ? "" : "\n");
     fputs("pawl COMMAND --help shows details; pawl help lists all commands and exit codes\n", file);
 }
 

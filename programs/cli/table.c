@@ -33,6 +33,7 @@ const struct command commands[] = {
 };
 
 const struct noun nouns[] = {
+    {"init", "Create a project", "develop"},
     {"dev", "Run a local cluster", "develop"},
     {"def", "Lint, test, deploy", "develop"},
     {"expr", "Evaluate an expression", "develop"},
@@ -51,18 +52,11 @@ const struct noun nouns[] = {
 
     {"run", "Run a program as a worker", "workers"},
     {"connect", "Run built-in connectors", "workers"},
-    {"sql", "Run SQL steps", "workers"},
-    {"hooks", "Receive webhooks, callbacks", "workers"},
     {"worker", "List and drain workers", "workers"},
     {"limit", "Set rate, concurrency limits", "workers"},
 
     {"cluster", "Create, resize, inspect", "cluster"},
     {"node", "Drain, defragment a node", "cluster"},
-    {"gateway", "Serve HTTP and the console", "cluster"},
-    {"sso", "Run single sign-on", "cluster"},
-    {"stats", "Compute statistics", "cluster"},
-    {"traces", "Export OpenTelemetry traces", "cluster"},
-    {"kafka", "Connect to Kafka topics", "cluster"},
     {"health", "Check a program's health", "cluster"},
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},
@@ -71,5 +65,13 @@ const struct noun nouns[] = {
     {"audit", "Show the audit log", "cluster"},
     {"quota", "Set namespace quotas", "cluster"},
     {"context", "Save, select connections", "cluster"},
+
+    {"gateway", "Serve HTTP and the console", "parts"},
+    {"sso", "Run single sign-on", "parts"},
+    {"stats", "Compute statistics", "parts"},
+    {"traces", "Export OpenTelemetry traces", "parts"},
+    {"hooks", "Receive webhooks, callbacks", "parts"},
+    {"kafka", "Connect to Kafka topics", "parts"},
+    {"sql", "Run SQL steps", "parts"},
     {0},
 };

@@ -16,7 +16,7 @@ export function CodeSteps({ document, runs = {} }: CodeStepsProps) {
   const text = (use: unknown, ...path: string[]) => displayValue(valueAt(use, ...path) ?? '');
   const openAt = (name: string) =>
     Object.entries(runs)
-      .filter(([task]) => task.endsWith(`/${name}`) && !task.endsWith(`/${name}/try/0/${name}`))
+      .filter(([task]) => task.endsWith(`/${name}`) && !task.includes(`/${name}/`))
       .reduce((sum, [, { open }]) => sum + open, 0);
   return (
     <Card flush title="This workflow is written as code">

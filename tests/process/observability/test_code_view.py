@@ -56,7 +56,7 @@ def test_tools_name_steps_and_lines(test):
     check_history(test)
 
     def counts():
-        report = gateway.get('/v1/namespaces/default/definitions/pay/statistics').json
+        report = gateway.get('/v1/namespaces/default/statistics/pay').json
         return report.get('runs', {}).get('cancelled') and {
             task['task']: (task['count'], task['failures'], task['compensations'])
             for task in report['tasks']}
