@@ -61,7 +61,7 @@ static const struct limit {
     {COUNT, SESSION_TYPES_MAX, "Step types of one worker"},
     {COUNT, SESSION_CREDIT_MAX, "Concurrency of one worker"},
     {COUNT, TYPES_SERVED_MAX, "Step types of all connected workers"},
-    {COUNT, REMOTE_WORKERS_MAX, "HTTP workers of one [credential](../operating/shares.md)"},
+    {COUNT, REMOTE_WORKERS_MAX, "HTTP workers of one [credential](shares.md)"},
     {COUNT, REMOTE_REPORTS_MAX, "Reports in one request of an HTTP worker"},
     {COUNT, STEP_LEASE_LOSSES_MAX, "Lost workers before a step fails"},
     {COUNT, CLIENT_CONNECTIONS_MAX, "Client connections to a node"},

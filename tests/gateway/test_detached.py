@@ -1,4 +1,4 @@
-"""Detached steps: docs/guides/detached-steps.md."""
+"""Detached steps: docs/guides/workers.md."""
 import json
 import uuid
 

@@ -88,7 +88,7 @@ def test_metrics_and_common_headers(test):
     assert metrics.headers['Content-Type'].startswith('text/plain; version=0.0.4')
     buckets = re.findall(r'_bucket{operation="startWorkflow",le="(\S+)"} (\d+)', metrics.text)
     assert len(buckets) > 5 and all(int(n) == (seconds <= float(le)) for le, n in buckets), buckets
-    page = pathlib.Path(ROOT, 'docs/operating/gateway.md').read_text()
+    page = pathlib.Path(ROOT, 'docs/reference/service-metrics.md').read_text()
     assert dict(re.findall(r'^\| `(pawl_gateway_\w+)` \| (\w+)', page, re.M)) == dict(
         re.findall(r'# TYPE (\w+) (\w+)', metrics.text))
 

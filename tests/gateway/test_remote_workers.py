@@ -1,4 +1,4 @@
-"""The rules of the poll protocol, as docs/guides/http-workers.md states them."""
+"""The rules of the poll protocol, as docs/reference/http-workers.md states them."""
 
 import datetime
 import json

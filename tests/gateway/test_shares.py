@@ -1,4 +1,4 @@
-"""P20 at the gateway: one caller fills each resource of docs/operating/shares.md, and others and
+"""P20 at the gateway: one caller fills each resource of docs/reference/shares.md, and others and
 the health checks are still served."""
 import base64
 import json

@@ -41,9 +41,15 @@ def run(test, folder, *words):
     return done.stdout
 
 
+def read_guide(name: str) -> str:
+    """Return a language's guide, followed by the examples that continue it."""
+    return (pathlib.Path(ROOT, 'docs', 'guides', name).read_text()
+            + pathlib.Path(ROOT, 'examples', 'sdk', name).read_text())
+
+
 def write_examples(test, guide, name):
     """Write the code blocks that start with a file name into a new project. Return its path."""
-    text = pathlib.Path(ROOT, 'docs', 'guides', guide).read_text()
+    text = read_guide(guide)
     project = pathlib.Path(test.path(name))
     for path, code in re.findall(r'^```\w+\n// (\S+)\n(.*?)^```$', text, re.S | re.M):
         (project / path).parent.mkdir(parents=True, exist_ok=True)
@@ -207,7 +213,7 @@ def test_java(test, dev):
     maven = ('mvn', '--batch-mode', '--no-transfer-progress', '--settings', settings)
     quick_start = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
     test.environment['MAVEN_OPTS'] = quick_start
-    guide = pathlib.Path(ROOT, 'docs/guides/java.md').read_text()
+    guide = read_guide('java.md')
     run(test, test.directory, 'git', 'clone', f'file://{make_repository(test, "sdk/java")}', 'own')
     run(test, test.path('own'), *maven, *re.search(r'^mvn (.*)', guide, re.M)[1].split())
     shutil.rmtree(test.path('own'))

@@ -14,7 +14,8 @@ import pytest
 
 from cluster import ROOT, listens, wait_until
 
-GUIDE = pathlib.Path(ROOT, 'docs/guides/python.md').read_text()
+GUIDE = ''.join(pathlib.Path(ROOT, page).read_text()
+                for page in ('docs/guides/python.md', 'examples/sdk/python.md'))
 
 
 def blocks(language):

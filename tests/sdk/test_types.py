@@ -15,7 +15,7 @@ from typed_programs import PROGRAMS
 
 VENV = f'{ROOT}/build/tools/venv/bin'
 NODE = f'{ROOT}/sdk/typescript/node_modules'
-GUIDE = pathlib.Path(ROOT, 'docs/guides/types.md').read_text()
+GUIDE = pathlib.Path(ROOT, 'examples/sdk/types.md').read_text()
 SHOP = pathlib.Path(ROOT, 'examples/shop')
 BUILD = {
     'python': [f'{VENV}/mypy', '--strict', f'--cache-dir={ROOT}/build/mypy-types', '.'],

@@ -1,4 +1,4 @@
-/* Bounds what one credential can take of a node. docs/operating/shares.md lists the bounds.
+/* Bounds what one credential can take of a node. docs/reference/shares.md lists the bounds.
  *
  * Each credential is a holder of shares.h, and so are all local clients together. Keys that the
  * node does not know are anonymous. Whatever a client makes the node keep has a claim of the holder

@@ -1,4 +1,4 @@
-/* Bounds what one credential can take of the gateway. docs/operating/shares.md lists the bounds.
+/* Bounds what one credential can take of the gateway. docs/reference/shares.md lists the bounds.
  *
  * 1. A connection counts for the credential that last used it. Until then it is anonymous.
  * 2. Anonymous connections never keep others out: the oldest is closed when there are too many.

@@ -117,7 +117,7 @@ def case_the_guide_adds_a_child_and_an_mcp_tool(test):
     address = test.unused_address()
     test.spawn('server', [f'{ROOT}/build/tools/mcp/bin/python',
                           f'{ROOT}/tests/process/support/mcp_server.py', address])
-    guide = Path(ROOT, 'docs/guides/agents.md').read_text()
+    guide = Path(ROOT, 'docs/guides/models.md').read_text().split('\n## Agents\n')[1]
     guide = guide.replace('https://tools.example.com', f'http://{address}')
     functions, tasks = map(yaml.safe_load, re.findall(r'^```yaml\n(.*?)^```', guide, re.M | re.S))
     definition = yaml.safe_load(TEMPLATE.read_text())

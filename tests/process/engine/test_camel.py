@@ -1,4 +1,4 @@
-"""The example of docs/guides/camel.md, with the real Apache Camel."""
+"""The example of examples/camel/README.md, with the real Apache Camel."""
 import json
 import re
 from pathlib import Path
@@ -12,7 +12,7 @@ from gateway import Gateway
 @pytest.mark.integration
 @pytest.mark.timeout(1800)
 def test_the_camel_guide(test):
-    page = Path(ROOT, 'docs/guides/camel.md').read_text()
+    page = Path(ROOT, 'examples/camel/README.md').read_text()
     port, = free_ports(1)
     for text, name in re.findall(r'^```\w+\n((?:#|<!--) (\S+).*?)^```$', page, re.S | re.M):
         test.write(name, text.replace('8090', str(port)))

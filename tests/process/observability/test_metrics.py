@@ -187,7 +187,8 @@ class Prometheus:
 
 
 def case_the_autoscaling_query_counts_waiting_and_running_steps(test):
-    [manifest] = re.findall(r'```yaml\n(.*?)```', read('docs/operating/autoscaling.md'), re.DOTALL)
+    section = read('docs/operating/kubernetes.md').split('\n## Autoscaling workers\n')[1]
+    [manifest] = re.findall(r'```yaml\n(.*?)```', section, re.DOTALL)
     query = yaml.safe_load(manifest)['spec']['triggers'][0]['metadata']['query']
     cluster = test.watched(3).form()
     gateway = Gateway(test).start()

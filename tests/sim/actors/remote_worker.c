@@ -1,4 +1,4 @@
-/* A worker that follows the rules of docs/guides/http-workers.md, through any of the gateways. It
+/* A worker that follows the rules of docs/reference/http-workers.md, through any gateway. It
  * does not filter repeated steps, so the ledger sees every step that the leader returns. */
 #include <stdlib.h>
 
