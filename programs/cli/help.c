@@ -99,9 +99,10 @@ static void overview_write(FILE *file)
         }
         fprintf(file, "  %-10s%s\n", at->name, at->summary);
     }
-    fputs("parts of serve, to run separately:", file);
+    fputs("parts: ", file);
     for (; at->name != NULL; at++)
-        fprintf(file, " %s%s", at->name, at[1].name != NULL ? "" : "\n");
+        fprintf(file, " %s ", at->name);
+    fputs("(serve runs them)\n", file);
     fputs("pawl COMMAND --help shows details; pawl help lists all commands and exit codes\n", file);
 }
 

@@ -49,7 +49,7 @@ static void test_help_overview_fits_one_screen_and_has_every_noun(void **state)
     char *text = help_text(&(struct arguments){0});
     assert_in_range(assert_width(text, 80), 1, 24);
     for (const struct command *at = commands; at->noun != NULL; at++) {
-        snprintf(entry, sizeof entry, "  %-10s", at->noun);
+        snprintf(entry, sizeof entry, "  %s ", at->noun);
         if (strstr(text, entry) == NULL)
             fail_msg("nouns[] in table.c is missing \"%s\"", at->noun);
     }
