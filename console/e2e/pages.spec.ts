@@ -1,17 +1,25 @@
 import { expect, expectAccessible, test } from './fixtures';
 import { button, DEMO_PAGES, submit, visit } from './support/pages';
 
-test('every page shows the demo, is accessible and fits 768 pixels', async ({ page }) => {
-  await page.setViewportSize({ width: 768, height: 800 });
+test('every page shows the demo, is accessible and fits 768 and 360 pixels', async ({ page }) => {
   await page.goto('/n/shop/audit');
   await expect(page.getByRole('heading', { name: 'Audit log' })).toBeVisible();
   for (const [name, url, text] of DEMO_PAGES) {
     await visit(page, url, text);
     await expectAccessible(page);
-    const overflow = await page
-      .getByRole('main')
-      .evaluate((main) => main.scrollWidth - main.clientWidth);
-    expect(overflow, name).toBe(0);
+    for (const width of [360, 768]) {
+      await page.setViewportSize({ width, height: 800 });
+      const overflows = () =>
+        page
+          .locator('html, main, .topbar')
+          .evaluateAll((all) => all.map((each) => each.scrollWidth - each.clientWidth));
+      if (process.env.SHOT && width < 400) {
+        await page.screenshot({ path: `/tmp/l/p-${name}.png` });
+        console.log(name, await overflows());
+        continue;
+      }
+      await expect.poll(overflows, { message: `${name} at ${width}` }).toEqual([0, 0, 0]);
+    }
   }
 });
 

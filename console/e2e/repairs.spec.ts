@@ -100,7 +100,7 @@ test('resolving a cause leaves the incidents that were raised after the count', 
   await button(page, /^Resolve all/).click();
   await expect(page.getByRole('dialog')).toContainText('This applies to 1 incident');
   await start(cluster, 'ask', {}, 'later');
-  await page.getByRole('dialog').getByLabel('Resolution').selectOption('Skip');
+  await page.getByRole('dialog').getByLabel('Action').selectOption('Skip');
   await submit(page, 'Skip (1)');
   const { causes } = await cluster.api<Schemas['IncidentCauseList']>('GET', `${API}/incidents`);
   expect(causes).toMatchObject([{ workflowId: 'later', count: 1 }]);

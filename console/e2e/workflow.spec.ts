@@ -100,7 +100,7 @@ test('an approval is sent from a form, and its incident is resolved by cause', a
 
   await page.getByRole('link', { name: 'Incidents' }).click();
   await button(page, 'Resolve all at claim › transfer').click();
-  await page.getByRole('dialog').getByLabel('Resolution').selectOption('Skip');
+  await page.getByRole('dialog').getByLabel('Action').selectOption('Skip');
   await submit(page, 'Skip (1)');
   await expect(page.getByRole('link', { name: 'claim › transfer' })).toBeHidden();
   await page.goBack();
@@ -143,7 +143,7 @@ test('skip, edit, pause, migrate and cancel keep a 64-bit integer', async ({ pag
   await openAction(page, 'Migrate');
   await expect(dialog.getByRole('region', { name: 'Dry run' })).toContainText('second');
   await expect(button(dialog, 'Migrate')).toBeDisabled();
-  await dialog.getByLabel('Renamed tasks').fill('{"second": "renamed"}');
+  await dialog.getByLabel('second is now').selectOption({ label: 'renamed' });
   await submit(page, 'Migrate');
   await expect(task(page, 'renamed')).toHaveAttribute('data-state', 'current');
 

@@ -256,6 +256,8 @@ static const struct rule {
     {BYTES_INITIAL("event-emitted"), fold_on_task, SLOT_COUNT},
     {BYTES_INITIAL("compensation-captured"), fold_on_captured, 0},
     {BYTES_INITIAL("undo-completed"), fold_on_compensated, SLOT_COMPENSATIONS},
+    {BYTES_INITIAL("incident-raised"), fold_on_incident_raised, SLOT_INCIDENT_TIME},
+    {BYTES_INITIAL("incident-resolved"), fold_on_period_ended, SLOT_INCIDENT_TIME},
 };
 enum { RULE_COUNT = sizeof rules / sizeof rules[0] };
 
@@ -326,7 +328,8 @@ static enum pawl_error event_apply(struct fold *fold)
     key_of_run(&fold->run_key, fold->run);
     TRY(run_load(fold));
     /* Some operations leave a faulted run closed. Any other event shows that it runs again. */
-    if (is_faulted(fold) && !(has_rule && rule->apply == on_operation))
+    if (is_faulted(fold) &&
+        !(has_rule && (rule->apply == on_operation || rule->slot == SLOT_INCIDENT_TIME)))
         TRY(run_reopen(fold));
     TRY(fold_code_position(fold));
     if (is_open(fold))

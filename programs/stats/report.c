@@ -137,7 +137,7 @@ static size_t branch_count(const struct groups *tasks, size_t task)
 
 static void task_pack(struct buffer *out, const struct group *task, size_t branches)
 {
-    pack_map(out, 9);
+    pack_map(out, 11);
     pack_text(out, "version");
     pack_value(out, label_part(task, 0));
     pack_text(out, "task");
@@ -151,6 +151,10 @@ static void task_pack(struct buffer *out, const struct group *task, size_t branc
     histogram_pack_summary(buffer_bytes(&task->sums), SLOT_WORK_TIME, out);
     pack_text(out, "waitTime");
     histogram_pack_summary(buffer_bytes(&task->sums), SLOT_WAIT_TIME, out);
+    pack_text(out, "incidentTime");
+    histogram_pack_summary(buffer_bytes(&task->sums), SLOT_INCIDENT_TIME, out);
+    pack_text(out, "compensationTime");
+    histogram_pack_summary(buffer_bytes(&task->sums), SLOT_COMPENSATION_TIME, out);
     pack_text(out, "branches");
     pack_array(out, (uint32_t)branches);
     for (const struct group *branch = task + 1; branch <= task + branches; branch++) {

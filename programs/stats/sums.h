@@ -30,6 +30,8 @@ enum slot {
     SLOT_QUEUE_TIME = 2 * HISTOGRAM_SLOTS,
     SLOT_WORK_TIME = 3 * HISTOGRAM_SLOTS,
     SLOT_WAIT_TIME = 4 * HISTOGRAM_SLOTS,
+    SLOT_INCIDENT_TIME = 5 * HISTOGRAM_SLOTS,
+    SLOT_COMPENSATION_TIME = 6 * HISTOGRAM_SLOTS,
 };
 
 /* The slot must be above all that `sums` has. */

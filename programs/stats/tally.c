@@ -288,7 +288,9 @@ enum pawl_error tally_duration(struct tally *tally, uint64_t ms)
 static bool task_label_begin(struct tally *tally, struct bytes task, enum slot slot)
 {
     char label[CODE_LABEL_BYTES];
-    const char *remark = slot == SLOT_COMPENSATIONS ? "compensation" : tally->code.source;
+    const char *remark = slot == SLOT_COMPENSATIONS || slot == SLOT_COMPENSATION_TIME
+                             ? "compensation"
+                             : tally->code.source;
     label_begin(tally);
     pack_string(&tally->label, tally->code.is_code ? code_label(task, remark, label) : task);
     return !tally->code.is_code || !code_is_scaffolding(task);

@@ -106,6 +106,62 @@ enum pawl_error fold_on_captured(struct fold *fold, enum slot slot)
     return fold->rows->put(fold->rows->self, key_bytes(&key), fold->tally.version);
 }
 
+static void period_key(const struct fold *fold, enum slot slot, struct key *key)
+{
+    const uint8_t histogram = (uint8_t)(slot / HISTOGRAM_SLOTS);
+    capture_key(fold, key);
+    key_append(key, bytes_of(&histogram, 1));
+}
+
+/* The items of a loop can have several periods at one task. They end in the order of their starts,
+ * which keeps the total exact. */
+static enum pawl_error period_start(struct fold *fold, enum slot slot)
+{
+    struct key key;
+    struct bytes earlier;
+    uint64_t now_ms;
+    uint8_t start[8];
+    TRY(event_time(&fold->event, &now_ms));
+    le64_put(start, now_ms);
+    period_key(fold, slot, &key);
+    TRY(rows_get(fold->rows, &key, &earlier));
+    buffer_reset(&fold->written);
+    buffer_append(&fold->written, earlier.data, earlier.size);
+    buffer_append(&fold->written, start, sizeof start);
+    if (fold->written.is_failed)
+        return PAWL_E_NO_MEMORY;
+    return fold->rows->put(fold->rows->self, key_bytes(&key), buffer_bytes(&fold->written));
+}
+
+enum pawl_error fold_on_period_ended(struct fold *fold, enum slot slot)
+{
+    struct key key;
+    struct bytes starts;
+    uint64_t ms;
+    period_key(fold, slot, &key);
+    TRY(rows_get(fold->rows, &key, &starts));
+    if (starts.size < 8)
+        return PAWL_OK;
+    TRY(elapsed_since(fold, le64_get(starts.data), &ms));
+    buffer_reset(&fold->written);
+    buffer_append(&fold->written, starts.data + 8, starts.size - 8);
+    if (fold->written.is_failed)
+        return PAWL_E_NO_MEMORY;
+    TRY(starts.size == 8
+            ? fold->rows->remove(fold->rows->self, key_bytes(&key))
+            : fold->rows->put(fold->rows->self, key_bytes(&key), buffer_bytes(&fold->written)));
+    return tally_task_time(&fold->tally, fold->event.task, slot, ms, 1);
+}
+
+/* The time of a compensation's incident is not counted twice. */
+enum pawl_error fold_on_incident_raised(struct fold *fold, enum slot slot)
+{
+    if (!is_open(fold) || fold->event.task.size == 0)
+        return PAWL_OK;
+    TRY(fold_on_period_ended(fold, SLOT_COMPENSATION_TIME));
+    return period_start(fold, slot);
+}
+
 enum pawl_error fold_on_compensated(struct fold *fold, enum slot slot)
 {
     struct key key;
@@ -117,6 +173,7 @@ enum pawl_error fold_on_compensated(struct fold *fold, enum slot slot)
         TRY(row_copy(fold, &key, &version));
     if (version.size > 0)
         fold->tally.version = version;
+    TRY(fold_on_period_ended(fold, SLOT_COMPENSATION_TIME));
     return fold_on_task(fold, slot);
 }
 
@@ -226,8 +283,10 @@ enum pawl_error fold_on_step_scheduled(struct fold *fold, enum slot slot)
         return PAWL_OK;
     TRY(step_load(fold, &step));
     step = (struct step){.key = step.key, .version = fold->tally.version, .task = fold->event.task};
-    if (bytes_equal(fold->event.detail, BYTES_LITERAL("undo")))
+    if (bytes_equal(fold->event.detail, BYTES_LITERAL("undo"))) {
+        TRY(period_start(fold, SLOT_COMPENSATION_TIME));
         return step_save(fold, &step);
+    }
     TRY(fold_on_task(fold, slot));
     TRY(event_time(&fold->event, &step.since_ms));
     return step_save(fold, &step);

@@ -79,6 +79,8 @@ MUST_USE enum pawl_error fold_on_task(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_task_completed(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_captured(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_compensated(struct fold *fold, enum slot slot);
+MUST_USE enum pawl_error fold_on_incident_raised(struct fold *fold, enum slot slot);
+MUST_USE enum pawl_error fold_on_period_ended(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_step_scheduled(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_step_dispatched(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_step_moved(struct fold *fold, enum slot slot);

@@ -129,6 +129,25 @@ static void test_a_retry_in_place_counts_unless_it_compensates(void **state)
     EXPECT("tasks.0.waitTime.meanMs", "100");
 }
 
+static void test_incidents_and_compensations_have_their_own_times(void **state)
+{
+    (void)state;
+    event(0, 0, "workflow-started", V1);
+    event(0, 100, "incident-raised", CHARGE);
+    event(0, 200, "incident-raised", CHARGE);
+    event(0, 500, "incident-resolved", CHARGE);
+    event(0, 800, "incident-resolved", CHARGE);
+    event(0, 800, "step-scheduled", REFUND ",\"detail\":\"undo\"");
+    event(0, 840, "undo-completed", REFUND);
+    event(0, 840, "step-scheduled", REFUND ",\"detail\":\"undo\"");
+    event(0, 900, "incident-raised", REFUND);
+    event(0, 1400, "incident-resolved", REFUND);
+    fold_and_ask();
+    EXPECT("tasks.0.incidentTime.count", "3");
+    EXPECT("tasks.0.incidentTime.meanMs", "500");
+    EXPECT("tasks.0.compensationTime.meanMs", "50");
+}
+
 static void test_queue_time_includes_a_pause(void **state)
 {
     (void)state;
@@ -495,6 +514,7 @@ int main(void)
                                   teardown),
         cmocka_unit_test_teardown(test_a_retry_in_place_counts_unless_it_compensates, teardown),
         cmocka_unit_test_teardown(test_queue_time_includes_a_pause, teardown),
+        cmocka_unit_test_teardown(test_incidents_and_compensations_have_their_own_times, teardown),
         cmocka_unit_test_teardown(test_forks_and_compensated_children, teardown),
         cmocka_unit_test_teardown(test_a_run_counts_for_its_latest_attributes, teardown),
         cmocka_unit_test_teardown(test_the_retention_deletes_sums_and_runs, teardown),

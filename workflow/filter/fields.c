@@ -14,6 +14,7 @@ static const struct name names[] = {
     {"@task", OF_TASK, TYPE_TEXT},
     {"@parent", OF_PARENT, TYPE_TEXT},
     {"@run", OF_RUN, TYPE_RUN},
+    {"@error", OF_ERROR, TYPE_TEXT},
 };
 
 /* The API's names for three of them. Without the '@', each is the name of an attribute. */

@@ -2,6 +2,7 @@
 #include "workflow/filter/filter.h"
 
 #include "workflow/definition/clauses/task.h"
+#include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
@@ -111,7 +112,8 @@ static bool is_at_task(const struct filter *filter, const struct filtered *run)
     const struct token_row *tokens = run->row->tokens.elements;
     for (size_t i = 0; run->definition != NULL && i < run->row->tokens.count; i++) {
         const struct task_frame *frames = tokens[i].frames.elements;
-        if (task_matches(filter, run->definition, tokens[i].task))
+        if (task_matches(filter, run->definition, tokens[i].task) ||
+            task_matches(filter, run->definition, run_compensated_task(run->row, &tokens[i])))
             return true;
         for (size_t k = 0; k < tokens[i].frames.count; k++)
             if (task_matches(filter, run->definition, frames[k].task))
@@ -152,6 +154,8 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return attribute_is_so(filter, run);
     case OF_TASK:
         return is_at_task(filter, run) == (filter->order == IS_EQUAL);
+    case OF_ERROR:
+        return text_is_so(filter, run->error);
     case OF_RUN:
         return text_is_so(filter, id128_bytes(&run->id));
     case OF_PARENT:
@@ -196,10 +200,12 @@ bool filter_needs_definition(const struct filter *filter, const struct run_row *
     return row->tokens.count > 0 && !row->is_quarantined && filter_has_subject(filter, OF_TASK);
 }
 
-enum pawl_error filter_parent_find(const struct filter *filter, const struct changes *rows,
-                                   struct filtered *run)
+enum pawl_error filter_details_find(const struct filter *filter, const struct changes *rows,
+                                    struct filtered *run)
 {
     struct run_row parent;
+    if (filter_has_subject(filter, OF_ERROR))
+        TRY(run_error_find(rows, run->id, run->row, &run->error));
     if (id128_is_none(run->row->parent.run) || !filter_has_subject(filter, OF_PARENT))
         return PAWL_OK;
     const enum pawl_error error = find_run(rows, run->row->parent.run, &parent);

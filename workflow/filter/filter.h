@@ -38,6 +38,7 @@ enum filter_subject {
     OF_TASK,
     OF_PARENT,
     OF_RUN,
+    OF_ERROR,
 };
 
 enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_LEAST };
@@ -69,6 +70,7 @@ struct filtered {
     struct bytes attributes;
     const struct definition *definition; /* for OF_TASK; NULL: the run is at no task */
     struct bytes parent_id; /* for OF_PARENT: its workflow ID, if it is in the same namespace */
+    struct bytes error;     /* for OF_ERROR */
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
 bool filter_has_subject(const struct filter *filter, enum filter_subject subject);
@@ -76,8 +78,8 @@ bool filter_has_subject(const struct filter *filter, enum filter_subject subject
 bool filter_has_attributes(const struct filter *filter);
 /* Returns true if filter_wants needs the definition of the run. */
 bool filter_needs_definition(const struct filter *filter, const struct run_row *row);
-/* Sets run->parent_id if the filter needs it. Errors are those of reading a row. */
-MUST_USE enum pawl_error filter_parent_find(const struct filter *filter, const struct changes *rows,
-                                            struct filtered *run);
+/* Sets `parent_id` and `error` if the filter needs them. Errors are those of reading a row. */
+MUST_USE enum pawl_error filter_details_find(const struct filter *filter,
+                                             const struct changes *rows, struct filtered *run);
 
 #endif

@@ -457,8 +457,13 @@ static enum pawl_error wait_find(struct play *play, struct bytes *says_out)
     TRY(ask(play, REQUEST_WHY, &found));
     TRY(wf_why_tell(found, &workers, play->now_us, play->arena, &why));
     struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
-    if (node_element_next(&waits, &wait))
-        *says_out = value_map_part(wait, BYTES_LITERAL("says"));
+    while (node_element_next(&waits, &wait)) {
+        const struct bytes task = value_map_string(wait, BYTES_LITERAL("task"));
+        if (says_out->size == 0)
+            *says_out = value_map_part(wait, BYTES_LITERAL("says"));
+        if (task.size > 0)
+            TRY(names_add(play->arena, task, &play->played->waiting));
+    }
     return PAWL_OK;
 }
 
@@ -508,6 +513,8 @@ static enum pawl_error standstill(struct play *play)
     if (played->end == PLAYED_OPEN)
         play->now_us = play->scenario->stop_us;
     TRY(child_incidents_note(play));
+    struct bytes says = {0};
+    TRY(wait_find(play, &says));
     if (played->incidents.count > 0) {
         played->end = PLAYED_ASKS;
         played->task = played->incidents.name[played->incidents.count - 1];
@@ -517,7 +524,9 @@ static enum pawl_error standstill(struct play *play)
     for (size_t i = 0; i < play->call_count; i++)
         if (!play->calls[i].is_over)
             played->type = play->calls[i].handout.type;
-    return played->type.size > 0 ? PAWL_OK : wait_find(play, &played->result);
+    if (played->type.size == 0 && says.size > 0)
+        played->result = says;
+    return PAWL_OK;
 }
 
 static enum pawl_error cancel(struct play *play)

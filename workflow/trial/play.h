@@ -40,6 +40,8 @@ struct played {
     struct bytes result;     /* value */
     struct bytes task, type; /* of the incident, or the call */
     struct names path;       /* pointers of the tasks that ran */
+    struct names unfinished; /* of those, the ones whose last start has not completed */
+    struct names waiting;    /* the tasks that the run is at when it cannot continue */
     struct names undone;     /* types of the steps that undid something */
     struct names emitted;    /* types of events */
     struct bytes shown;      /* the answer to REQUEST_SHOW, if the scenario expects attributes */

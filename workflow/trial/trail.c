@@ -72,8 +72,30 @@ static void incident_remove(struct played *played, struct bytes task)
         }
 }
 
+static enum pawl_error unfinished_note(const struct trail *trail, const struct journal_event *event)
+{
+    struct names *tasks = &trail->played->unfinished;
+    const bool opens =
+        event->kind == EV_WAIT_STARTED || event->kind == EV_LISTEN_STARTED ||
+        event->kind == EV_TASK_FAULTED ||
+        (event->kind == EV_STEP_SCHEDULED && !bytes_equal(event->detail, BYTES_LITERAL("undo")));
+    const bool completes =
+        event->kind == EV_STEP_COMPLETED || event->kind == EV_EVENT_TAKEN ||
+        event->kind == EV_TASK_COMPLETED ||
+        (event->kind == EV_TIMER_FIRED && bytes_equal(event->detail, BYTES_LITERAL("wait")));
+    for (size_t i = 0; (opens || completes) && i < tasks->count; i++) {
+        if (!bytes_equal(tasks->name[i], event->task))
+            continue;
+        if (completes)
+            tasks->name[i] = tasks->name[--tasks->count];
+        return PAWL_OK;
+    }
+    return opens ? names_add(trail->arena, event->task, tasks) : PAWL_OK;
+}
+
 enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event)
 {
+    TRY(unfinished_note(trail, event));
     switch (event->kind) {
     case EV_TASK_COMPLETED:
     case EV_WAIT_STARTED:

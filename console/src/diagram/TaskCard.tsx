@@ -29,7 +29,11 @@ const STATE_ICONS = {
   current: 'play',
   failed: 'close',
   compensated: 'undo',
+  abandoned: 'skip',
+  stopped: 'alert',
 } as const;
+
+const STATE_WORDS: Partial<Record<TaskState, string>> = { visited: 'completed', current: 'open' };
 
 /** The handle from which a transition is drawn. The inspector offers the same by keyboard. */
 function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {
@@ -43,6 +47,22 @@ function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {
       title={addsCase ? 'Drag to a task to add a case' : 'Drag to the task that comes next'}
     />
   );
+}
+
+function RunBadges({ open, faulted, incidents = 0, compensating = 0 }: RunCount) {
+  const badges = [
+    [open - Math.max(incidents, compensating), 'open', 'accent'],
+    [compensating, 'compensating', 'warning'],
+    [incidents, 'stopped', 'danger'],
+    [faulted, 'failed', 'danger'],
+  ] as const;
+  return badges
+    .filter(([count]) => count > 0)
+    .map(([count, word, tone]) => (
+      <span key={word} className={`diagram-badge tone-${tone}`}>
+        {formatNumber(count)} {word}
+      </span>
+    ));
 }
 
 export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
@@ -99,12 +119,7 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
       )}
       <div className="diagram-badges">
         {heat && <span className="diagram-badge">{heat.label}</span>}
-        {runs && runs.open > 0 && (
-          <span className="diagram-badge tone-accent">{formatNumber(runs.open)} open</span>
-        )}
-        {runs && runs.faulted > 0 && (
-          <span className="diagram-badge tone-danger">{formatNumber(runs.faulted)} failed</span>
-        )}
+        {runs && <RunBadges {...runs} />}
         {severity && (
           <span className={`diagram-badge tone-${severity === 'error' ? 'danger' : 'warning'}`}>
             <Icon name="alert" size={11} />
@@ -115,7 +130,9 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
         {state && (
           <span className="diagram-badge diagram-state">
             <Icon name={STATE_ICONS[state]} size={11} />
-            <span className={state === 'visited' ? 'visually-hidden' : undefined}>{state}</span>
+            <span className={state === 'visited' ? 'visually-hidden' : undefined}>
+              {STATE_WORDS[state] ?? state}
+            </span>
             {visits > 1 && `${visits}×`}
           </span>
         )}

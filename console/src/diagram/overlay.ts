@@ -1,4 +1,5 @@
 // Applies what is known about a run, or about many runs, to the tasks and transitions of a graph.
+import { valueAt } from '../lib/json';
 import {
   lineage,
   nearestTask,
@@ -22,6 +23,8 @@ export interface Heat {
 export interface RunCount {
   open: number;
   faulted: number;
+  incidents?: number;
+  compensating?: number;
 }
 
 /** Tasks are named by their pointers, as in the history: `/do/0/order/try/1/pay`. */
@@ -30,6 +33,10 @@ export interface Overlay {
   path?: readonly string[];
   current?: readonly string[];
   failed?: readonly string[];
+  /** Started, and not completed. Unless it is in another list, such a task was abandoned. */
+  unfinished?: readonly string[];
+  /** With an open incident. */
+  stopped?: readonly string[];
   compensated?: readonly string[];
   marks?: Readonly<Record<string, readonly Mark[]>>;
   heat?: Readonly<Record<string, Heat>>;
@@ -38,7 +45,7 @@ export interface Overlay {
   shares?: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-export type TaskState = 'visited' | 'compensated' | 'failed' | 'current';
+export type TaskState = 'visited' | 'compensated' | 'failed' | 'current' | 'abandoned' | 'stopped';
 
 export interface Progress {
   states: Map<Task, TaskState>;
@@ -62,13 +69,41 @@ function route(from: Task, accepts: (to: Transition['to']) => boolean): Transiti
   return [];
 }
 
+/** Takes the exits of finished lists. A container whose list did not finish gets that task's state. */
+function leaveLists(graph: Graph, latest: Map<TaskList, Task>, { states, taken }: Progress): void {
+  const ended = new Set<Task>();
+  for (const list of [...graph.lists].reverse()) {
+    const { owner, role, tasks } = list;
+    const isHandled =
+      role === 'try' && owner?.lists.some((other) => other !== list && latest.has(other));
+    const hasWinner =
+      role === 'branches' &&
+      valueAt(owner?.body, 'fork', 'compete') === true &&
+      tasks.some((task) => states.get(task) === 'visited');
+    const wasCaught =
+      role === 'try' &&
+      owner?.list.role !== 'branches' &&
+      owner &&
+      latest.get(owner.list) !== owner;
+    for (const task of role === 'branches' ? tasks : [latest.get(list)]) {
+      const state = task && states.get(task);
+      if (!state || isHandled) continue;
+      if (state === 'visited' && !ended.has(task))
+        for (const exit of route(task, (to) => to === 'exit' || to === 'end')) taken.add(exit);
+      if (!owner) continue;
+      const ends = task.transitions.length > 0 && task.transitions.every(({ to }) => to === 'end');
+      if (state === 'visited' && (ends || ended.has(task))) ended.add(owner);
+      if (!hasWinner && !wasCaught && states.get(owner) === 'visited') states.set(owner, state);
+    }
+  }
+}
+
 export function traceProgress(graph: Graph, overlay: Overlay): Progress {
   const progress: Progress = { states: new Map(), visits: new Map(), taken: new Set() };
   const { states, visits, taken } = progress;
   const tasksAt = (pointers: readonly string[] = []) =>
     pointers.flatMap((pointer) => nearestTask(graph, pointer) ?? []);
   const take = (transitions: Transition[]) => transitions.forEach((each) => taken.add(each));
-  const leaves = (to: Transition['to']) => to === 'exit' || to === 'end';
 
   const latest = new Map<TaskList, Task>();
   const visit = (reached: Task) => {
@@ -89,23 +124,13 @@ export function traceProgress(graph: Graph, overlay: Overlay): Progress {
   const [current, failed] = [tasksAt(overlay.current), tasksAt(overlay.failed)];
   for (const task of [...failed, ...current]) if (!states.has(task)) visit(task);
 
-  // The run has left each list, unless it is still in the list or failed there.
-  const unfinished = new Set([...current.flatMap(lineage), ...failed]);
-  for (const list of [...graph.lists].reverse()) {
-    const entered = list.role === 'branches' ? list.tasks : [latest.get(list)];
-    for (const task of entered) {
-      if (!task || !states.has(task)) continue;
-      const isHandled =
-        list.role === 'try' &&
-        list.owner?.lists.some((other) => other !== list && latest.has(other));
-      const ends = task.transitions.length > 0 && task.transitions.every(({ to }) => to === 'end');
-      if (!unfinished.has(task) && !isHandled) take(route(task, leaves));
-      if ((unfinished.has(task) || ends) && !isHandled && list.owner) unfinished.add(list.owner);
-    }
-  }
-
+  for (const task of tasksAt(overlay.unfinished)) states.set(task, 'abandoned');
   for (const task of failed) states.set(task, 'failed');
-  for (const task of tasksAt(overlay.compensated)) states.set(task, 'compensated');
-  for (const task of current) states.set(task, failed.includes(task) ? 'failed' : 'current');
+  for (const task of current.flatMap(lineage))
+    if (!failed.includes(task)) states.set(task, 'current');
+  for (const task of tasksAt(overlay.stopped).flatMap(lineage)) states.set(task, 'stopped');
+  leaveLists(graph, latest, progress);
+  for (const task of tasksAt(overlay.compensated))
+    if (!current.includes(task)) states.set(task, 'compensated');
   return progress;
 }

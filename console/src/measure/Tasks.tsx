@@ -27,9 +27,14 @@ interface Measure {
   format: (value: number) => string;
 }
 
-/** The mean time of one execution, whether it was queued, at work or waiting. */
-function meanMs({ queueTime, workTime, waitTime }: Task) {
-  const means = [queueTime, workTime, waitTime].flatMap((each) => each?.meanMs ?? []);
+/** The mean time of one execution, with its share of the incidents and compensations. */
+function meanMs({ count, queueTime, workTime, waitTime, incidentTime, compensationTime }: Task) {
+  const means = [
+    ...[queueTime, workTime, waitTime].flatMap((each) => each?.meanMs ?? []),
+    ...[incidentTime, compensationTime].flatMap((each) =>
+      each ? (each.meanMs * each.count) / Math.max(count, each.count) : [],
+    ),
+  ];
   return means.length > 0 ? means.reduce((a, b) => a + b) : undefined;
 }
 
@@ -42,6 +47,12 @@ const MEASURES: Measure[] = [
   { id: 'queue', label: 'Mean queue time', of: (t) => t.queueTime?.meanMs, format: formatDuration },
   { id: 'work', label: 'Mean work time', of: (t) => t.workTime?.meanMs, format: formatDuration },
   { id: 'wait', label: 'Mean wait time', of: (t) => t.waitTime?.meanMs, format: formatDuration },
+  {
+    id: 'incident',
+    label: 'Mean incident time',
+    of: (t) => t.incidentTime?.meanMs,
+    format: formatDuration,
+  },
 ];
 
 function overlayOf(tasks: Task[], measure: Measure): Overlay {
@@ -75,16 +86,30 @@ const times = (durations: Durations | undefined, isPartial = false) =>
 const quiet = (count: number) => (count ? formatNumber(count) : <span className="muted">0</span>);
 
 const taskRows = (tasks: Task[]) =>
-  tasks.map(({ version, task, count, failures, compensations, queueTime, workTime, waitTime }) => ({
-    version,
-    task,
-    count,
-    failures,
-    compensations,
-    ...durationCells('queue', queueTime),
-    ...durationCells('work', workTime),
-    ...durationCells('wait', waitTime),
-  }));
+  tasks.map(
+    ({
+      version,
+      task,
+      count,
+      failures,
+      compensations,
+      queueTime,
+      workTime,
+      waitTime,
+      ...more
+    }) => ({
+      version,
+      task,
+      count,
+      failures,
+      compensations,
+      ...durationCells('queue', queueTime),
+      ...durationCells('work', workTime),
+      ...durationCells('wait', waitTime),
+      ...durationCells('incident', more.incidentTime),
+      ...durationCells('compensation', more.compensationTime),
+    }),
+  );
 
 function Branches({ tasks, ...data }: FigureData & { tasks: Task[] }) {
   const rows = tasks.flatMap(({ task, count: total, branches }) =>
@@ -147,6 +172,8 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
       cell: ({ waitTime, count }) => times(waitTime, count > (waitTime?.count ?? 0)),
     },
   ];
+  if (tasks.some(({ incidentTime }) => incidentTime))
+    columns.push({ header: 'Incident', right: true, cell: (task) => times(task.incidentTime) });
   return (
     <div className={hasCode ? undefined : 'measure-tasks'}>
       {!hasCode && (
@@ -194,8 +221,8 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
             empty={<Empty title="No task of this version ran in this period" />}
           />
           <p className="muted small measure-note">
-            Times are medians. Wait is the time for a timer, a retry, an event or a person, and
-            counts once it has ended.
+            Times are medians. Wait is the time for a timer, a retry, an event or a person. A wait
+            or an incident counts once it has ended.
           </p>
         </Figure>
         <Branches {...data} tasks={tasks} />

@@ -282,6 +282,14 @@ components:
           items: { type: string }
           description: The types of the emitted events, in order.
         durationMs: { type: integer, format: int64, description: The duration in virtual time. }
+        unfinished:
+          type: array
+          items: { type: string }
+          description: The tasks that failed, were abandoned or are still open.
+        waiting:
+          type: array
+          items: { type: string }
+          description: The tasks that the run is at, with the status `blocked`, `open` or `incident`.
     TestStep:
       type: object
       required: [type, input, compensation]

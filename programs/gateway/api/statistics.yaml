@@ -168,6 +168,8 @@ components:
         workTime: {$ref: '#/components/schemas/DurationSummary'}
         waitTime: {$ref: '#/components/schemas/DurationSummary'}
         branches: {type: array, items: {$ref: '#/components/schemas/BranchStatistics'}}
+        incidentTime: {$ref: '#/components/schemas/DurationSummary'}
+        compensationTime: {$ref: '#/components/schemas/DurationSummary'}
     AttributeSum:
       type: object
       required: [attribute, started, completed]

@@ -361,6 +361,8 @@ components:
         task: {type: string, description: The path of the task.}
         open: {type: integer}
         faulted: {type: integer}
+        incidents: {type: integer, description: The open runs that have an incident here.}
+        compensating: {type: integer, description: The open runs that are compensating here.}
     Workflow:
       type: object
       description: >-

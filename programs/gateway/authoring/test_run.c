@@ -78,7 +78,7 @@ static enum pawl_error scenario_run(struct job *job, const struct scenarios *sce
     const char *member = result_member(&played);
     const bool has_task =
         (played.end == PLAYED_ASKS || played.end == PLAYED_UNANSWERED) && played.task.size > 0;
-    pack_map(out, 9U + (member != NULL) + has_task);
+    pack_map(out, 11U + (member != NULL) + has_task);
     pack_pair_string(out, "scenario", scenarios->scenario[number].name);
     pack_text(out, "passed");
     pack_bool(out, findings->count == first);
@@ -93,6 +93,8 @@ static enum pawl_error scenario_run(struct job *job, const struct scenarios *sce
     if (has_task)
         pack_pair_string(out, "task", played.task);
     names_pack("path", &played.path, out);
+    names_pack("unfinished", &played.unfinished, out);
+    names_pack("waiting", &played.waiting, out);
     steps_pack(&played, out);
     names_pack("compensations", &played.undone, out);
     names_pack("emitted", &played.emitted, out);

@@ -310,6 +310,24 @@ static void test_version_11_demands_the_input_of_a_human_task(void **state)
     assert_rejected((struct msg_control){0}, "specify the input");
 }
 
+static void test_a_call_that_ignores_its_input_needs_none(void **state)
+{
+    (void)state;
+#define UNSERVED(what) "{ use: { call: unserved, " WITH(what) " } }"
+    start(UNSERVED("1"), UNSERVED("$workflow.input.list"));
+    driven.level = LEVEL_WIDER_MIGRATION - 1;
+    assert_rejected((struct msg_control){0}, "specify the input");
+    driven.level = LEVEL_WIDER_MIGRATION;
+    assert_int_equal(migrate((struct msg_control){0}), PAWL_OK);
+}
+
+static void test_a_call_that_reads_its_input_needs_it(void **state)
+{
+    (void)state;
+    start(UNSERVED("1"), UNSERVED(".list"));
+    assert_rejected((struct msg_control){0}, "specify the input");
+}
+
 static void test_unchanged_human_task_still_accepts_an_input(void **state)
 {
     (void)state;
@@ -371,6 +389,8 @@ int main(void)
         TEST(test_version_11_changes_no_running_loop),
         TEST(test_version_11_demands_the_input_of_a_human_task),
         TEST(test_unchanged_human_task_still_accepts_an_input),
+        TEST(test_a_call_that_ignores_its_input_needs_none),
+        TEST(test_a_call_that_reads_its_input_needs_it),
         TEST(test_queued_run_migrates_and_keeps_its_turn),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -441,6 +441,7 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
     case OF_DEFINITION:
     case OF_VERSION:
     case OF_CHANGED:
+    case OF_ERROR:
     case OF_TASK:
         break;
     }
@@ -499,7 +500,7 @@ enum pawl_error candidate_check(const struct search *search, const struct filter
         engine_trim(search->engine);
         TRY(wf_definition_get(search->engine, &rows, run.row, &run.definition, NULL));
     }
-    TRY(filter_parent_find(filter, &rows, &run));
+    TRY(filter_details_find(filter, &rows, &run));
     *is_wanted_out = filter_wants(filter, &run);
     return PAWL_OK;
 }

@@ -1,16 +1,17 @@
 #include "workflow/query/scan/details.h"
 
 #include "proto/base/array.h"
-#include "proto/base/utf8.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/filter/run_state.h"
 #include "workflow/run/eval/cache.h"
 
-enum { MESSAGE_BYTES_MAX = 500, COUNT_OVERHEAD_BYTES = 40 };
+enum { COUNT_OVERHEAD_BYTES = 80 };
 
 struct task_count {
     struct bytes path;
-    uint32_t open, faulted;
-    struct id128 last_run; /* several branches of a run can be in one task */
+    uint32_t open, faulted, incidents, compensating;
+    bool has_incident, is_compensating; /* of last_run */
+    struct id128 last_run;              /* several branches of a run can be in one task */
 };
 
 /* Returns NULL for a run that is at no task. That includes a quarantined run, because compiling its
@@ -50,8 +51,9 @@ static enum pawl_error tasks_pack(struct query *query, const struct run_row *row
     for (size_t i = 0; i < row->tokens.count; i++) {
         const struct token_row *token = &tokens[i];
         const bool is_inside = token->task == 0 && token->frames.count > 0;
+        const uint32_t own = is_inside ? token_row_top(token)->task : token->task;
         const struct bytes path =
-            path_of(definition, is_inside ? token_row_top(token)->task : token->task);
+            path_of(definition, own != 0 ? own : run_compensated_task(row, token));
         bool is_new = path.size > 0 && token->state != TOKEN_JOINED;
         for (uint32_t k = 0; is_new && k < count; k++)
             is_new = !bytes_equal(paths[k], path);
@@ -65,51 +67,16 @@ static enum pawl_error tasks_pack(struct query *query, const struct run_row *row
     return PAWL_OK;
 }
 
-/* Returns 0 if the run has no open incident. */
-static uint32_t open_incident(const struct run_row *row)
-{
-    const struct token_row *tokens = row->tokens.elements;
-    if (!run_status_is_open(row->status))
-        return 0;
-    if (row->is_quarantined)
-        return row->incident_last;
-    for (size_t i = 0; i < row->tokens.count; i++)
-        if (tokens[i].incident != 0)
-            return tokens[i].incident;
-    return 0;
-}
-
-static enum pawl_error message_find(const struct query *query, const struct query_run *run,
-                                    struct arena *scratch, struct bytes *message_out)
-{
-    static const char *const members[] = {"detail", "title", "type"};
-    const uint32_t number = open_incident(&run->row);
-    struct query reader = *query;
-    reader.arena = reader.rows.arena = scratch;
-    *message_out = bytes_of(NULL, 0);
-    if (number != 0) {
-        struct incident_row incident;
-        TRY(changes_get_row(&reader.rows, TABLE_INCIDENT, key_run_number(scratch, run->id, number),
-                            &schema_incident_row, &incident));
-        *message_out = incident.detail;
-    } else if (run->row.status == RUN_FAULTED) {
-        struct bytes error;
-        TRY(query_value(&reader, run->id, &run->row.values, run->row.result, &error));
-        for (size_t i = 0; message_out->size == 0 && i < sizeof members / sizeof members[0]; i++)
-            *message_out = value_map_string(error, bytes_string(members[i]));
-    }
-    return PAWL_OK;
-}
-
 enum pawl_error details_pack(struct query *query, const struct query_run *run,
                              struct arena *scratch)
 {
     struct bytes message;
     TRY(tasks_pack(query, &run->row, scratch));
-    TRY(message_find(query, run, scratch, &message));
+    TRY(run_error_find(&(struct changes){.view = query->rows.view, .arena = scratch}, run->id,
+                       &run->row, &message));
     pack_text(query->scratch, "errorMessage");
     if (message.size > 0)
-        pack_string(query->scratch, utf8_cut(message, MESSAGE_BYTES_MAX));
+        pack_string(query->scratch, message);
     else
         pack_null(query->scratch);
     return PAWL_OK;
@@ -118,7 +85,8 @@ enum pawl_error details_pack(struct query *query, const struct query_run *run,
 /* ---- runs per task ---- */
 
 static enum pawl_error task_count(struct task_counts *counts, struct arena *arena,
-                                  const struct query_run *run, struct bytes path)
+                                  const struct query_run *run, const struct token_row *token,
+                                  struct bytes path)
 {
     size_t at = 0;
     if (path.size == 0)
@@ -145,7 +113,14 @@ static enum pawl_error task_count(struct task_counts *counts, struct arena *aren
         task->last_run = run->id;
         task->open += run_status_is_open(run->row.status);
         task->faulted += run->row.status == RUN_FAULTED;
+        task->has_incident = task->is_compensating = false;
     }
+    if (!run_status_is_open(run->row.status))
+        return PAWL_OK;
+    task->incidents += !task->has_incident && token->incident != 0;
+    task->has_incident |= token->incident != 0;
+    task->compensating += !task->is_compensating && token->undoing.is_on;
+    task->is_compensating |= token->undoing.is_on;
     return PAWL_OK;
 }
 
@@ -157,9 +132,12 @@ enum pawl_error task_counts_add(struct task_counts *counts, struct query *query,
     TRY(definition_of(query, &run->row, scratch, &definition));
     for (size_t i = 0; i < run->row.tokens.count; i++) {
         const struct task_frame *frames = tokens[i].frames.elements;
-        TRY(task_count(counts, query->arena, run, path_of(definition, tokens[i].task)));
+        TRY(task_count(counts, query->arena, run, &tokens[i], path_of(definition, tokens[i].task)));
+        TRY(task_count(counts, query->arena, run, &tokens[i],
+                       path_of(definition, run_compensated_task(&run->row, &tokens[i]))));
         for (size_t k = 0; k < tokens[i].frames.count; k++)
-            TRY(task_count(counts, query->arena, run, path_of(definition, frames[k].task)));
+            TRY(task_count(counts, query->arena, run, &tokens[i],
+                           path_of(definition, frames[k].task)));
     }
     return PAWL_OK;
 }
@@ -169,9 +147,11 @@ void task_counts_pack(const struct task_counts *counts, struct buffer *out)
     pack_text(out, "tasks");
     pack_array(out, (uint32_t)counts->count);
     for (size_t i = 0; i < counts->count; i++) {
-        pack_map(out, 3);
+        pack_map(out, 5);
         pack_pair_string(out, "task", counts->tasks[i].path);
         pack_pair_unsigned(out, "open", counts->tasks[i].open);
         pack_pair_unsigned(out, "faulted", counts->tasks[i].faulted);
+        pack_pair_unsigned(out, "incidents", counts->tasks[i].incidents);
+        pack_pair_unsigned(out, "compensating", counts->tasks[i].compensating);
     }
 }

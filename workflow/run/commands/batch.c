@@ -155,6 +155,11 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
                          "the query uses syntax that needs cluster version %d; no batch was "
                          "started; upgrade all nodes first",
                          level);
+    if (filter_has_subject(filter, OF_ERROR) && decide->context->level < LEVEL_OUTCOMES)
+        return diag_fail(
+            diag, PAWL_E_VERSION,
+            "@error needs cluster version %d; no batch was started; upgrade all nodes first",
+            LEVEL_OUTCOMES);
     if ((filter_has_subject(filter, OF_TASK) || filter_has_subject(filter, OF_PARENT)) &&
         decide->context->level < LEVEL_RELATION_SEARCH)
         return diag_fail(diag, PAWL_E_VERSION,

@@ -32,7 +32,7 @@ static enum pawl_error is_meant(struct decide *decide, const struct batch *batch
     struct filtered run = {.id = step->run, .row = &row, .attributes = step->attributes};
     if (filter_needs_definition(filter, &row))
         TRY(wf_version_get(decide, &row, &run.definition));
-    TRY(filter_parent_find(filter, &decide->changes, &run));
+    TRY(filter_details_find(filter, &decide->changes, &run));
     *is_meant_out = row.status != RUN_FORGOTTEN && !step->is_left && filter_wants(filter, &run);
     return PAWL_OK;
 }

@@ -10,6 +10,7 @@
  * 4. Work keeps its idempotency key (name.c).
  */
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/items.h"
@@ -211,6 +212,15 @@ static enum pawl_error input_find(struct migration *migration, const struct plac
                            : wf_value_add(decide, migration->run, step->arguments, input_out);
 }
 
+/* Returns true for a call whose arguments and result do not depend on its input. */
+static bool ignores_input(const struct task *task)
+{
+    return task->kind->key != NULL && strcmp(task->kind->key, "call") == 0 && task->spec != NULL &&
+           task->call_type.size > 0 && !task->reads_input && !task->reads_raw_input &&
+           !task->keeps_input && task->input_schema.size == 0 && task->condition == NULL &&
+           task->extension == NULL;
+}
+
 /* A step that no worker has is the other version's from now on: there it may even be a task of
  * another kind. */
 static enum pawl_error innermost_check(struct migration *migration, struct place *place,
@@ -260,6 +270,9 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (is_set && is_given && !is_begun && !step->is_child) /* its arguments are made of that */
         place->anew = entry;
     TRY(input_find(migration, place, &place->input));
+    if (place->input == 0 && place->anew == to->index && ignores_input(to) &&
+        migration->decide->context->level >= LEVEL_WIDER_MIGRATION)
+        return wf_value_add(migration->decide, migration->run, value_empty_map, &place->input);
     return place->input == 0 ? meet(migration, LACKS_INPUT, frame->task) : PAWL_OK;
 }
 

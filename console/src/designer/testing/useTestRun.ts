@@ -41,7 +41,7 @@ function overlayOf(result: TestResult, document: unknown, setup: TestSetup): Ove
     !compensation &&
     ['fail', 'hang'].includes((mocks.get(task) ?? mockOf(setup, type)).outcome);
   const failedAt = task ?? stringAt(error, ['instance']);
-  const current = status === 'blocked' ? path.slice(-1) : [];
+  const current = result.waiting ?? [];
   const failed = [
     ...(failedAt ? [failedAt] : []),
     ...tasksOf(steps.filter(isMockedFailure)),
@@ -50,6 +50,8 @@ function overlayOf(result: TestResult, document: unknown, setup: TestSetup): Ove
   return {
     path,
     current,
+    unfinished: result.unfinished,
+    stopped: status === 'incident' && task ? [task] : [],
     failed: failed.filter((pointer) => !current.includes(pointer)),
     compensated: tasksOf(
       steps.filter((step) => step.compensation && result.compensations.includes(step.type)),

@@ -27,7 +27,7 @@ function useRunCounts(namespace: string, q: string) {
   return useQuery({
     queryKey: ['api', 'runs-per-task', namespace, q],
     async queryFn({ signal }) {
-      const runs: Record<string, RunCount> = {};
+      const runs: Record<string, Required<RunCount>> = {};
       let [total, requests] = [0, 0];
       let after: string | undefined;
       do {
@@ -38,10 +38,12 @@ function useRunCounts(namespace: string, q: string) {
           slow: true,
         });
         if (!page.tasks) throw new Error('The leader runs an earlier release. Upgrade all nodes.');
-        for (const { task, open, faulted } of page.tasks) {
-          const sum = (runs[task] ??= { open: 0, faulted: 0 });
+        for (const { task, open, faulted, incidents = 0, compensating = 0 } of page.tasks) {
+          const sum = (runs[task] ??= { open: 0, faulted: 0, incidents: 0, compensating: 0 });
           sum.open += open;
           sum.faulted += faulted;
+          sum.incidents += incidents;
+          sum.compensating += compensating;
         }
         total += page.count;
         requests++;

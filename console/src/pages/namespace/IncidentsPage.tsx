@@ -3,11 +3,13 @@ import { useState } from 'react';
 import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
+import { isOutage } from '../../api/queries';
 import { ActionDialog } from '../../forms/ActionDialog';
 import { JsonField } from '../../forms/JsonField';
 import { capitalize, plural, sentence, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
 import { tryParseJson } from '../../lib/json';
+import { ErrorChoice } from '../../repairs/ErrorChoice';
 import { pageLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
@@ -26,7 +28,7 @@ import {
   type Column,
 } from '../../ui';
 import { formatCapped, PagedTable, POLL_MS, ReasonField, WorkflowLink } from '../common';
-import { OPERATIONS, VERDICTS } from '../workflow/operations';
+import { control, OPERATIONS, VERDICTS } from '../workflow/operations';
 
 type Cause = Schemas['IncidentCause'];
 type Resolution = Schemas['ResolveRequest']['resolution'];
@@ -36,6 +38,8 @@ const RESOLUTIONS: Record<Resolution, string> = {
   skip: 'Continues without the task.',
   'give-up': OPERATIONS['give-up'].effect,
 };
+
+const DONE = { retry: 'Retried', skip: 'Skipped', 'give-up': 'Gave up' };
 
 const placeOf = ({ definition, task }: Cause) =>
   task ? `${definition} › ${taskName(task)}` : definition;
@@ -61,12 +65,42 @@ async function resolveAll(
   return total;
 }
 
+/** Each request names its incident, so repeating it changes nothing. */
+async function resolveEach(
+  incidents: Schemas['Incident'][],
+  { resolution, output, reason }: Schemas['ResolveRequest'],
+  requestId: string,
+) {
+  const total = { resolved: 0, rejections: [] as Schemas['IncidentRejection'][] };
+  const queue = incidents.values();
+  const work = async () => {
+    for (const each of queue) {
+      const { run, incident } = each;
+      try {
+        await control(
+          each,
+          resolution,
+          { incident, output, reason },
+          `${requestId}/${run}/${incident}`,
+        );
+        total.resolved++;
+      } catch (error) {
+        if (isOutage(error) || !(error instanceof Error)) throw error;
+        total.rejections.push({ ...each, code: '', detail: error.message });
+      }
+    }
+  };
+  await Promise.all([work(), work(), work(), work()]);
+  return total;
+}
+
 /** Counts the incidents of a cause once. `raisedUntil` excludes those that are raised later. */
 function useOpenIncidents({ namespace, cause }: Cause) {
   return useQuery({
     queryKey: ['open-incidents', namespace, cause],
     async queryFn({ signal }) {
-      let [count, raisedUntil] = [0, ''];
+      const incidents: Schemas['Incident'][] = [];
+      let raisedUntil = '';
       let after: string | undefined;
       do {
         const page = await api.get('/v1/namespaces/{namespace}/incidents/{cause}', {
@@ -74,12 +108,12 @@ function useOpenIncidents({ namespace, cause }: Cause) {
           query: { limit: 1000, after },
           signal,
         });
-        count += page.incidents.length;
+        incidents.push(...page.incidents);
         for (const { raisedAt } of page.incidents)
           if (raisedAt > raisedUntil) raisedUntil = raisedAt;
         after = page.next ?? undefined;
       } while (after);
-      return { count, raisedUntil };
+      return { incidents, errors: incidents.map(({ detail }) => detail), raisedUntil };
     },
     staleTime: Infinity,
     gcTime: 0,
@@ -89,11 +123,14 @@ function useOpenIncidents({ namespace, cause }: Cause) {
 function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }) {
   const { data: shown, error } = useOpenIncidents(cause);
   const [resolution, setResolution] = useState<Resolution>('retry');
+  const [only, setOnly] = useState<string>();
+  const chosen = shown?.incidents.filter(({ detail }) => only === undefined || detail === only);
   const [output, setOutput] = useState('');
   const [reason, setReason] = useState('');
   const [outcome, setOutcome] = useState<Awaited<ReturnType<typeof resolveAll>>>();
   const verdicts = cause.kind === 'outcome-unknown' ? VERDICTS : {};
   const labelOf = (name: Resolution) => verdicts[name]?.label ?? sentence(name);
+  const done = verdicts[resolution] ? 'Decided' : DONE[resolution];
   const body = {
     resolution,
     raisedUntil: shown?.raisedUntil,
@@ -103,7 +140,7 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
   if (outcome)
     return (
       <Dialog
-        title={`${outcome.resolved} resolved, ${outcome.rejections.length} rejected`}
+        title={`${done} ${outcome.resolved}; ${outcome.rejections.length} rejected`}
         onClose={onClose}
         footer={<Button onClick={onClose}>Close</Button>}
       >
@@ -120,37 +157,42 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
     );
   return (
     <ActionDialog
-      title={`Resolve the incidents at ${placeOf(cause)}`}
-      submitLabel={`${labelOf(resolution)} (${formatCapped(shown?.count ?? cause.count, !shown && cause.countCapped)})`}
+      title={`The incidents at ${placeOf(cause)}`}
+      submitLabel={`${labelOf(resolution)} (${formatCapped(chosen?.length ?? cause.count, !shown && cause.countCapped)})`}
       disabledReason={
-        shown?.count
+        chosen?.length
           ? undefined
           : shown
             ? 'No incident is open.'
             : 'The incidents are not counted yet.'
       }
       danger={resolution === 'give-up'}
-      values={body}
-      send={(requestId) => resolveAll(cause, body, requestId)}
+      values={[body, only]}
+      send={(requestId) =>
+        only === undefined
+          ? resolveAll(cause, body, requestId)
+          : resolveEach(chosen ?? [], body, requestId)
+      }
       onClose={onClose}
       onDone={(result) => {
         if (result.rejections.length > 0) return setOutcome(result);
-        toast(`Resolved ${plural(result.resolved, 'incident')}.`);
+        const caveat =
+          resolution === 'retry' ? ' Any that fail again will return to this page.' : '';
+        toast(`${done} ${plural(result.resolved, 'task')}.${caveat}`);
         onClose();
       }}
     >
       <Notice
         tone="warning"
         title={
-          shown
-            ? `This applies to ${plural(shown.count, 'incident')}, and to none raised later`
+          chosen
+            ? `This applies to ${plural(chosen.length, 'incident')}, and to none raised later`
             : 'Counting…'
         }
-      >
-        {cause.detail}
-      </Notice>
+      />
+      {shown && <ErrorChoice errors={shown.errors} value={only} onChange={setOnly} />}
       {error && <ErrorState error={error} />}
-      <Field label="Resolution" hint={verdicts[resolution]?.effect ?? RESOLUTIONS[resolution]}>
+      <Field label="Action" hint={verdicts[resolution]?.effect ?? RESOLUTIONS[resolution]}>
         <Select
           value={resolution}
           onChange={(event) => setResolution(event.target.value as Resolution)}
@@ -190,7 +232,7 @@ function AffectedWorkflows({ cause }: { cause: Cause }) {
         label="Affected workflows"
         list={list}
         rowKey={(row) => `${row.run}/${row.incident}`}
-        empty={<Empty title="All incidents of this cause are resolved" />}
+        empty={<Empty title="This cause has no open incident" />}
         columns={[
           { header: 'Workflow ID', cell: (row) => <WorkflowLink of={row} /> },
           { header: 'Detail', cell: (row) => row.detail },
@@ -233,7 +275,7 @@ export function IncidentsPage() {
   const columns: Column<Cause>[] = [
     { header: 'Cause', cell: (row) => <CauseLink cause={row} /> },
     { header: 'Kind', cell: (row) => <Badge tone="danger">{sentence(row.kind)}</Badge> },
-    { header: 'Example', cell: (row) => row.detail },
+    { header: 'One of its errors', cell: (row) => row.detail },
     { header: 'Workflows', right: true, cell: (row) => formatCapped(row.count, row.countCapped) },
     {
       header: 'Actions',

@@ -6,12 +6,16 @@ import { ActionDialog } from '../../forms/ActionDialog';
 import { JsonField } from '../../forms/JsonField';
 import { capitalize, plural } from '../../lib/format';
 import { tryParseJson } from '../../lib/json';
+import { BulkMigration, type Migration } from '../../repairs/BulkMigration';
+import { ErrorChoice } from '../../repairs/ErrorChoice';
 import { pageLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
 import { Checkbox, ErrorState, Field, Input, Notice, Select } from '../../ui';
 import { ReasonField } from '../common';
 import type { WorkflowRow } from './columns';
+import { literal } from './completion';
 import { useCount } from './count';
+import { readMatches } from './list';
 
 type Operation = Schemas['BatchOperation'];
 
@@ -53,6 +57,22 @@ function useExisting(namespace: string, query: string) {
   });
 }
 
+const ERRORS_MAX = 20_000;
+
+function useErrors(namespace: string, query?: string) {
+  return useQuery({
+    queryKey: ['errors', namespace, query],
+    async queryFn({ signal }) {
+      const stopped = `${query} and (status = faulted or incident = true)`;
+      const rows = await readMatches(namespace, stopped, ERRORS_MAX, signal);
+      return rows.flatMap(({ errorMessage }) => errorMessage ?? []);
+    },
+    enabled: query !== undefined,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+}
+
 /** A query has room for this many run IDs beside the search. */
 const SELECTED_MAX = 50;
 
@@ -79,11 +99,15 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   const navigate = useNavigate();
   const existing = useExisting(namespace, query);
   const [isAnywhere, setAnywhere] = useState(false);
-  const narrowed = existing.data?.[isAnywhere ? 'started' : 'unchanged'];
+  const matching = existing.data?.[isAnywhere ? 'started' : 'unchanged'];
+  const errors = useErrors(namespace, matching);
+  const [only, setOnly] = useState<string>();
+  const [migration, setMigration] = useState<Migration>({ version: '' });
+  const narrowed = matching && only ? `${matching} and @error = ${literal(only)}` : matching;
   const count = useCount(namespace, narrowed ?? '', existing.isSuccess);
-  const error = existing.error ?? count.error;
+  const error = existing.error ?? count.error ?? errors.error;
   const [operation, setOperation] = useState<Operation>('retry');
-  const [form, setForm] = useState({ rate: '100/s', reason: '', version: '', type: '', data: '' });
+  const [form, setForm] = useState({ rate: '100/s', reason: '', type: '', data: '' });
   const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
   const input = (name: keyof typeof form, pattern?: string) => (
     <Input
@@ -98,7 +122,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
     query: narrowed ?? query,
     rate: form.rate,
     reason: form.reason || undefined,
-    version: operation === 'migrate' ? form.version : undefined,
+    ...(operation === 'migrate' && migration),
     event:
       operation === 'signal' ? { type: form.type, data: tryParseJson(form.data).value } : undefined,
   };
@@ -110,7 +134,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
       submitLabel={`${capitalize(operation)} ${subject}`}
       danger={isDestructive}
       disabledReason={
-        count.data
+        count.data && errors.data
           ? undefined
           : count.data === 0
             ? 'No workflow matches.'
@@ -145,6 +169,12 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
           </p>
         </Notice>
       )}
+      {errors.data && <ErrorChoice errors={errors.data} value={only} onChange={setOnly} />}
+      {errors.data && errors.data.length >= ERRORS_MAX && (
+        <p className="muted">
+          These are the errors of the newest {plural(errors.data.length, 'workflow')}.
+        </p>
+      )}
       <Field label="Action" hint={EFFECTS[operation]}>
         <Select
           value={operation}
@@ -162,7 +192,9 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
         checked={isAnywhere}
         onChange={(event) => setAnywhere(event.target.checked)}
       />
-      {operation === 'migrate' && <Field label="Target version">{input('version')}</Field>}
+      {operation === 'migrate' && narrowed && (
+        <BulkMigration query={narrowed} value={migration} onChange={setMigration} />
+      )}
       {operation === 'signal' && (
         <>
           <Field label="Event type">{input('type')}</Field>

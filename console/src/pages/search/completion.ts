@@ -39,6 +39,7 @@ const FIELDS = new Map<string, { note: string; values?: string[] }>([
   ['@finishedAt', { note: 'timestamp', values: TIMES }],
   ['incident', { note: 'has an open incident', values: ['true', 'false'] }],
   ['@task', { note: 'name or path of a current task' }],
+  ['@error', { note: 'error or open incident' }],
   ['@parent', { note: 'workflow ID or run ID of the parent' }],
   ['@run', { note: 'run ID' }],
 ]);

@@ -1,4 +1,4 @@
-import { api } from '../../api/client';
+import { api, type Schemas } from '../../api/client';
 
 /** Returns a function that reads one page of the matching workflows, with their tasks and errors. */
 export function workflowPages(namespace: string, query: string) {
@@ -10,4 +10,24 @@ export function workflowPages(namespace: string, query: string) {
     });
     return { ...answer, rows: answer.workflows };
   };
+}
+
+/** Reads pages until it has `count` matches, or all. */
+export async function readMatches(
+  namespace: string,
+  query: string,
+  count: number,
+  signal: AbortSignal,
+) {
+  const rows: Schemas['WorkflowSummary'][] = [];
+  let after: string | undefined;
+  do {
+    const page = await workflowPages(namespace, query)(
+      { limit: Math.min(count, 1000), after },
+      signal,
+    );
+    rows.push(...page.rows);
+    after = page.next ?? undefined;
+  } while (after && rows.length < count);
+  return rows;
 }

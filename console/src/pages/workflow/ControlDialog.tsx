@@ -9,6 +9,7 @@ import { JsonField } from '../../forms/JsonField';
 import { capitalize, taskName, taskSelector } from '../../lib/format';
 import { useDebounced } from '../../lib/hooks';
 import { parseJson, stringifyJson, tryParseJson } from '../../lib/json';
+import { RenamedTasks, type TaskMap } from '../../repairs/RenamedTasks';
 import { Checkbox, Field, Loading, Notice, Select, toast } from '../../ui';
 import { ReasonField } from '../common';
 import { patchOf } from './changes';
@@ -38,7 +39,7 @@ interface ControlDialogProps {
   onClose: () => void;
 }
 
-type JsonName = 'input' | 'variables' | 'output' | 'taskMap';
+type JsonName = 'input' | 'variables' | 'output';
 type Form = Partial<Record<JsonName | 'task' | 'version', string>>;
 
 /** The JSON fields of each operation: name, label and hint. */
@@ -56,8 +57,7 @@ const JSON_FIELDS: Partial<Record<Operation, [JsonName, string, string][]>> = {
     ],
   ],
   migrate: [
-    ['taskMap', 'Renamed tasks (optional)', 'For example {"charge": "pay"}.'],
-    ['input', 'Input (optional)', 'Needed only if the dry run asks for it.'],
+    ['input', 'Input', 'The task starts again, and reads an input that is no longer stored.'],
   ],
 };
 
@@ -161,6 +161,7 @@ export function ControlDialog({
   const [reason, setReason] = useState('');
   const [isAnywhere, setAnywhere] = useState(false);
   const [repeat, setRepeat] = useState(false);
+  const [taskMap, setTaskMap] = useState<TaskMap>();
   const variables = workflow.variables ?? {};
   const at = visitOf(opened, live, isMove ? undefined : verdict ? task : form.task);
   const isStale = at.isStale && !isAnywhere;
@@ -180,6 +181,7 @@ export function ControlDialog({
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
     task: form.task,
+    taskMap,
     incident: verdict && asked.incident,
     repeat: repeat || undefined,
     visit: isAnywhere ? undefined : at.visit,
@@ -195,6 +197,8 @@ export function ControlDialog({
   else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
   const dryRun = useDryRun(live.workflow, operation, missing ? undefined : body);
   const result = dryRun?.error ? undefined : dryRun?.data;
+  const hasFields =
+    !isMigrate || form.input !== undefined || /\binput\b/.test(dryRun?.error?.message ?? '');
 
   return (
     <ActionDialog
@@ -238,7 +242,10 @@ export function ControlDialog({
         <Field label="Target version">
           <Select
             value={body.version ?? ''}
-            onChange={(event) => setForm({ ...form, version: event.target.value })}
+            onChange={(event) => {
+              setForm({ version: event.target.value });
+              setTaskMap(undefined);
+            }}
           >
             {versions.map((version) => (
               <option key={version}>{version}</option>
@@ -246,9 +253,18 @@ export function ControlDialog({
           </Select>
         </Field>
       )}
+      {body.version && (
+        <RenamedTasks
+          of={workflow}
+          target={body.version}
+          value={taskMap ?? {}}
+          onChange={setTaskMap}
+        />
+      )}
       {isSet && currentInput.isPending ? (
         <Loading />
       ) : (
+        hasFields &&
         fields.map(({ name, label, hint, text }) => (
           <JsonField
             key={name}

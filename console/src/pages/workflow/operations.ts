@@ -135,7 +135,7 @@ export type ControlBody = Partial<
 
 /** All operations have the same answer, but the typed client cannot express their union. */
 export function control(
-  { namespace, run }: Workflow,
+  { namespace, run }: Pick<Workflow, 'namespace' | 'run'>,
   operation: Operation,
   body: ControlBody,
   requestId?: string,

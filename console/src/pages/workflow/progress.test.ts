@@ -38,6 +38,8 @@ test('the overlay has retries in its path, and only failures that remain', () =>
     current: ['/approve'],
     failed: ['/reject'],
     compensated: ['/reserve'],
+    unfinished: ['/approve'],
+    stopped: [],
   });
 });
 
@@ -195,4 +197,16 @@ test.each([
     ['incident-resolved', '/a'],
   ).map((event) => ({ ...event, type }));
   expect(overlayOf(events, []).failed).toEqual(failed);
+});
+
+test('the loser of a race waits until the run leaves the fork', () => {
+  const [loser, winner] = ['/do/0/f/fork/branches/0/a', '/do/0/f/fork/branches/1/b'];
+  const events = history(
+    ['listen-started', loser],
+    ['wait-started', winner],
+    ['timer-fired', winner, undefined, 'wait'],
+    ['task-completed', '/do/1/c'],
+  );
+  expect(bars(events)[0]).toBe(`${loser} listen abandoned 0-3`);
+  expect(overlayOf(events, []).unfinished).toEqual([loser]);
 });

@@ -11,6 +11,8 @@ const isDispatch = ({ event }: HistoryEvent) =>
 const isRequest = ({ event, type = '' }: HistoryEvent, ...operations: string[]) =>
   event === 'operator-request' && operations.includes(type);
 
+const isEnd = (event: string) => /^workflow-(completed|faulted|cancelled|terminated)/.test(event);
+
 /** The operations with which a failed run continues. */
 const REOPENING = ['retry', 'skip', 'move', 'cancel'];
 
@@ -26,6 +28,37 @@ const VISITS = new Set<HistoryEvent['event']>([
   'compensation-started',
   'step-scheduled',
 ]);
+
+/** Finds the tasks whose last start has not completed, and those with an open incident. */
+function openingsOf(events: readonly HistoryEvent[]): Overlay {
+  const unfinished = new Set<string>();
+  const incidents = new Map<string, number>();
+  for (const { event, task = '', detail } of events) {
+    const isStart =
+      event === 'step-scheduled' ? detail !== 'undo' : /^(wait|listen)-started/.test(event);
+    if (isStart) unfinished.add(task);
+    if (
+      event === 'step-completed' ||
+      event === 'event-consumed' ||
+      (event === 'timer-fired' && detail === 'wait')
+    )
+      unfinished.delete(task);
+    if (event.startsWith('incident-'))
+      incidents.set(task, (incidents.get(task) ?? 0) + (event === 'incident-raised' ? 1 : -1));
+    if (isEnd(event)) incidents.clear();
+  }
+  const stopped = [...incidents].flatMap(([task, count]) => (count > 0 ? [task] : []));
+  return { unfinished: [...unfinished], stopped };
+}
+
+/** Returns whether an event shows that the run has left the fork around a task. */
+function leavesFork(task = '', { event, task: next = '' }: HistoryEvent): boolean {
+  if (!task.includes('/fork/branches/')) return false;
+  if (!VISITS.has(event)) return isEnd(event);
+  const [own, other] = [task.split('/'), next.split('/')];
+  const parting = own.findIndex((segment, index) => segment !== other[index]);
+  return parting > 1 && parting < own.lastIndexOf('branches') && own[parting - 1] !== 'branches';
+}
 
 /** `current` lists the tasks that the run is waiting at. */
 export function overlayOf(events: readonly HistoryEvent[], current: readonly string[]): Overlay {
@@ -64,7 +97,13 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
       compensated.add(task);
     }
   }
-  return { path, current, failed: [...failed], compensated: [...compensated] };
+  return {
+    path,
+    current,
+    failed: [...failed],
+    compensated: [...compensated],
+    ...openingsOf(events),
+  };
 }
 
 export interface Span {
@@ -251,7 +290,7 @@ class SpanList {
     for (const [key, known] of this.open) {
       const { kind, first } = known.span;
       const isTimedOut = event.event === 'task-faulted' && isWithin(first.task, event.task ?? '');
-      if (isCut || isTimedOut) known.cutBy ??= event;
+      if (isCut || isTimedOut || leavesFork(first.task, event)) known.cutBy ??= event;
       if (!isFailure && !(isFork && kind === 'step')) continue;
       this.abandon(known, event);
       this.open.delete(key);

@@ -193,7 +193,13 @@ public final class Api {
   public record TaskMigration(String before, String after, String effect) {}
 
   /** The schema TaskRunCount. */
-  public record TaskRunCount(String task, long open, long faulted) {}
+  public record TaskRunCount(String task, long open, long faulted, @Nullable Long incidents,
+      @Nullable Long compensating) {
+    /** Sets the components of later releases to null or false. */
+    public TaskRunCount(String task, long open, long faulted) {
+      this(task, open, faulted, null, null);
+    }
+  }
 
   /** The schema UnknownStep. */
   public record UnknownStep(String workflowId, String task, String type, String key,
