@@ -1,7 +1,7 @@
 import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
 import type { Cluster } from './support/cluster';
-import { button, expectToast, submit, task, workflowUrl } from './support/pages';
+import { button, submit, task, workflowUrl } from './support/pages';
 
 const API = '/v1/namespaces/marks';
 const LISTEN = '{listen: {to: {one: {with: {type: never}}}}}';
@@ -82,7 +82,9 @@ test('bulk dialogs count each error, and act on the chosen one', async ({
   await page.goto('/n/marks/incidents');
   await button(page, 'Resolve all at pay › pay').click();
   await expect(dialog.getByRole('group')).toContainText(/3 different errors.*down.* 2/);
-  await expectToast(page, /Retried 4 tasks. Any that fail again/, () => submit(page, 'Retry (4)'));
+  await button(dialog, 'Retry (4)').click();
+  await expect(dialog).toContainText('Retried 0; 4 rejected');
+  await page.keyboard.press('Escape');
   await button(page, 'Resolve all at pay › pay').click();
   await dialog.getByRole('radio', { name: 'declined' }).check();
   await dialog.getByLabel('Action').selectOption('give-up');

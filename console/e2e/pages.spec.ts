@@ -12,13 +12,10 @@ test('every page shows the demo, is accessible and fits 768 and 360 pixels', asy
       const overflows = () =>
         page
           .locator('html, main, .topbar')
-          .evaluateAll((all) => all.map((each) => each.scrollWidth - each.clientWidth));
-      if (process.env.SHOT && width < 400) {
-        await page.screenshot({ path: `/tmp/l/p-${name}.png` });
-        console.log(name, await overflows());
-        continue;
-      }
-      await expect.poll(overflows, { message: `${name} at ${width}` }).toEqual([0, 0, 0]);
+          .evaluateAll((all) =>
+            Math.max(...all.map((each) => each.scrollWidth - each.clientWidth)),
+          );
+      await expect.poll(overflows, { message: `${name} at ${width}` }).toBe(0);
     }
   }
 });
