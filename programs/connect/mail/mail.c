@@ -8,6 +8,7 @@
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/oauth.h"
 #include "programs/connect/mail/smtp.h"
+#include "proto/text/base64.h"
 #include "runtime/clock.h"
 
 enum { HEADER_BYTES_MAX = 2000, ID_HASH_BYTES = 16, ID_BYTES = 300 };
@@ -128,12 +129,8 @@ static void id_write(const struct call *call, const struct mailbox *from, char i
 
 static enum pawl_error base64_mask(struct call *call, struct bytes text)
 {
-    const size_t size = sodium_base64_ENCODED_LEN(text.size, sodium_base64_VARIANT_ORIGINAL);
-    char *digits = text.data != NULL ? arena_alloc(&call->arena, size) : NULL;
-    if (digits == NULL)
-        return PAWL_E_NO_MEMORY;
-    sodium_bin2base64(digits, size, text.data, text.size, sodium_base64_VARIANT_ORIGINAL);
-    return masks_add(&call->masks, &call->arena, bytes_string(digits));
+    const struct bytes digits = text.data != NULL ? base64_text(text, &call->arena) : text;
+    return digits.data != NULL ? masks_add(&call->masks, &call->arena, digits) : PAWL_E_NO_MEMORY;
 }
 
 /* Reads the password, and masks it also as AUTH PLAIN and AUTH LOGIN send it. */

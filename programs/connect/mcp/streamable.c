@@ -1,12 +1,11 @@
 #include "programs/connect/mcp/streamable.h"
 
-#include <sodium.h>
-
 #include "client/worker/assignment.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/mcp/event_stream.h"
+#include "proto/text/base64.h"
 #include "proto/text/json.h"
 
 enum { CLOSE_MS = 2000 };
@@ -41,14 +40,12 @@ static enum pawl_error mirror_add(struct call *call, struct request *request, co
     if (!value_string(value, &text))
         text = json_text_of(&call->arena, value);
     if (needs_base64(text)) {
-        const size_t size = sodium_base64_encoded_len(text.size, sodium_base64_VARIANT_ORIGINAL);
-        char *digits = arena_alloc(&call->arena, size);
-        if (digits == NULL)
+        const struct bytes digits = base64_text(text, &call->arena);
+        if (digits.data == NULL)
             return PAWL_E_NO_MEMORY;
-        sodium_bin2base64(digits, size, text.data, text.size, sodium_base64_VARIANT_ORIGINAL);
-        TRY(masks_add(&call->masks, &call->arena, bytes_string(digits))); /* it may hold a secret */
+        TRY(masks_add(&call->masks, &call->arena, digits)); /* it may hold a secret */
         buffer_append(&wrapped, "=?base64?", strlen("=?base64?"));
-        buffer_append(&wrapped, digits, strlen(digits));
+        buffer_append(&wrapped, digits.data, digits.size);
         buffer_append(&wrapped, "?=", strlen("?="));
         text = arena_take(&call->arena, &wrapped);
     }

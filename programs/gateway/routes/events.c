@@ -1,6 +1,5 @@
 /* Signals and published events: the HTTP binding of CloudEvents 1.0. */
 #include <ctype.h>
-#include <sodium.h>
 #include <strings.h>
 
 #include "programs/gateway/base/fields.h"
@@ -8,6 +7,7 @@
 #include "programs/gateway/routes/signals.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/text/base64.h"
 #include "proto/text/json.h"
 
 static const char form_type[] = "application/x-www-form-urlencoded";
@@ -126,13 +126,9 @@ static void on_header(void *user, const char *name, const char *value)
 
 static enum pawl_error add_base64(struct binary_event *event, struct bytes data)
 {
-    const size_t size = sodium_base64_encoded_len(data.size, sodium_base64_VARIANT_ORIGINAL);
-    char *text = arena_alloc(&event->request->arena, size);
-    if (text == NULL)
-        return PAWL_E_NO_MEMORY;
-    sodium_bin2base64(text, size, data.data, data.size, sodium_base64_VARIANT_ORIGINAL);
-    pack_pair_string(&event->pairs, "data_base64", bytes_string(text));
-    return PAWL_OK;
+    pack_text(&event->pairs, "data_base64");
+    base64_pack(data, &event->pairs);
+    return event->pairs.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
 static bool is_printable(struct bytes body)

@@ -14,17 +14,6 @@ void octets_pack(struct bytes octets, struct buffer *out)
         pack_binary(out, octets);
 }
 
-void base64_pack(struct bytes octets, struct buffer *out)
-{
-    const size_t size = sodium_base64_encoded_len(octets.size, sodium_base64_VARIANT_ORIGINAL);
-    pack_string_head(out, (uint32_t)size - 1);
-    char *text = (char *)buffer_extend(out, size);
-    if (text == NULL)
-        return;
-    sodium_bin2base64(text, size, octets.data, octets.size, sodium_base64_VARIANT_ORIGINAL);
-    out->size--; /* the NUL */
-}
-
 void hex_pack(struct bytes octets, struct buffer *out)
 {
     pack_string_head(out, (uint32_t)(2 * octets.size));

@@ -11,6 +11,7 @@
 #include "programs/sql/database/rows.h"
 #include "programs/sql/database/times.h"
 #include "proto/base/failpoint.h"
+#include "proto/text/base64.h"
 #include "proto/value/value_sum.h"
 
 enum { KEY_CHARACTERS_MAX = 255 };

@@ -2,13 +2,13 @@
 
 #include <ctype.h>
 #include <math.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "programs/sql/database/times.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/text/base64.h"
 #include "proto/text/json.h"
 
 enum { NUMBER_BYTES = 400 };
@@ -135,17 +135,6 @@ static bool json_pack(const struct cell *cell, struct buffer *out, struct failur
 }
 
 /* ---- other cells ---- */
-
-void base64_pack(struct bytes bytes, struct buffer *out)
-{
-    const size_t size = sodium_base64_ENCODED_LEN(bytes.size, sodium_base64_VARIANT_ORIGINAL);
-    pack_string_head(out, (uint32_t)size - 1);
-    char *digits = (char *)buffer_extend(out, size);
-    if (digits == NULL)
-        return;
-    sodium_bin2base64(digits, size, bytes.data, bytes.size, sodium_base64_VARIANT_ORIGINAL);
-    out->size--; /* the NUL */
-}
 
 /* RFC 3339 has no form for infinity or for years outside 0 to 9999, so those keep their text. */
 static void timestamp_pack(const struct cell *cell, struct buffer *out, struct buffer *instants)

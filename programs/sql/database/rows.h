@@ -43,6 +43,4 @@ bool number_fits_float(struct bytes text, bool is_single);
 /* Returns true if each number in the document fits a 64-bit integer or a double. */
 bool json_fits_floats(struct bytes json);
 
-void base64_pack(struct bytes bytes, struct buffer *out);
-
 #endif
