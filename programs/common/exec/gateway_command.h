@@ -14,6 +14,7 @@
      .run = (function),                                                                            \
      OPTIONS(OPT(LISTEN, "Address to listen on; port 0 is any free port (default: "                \
                          GATEWAY_ADDRESS ")"),                                                     \
+             OPT(MONITOR, "Serve /metrics only on this address, with /livez and /readyz"),         \
              OPT(TLS_CERT, "Serve HTTPS with this PEM certificate chain"),                         \
              OPT(TLS_KEY, "PEM private key of the certificate"),                                   \
              OPT(TLS_CLIENT_CA, "Also require a client certificate from one of these CAs"),        \

@@ -21,6 +21,7 @@
              OPT(ALLOW_PLAIN_HTTP, "Allow HTTP without TLS on addresses other than loopback"),     \
              OPT(MAX_CONNECTIONS, "Maximum number of connections (default: 512)"),                 \
              OPT(READ_TIMEOUT, "Time in which a sender must send its request (default: 10s)"),     \
+             OPT(SHUTDOWN_DELAY, "Time to keep serving after SIGTERM, while /readyz fails"),       \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "A file that sends each payment to the workflow of its order:\n"                   \
                 "  in:\n"                                                                          \

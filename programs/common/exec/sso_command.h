@@ -18,6 +18,7 @@
              OPT(LISTEN, "Address for gateways, metrics and health checks; port 0 is any free "    \
                          "port (default: " SSO_ADDRESS ")"),                                       \
              OPT(CHECK, "Check the rules and exit, without connecting"),                           \
+             OPT(SHUTDOWN_DELAY, "Time to keep serving after SIGTERM, while /readyz fails"),       \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "Rules that give the members of a group their human tasks:\n"                      \
                 "  issuers:\n"                                                                     \

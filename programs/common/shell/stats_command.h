@@ -16,6 +16,7 @@
              OPT(LISTEN, "Address for gateways; port 0 is any free port (default: "                \
                          STATS_ADDRESS ")"),                                                       \
              OPT(RETENTION, "How long to keep the sums (default: 90d)"),                           \
+             OPT(SHUTDOWN_DELAY, "Time to keep serving after SIGTERM, while /readyz fails"),       \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "The credential needs the permission */read. Generate a key with:\n"               \
                 "  head -c 32 /dev/urandom | base64 > stats.key\n"                                 \
