@@ -26,7 +26,7 @@ embed(cookbook_pages ${docs}/guides/patterns.md)
 pawl_room(gateway
   FOLDERS base openapi callers http routes workers authoring service mcp .
   SOURCES ${embedded}
-  ROOMS tls admin authoring exec shell client tasks definition schema time regex proto
+  ROOMS monitor tls admin authoring exec shell client tasks definition schema time regex proto
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)
 
 pawl_program(pawl_gateway_program NAME pawl-gateway ROOM gateway COMPONENT node)

@@ -9,7 +9,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-#include "programs/common/shell/print.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/common/tls/tls.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/bindings.h"
@@ -17,6 +17,7 @@
 #include "programs/gateway/http/server.h"
 #include "programs/gateway/openapi/document.h"
 #include "programs/gateway/service/console.h"
+#include "programs/gateway/service/probes.h"
 #include "proto/base/text_place.h"
 #include "runtime/clock.h"
 #include "runtime/file.h"
@@ -25,6 +26,7 @@ enum { COOKIE_KEY_BYTES_MIN = 32, SECRET_FILE_COUNT = 4, ROTATION_CHECK_MS = 100
 
 struct process {
     struct gateway gateway;
+    struct private_port private_port;
     struct watch signals, cluster;
     struct timer shutdown; /* the delay before the drain, then the grace period */
     struct timer rotation;
@@ -118,6 +120,7 @@ static void rotation_check(struct timer *timer)
     struct process *process = timer->user;
     if (secrets_have_changed(process))
         secrets_reload(&process->gateway);
+    tls_expiry_check(process->gateway.tls);
     loop_timer_start(&process->gateway.loop, timer, ROTATION_CHECK_MS);
 }
 
@@ -149,6 +152,7 @@ static void signal_received(struct watch *watch, uint32_t events)
         loop_timer_start(&gateway->loop, &process->shutdown,
                          gateway->is_stopping ? 0 : gateway->config->shutdown_delay_ms);
         gateway->is_stopping = true;
+        monitor_begin_shutdown();
     } else {
         (void)secrets_have_changed(process);
         secrets_reload(gateway);
@@ -236,12 +240,14 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
     sso_init(&gateway->sso, &gateway->callers, &gateway->log);
     jwts_init(&gateway->jwts, &gateway->sso);
     bounds_init(gateway);
-    return server_open(gateway, diag);
+    TRY(server_open(gateway, diag));
+    return private_port_open(&process->private_port, gateway, diag);
 }
 
 static void process_close(struct process *process)
 {
     struct gateway *gateway = &process->gateway;
+    monitor_close(&process->private_port.monitor);
     server_close(gateway);
     pawl_close(gateway->readiness.probe);
     gateway->readiness.probe = NULL;
@@ -273,18 +279,8 @@ static void process_run(struct process *process)
     }
 }
 
-static void url_print(const char *url, bool prints_json)
-{
-    struct buffer value = {0};
-    pack_map(&value, 1);
-    pack_pair_string(&value, "url", bytes_string(url));
-    if (prints_json)
-        json_print(buffer_bytes(&value));
-    buffer_done(&value);
-    (void)fflush(stdout);
-}
-
-enum pawl_error gateway_serve(struct config *config, bool prints_json, struct pawl_diag *diag)
+enum pawl_error gateway_serve(struct config *config, const struct arguments *arguments,
+                              struct pawl_diag *diag)
 {
     struct process *process = calloc(1, sizeof *process);
     if (process == NULL)
@@ -299,8 +295,10 @@ enum pawl_error gateway_serve(struct config *config, bool prints_json, struct pa
         log_begin(&gateway->log, "info", "listening");
         log_text(&gateway->log, "url", gateway->url);
         log_text(&gateway->log, "cluster", config->cluster);
+        if (config->monitor != NULL)
+            log_text(&gateway->log, "monitor", process->private_port.monitor.listener.address);
         log_end(&gateway->log);
-        url_print(gateway->url, prints_json);
+        skeleton_announce(arguments, "url", gateway->url);
         process_run(process);
     }
     process_close(process);

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "programs/common/exec/gateway_command.h"
-#include "programs/common/shell/print.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/gateway/authoring/child.h"
 #include "programs/gateway/health_tls.h"
 #include "programs/gateway/lifecycle.h"
@@ -45,19 +45,12 @@ int main(int argc, char **argv)
         return authoring_child_main(argv);
     if (argc == 2 && strcmp(argv[1], "--openapi") == 0)
         return document_print();
-    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
-        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
-        fprintf(stderr, "pawl-gateway is started by pawl; see pawl gateway --help\n");
+    if (!skeleton_parse(commands, argc, argv, &arguments))
         return EXIT_USAGE;
-    }
     if (arguments.command->run != NULL)
         return arguments.command->run(&arguments);
     enum pawl_error error = config_read(&arguments, &config, &diag);
     if (error == PAWL_OK)
-        error = gateway_serve(&config, wants_json(&arguments), &diag);
-    if (error == PAWL_OK)
-        return EXIT_OK;
-    const enum exit_code code =
-        error_print(&arguments, error, diag.text, "see pawl gateway --help");
-    return error == PAWL_E_INVALID || error == PAWL_E_NOT_FOUND ? EXIT_USAGE : code;
+        error = gateway_serve(&config, &arguments, &diag);
+    return skeleton_exit(&arguments, error, &diag);
 }

@@ -112,6 +112,7 @@ enum pawl_error config_read(struct arguments *arguments, struct config *config_o
     struct config *config = config_out;
     *config = (struct config){
         .listen = values[OPTION_LISTEN] != NULL ? values[OPTION_LISTEN] : GATEWAY_ADDRESS,
+        .monitor = values[OPTION_MONITOR],
         .tls_certificate = values[OPTION_TLS_CERT],
         .tls_key = values[OPTION_TLS_KEY],
         .tls_client_ca = values[OPTION_TLS_CLIENT_CA],

@@ -1,20 +1,15 @@
 /* pawl-hooks: the program that `pawl hooks` executes. */
 #include <signal.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <sys/resource.h>
 
 #include "programs/common/admin/credentials.h"
 #include "programs/common/exec/hooks_command.h"
-#include "programs/common/monitor/monitor.h"
-#include "programs/common/shell/environment.h"
-#include "programs/common/shell/session.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/hooks/server.h"
-#include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/log.h"
 #include "runtime/prometheus.h"
-#include "runtime/variables.h"
 
 enum {
     REQUEST_TIMEOUT_MS = 8000, /* GitHub waits for ten seconds */
@@ -34,8 +29,7 @@ struct program {
     struct tls_paths tls_paths;
     struct file_version tls_versions[2];
     atomic_bool is_probing;
-    pthread_mutex_t mutex;
-    struct pawl_diag problem; /* of the last probe; `mutex` protects it */
+    struct probe probe;
 };
 
 /* ---- health and metrics ---- */
@@ -76,11 +70,7 @@ static void probe_answered(struct pawl_answer *answer, void *user)
         (void)diag_fail(&diag, error, "cannot use the cluster: %s", pawl_error_text(error));
     for (size_t i = 0; i < program->config.endpoint_count && error == PAWL_OK; i++)
         error = endpoint_check(program, &program->config.endpoints[i], whoami, &diag);
-    pthread_mutex_lock(&program->mutex);
-    const bool is_new = strcmp(program->problem.text, diag.text) != 0;
-    program->problem = diag;
-    pthread_mutex_unlock(&program->mutex);
-    if (is_new)
+    if (probe_set(&program->probe, &diag))
         log_print(error == PAWL_OK ? "info" : "warn", "%s", error == PAWL_OK ? "ready" : diag.text);
     program->is_probing = false;
 }
@@ -94,11 +84,7 @@ static void probe_start(struct program *program)
 
 static bool is_ready(void *self, struct pawl_diag *problem_out)
 {
-    struct program *program = self;
-    pthread_mutex_lock(&program->mutex);
-    *problem_out = program->problem;
-    pthread_mutex_unlock(&program->mutex);
-    return problem_out->text[0] == '\0';
+    return probe_has_passed(&((struct program *)self)->probe, problem_out);
 }
 
 static void metrics_write(void *self, struct buffer *out)
@@ -109,7 +95,10 @@ static void metrics_write(void *self, struct buffer *out)
         [VERDICT_DEFERRED] = "deferred",     [VERDICT_OVERSIZED] = "oversized"};
     struct program *program = self;
     prometheus_single(out, "pawl_hooks_ready", "gauge", "1 while /readyz succeeds", NULL,
-                      is_ready(program, &(struct pawl_diag){0}));
+                      monitor_is_ready(&program->monitor, &(struct pawl_diag){0}));
+    pthread_mutex_lock(&program->server.mutex);
+    tls_metrics_write(program->server.tls, out);
+    pthread_mutex_unlock(&program->server.mutex);
     prometheus_single(out, "pawl_hooks_connections", "gauge", "Connections to the public port",
                       NULL, (double)program->server.connection_count);
     prometheus_family(out, "pawl_hooks_requests_total", "counter", "Answered requests");
@@ -176,20 +165,6 @@ static enum pawl_error listener_open(struct server *server, const struct argumen
     return error;
 }
 
-static enum pawl_error cluster_open(struct program *program, const struct arguments *arguments,
-                                    struct pawl_diag *diag)
-{
-    const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
-    char path[ACCESS_PATH_BYTES];
-    struct pawl_options options;
-    TRY(session_options(arguments, path, &options, diag));
-    options.name = "pawl hooks";
-    options.timeout_ms = timeout_ms != 0 ? timeout_ms : REQUEST_TIMEOUT_MS;
-    if (options.namespace_name == NULL)
-        options.namespace_name = program->config.namespace_name;
-    return pawl_open(&options, &program->server.pawl, diag);
-}
-
 static enum pawl_error program_open(struct program *program, const struct arguments *arguments,
                                     struct pawl_diag *diag)
 {
@@ -198,6 +173,9 @@ static enum pawl_error program_open(struct program *program, const struct argume
     const uint32_t connections = option_number(arguments, OPTION_MAX_CONNECTIONS);
     const uint32_t read_timeout_ms = option_number(arguments, OPTION_READ_TIMEOUT);
     struct server *server = &program->server;
+    struct pawl_options options = {.name = "pawl hooks",
+                                   .timeout_ms = REQUEST_TIMEOUT_MS,
+                                   .namespace_name = program->config.namespace_name};
     server->connections_max = connections != 0 ? connections : CONNECTIONS;
     server->read_timeout_ms = read_timeout_ms != 0 ? read_timeout_ms : READ_TIMEOUT_MS;
     program->tls_paths = (struct tls_paths){values[OPTION_TLS_CERT], values[OPTION_TLS_KEY], NULL};
@@ -206,7 +184,7 @@ static enum pawl_error program_open(struct program *program, const struct argume
     TRY(descriptors_reserve(server->connections_max, diag));
     TRY(certificate_update(program, diag));
     TRY(listener_open(server, arguments, diag));
-    TRY(cluster_open(program, arguments, diag));
+    TRY(skeleton_connect(arguments, &options, &server->pawl, diag));
     TRY(monitor_open(&program->monitor, monitor != NULL ? monitor : HOOKS_MONITOR_ADDRESS, diag));
     TRY(server_open(server, diag));
     log_print("info", "listening on %s://%s for the namespace %s; monitoring on %s",
@@ -217,20 +195,14 @@ static enum pawl_error program_open(struct program *program, const struct argume
 
 /* ---- running ---- */
 
-static enum pawl_error program_serve(struct program *program, const struct arguments *arguments,
+static enum pawl_error program_serve(void *self, const struct arguments *arguments,
                                      struct pawl_diag *diag)
 {
-    const struct timespec tick = clock_timespec(TICK_MS);
-    sigset_t stops;
-    sigemptyset(&stops);
-    sigaddset(&stops, SIGINT);
-    sigaddset(&stops, SIGTERM);
-    sigprocmask(SIG_BLOCK, &stops, NULL);
-    (void)signal(SIGPIPE, SIG_IGN);
+    struct program *program = self;
     (void)signal(SIGHUP, SIG_IGN);
     TRY(program_open(program, arguments, diag));
     probe_start(program);
-    for (uint64_t ticks = 1; sigtimedwait(&stops, NULL, &tick) < 0; ticks++) {
+    for (uint64_t ticks = 1; skeleton_wait(TICK_MS); ticks++) {
         struct pawl_diag cause = {0};
         server_expire(&program->server);
         if (ticks % (PROBE_MS / TICK_MS) != 0)
@@ -238,16 +210,16 @@ static enum pawl_error program_serve(struct program *program, const struct argum
         probe_start(program);
         if (certificate_update(program, &cause) != PAWL_OK)
             log_print("error", "the previous certificate stays in use: %s", cause.text);
+        tls_expiry_check(program->server.tls);
     }
-    monitor_close(&program->monitor);
-    while (!server_drain(&program->server))
-        (void)nanosleep(&tick, NULL);
+    for (; !server_drain(&program->server); pause_ms(TICK_MS))
+        server_expire(&program->server);
     return PAWL_OK;
 }
 
-static void summary_print(const struct arguments *arguments, const char *path,
-                          const struct config *config)
+static void summary_print(void *self, const struct arguments *arguments, const char *path)
 {
+    const struct config *config = &((struct program *)self)->config;
     struct buffer value = {0};
     pack_map(&value, 2);
     pack_pair_unsigned(&value, "paths", config->endpoint_count - (config->callbacks != NULL));
@@ -260,22 +232,9 @@ static void summary_print(const struct arguments *arguments, const char *path,
     buffer_done(&value);
 }
 
-static enum pawl_error program_run(struct program *program, struct arguments *arguments,
-                                   struct pawl_diag *diag)
+static enum pawl_error file_load(void *self, const char *path, struct pawl_diag *diag)
 {
-    char variable[VARIABLE_NAME_BYTES];
-    TRY(service_begin(arguments, "PAWL_HOOKS", diag));
-    const char *path = arguments->word_count > 0 ? arguments->words[0]
-                                                 : variable_get("PAWL_HOOKS", "file", variable);
-    if (path == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "pawl hooks needs a file: pawl hooks FILE");
-    if (sodium_init() < 0)
-        return diag_fail(diag, PAWL_E_IO, "cannot initialize libsodium");
-    TRY(config_read(path, &program->config, diag));
-    if (arguments->values[OPTION_CHECK] == NULL)
-        return program_serve(program, arguments, diag);
-    summary_print(arguments, path, &program->config);
-    return PAWL_OK;
+    return config_read(path, &((struct program *)self)->config, diag);
 }
 
 int main(int argc, char **argv)
@@ -283,24 +242,19 @@ int main(int argc, char **argv)
     static struct program program = {
         .server = {.config = &program.config, .mutex = PTHREAD_MUTEX_INITIALIZER},
         .monitor = {.user = &program, .metrics_write = metrics_write, .is_ready = is_ready},
-        .mutex = PTHREAD_MUTEX_INITIALIZER,
-        .problem = {.text = "not connected yet"}};
-    struct arguments arguments;
-    struct pawl_diag diag = {0};
-    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
-        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
-        fprintf(stderr, "pawl-hooks is started by pawl; see pawl hooks --help\n");
-        return EXIT_USAGE;
-    }
-    const enum pawl_error error = program_run(&program, &arguments, &diag);
+        .probe = PROBE_PENDING};
+    const struct skeleton skeleton = {.commands = commands,
+                                      .prefix = "PAWL_HOOKS",
+                                      .keeps_not_found = true,
+                                      .user = &program,
+                                      .file_noun = "file",
+                                      .file_read = file_load,
+                                      .summary_print = summary_print,
+                                      .serve = program_serve};
+    const enum exit_code code = skeleton_main(&skeleton, argc, argv);
     monitor_close(&program.monitor);
     server_close(&program.server);
     pawl_close(program.server.pawl);
     arena_done(&program.config.arena);
-    if (error == PAWL_OK)
-        return EXIT_OK;
-    const enum exit_code code = error_print(&arguments, error, diag.text, "see pawl hooks --help");
-    if (error == PAWL_E_INVALID)
-        return EXIT_USAGE;
     return (int)code;
 }

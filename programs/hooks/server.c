@@ -255,8 +255,8 @@ static enum MHD_Result header_add(void *user, enum MHD_ValueKind kind, const cha
 static bool answering_start(struct server *server, struct connection *connection)
 {
     pthread_mutex_lock(&server->mutex);
-    const bool may_start = !server->is_stopping && !connection->is_dropped &&
-                           server->answering_count < (server->connections_max + 1) / 2;
+    const bool may_start =
+        !connection->is_dropped && server->answering_count < (server->connections_max + 1) / 2;
     connection->is_answering = may_start;
     server->answering_count += may_start;
     pthread_mutex_unlock(&server->mutex);
@@ -290,6 +290,7 @@ static enum MHD_Result request_advanced(void *user, struct MHD_Connection *handl
     if (connection == NULL) {
         *context =
             MHD_get_connection_info(handle, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+        ((struct server *)user)->request_count += *context != NULL;
         return *context != NULL ? head_take(user, *context, handle, path, method) : MHD_NO;
     }
     if (*part_size == 0)
@@ -325,6 +326,7 @@ static void request_ended(void *user, struct MHD_Connection *handle, void **cont
     pthread_mutex_lock(&server->mutex);
     server->answering_count -= connection->is_answering;
     connection->is_answering = false;
+    server->request_count--;
     pthread_mutex_unlock(&server->mutex);
     if (connection->is_unread && code == MHD_REQUEST_TERMINATED_COMPLETED_OK)
         input_discard(connection->fd);
@@ -374,11 +376,8 @@ bool server_drain(struct server *server)
     /* The library's thread may still poll the listener, so it is only closed after that exits. */
     if (!server->is_stopping && MHD_quiesce_daemon(server->daemon) >= 0)
         (void)shutdown(server->listener.fd, SHUT_RDWR);
-    pthread_mutex_lock(&server->mutex);
     server->is_stopping = true;
-    const bool is_drained = server->answering_count == 0;
-    pthread_mutex_unlock(&server->mutex);
-    return is_drained;
+    return server->request_count == 0;
 }
 
 void server_close(struct server *server)

@@ -29,7 +29,7 @@ struct server {
 
     struct MHD_Daemon *daemon;
     LIST_OF(struct connection) connections; /* the oldest first; without those that were dropped */
-    _Atomic size_t connection_count;
+    _Atomic size_t connection_count, request_count;
     size_t answering_count, shared_bytes, shared_bytes_max;
     bool is_stopping;
 };
@@ -40,7 +40,7 @@ MUST_USE enum pawl_error server_open(struct server *server, struct pawl_diag *di
 void server_expire(struct server *server);
 /* Uses another certificate for new connections. */
 void server_certificate_take(struct server *server, struct tls *tls);
-/* Stops accepting, and returns true once every request that reached the cluster is answered. */
+/* Stops accepting, and returns true once every request whose head has arrived has ended. */
 bool server_drain(struct server *server);
 /* Also frees a server that was never opened. */
 void server_close(struct server *server);

@@ -1,20 +1,15 @@
 /* pawl-kafka: the program that `pawl kafka` executes, so that no other one loads librdkafka. */
-#include <signal.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "programs/common/exec/kafka_command.h"
-#include "programs/common/monitor/monitor.h"
-#include "programs/common/shell/environment.h"
-#include "programs/common/shell/session.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/kafka/inbound.h"
 #include "programs/kafka/outbound.h"
 #include "programs/kafka/steps.h"
 #include "programs/kafka/topics.h"
 #include "runtime/clock.h"
 #include "runtime/prometheus.h"
-#include "runtime/variables.h"
 
 enum { REQUEST_TIMEOUT_MS = 10000, PROBE_MS = 1000, PROBE_TIMEOUT_MS = 5000, STOP_S = 10 };
 
@@ -30,7 +25,7 @@ struct program {
     bool has_inbound, has_outbound, has_steps;
     pthread_t inbound_thread, outbound_thread;
     struct monitor monitor;
-    struct pawl_diag problem, missing; /* of the last probe; the bridge's mutex protects them */
+    struct probe probe, topic_probe;
 };
 
 /* ---- health and metrics ---- */
@@ -56,13 +51,8 @@ static void *probe_run(void *self)
     for (; !program->bridge.is_stopping; pause_ms(PROBE_MS)) {
         struct pawl_diag diag = {0}, missing;
         const bool is_up = probe_once(program, &missing, &diag) == PAWL_OK;
-        pthread_mutex_lock(&program->bridge.mutex);
-        const bool is_new = strcmp(program->problem.text, diag.text) != 0;
-        const bool have_topics_changed = strcmp(program->missing.text, missing.text) != 0;
-        program->problem = diag;
-        program->missing = missing;
-        pthread_mutex_unlock(&program->bridge.mutex);
-        if (is_new)
+        const bool have_topics_changed = probe_set(&program->topic_probe, &missing);
+        if (probe_set(&program->probe, &diag))
             bridge_log(&program->bridge, is_up ? "info" : "warn", "%s",
                        is_up ? "connected to Kafka and pawl" : diag.text);
         if (have_topics_changed && missing.text[0] != '\0')
@@ -76,15 +66,12 @@ static void *probe_run(void *self)
 static bool is_ready(void *self, struct pawl_diag *problem_out)
 {
     struct program *program = self;
-    pthread_mutex_lock(&program->bridge.mutex);
-    *problem_out = program->problem;
-    const struct pawl_diag missing = program->missing;
-    pthread_mutex_unlock(&program->bridge.mutex);
+    struct pawl_diag missing;
     const bool is_working =
-        problem_out->text[0] == '\0' &&
+        probe_has_passed(&program->probe, problem_out) &&
         (!program->has_inbound || inbound_is_ready(&program->inbound, problem_out)) &&
         (!program->has_outbound || outbound_is_ready(&program->outbound, problem_out));
-    if (missing.text[0] == '\0')
+    if (probe_has_passed(&program->topic_probe, &missing))
         return is_working;
     const struct pawl_diag other = *problem_out;
     (void)diag_fail(problem_out, PAWL_OK, "%s%s%s", is_working ? "" : other.text,
@@ -96,7 +83,7 @@ static void metrics_write(void *self, struct buffer *out)
 {
     struct program *program = self;
     prometheus_single(out, "pawl_kafka_ready", "gauge", "1 while /readyz succeeds", NULL,
-                      is_ready(program, &(struct pawl_diag){0}));
+                      monitor_is_ready(&program->monitor, &(struct pawl_diag){0}));
     if (program->has_inbound)
         inbound_metrics_write(&program->inbound, out);
     if (program->has_outbound)
@@ -106,23 +93,6 @@ static void metrics_write(void *self, struct buffer *out)
 }
 
 /* ---- starting and stopping ---- */
-
-static enum pawl_error cluster_open(struct program *program, const struct arguments *arguments,
-                                    struct pawl_diag *diag)
-{
-    static char path[ACCESS_PATH_BYTES];
-    struct pawl_options *options = &program->bridge.options;
-    const char *mapped = program->bridge.mapping.namespace_name;
-    const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
-    TRY(session_options(arguments, path, options, diag));
-    options->name = "pawl kafka";
-    options->timeout_ms = timeout_ms != 0 ? timeout_ms : REQUEST_TIMEOUT_MS;
-    if (options->namespace_name == NULL)
-        options->namespace_name = mapped;
-    TRY(pawl_open(options, &program->pawl, diag));
-    options->namespace_name = pawl_namespace(program->pawl);
-    return PAWL_OK;
-}
 
 /* Without a namespace the feed would cover all of them, so its scope always names one. */
 static enum pawl_error parts_open(struct program *program, struct pawl_diag *diag)
@@ -175,18 +145,16 @@ static void parts_stop(struct program *program)
         (void)pthread_timedjoin_np(program->outbound_thread, NULL, &deadline);
 }
 
-static enum pawl_error bridge_run(struct program *program, const struct arguments *arguments,
+static enum pawl_error bridge_run(void *self, const struct arguments *arguments,
                                   struct pawl_diag *diag)
 {
+    struct program *program = self;
     struct bridge *bridge = &program->bridge;
     const char *listen = arguments->values[OPTION_LISTEN];
-    sigset_t awaited;
-    int number;
-    sigemptyset(&awaited);
-    sigaddset(&awaited, SIGINT);
-    sigaddset(&awaited, SIGTERM);
-    sigprocmask(SIG_BLOCK, &awaited, NULL);
-    (void)signal(SIGPIPE, SIG_IGN);
+    bridge->options = (struct pawl_options){.name = "pawl kafka",
+                                            .timeout_ms = REQUEST_TIMEOUT_MS,
+                                            .namespace_name = bridge->mapping.namespace_name};
+    bridge->mapping.has_standard_names = wants_standard_names(arguments);
     program->has_inbound = bridge->mapping.topic_count > 0;
     program->has_outbound = bridge->mapping.out_count > 0;
     program->has_steps = bridge->mapping.asyncapi.count > 0;
@@ -194,13 +162,15 @@ static enum pawl_error bridge_run(struct program *program, const struct argument
         login_warning(&bridge->mapping.settings, &bridge->mapping.oauth, rd_kafka_version());
     if (warning != NULL)
         bridge_log(bridge, "warn", "librdkafka %s: %s", rd_kafka_version_str(), warning);
-    TRY(cluster_open(program, arguments, diag));
+    TRY(skeleton_connect(arguments, &bridge->options, &program->pawl, diag));
+    bridge->options.namespace_name = pawl_namespace(program->pawl);
     TRY(parts_open(program, diag));
     TRY(monitor_open(&program->monitor, listen != NULL ? listen : KAFKA_ADDRESS, diag));
     TRY(parts_start(program, diag));
     bridge_log(bridge, "info", "listening on %s; bridging Kafka and the namespace %s",
                program->monitor.listener.address, bridge->options.namespace_name);
-    sigwait(&awaited, &number);
+    while (skeleton_wait(INT32_MAX))
+        continue;
     parts_stop(program);
     pthread_mutex_lock(&bridge->mutex);
     const enum pawl_error error = bridge->error;
@@ -209,9 +179,11 @@ static enum pawl_error bridge_run(struct program *program, const struct argument
     return error;
 }
 
-static void summary_print(const struct arguments *arguments, const struct mapping *mapping)
+static void summary_print(void *self, const struct arguments *arguments, const char *path)
 {
+    const struct mapping *mapping = &((struct program *)self)->bridge.mapping;
     struct buffer value = {0};
+    (void)path;
     pack_map(&value, 4);
     pack_pair_string(&value, "name", bytes_string(mapping->name));
     pack_pair_unsigned(&value, "inputTopics", mapping->topic_count);
@@ -224,42 +196,28 @@ static void summary_print(const struct arguments *arguments, const struct mappin
     buffer_done(&value);
 }
 
-static enum pawl_error program_run(struct arguments *arguments, struct pawl_diag *diag)
+static enum pawl_error file_load(void *self, const char *path, struct pawl_diag *diag)
 {
-    static struct program program = {
-        .bridge = {.mutex = PTHREAD_MUTEX_INITIALIZER},
-        .monitor = {.user = &program, .metrics_write = metrics_write, .is_ready = is_ready},
-        .problem = {.text = "not connected yet"}};
-    TRY(service_begin(arguments, "PAWL_KAFKA", diag));
-    char variable[VARIABLE_NAME_BYTES];
-    const char *path = arguments->word_count > 0 ? arguments->words[0]
-                                                 : variable_get("PAWL_KAFKA", "mapping", variable);
-    if (path == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "pawl kafka needs a mapping: pawl kafka FILE");
-    if (sodium_init() < 0)
-        return diag_fail(diag, PAWL_E_IO, "cannot initialize libsodium");
-    TRY(mapping_read(path, &program.bridge.mapping, diag));
-    program.bridge.mapping.has_standard_names = wants_standard_names(arguments);
-    if (arguments->values[OPTION_CHECK] == NULL)
-        return bridge_run(&program, arguments, diag);
-    summary_print(arguments, &program.bridge.mapping);
-    return PAWL_OK;
+    return mapping_read(path, &((struct program *)self)->bridge.mapping, diag);
 }
 
 int main(int argc, char **argv)
 {
-    struct arguments arguments;
-    struct pawl_diag diag = {0};
-    enum exit_code code = EXIT_OK;
-    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
-        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
-        fprintf(stderr, "pawl-kafka is started by pawl; see pawl kafka --help\n");
-        return EXIT_USAGE;
-    }
-    const enum pawl_error error = program_run(&arguments, &diag);
-    if (error != PAWL_OK)
-        code = error_print(&arguments, error, diag.text, "see pawl kafka --help");
+    static struct program program = {
+        .bridge = {.mutex = PTHREAD_MUTEX_INITIALIZER},
+        .monitor = {.user = &program, .metrics_write = metrics_write, .is_ready = is_ready},
+        .probe = PROBE_PENDING,
+        .topic_probe = {.mutex = PTHREAD_MUTEX_INITIALIZER}};
+    const struct skeleton skeleton = {.commands = commands,
+                                      .prefix = "PAWL_KAFKA",
+                                      .keeps_not_found = true,
+                                      .user = &program,
+                                      .file_noun = "mapping",
+                                      .file_read = file_load,
+                                      .summary_print = summary_print,
+                                      .serve = bridge_run};
+    const enum exit_code code = skeleton_main(&skeleton, argc, argv);
     (void)fflush(stdout);
     /* librdkafka's threads are still running, so OpenSSL's exit handlers must not. */
-    _exit(error == PAWL_E_INVALID ? EXIT_USAGE : (int)code);
+    _exit((int)code);
 }

@@ -97,9 +97,7 @@ static void *checks_run(void *self)
     for (uint64_t round = 0; health->is_running; round++) {
         struct pawl_diag problem = {0};
         round_run(health, round, &problem);
-        pthread_mutex_lock(&health->mutex);
-        health->problem = problem;
-        pthread_mutex_unlock(&health->mutex);
+        (void)probe_set(&health->probe, &problem);
         shared_status_publish(&health->monitor);
         for (int ms = 0; ms < INTERVAL_MS && health->is_running; ms += PAUSE_MS)
             pause_ms(PAUSE_MS);
@@ -110,9 +108,7 @@ static void *checks_run(void *self)
 static bool is_ready(void *self, struct pawl_diag *problem_out)
 {
     struct health *health = self;
-    pthread_mutex_lock(&health->mutex);
-    *problem_out = health->problem;
-    pthread_mutex_unlock(&health->mutex);
+    (void)probe_has_passed(&health->probe, problem_out);
     for (size_t i = 0; i < health->service->outbox_count && problem_out->text[0] == '\0'; i++) {
         const struct outbox *outbox = health->service->outboxes[i];
         if (outbox->metrics[OUTBOX_UP] == 0)
@@ -159,8 +155,7 @@ enum pawl_error health_open(struct health *health, struct service *service, stru
         .service = service,
         .pawl = pawl,
         .monitor = {.user = health, .metrics_write = metrics_write, .is_ready = is_ready},
-        .mutex = PTHREAD_MUTEX_INITIALIZER,
-        .problem = {.text = "not connected yet"}};
+        .probe = PROBE_PENDING};
     if (address != NULL) {
         TRY(monitor_open(&health->monitor, address, diag));
         log_print("info", "listening on %s", health->monitor.listener.address);

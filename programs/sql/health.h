@@ -11,8 +11,7 @@ struct health {
     struct monitor monitor;
     pthread_t thread;
     _Atomic bool is_running;
-    pthread_mutex_t mutex;
-    struct pawl_diag problem; /* empty if the last round of checks succeeded */
+    struct probe probe;
 };
 
 /* `address` may be NULL, for the log alone. Call health_close also after a failure. */

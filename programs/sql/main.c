@@ -6,6 +6,7 @@
 
 #include "programs/common/exec/serving.h"
 #include "programs/common/exec/sql_command.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/common/shell/environment.h"
 #include "programs/sql/health.h"
 #include "programs/sql/outbox/table.h"
@@ -30,15 +31,10 @@ static enum exit_code schema_print(const struct arguments *arguments)
     const enum dialect dialect = is_mariadb ? DIALECT_MARIADB : DIALECT_POSTGRESQL;
     char schema[SCHEMA_BYTES];
     snprintf(schema, sizeof schema, "%s%s", key_statements[dialect].schema, table_schema(dialect));
-    struct buffer value = {0};
-    pack_map(&value, 1);
-    pack_pair_string(&value, "sql", bytes_string(schema));
-    if (wants_json(arguments))
-        json_print(buffer_bytes(&value));
-    else
+    skeleton_announce(arguments, "sql", schema);
+    if (!wants_json(arguments))
         fputs(schema, stdout);
-    buffer_done(&value);
-    return fflush(stdout) == 0 ? EXIT_OK : EXIT_FAILED;
+    return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_OK : EXIT_FAILED;
 }
 
 /* ---- the resources ---- */
@@ -155,9 +151,7 @@ int main(int argc, char **argv)
     const struct command commands[] = {
         SQL_SERVE_COMMAND(serve), SQL_SCHEMA_COMMAND(schema_print), {0}};
     struct arguments arguments;
-    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, NULL) == PAWL_OK &&
-        arguments.command != NULL && arguments.values[OPTION_HELP] == NULL)
-        return arguments.command->run(&arguments);
-    fprintf(stderr, "pawl-sql is started by pawl; see pawl sql --help\n");
-    return EXIT_USAGE;
+    if (!skeleton_parse(commands, argc, argv, &arguments))
+        return EXIT_USAGE;
+    return arguments.command->run(&arguments);
 }

@@ -1,18 +1,15 @@
 /* pawl-sso: the program that `pawl sso` executes, so that other commands do not load cjose. */
 #include <curl/curl.h>
-#include <signal.h>
 #include <stdio.h>
 
 #include "programs/common/exec/sso_command.h"
 #include "programs/common/monitor/channel_server.h"
-#include "programs/common/shell/environment.h"
-#include "programs/common/shell/session.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/sso/service.h"
 #include "runtime/log.h"
 #include "runtime/prometheus.h"
-#include "runtime/variables.h"
 
-enum { CLUSTER_TIMEOUT_MS = 10000, CHECK_INTERVAL_S = 2 };
+enum { CLUSTER_TIMEOUT_MS = 10000, CHECK_INTERVAL_MS = 2000 };
 
 static const struct command commands[] = {SSO_COMMAND(NULL), {0}};
 
@@ -21,8 +18,7 @@ struct program {
     struct service service;
     struct channel_server server;
     char cluster[PAWL_CONNECTION_BYTES];
-    pthread_mutex_t mutex;    /* protects `problem` */
-    struct pawl_diag problem; /* of the last check of the cluster; empty after a success */
+    struct probe probe; /* of the cluster */
 };
 
 static void metrics_write(void *user, struct buffer *out)
@@ -46,10 +42,7 @@ static void metrics_write(void *user, struct buffer *out)
 static bool is_ready(void *user, struct pawl_diag *problem_out)
 {
     struct program *program = user;
-    pthread_mutex_lock(&program->mutex);
-    *problem_out = program->problem;
-    pthread_mutex_unlock(&program->mutex);
-    if (problem_out->text[0] != '\0')
+    if (!probe_has_passed(&program->probe, problem_out))
         return false;
     for (size_t i = 0; i < program->service.provider_count; i++)
         if (provider_state(&program->service.providers[i]).has_keys)
@@ -66,12 +59,9 @@ static void cluster_check(struct program *program)
     const enum pawl_error error =
         service_credential_read(&program->service, &arena, &credential, &problem);
     arena_done(&arena);
-    pthread_mutex_lock(&program->mutex);
-    if (strcmp(problem.text, program->problem.text) != 0)
+    if (probe_set(&program->probe, &problem))
         log_print(error == PAWL_OK ? "info" : "error", "%s",
                   error == PAWL_OK ? "connected to the cluster" : problem.text);
-    program->problem = problem;
-    pthread_mutex_unlock(&program->mutex);
 }
 
 static enum pawl_error keys_read(struct program *program, const char *const *values,
@@ -94,20 +84,6 @@ static enum pawl_error keys_read(struct program *program, const char *const *val
     return PAWL_OK;
 }
 
-static enum pawl_error cluster_open(struct program *program, const struct arguments *arguments,
-                                    struct pawl_diag *diag)
-{
-    const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
-    char path[ACCESS_PATH_BYTES];
-    struct pawl_options options;
-    TRY(session_options(arguments, path, &options, diag));
-    TRY(pawl_connection_public(options.connection, program->cluster, sizeof program->cluster,
-                               diag));
-    options.name = "pawl sso";
-    options.timeout_ms = timeout_ms != 0 ? timeout_ms : CLUSTER_TIMEOUT_MS;
-    return pawl_open(&options, &program->service.pawl, diag);
-}
-
 static enum pawl_error providers_open(struct program *program, struct pawl_diag *diag)
 {
     struct service *service = &program->service;
@@ -122,33 +98,18 @@ static enum pawl_error providers_open(struct program *program, struct pawl_diag 
     return PAWL_OK;
 }
 
-static void address_print(const struct arguments *arguments, const char *address)
+static enum pawl_error serve(void *self, const struct arguments *arguments, struct pawl_diag *diag)
 {
-    struct buffer value = {0};
-    log_print("info", "listening on %s", address);
-    pack_map(&value, 1);
-    pack_pair_string(&value, "address", bytes_string(address));
-    if (wants_json(arguments))
-        json_print(buffer_bytes(&value));
-    buffer_done(&value);
-    (void)fflush(stdout);
-}
-
-static enum pawl_error serve(struct program *program, const struct arguments *arguments,
-                             struct pawl_diag *diag)
-{
+    struct program *program = self;
     const char *listen = arguments->values[OPTION_LISTEN];
     struct channel_server *server = &program->server;
-    sigset_t stopping;
+    struct pawl_options options = {.name = "pawl sso", .timeout_ms = CLUSTER_TIMEOUT_MS};
     TRY(keys_read(program, arguments->values, diag));
-    sigemptyset(&stopping);
-    sigaddset(&stopping, SIGTERM);
-    sigaddset(&stopping, SIGINT);
-    pthread_sigmask(SIG_BLOCK, &stopping, NULL);
-    (void)signal(SIGPIPE, SIG_IGN);
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize libcurl");
-    TRY(cluster_open(program, arguments, diag));
+    TRY(skeleton_connect(arguments, &options, &program->service.pawl, diag));
+    TRY(pawl_connection_public(options.connection, program->cluster, sizeof program->cluster,
+                               diag));
     TRY(providers_open(program, diag));
     server->monitor =
         (struct monitor){.user = program, .metrics_write = metrics_write, .is_ready = is_ready};
@@ -156,17 +117,20 @@ static enum pawl_error serve(struct program *program, const struct arguments *ar
     server->user = &program->service;
     server->answer = service_answer;
     TRY(channel_server_open(server, listen != NULL ? listen : SSO_ADDRESS, diag));
-    address_print(arguments, server->listener.address);
+    log_print("info", "listening on %s", server->listener.address);
+    skeleton_announce(arguments, "address", server->listener.address);
     do {
         cluster_check(program);
-    } while (sigtimedwait(&stopping, NULL, &(struct timespec){.tv_sec = CHECK_INTERVAL_S}) < 0);
+    } while (skeleton_wait(CHECK_INTERVAL_MS));
     channel_server_close(server);
     return PAWL_OK;
 }
 
-static void summary_print(const struct arguments *arguments, const struct rules *rules)
+static void summary_print(void *self, const struct arguments *arguments, const char *path)
 {
+    const struct rules *rules = &((struct program *)self)->rules;
     struct buffer value = {0};
+    (void)path;
     pack_map(&value, 1);
     pack_text(&value, "issuers");
     pack_array(&value, (uint32_t)rules->issuer_count);
@@ -184,42 +148,26 @@ static void summary_print(const struct arguments *arguments, const struct rules 
     buffer_done(&value);
 }
 
-static enum pawl_error program_run(struct program *program, struct arguments *arguments,
-                                   struct pawl_diag *diag)
+static enum pawl_error file_load(void *self, const char *path, struct pawl_diag *diag)
 {
-    char variable[VARIABLE_NAME_BYTES];
-    TRY(service_begin(arguments, "PAWL_SSO", diag));
-    TRY(options_refuse(arguments, (const enum option[]){OPTION_NAMESPACE, OPTION_COUNT}, "sso",
-                       diag));
-    const char *path = arguments->word_count > 0 ? arguments->words[0]
-                                                 : variable_get("PAWL_SSO", "rules", variable);
-    if (path == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "pawl sso needs a rules file: pawl sso FILE");
-    TRY(rules_read(path, &program->rules, diag));
-    if (arguments->values[OPTION_CHECK] == NULL)
-        return serve(program, arguments, diag);
-    summary_print(arguments, &program->rules);
-    return PAWL_OK;
+    return rules_read(path, &((struct program *)self)->rules, diag);
 }
 
 int main(int argc, char **argv)
 {
-    static struct program program = {.mutex = PTHREAD_MUTEX_INITIALIZER,
-                                     .problem = {.text = "not connected yet"}};
-    struct arguments arguments;
-    struct pawl_diag diag = {0};
-    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
-        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
-        fprintf(stderr, "pawl-sso is started by pawl; see pawl sso --help\n");
-        return EXIT_USAGE;
-    }
-    const enum pawl_error error = program_run(&program, &arguments, &diag);
+    static struct program program = {.probe = PROBE_PENDING};
+    const struct skeleton skeleton = {.commands = commands,
+                                      .prefix = "PAWL_SSO",
+                                      .rejects_namespace = true,
+                                      .user = &program,
+                                      .file_noun = "rules file",
+                                      .file_read = file_load,
+                                      .summary_print = summary_print,
+                                      .serve = serve};
+    const enum exit_code code = skeleton_main(&skeleton, argc, argv);
     for (size_t i = 0; i < program.service.provider_count; i++)
         provider_close(&program.service.providers[i]);
     pawl_close(program.service.pawl);
     arena_done(&program.rules.arena);
-    if (error == PAWL_OK)
-        return EXIT_OK;
-    const enum exit_code code = error_print(&arguments, error, diag.text, "see pawl sso --help");
-    return error == PAWL_E_INVALID || error == PAWL_E_NOT_FOUND ? EXIT_USAGE : code;
+    return (int)code;
 }

@@ -1,12 +1,9 @@
 /* pawl-traces: the program that `pawl traces` executes, so that other commands do not load libcurl.
  */
-#include <signal.h>
 #include <stdio.h>
 
 #include "programs/common/exec/traces_command.h"
-#include "programs/common/monitor/monitor.h"
-#include "programs/common/shell/environment.h"
-#include "programs/common/shell/session.h"
+#include "programs/common/monitor/skeleton.h"
 #include "programs/traces/exporter.h"
 #include "runtime/log.h"
 
@@ -21,38 +18,30 @@ static struct monitor monitor = {
     .user = &exporter, .metrics_write = exporter_metrics_write, .is_ready = exporter_is_ready};
 
 /* The current request finishes, so that a restart repeats no spans. */
-static void stop(int number)
+static void stop(void)
 {
-    (void)number;
     exporter.feed.is_stopping = true;
 }
 
 static enum pawl_error cluster_open(const struct arguments *arguments, struct pawl_diag *diag)
 {
     const char *only = arguments->values[OPTION_NAMESPACE];
-    const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
     const struct pawl_scope scope = {.size = sizeof scope,
                                      .namespace_name = only != NULL ? only : ""};
-    char path[ACCESS_PATH_BYTES];
-    struct pawl_options options;
-    TRY(session_options(arguments, path, &options, diag));
-    options.name = "pawl traces";
-    options.timeout_ms = timeout_ms != 0 ? timeout_ms : FEED_TIMEOUT_MS;
-    TRY(pawl_open(&options, &handle, diag));
+    struct pawl_options options = {.name = "pawl traces", .timeout_ms = FEED_TIMEOUT_MS};
+    TRY(skeleton_connect(arguments, &options, &handle, diag));
     TRY(pawl_scope(handle, &scope, &exporter.feed.pawl, diag));
     exporter.runs.pawl = exporter.feed.pawl;
     return PAWL_OK;
 }
 
-static enum pawl_error exporter_run(struct arguments *arguments, struct pawl_diag *diag)
+static enum pawl_error exporter_run(void *unused, const struct arguments *arguments,
+                                    struct pawl_diag *diag)
 {
     const char *const *values = arguments->values;
     const struct otel_settings *settings = &exporter.settings;
     struct feed *feed = &exporter.feed;
-    TRY(service_begin(arguments, "PAWL_TRACES", diag));
-    (void)signal(SIGTERM, stop);
-    (void)signal(SIGINT, stop);
-    (void)signal(SIGPIPE, SIG_IGN);
+    (void)unused;
     if (values[OPTION_DATA] == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "pawl traces needs --data DIR");
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
@@ -87,8 +76,11 @@ static enum pawl_error exporter_run(struct arguments *arguments, struct pawl_dia
     return error;
 }
 
-static void exporter_close(void)
+int main(int argc, char **argv)
 {
+    const struct skeleton skeleton = {
+        .commands = commands, .prefix = "PAWL_TRACES", .serve = exporter_run, .stop = stop};
+    const enum exit_code code = skeleton_main(&skeleton, argc, argv);
     monitor_close(&monitor);
     pawl_close(exporter.feed.pawl);
     pawl_close(handle);
@@ -96,21 +88,5 @@ static void exporter_close(void)
     span_output_done(&exporter.output);
     collector_close(&exporter.collector);
     otel_settings_done(&exporter.settings);
-}
-
-int main(int argc, char **argv)
-{
-    struct arguments arguments;
-    struct pawl_diag diag = {0};
-    if (arguments_parse(commands, argc - 1, argv + 1, &arguments, &diag) != PAWL_OK ||
-        arguments.command == NULL || arguments.values[OPTION_HELP] != NULL) {
-        fprintf(stderr, "pawl-traces is started by pawl; see pawl traces --help\n");
-        return EXIT_USAGE;
-    }
-    const enum pawl_error error = exporter_run(&arguments, &diag);
-    exporter_close();
-    if (error == PAWL_OK)
-        return EXIT_OK;
-    const enum exit_code code = error_print(&arguments, error, diag.text, "see pawl traces --help");
-    return error == PAWL_E_INVALID || error == PAWL_E_NOT_FOUND ? EXIT_USAGE : code;
+    return (int)code;
 }

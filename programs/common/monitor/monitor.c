@@ -2,11 +2,62 @@
 
 #include <microhttpd.h>
 #include <netinet/in.h>
+#include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "runtime/file.h"
 #include "runtime/prometheus.h"
 
-enum { CLIENTS_MAX = 256, IDLE_S = 10, CONNECTION_BYTES = 16 << 10 };
+enum { CLIENTS_MAX = 256, IDLE_S = 10, CONNECTION_BYTES = 16 << 10, POLL_ROUNDS_MAX = 64 };
+
+static _Atomic bool is_shutting_down;
+
+bool probe_set(struct probe *probe, const struct pawl_diag *problem)
+{
+    pthread_mutex_lock(&probe->mutex);
+    const bool has_changed = strcmp(probe->problem.text, problem->text) != 0;
+    probe->problem = *problem;
+    pthread_mutex_unlock(&probe->mutex);
+    return has_changed;
+}
+
+bool probe_has_passed(struct probe *probe, struct pawl_diag *problem_out)
+{
+    pthread_mutex_lock(&probe->mutex);
+    *problem_out = probe->problem;
+    pthread_mutex_unlock(&probe->mutex);
+    return problem_out->text[0] == '\0';
+}
+
+void monitor_begin_shutdown(void)
+{
+    is_shutting_down = true;
+}
+
+bool monitor_is_ready(const struct monitor *monitor, struct pawl_diag *problem_out)
+{
+    if (!is_shutting_down)
+        return monitor->is_ready(monitor->user, problem_out);
+    (void)diag_fail(problem_out, PAWL_E_NOT_READY, "shutting down");
+    return false;
+}
+
+void monitor_process_write(struct buffer *out)
+{
+    struct buffer sizes = {0}; /* in pages; the second is the resident one */
+    prometheus_single(out, "pawl_service_info", "gauge", "Always 1; the label is the release",
+                      LABELS("version", PAWL_VERSION), 1);
+    prometheus_single(out, "process_cpu_seconds_total", "counter", "CPU time used by the process",
+                      NULL, (double)clock() / CLOCKS_PER_SEC);
+    const bool is_read = file_read("/proc/self/statm", 256, &sizes, NULL) == PAWL_OK;
+    buffer_append(&sizes, " ", sizeof " ");
+    if (is_read && !sizes.is_failed)
+        prometheus_single(out, "process_resident_memory_bytes", "gauge",
+                          "Resident memory of the process", NULL,
+                          strtod(strchr((char *)sizes.data, ' '), NULL) * getpagesize());
+    buffer_done(&sizes);
+}
 
 static unsigned line_answer(struct buffer *body, unsigned status, const char *line)
 {
@@ -21,13 +72,15 @@ static unsigned path_answer(const struct monitor *monitor, const char *path, str
     struct pawl_diag problem = {0};
     if (strcmp(path, "/metrics") == 0) {
         monitor->metrics_write(monitor->user, body);
+        if (!monitor->omits_process_metrics)
+            monitor_process_write(body);
         return MHD_HTTP_OK;
     }
     if (strcmp(path, "/livez") == 0)
         return line_answer(body, MHD_HTTP_OK, "ok");
     if (strcmp(path, "/readyz") != 0)
         return line_answer(body, MHD_HTTP_NOT_FOUND, "not found; try /metrics, /livez or /readyz");
-    return monitor->is_ready(monitor->user, &problem)
+    return monitor_is_ready(monitor, &problem)
                ? line_answer(body, MHD_HTTP_OK, "ok")
                : line_answer(body, MHD_HTTP_SERVICE_UNAVAILABLE, problem.text);
 }
@@ -60,8 +113,9 @@ static enum MHD_Result request_serve(void *user, struct MHD_Connection *connecti
 
 enum pawl_error monitor_open(struct monitor *monitor, const char *address, struct pawl_diag *diag)
 {
-    const unsigned flags = MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_ITC |
-                           (address == NULL ? MHD_USE_NO_LISTEN_SOCKET : 0);
+    const unsigned flags =
+        (monitor->is_polled ? MHD_USE_EPOLL : MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_ITC) |
+        (address == NULL ? MHD_USE_NO_LISTEN_SOCKET : 0);
     if (address != NULL)
         TRY(tcp_listen(address, &monitor->listener, diag));
     /* Without an address, the list of options ends before the socket. */
@@ -76,6 +130,16 @@ enum pawl_error monitor_open(struct monitor *monitor, const char *address, struc
     if (address != NULL)
         close(monitor->listener.fd);
     return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start the HTTP server");
+}
+
+int monitor_poll(struct monitor *monitor)
+{
+    MHD_UNSIGNED_LONG_LONG timeout_ms = 0; /* 0: there is work that the descriptor does not show */
+    for (int round = 0; round < POLL_ROUNDS_MAX && timeout_ms == 0; round++)
+        if (MHD_run(monitor->daemon) == MHD_NO ||
+            MHD_get_timeout(monitor->daemon, &timeout_ms) == MHD_NO)
+            break;
+    return MHD_get_daemon_info(monitor->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
 }
 
 void monitor_adopt(struct monitor *monitor, int fd_take)

@@ -5,18 +5,26 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "runtime/clock.h"
 #include "runtime/file.h"
+#include "runtime/log.h"
+#include "runtime/prometheus.h"
 
 /* Only forward-secret key exchanges and AEAD ciphers. */
 const char tls_priorities[] =
     "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:-MAC-ALL:+AEAD:"
     "-CIPHER-ALL:+AES-256-GCM:+CHACHA20-POLY1305:+AES-128-GCM";
 
+/* As in the alert PawlCertificateExpiring. */
+enum { WARNING_S_MAX = 14 * 24 * 3600, WARNING_LIFETIME_DIVISOR = 5 };
+
 struct tls {
     size_t reference_count;
     gnutls_certificate_credentials_t credentials;
     bool verifies_clients;
     gnutls_typed_vdata_st purpose;
+    int64_t expiry_s, lifetime_s;
+    bool has_warned, has_expired;
 };
 
 struct pem_files {
@@ -28,6 +36,22 @@ static gnutls_datum_t datum_of(const struct buffer *buffer)
     return (gnutls_datum_t){buffer->data, (unsigned)buffer->size};
 }
 
+/* Reads only the server's own certificate, because clients may ignore the rest of the chain. */
+static int validity_read(struct tls *tls)
+{
+    gnutls_x509_crt_t *chain;
+    unsigned count;
+    const int result = gnutls_certificate_get_x509_crt(tls->credentials, 0, &chain, &count);
+    if (result < 0)
+        return result;
+    tls->expiry_s = gnutls_x509_crt_get_expiration_time(chain[0]);
+    tls->lifetime_s = tls->expiry_s - gnutls_x509_crt_get_activation_time(chain[0]);
+    for (unsigned i = 0; i < count; i++)
+        gnutls_x509_crt_deinit(chain[i]);
+    gnutls_free(chain);
+    return 0;
+}
+
 static enum pawl_error credentials_load(struct tls *tls, const struct tls_paths *paths,
                                         struct pem_files *files, struct pawl_diag *diag)
 {
@@ -36,6 +60,8 @@ static enum pawl_error credentials_load(struct tls *tls, const struct tls_paths 
     const gnutls_datum_t certificate = datum_of(&files->certificate), key = datum_of(&files->key);
     int result = gnutls_certificate_set_x509_key_mem(tls->credentials, &certificate, &key,
                                                      GNUTLS_X509_FMT_PEM);
+    if (result >= 0)
+        result = validity_read(tls);
     if (result < 0)
         return diag_fail(diag, PAWL_E_INVALID,
                          "cannot use the certificate %s with the key %s (both must be PEM, and the "
@@ -96,6 +122,32 @@ void tls_release(struct tls *tls)
         return;
     gnutls_certificate_free_credentials(tls->credentials);
     free(tls);
+}
+
+void tls_expiry_check(struct tls *tls)
+{
+    if (tls == NULL || tls->has_expired)
+        return;
+    const int64_t left_s = tls->expiry_s - (int64_t)(clock_wall_ms() / 1000);
+    if (left_s >= WARNING_S_MAX || left_s >= tls->lifetime_s / WARNING_LIFETIME_DIVISOR)
+        return;
+    tls->has_expired = left_s < 0;
+    if (tls->has_expired)
+        log_print("error", "the TLS certificate has expired; replace its file");
+    else if (!tls->has_warned)
+        log_print("warn", "the TLS certificate expires in %.1f hours; replace its file",
+                  (double)left_s / 3600);
+    tls->has_warned = true;
+}
+
+void tls_metrics_write(const struct tls *tls, struct buffer *out)
+{
+    if (tls == NULL)
+        return;
+    prometheus_single(out, "pawl_certificate_expiry_timestamp_seconds", "gauge",
+                      "When the server's certificate expires", NULL, (double)tls->expiry_s);
+    prometheus_single(out, "pawl_certificate_lifetime_seconds", "gauge",
+                      "Length of its validity period", NULL, (double)tls->lifetime_s);
 }
 
 int tls_certificate_refuse(gnutls_session_t session, const gnutls_datum_t *issuers,

@@ -5,6 +5,7 @@
 
 #include <gnutls/abstract.h>
 
+#include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
 struct tls;
@@ -26,5 +27,9 @@ MUST_USE enum pawl_error tls_load(const struct tls_paths *paths, struct tls **tl
 struct tls *tls_attach(struct tls *tls, void *session);
 /* Accepts NULL. */
 void tls_release(struct tls *tls);
+
+/* Logs once that the certificate expires soon, and once that it has expired. Both accept NULL. */
+void tls_expiry_check(struct tls *tls);
+void tls_metrics_write(const struct tls *tls, struct buffer *out);
 
 #endif

@@ -21,7 +21,7 @@ enum access_log { ACCESS_LOG_ALL, ACCESS_LOG_ERRORS, ACCESS_LOG_OFF };
 struct config {
     char cluster[PAWL_CONNECTION_BYTES]; /* a connection string without a secret */
     const char *nodes;
-    const char *listen;
+    const char *listen, *monitor;
     const char *tls_certificate, *tls_key, *tls_client_ca;
     bool allows_plain_http;
     const char *cors_origins;

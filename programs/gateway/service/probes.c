@@ -1,13 +1,15 @@
 /* The endpoints that describe the gateway itself. */
+#include "programs/gateway/service/probes.h"
+
 #include <sodium.h>
 
-#include "programs/gateway/http/state.h"
+#include "programs/common/tls/tls.h"
 #include "programs/gateway/openapi/document.h"
 #include "runtime/prometheus.h"
 
 #include "programs/gateway/service/handlers.def"
 
-enum { PROBE_MS = 2000, READY_KEPT_MS = 2000 };
+enum { PROBE_MS = 2000, READY_KEPT_MS = 2000, TICK_MS = 250 };
 
 static const char plain_text[] = "text/plain; charset=utf-8";
 
@@ -31,12 +33,23 @@ void service_openapi(struct request *request)
         request_reply_bytes(request, 200, "application/json", buffer_bytes(json));
 }
 
+static void all_metrics_write(void *user, struct buffer *out)
+{
+    const struct gateway *gateway = user;
+    metrics_write(&gateway->metrics, gateway->connection_count, gateway->callers.open_count, out);
+    metrics_write_shares(&gateway->shares, out);
+    tls_metrics_write(gateway->tls, out);
+    monitor_process_write(out);
+}
+
 void service_metrics(struct request *request)
 {
-    const struct gateway *gateway = request->gateway;
     struct buffer text = {0};
-    metrics_write(&gateway->metrics, gateway->connection_count, gateway->callers.open_count, &text);
-    metrics_write_shares(&gateway->shares, &text);
+    if (request->gateway->config->monitor != NULL) {
+        request_fail(request, PAWL_E_NOT_FOUND, "the metrics are on the address of --monitor");
+        return;
+    }
+    all_metrics_write(request->gateway, &text);
     buffer_reply(request, PROMETHEUS_CONTENT_TYPE, &text);
 }
 
@@ -116,4 +129,50 @@ void service_readiness(struct request *request)
     request->state = wait;
     LIST_APPEND(&gateway->readiness.waiting, wait, link);
     request_on_end(request, readiness_ended);
+}
+
+/* ---- the private port ---- */
+
+static bool last_probe_has_passed(void *user, struct pawl_diag *problem_out)
+{
+    *problem_out = ((struct gateway *)user)->readiness.problem;
+    return problem_out->text[0] == '\0';
+}
+
+static void port_ready(struct watch *watch, uint32_t events)
+{
+    (void)events;
+    (void)monitor_poll(watch->user);
+}
+
+/* The monitor cannot wait for a probe, so this keeps the last result recent. */
+static void port_tick(struct timer *timer)
+{
+    struct monitor *monitor = timer->user;
+    struct gateway *gateway = monitor->user;
+    struct pawl_diag diag = {.text = "cannot probe the cluster"};
+    if (loop_now_ms(&gateway->loop) >= gateway->readiness.valid_until_ms &&
+        probe_start(gateway, &diag) != PAWL_OK)
+        gateway->readiness.problem = diag;
+    (void)monitor_poll(monitor);
+    loop_timer_start(&gateway->loop, timer, TICK_MS);
+}
+
+enum pawl_error private_port_open(struct private_port *port, struct gateway *gateway,
+                                  struct pawl_diag *diag)
+{
+    struct monitor *monitor = &port->monitor;
+    if (gateway->config->monitor == NULL)
+        return PAWL_OK;
+    gateway->readiness.problem = (struct pawl_diag){.text = "not connected yet"};
+    *monitor = (struct monitor){.user = gateway,
+                                .metrics_write = all_metrics_write,
+                                .is_ready = last_probe_has_passed,
+                                .omits_process_metrics = true,
+                                .is_polled = true};
+    TRY(monitor_open(monitor, gateway->config->monitor, diag));
+    port->watch = (struct watch){.fd = monitor_poll(monitor), .ready = port_ready, .user = monitor};
+    port->tick = (struct timer){.fired = port_tick, .user = monitor};
+    loop_timer_start(&gateway->loop, &port->tick, 0);
+    return loop_watch(&gateway->loop, &port->watch, EPOLLIN);
 }
