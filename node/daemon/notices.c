@@ -60,18 +60,18 @@ static void say_fitness(struct notices *notices, const struct replica_status *st
             replica_role_name(status->role));
 }
 
-static void say_unknown_outcomes(struct notices *notices, const struct replica_status *status)
+/* Logs a total that has risen, at most once a minute. */
+static inline void say_total(struct logged_total *logged, uint64_t total, uint64_t now_us,
+                             enum say_level level, const char *message)
 {
     enum { INTERVAL_US = 60000000 };
-    if (status->runs_with_unknown_outcomes == notices->runs_with_unknown_outcomes ||
-        status->clock_us < notices->unknown_logged_us + INTERVAL_US)
+    if (total == logged->total || now_us < logged->at_us + INTERVAL_US)
         return;
-    notices->runs_with_unknown_outcomes = status->runs_with_unknown_outcomes;
-    if (status->runs_with_unknown_outcomes == 0) /* the replica was opened again */
+    logged->total = total;
+    if (total == 0) /* the replica was opened again */
         return;
-    notices->unknown_logged_us = status->clock_us;
-    say(SAY_WARNING, "runs finished with unknown outcomes; pawl events names them", "total=%llu",
-        (unsigned long long)status->runs_with_unknown_outcomes);
+    logged->at_us = now_us;
+    say(level, message, "total=%llu", (unsigned long long)total);
 }
 
 static void tell_role(const struct notify *notify, const struct replica_status *status)
@@ -92,7 +92,12 @@ void notices_say(struct notices *notices, const struct notify *notify,
     say_dispute(notices, status->disputed);
     say_clock(notices, status);
     say_fitness(notices, status);
-    say_unknown_outcomes(notices, status);
+    say_total(&notices->unknown_outcomes, status->runs_with_unknown_outcomes, status->clock_us,
+              SAY_WARNING, "runs finished with unknown outcomes; pawl events names them");
+    say_total(&notices->starts_missed, status->starts_missed, status->clock_us, SAY_WARNING,
+              "scheduled starts were missed; see pawl schedule ls");
+    say_total(&notices->starts_skipped, status->starts_skipped, status->clock_us, SAY_INFO,
+              "scheduled starts were skipped because a run was open; see pawl schedule ls");
     if (status->leader == notices->leader && status->role == notices->role)
         return;
     notices->leader = status->leader;

@@ -9,7 +9,9 @@ struct notices { /* that were said last */
     enum raft_role role;
     uint64_t leader;
     struct replica_version version;
-    uint64_t runs_with_unknown_outcomes, unknown_logged_us;
+    struct logged_total {
+        uint64_t total, at_us;
+    } unknown_outcomes, starts_missed, starts_skipped;
     bool is_clock_off, is_disputed;
     const char *trouble; /* NULL: none */
 };

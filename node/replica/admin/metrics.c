@@ -2,17 +2,19 @@
 #include "node/replica/admin/forgetting.h"
 #include "node/replica/consensus/consensus.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 #include "node/replica/admin/demand.h"
+#include "node/replica/base/metric_text.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/maintenance/compacting.h"
 #include "node/replica/membership/cluster_version.h"
 #include "node/replica/membership/members.h"
+#include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
+#include "node/replica/sessions/credentials.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
@@ -22,51 +24,15 @@
 
 /* ---- lines ---- */
 
-static void print(struct buffer *out, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static void print(struct buffer *out, const char *format, ...)
-{
-    char text[512];
-    va_list arguments;
-    va_start(arguments, format);
-    const int size = vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
-    buffer_append(out, text, size < (int)sizeof text ? (size_t)size : sizeof text - 1);
-}
-
 static void print_head(struct buffer *out, const char *name, const char *type, const char *help)
 {
     print(out, "# HELP pawl_%s %s\n# TYPE pawl_%s %s\n", name, help, name, type);
 }
 
-static void print_value(struct buffer *out, double value)
-{
-    char number[32];
-    json_format_float(value, number);
-    print(out, " %s\n", number);
-}
-
-/* A label's value: strangers choose some of them. */
-static void print_quoted(struct buffer *out, struct bytes text)
-{
-    buffer_append(out, "\"", 1);
-    for (size_t i = 0; i < text.size; i++) {
-        const uint8_t byte = text.data[i];
-        if (byte == '"' || byte == '\\')
-            buffer_append(out, "\\", 1);
-        if (byte == '\n')
-            buffer_append(out, "\\n", 2);
-        else
-            buffer_append(out, &byte, 1);
-    }
-    buffer_append(out, "\"", 1);
-}
-
 /* ---- by labels ---- */
 
 struct label_of_event {
-    enum event_kind kind;
+    size_t kind;
     const char *label;
 };
 
@@ -153,6 +119,13 @@ static void write_definitions(const char *name, const struct partition *partitio
                               struct buffer *out)
 {
     const struct counters family = {name, "definition", workflow_events, WORKFLOW_EVENTS};
+    write_counters(&family, &partition->tally.definitions, deployed_of(partition).definitions, out);
+}
+
+static void write_omissions(const char *name, const struct partition *partition, struct buffer *out)
+{
+    const struct label_of_event events[] = {{TALLY_MISSED, "missed"}, {TALLY_SKIPPED, "skipped"}};
+    const struct counters family = {name, "definition", events, sizeof events / sizeof events[0]};
     write_counters(&family, &partition->tally.definitions, deployed_of(partition).definitions, out);
 }
 
@@ -310,6 +283,34 @@ static void write_gate_running(const char *name, const struct partition *partiti
 static void write_gate_shut(const char *name, const struct partition *partition, struct buffer *out)
 {
     write_types(name, gates_of(partition), "heldBy", out);
+}
+
+static void write_credentials(const char *name, const struct partition *partition, bool is_lifetime,
+                              struct buffer *out)
+{
+    const uint64_t day_us = UINT64_C(86400000000), now_us = timekeeper_now_us(partition);
+    for (const struct credential *c = partition->credentials.all.first; c != NULL;
+         c = c->link.next) {
+        const uint64_t expires_us = c->row.expires_us;
+        if (c->row.kind == CREDENTIAL_TOKEN || expires_us == 0 || expires_us + day_us < now_us)
+            continue;
+        print(out, "pawl_%s{name=", name);
+        print_quoted(out, c->row.name);
+        print(out, "}");
+        print_value(out, (double)(expires_us - (is_lifetime ? c->row.created_us : 0)) / 1e6);
+    }
+}
+
+static void write_credential_expiries(const char *name, const struct partition *partition,
+                                      struct buffer *out)
+{
+    write_credentials(name, partition, false, out);
+}
+
+static void write_credential_lifetimes(const char *name, const struct partition *partition,
+                                       struct buffer *out)
+{
+    write_credentials(name, partition, true, out);
 }
 
 static void print_pool(const char *name, const struct share_pool *pool, uint64_t value,

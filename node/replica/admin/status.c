@@ -52,6 +52,8 @@ struct replica_status replica_status(const struct replica *replica)
                                    .is_drained = partition->fitness.is_drained,
                                    .runs_with_unknown_outcomes =
                                        partition->tally.runs_with_unknown_outcomes,
+                                   .starts_missed = partition->tally.starts_missed,
+                                   .starts_skipped = partition->tally.starts_skipped,
                                    .trouble = fitness_trouble(partition),
                                    .is_filled = partition->filling.is_done,
                                    .stopped = bytes_string(partition->stopped.why),

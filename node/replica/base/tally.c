@@ -193,6 +193,17 @@ static void count_record(struct partition *partition, const struct decision_reco
     }
 }
 
+__attribute__((cold)) static void count_omission(struct tally *tally,
+                                                 const struct decision_omission *omission)
+{
+    struct tally_row *row =
+        row_of(&tally->definitions, hash_mix(tally->seed, omission->namespace_name),
+               omission->namespace_name, omission->definition);
+    *(omission->is_overlap ? &tally->starts_skipped : &tally->starts_missed) += omission->count;
+    if (row != NULL)
+        row->events[omission->is_overlap ? TALLY_SKIPPED : TALLY_MISSED] += omission->count;
+}
+
 void tally_decided(struct partition *partition, const struct decision *decision)
 {
     if (decision->records == NULL) /* a deletion writes no history */
@@ -201,6 +212,8 @@ void tally_decided(struct partition *partition, const struct decision *decision)
          record = record->next)
         count_record(partition, record);
     partition->tally.breakers_opened += decision->opened_count;
+    if (decision->omission != NULL)
+        count_omission(&partition->tally, decision->omission);
 }
 
 /* ---- the rest ---- */

@@ -26,12 +26,15 @@ struct durations {
 enum { TIME_QUEUED, TIME_WORKED };
 enum { TIME_COMPLETED, TIME_FAULTED, TIME_CANCELLED, TIME_TERMINATED, TIME_COUNT };
 
+/* Omitted starts have no history event, so their counters follow those of the events. */
+enum { TALLY_MISSED = EV_COUNT, TALLY_SKIPPED, TALLY_EVENT_COUNT };
+
 /* A step type or a definition. */
 struct tally_row {
     uint8_t name[STEP_TYPE_NAME_BYTES_MAX]; /* as dispatch has it */
     size_t name_bytes;                      /* 0: all that have no place of their own */
     uint64_t hash;
-    uint64_t events[EV_COUNT];
+    uint64_t events[TALLY_EVENT_COUNT];
     struct durations times[TIME_COUNT];
 };
 

@@ -59,6 +59,7 @@ struct tally {
     uint64_t breakers_opened;
     uint64_t runs_expired_with_work;
     uint64_t runs_with_unknown_outcomes;
+    uint64_t starts_missed, starts_skipped;
     uint64_t turn_longest_us;
     struct histogram answers; /* from a decision to its answer */
     struct histogram appends; /* from the hand-over to the log until it is on disk */

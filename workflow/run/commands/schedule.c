@@ -233,9 +233,18 @@ static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, ui
 }
 
 static enum pawl_error missed_count(struct decide *decide, struct plan *plan,
-                                    enum pawl_error refusal)
+                                    enum pawl_error refusal, uint64_t count, bool is_overlap)
 {
-    plan->row.missed_count += refusal != PAWL_OK;
+    if (refusal == PAWL_OK)
+        return PAWL_OK;
+    plan->row.missed_count += count;
+    if (plan->row.is_paused)
+        return PAWL_OK;
+    decide->decision->omission = ARENA_NEW(decide->arena, struct decision_omission);
+    if (decide->decision->omission == NULL)
+        return PAWL_E_NO_MEMORY;
+    *decide->decision->omission =
+        (struct decision_omission){plan->place.namespace_name, plan->place.name, count, is_overlap};
     return refusal == PAWL_E_QUOTA ? wf_quota_miss(decide, plan->place.namespace_name) : PAWL_OK;
 }
 
@@ -245,13 +254,18 @@ static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint6
     const uint64_t now_us = decide->context->now_us, late_us = plan->schedule->late_us;
     const uint64_t oldest_us = now_us > late_us ? now_us - late_us : 0;
     const bool is_after = plan->schedule->kind == SCHEDULE_AFTER;
+    const bool is_late = !is_after && due_us < oldest_us;
     enum pawl_error refusal = PAWL_E_NOT_READY;
     bool is_open = false;
     if (plan->schedule->skips)
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
-    if (!plan->row.is_paused && !is_open && (is_after || due_us >= oldest_us))
+    if (!plan->row.is_paused && !is_open && !is_late)
         TRY(run_begin_at(decide, plan, due_us, ON_REUSE_ALLOW, &refusal));
-    TRY(missed_count(decide, plan, refusal));
+    const uint64_t further_count =
+        is_late
+            ? schedule_count(plan->schedule, &plan->zone, plan->row.begun_us, due_us, oldest_us + 1)
+            : 0;
+    TRY(missed_count(decide, plan, refusal, 1 + further_count, is_open && !is_late));
     if (refusal == PAWL_OK && !is_after)
         TRY(served_add(decide, plan, due_us));
     if (!is_after)
@@ -306,7 +320,7 @@ static enum pawl_error event_take(struct decide *decide, struct plan *plan,
         TRY(wf_schedule_gathering_end(decide, plan->place.namespace_name, gathering));
     if (decide->context->now_us < gathering->until_us)
         return refusal;
-    TRY(missed_count(decide, plan, refusal));
+    TRY(missed_count(decide, plan, refusal, 1, is_open));
     TRY(wf_schedule_gathered(decide, plan->place.namespace_name, gathering));
     return wf_schedule_put(decide, &plan->place, &plan->row);
 }

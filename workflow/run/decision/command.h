@@ -205,6 +205,11 @@ struct decision {
     bool has_reached_quarantine; /* context.quarantined: nothing was decided */
     uint32_t owing_count;    /* CMD_FORGET: deleted runs that still owed work */
     size_t opened_count;     /* circuit breakers that it has opened */
+    struct decision_omission { /* starts that an active schedule has omitted; NULL: none */
+        struct bytes namespace_name, definition;
+        uint64_t count;
+        bool is_overlap;
+    } * omission;
     struct dispatch_draft draft;
 };
 
