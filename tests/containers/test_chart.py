@@ -119,6 +119,19 @@ def test_only_the_public_port_of_hooks_is_exposed(tmp_path):
         assert endpoint['relabelings'][0]['replacement'] == f'pawl-{name.split("-")[0]}'
 
 
+def test_hooks_and_sso_roll_out_as_the_gateway_does(tmp_path):
+    objects = render('--values', chart_values(tmp_path / 'values'))
+    for name in ('gateway', 'hooks', 'sso'):
+        spec = objects['Deployment', f'pawl-{name}']['spec']
+        pod = spec['template']['spec']
+        assert spec['strategy']['rollingUpdate']['maxUnavailable'] == 0
+        assert pod['topologySpreadConstraints'][0]['labelSelector'] == spec['selector']
+        assert objects['PodDisruptionBudget', f'pawl-{name}']['spec'] == {
+            'maxUnavailable': 1, 'selector': spec['selector']}
+        delay = {'name': f'PAWL_{name.upper()}_SHUTDOWN_DELAY', 'value': '5s'}
+        assert delay in pod['containers'][0]['env']
+
+
 def spawn_pod(test, objects, name, secrets):
     """Runs a pod's program without a container, with the image's variables on free ports.
 

@@ -185,6 +185,18 @@ spec:
   {{- end }}
 {{- end }}
 
+{{/* Spreads the pods over machines, unless the component has its own constraints. */}}
+{{- define "pawl.spread" -}}
+{{- if not (hasKey (index . 2) "topologySpreadConstraints") -}}
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector:
+      matchLabels: {{- include "pawl.selector" . | nindent 8 }}
+{{- end }}
+{{- end }}
+
 {{/* The start of a pod's volumes, which the caller continues. */}}
 {{- define "pawl.volumes" -}}
 volumes:

@@ -34,14 +34,7 @@ spec:
     matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
   template:
     {{- include "pawl.pod" $this | nindent 4 }}
-      {{- if not (hasKey $gateway "topologySpreadConstraints") }}
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {{- include "pawl.selector" $this | nindent 14 }}
-      {{- end }}
+      {{- include "pawl.spread" $this | nindent 6 }}
       containers:
         - name: gateway
           {{- include "pawl.container" (append $this $env) | nindent 10 }}

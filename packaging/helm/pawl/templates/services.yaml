@@ -6,6 +6,13 @@
 {{- $this := list $ $component $values }}
 {{- $env := merge .env (dict "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
   .variable (printf "/etc/pawl/%s/%s.yaml" .program .file)) }}
+{{- /* A Service routes requests to these, so they roll out as the gateway does. */}}
+{{- $isRouted := has .program (list "hooks" "sso") }}
+{{- if $isRouted }}
+{{- $_ := set $env (printf "PAWL_%s_SHUTDOWN_DELAY" (upper .program)) "5s" }}
+---
+{{ include "pawl.disruptionBudget" $this }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -20,10 +27,15 @@ spec:
   {{- if not $values.autoscaled }}
   replicas: {{ dig "replicas" 1 $values }}
   {{- end }}
+  {{- if $isRouted }}
+  strategy:
+    rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
+  {{- end }}
   selector:
     matchLabels: {{- include "pawl.selector" $this | nindent 6 }}
   template:
     {{- include "pawl.pod" $this | nindent 4 }}
+      {{- if $isRouted }}{{ include "pawl.spread" $this | nindent 6 }}{{ end }}
       containers:
         - name: {{ .program }}
           {{- include "pawl.container" (append $this $env) | nindent 10 }}
