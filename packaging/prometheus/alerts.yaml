@@ -1,7 +1,7 @@
 # Alert rules for Prometheus. docs/operating/alerts.md has the runbook.
 #
-# The nodes must be scraped as the job "pawl", and the other programs as jobs whose names start with
-# "pawl". If one Prometheus scrapes several clusters, give all their targets a label "cluster".
+# Scrape `pawl serve` or the nodes as the job "pawl", and separate programs as jobs whose names
+# start with "pawl". If one Prometheus scrapes several clusters, label their targets with "cluster".
 groups:
   - name: pawl-cluster
     rules:
@@ -57,8 +57,7 @@ groups:
           runbook: docs/operating/alerts.md#pawltoofewvoters
       - alert: PawlFrequentLeaderChanges
         expr: |
-          max by (cluster) (max_over_time(pawl_raft_term[15m]))
-          - max by (cluster) (min_over_time(pawl_raft_term[15m])) > 5
+          max by (cluster) (changes(pawl_raft_term[15m])) > 5
         labels: {severity: warning}
         annotations:
           summary: The cluster had more than five elections in 15 minutes
@@ -124,8 +123,9 @@ groups:
           runbook: docs/operating/alerts.md#pawlstoresdiffer
       - alert: PawlBackupMissed
         expr: |
-          pawl_backup_max_age_seconds
-          unless time() - pawl_backup_success_timestamp_seconds <= pawl_backup_max_age_seconds
+          max by (cluster) (pawl_backup_max_age_seconds)
+          unless time() - max by (cluster) (pawl_backup_success_timestamp_seconds)
+            <= max by (cluster) (pawl_backup_max_age_seconds)
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -144,17 +144,54 @@ groups:
           summary: >-
             Steps of {{ $labels.namespace }}/{{ $labels.type }} have waited for over five minutes
           runbook: docs/operating/alerts.md#pawlstepswaiting
+      # The terms find a recent rise, one nightly run or batch, and runs that failed between the
+      # start of a node and its first scrape.
       - alert: PawlWorkflowsFailing
         expr: |
           sum by (cluster, namespace, definition)
             (rate(pawl_definition_workflows_total{event="faulted"}[10m]))
           / sum by (cluster, namespace, definition)
             (rate(pawl_definition_workflows_total{event=~"faulted|completed"}[10m])) > 0.1
+          or sum by (cluster, namespace, definition)
+            (rate(pawl_definition_workflows_total{event="faulted"}[1h]))
+          / sum by (cluster, namespace, definition)
+            (rate(pawl_definition_workflows_total{event=~"faulted|completed"}[1h])) > 0.1
+          or sum by (cluster, namespace, definition)
+            (pawl_definition_workflows_total{event="faulted"}
+             and on (cluster, instance) pawl_uptime_seconds < 3600)
+          / sum by (cluster, namespace, definition)
+            (pawl_definition_workflows_total{event=~"faulted|completed"}
+             and on (cluster, instance) pawl_uptime_seconds < 3600) > 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Over 10% of the runs of {{ $labels.namespace }}/{{ $labels.definition }} fail
           runbook: docs/operating/alerts.md#pawlworkflowsfailing
+      # After an outage, a node counts these before its first scrape.
+      - alert: PawlScheduleMissed
+        expr: |
+          sum by (cluster, namespace, definition) (
+            pawl_schedule_omitted_total{event="missed"} > 0
+              and on (cluster, instance) pawl_uptime_seconds < 3600
+            or increase(pawl_schedule_omitted_total{event="missed"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Scheduled starts of {{ $labels.namespace }}/{{ $labels.definition }} were missed
+          runbook: docs/operating/alerts.md#pawlschedulemissed
+      - alert: PawlScheduleBlocked
+        expr: |
+          sum by (cluster, namespace, definition) (
+            pawl_schedule_omitted_total{event="skipped"} > 0
+              and on (cluster, instance) pawl_uptime_seconds < 3600
+            or increase(pawl_schedule_omitted_total{event="skipped"}[1h])) > 0
+          unless sum by (cluster, namespace, definition)
+            (increase(pawl_definition_workflows_total{event="started"}[1h])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            An open run blocks the schedule of {{ $labels.namespace }}/{{ $labels.definition }}
+          runbook: docs/operating/alerts.md#pawlscheduleblocked
       - alert: PawlOpenIncidents
         expr: max by (cluster) (pawl_incidents) > 0
         for: 5m
@@ -204,6 +241,39 @@ groups:
         annotations:
           summary: '{{ $labels.job }} at {{ $labels.instance }} cannot be scraped'
           runbook: docs/operating/alerts.md#pawlservicedown
+      - alert: PawlPartDown
+        expr: |
+          pawl_part_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The part {{ $labels.part }} on {{ $labels.instance }} is down
+          runbook: docs/operating/alerts.md#pawlpartdown
+      - alert: PawlPartRestarting
+        expr: |
+          increase(pawl_part_restarts_total[15m]) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: The part {{ $labels.part }} on {{ $labels.instance }} keeps restarting
+          runbook: docs/operating/alerts.md#pawlpartrestarting
+      # Automatic renewal replaces a short-lived certificate before its last fifth.
+      - alert: PawlCertificateExpiring
+        expr: |
+          pawl_certificate_expiry_timestamp_seconds - time()
+          < clamp_max(pawl_certificate_lifetime_seconds / 5, 14 * 86400)
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires soon or has expired
+          runbook: docs/operating/alerts.md#pawlcertificateexpiring
+      - alert: PawlCredentialExpiring
+        expr: |
+          min by (cluster, name) (
+            pawl_credential_expiry_timestamp_seconds - time()
+            < clamp_max((pawl_credential_lifetime_seconds >= 86400) / 5, 14 * 86400))
+        labels: {severity: warning}
+        annotations:
+          summary: The credential {{ $labels.name }} expires soon or has expired
+          runbook: docs/operating/alerts.md#pawlcredentialexpiring
       - alert: PawlGatewayErrors
         expr: |
           sum by (cluster, instance)
@@ -267,8 +337,8 @@ groups:
           runbook: docs/operating/alerts.md#pawlspansrejected
       - alert: PawlOutboxStalled
         expr: |
-          max by (cluster, resource) (pawl_sql_outbox_oldest_seconds) > 300
-          or max by (cluster, resource) (pawl_sql_outbox_up) == 0
+          max by (cluster, part, resource) (pawl_sql_outbox_oldest_seconds) > 300
+          or max by (cluster, part, resource) (pawl_sql_outbox_up) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -276,7 +346,7 @@ groups:
           runbook: docs/operating/alerts.md#pawloutboxstalled
       - alert: PawlOutboxRowsRejected
         expr: |
-          max by (cluster, resource) (pawl_sql_outbox_rejected_rows) > 0
+          max by (cluster, part, resource) (pawl_sql_outbox_rejected_rows) > 0
         labels: {severity: warning}
         annotations:
           summary: The outbox of {{ $labels.resource }} has rejected rows
@@ -318,8 +388,8 @@ groups:
           runbook: docs/operating/alerts.md#pawlkafkapartitionstopped
       - alert: PawlKafkaTopicUnread
         expr: |
-          sum by (cluster, topic) (pawl_kafka_partitions) == 0
-          or count by (cluster, topic) (
+          sum by (cluster, part, topic) (pawl_kafka_partitions) == 0
+          or count by (cluster, part, topic) (
             pawl_kafka_consumer_lag > 0 and changes(pawl_kafka_offset[5m]) == 0
             unless pawl_kafka_partition_paused + pawl_kafka_partition_stopped
               + pawl_kafka_signals_waiting > 0)

@@ -34,6 +34,9 @@ tests:
       - {series: 'pawl_backup_max_age_seconds{cluster="never"}', values: 3600x90}
       - {series: 'pawl_backup_max_age_seconds{cluster="good"}', values: 3600x90}
       - {series: 'pawl_backup_success_timestamp_seconds{cluster="good"}', values: 60x50 3000x40}
+      - {series: 'pawl_backup_max_age_seconds{cluster="good", instance="b"}', values: 3600x90}
+      - series: pawl_backup_success_timestamp_seconds{cluster="good", instance="b"}
+        values: 0x90
     promql_expr_test:
       - expr: *firing
         eval_time: 75m
@@ -98,6 +101,7 @@ tests:
       - {series: 'pawl_raft_term{cluster="bad"}', values: 1+1x30}
       - {series: 'pawl_raft_term{cluster="good", instance="old"}', values: 90x30}
       - {series: 'pawl_raft_term{cluster="good", instance="new"}', values: _x20 0 90x8}
+      - {series: 'pawl_raft_term{cluster="restored"}', values: 2x20 1002 1003x8}
       - {series: 'pawl_raft_voters{cluster="bad"}', values: 1x30}
       - {series: 'pawl_raft_voters{cluster="good"}', values: 3x18 1x8 3x3}
       - {series: 'pawl_raft_intended_voters{cluster="bad"}', values: 3x30}
@@ -396,3 +400,74 @@ tests:
           - {labels: '{alertname="PawlWebhooksFailing", path="/c"}', value: 1}
           - {labels: '{alertname="PawlWebhooksOversized", path="/d"}', value: 1}
           - {labels: '{alertname="PawlDatabaseDown", resource="bad"}', value: 1}
+
+  - name: rare runs and schedules
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'pawl_uptime_seconds{instance="new"}', values: 0+60x30}
+      - {series: 'pawl_schedule_omitted_total{definition="bad", event="missed"}', values: 0x5 1x25}
+      - series: pawl_schedule_omitted_total{definition="early", event="missed", instance="new"}
+        values: 1x30
+      - {series: 'pawl_schedule_omitted_total{definition="old", event="missed"}', values: 1x30}
+      - {series: 'pawl_schedule_omitted_total{definition="bad", event="skipped"}', values: 0x5 1x25}
+      - {series: 'pawl_schedule_omitted_total{definition="busy", event="skipped"}', values: 0+1x30}
+      - series: pawl_definition_workflows_total{definition="busy", event="started"}
+        values: 0+1x30
+      - series: pawl_definition_workflows_total{definition="bad", event="faulted"}
+        values: 0x5 1x25
+      - series: pawl_definition_workflows_total{definition="early", event="faulted", instance="new"}
+        values: 1x30
+    promql_expr_test:
+      - expr: *labelled
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlScheduleMissed", definition="bad"}', value: 1}
+          - {labels: '{alertname="PawlScheduleMissed", definition="early"}', value: 1}
+          - {labels: '{alertname="PawlScheduleBlocked", definition="bad"}', value: 1}
+          - {labels: '{alertname="PawlWorkflowsFailing", definition="bad"}', value: 1}
+          - {labels: '{alertname="PawlWorkflowsFailing", definition="early"}', value: 1}
+
+  - name: expiry
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'pawl_certificate_expiry_timestamp_seconds{name="bad"}', values: 1123200x30}
+      - {series: 'pawl_certificate_lifetime_seconds{name="bad"}', values: 7776000x30}
+      - {series: 'pawl_certificate_expiry_timestamp_seconds{name="good"}', values: 1296000x30}
+      - {series: 'pawl_certificate_lifetime_seconds{name="good"}', values: 7776000x30}
+      - {series: 'pawl_certificate_expiry_timestamp_seconds{name="short"}', values: 172800x30}
+      - {series: 'pawl_certificate_lifetime_seconds{name="short"}', values: 518400x30}
+      - {series: 'pawl_credential_expiry_timestamp_seconds{name="bad"}', values: 1123200x30}
+      - {series: 'pawl_credential_lifetime_seconds{name="bad"}', values: 31536000x30}
+      - {series: 'pawl_credential_expiry_timestamp_seconds{name="good"}', values: 1296000x30}
+      - {series: 'pawl_credential_lifetime_seconds{name="good"}', values: 31536000x30}
+      - {series: 'pawl_credential_expiry_timestamp_seconds{name="short"}', values: 1728x30}
+      - {series: 'pawl_credential_lifetime_seconds{name="short"}', values: 43200x30}
+    promql_expr_test:
+      - expr: *labelled
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlCertificateExpiring", name="bad"}', value: 1}
+          - {labels: '{alertname="PawlCredentialExpiring", name="bad"}', value: 1}
+
+  - name: the parts of pawl serve
+    interval: 1m
+    input_series:
+      - *up
+      - *led
+      - {series: 'pawl_part_up{part="bad"}', values: 0x30}
+      - {series: 'pawl_part_up{part="good"}', values: 1x23 0 0 1x5}
+      - {series: 'pawl_part_restarts_total{part="bad"}', values: 0+1x30}
+      - {series: 'pawl_part_restarts_total{part="good"}', values: 0x20 2x10}
+      - {series: 'pawl_sql_outbox_up{part="bad"}', values: 0x30}
+      - {series: 'pawl_sql_outbox_up{part="good"}', values: 1x30}
+    promql_expr_test:
+      - expr: *labelled
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="PawlPartDown", part="bad"}', value: 1}
+          - {labels: '{alertname="PawlPartRestarting", part="bad"}', value: 1}
+          - {labels: '{alertname="PawlOutboxStalled", part="bad"}', value: 1}
