@@ -12,7 +12,8 @@ import tempfile
 PRODUCT = ("client", "node", "programs", "proto", "runtime", "wire", "workflow")
 WORDS_MAX = {"docs/guides": 30_000, "docs/operating": 18_000, "docs": 80_000}
 GENERATED = {f"docs/reference/{name}.md" for name in
-             ("cli", "configuration", "errors", "http-api", "legacy-names", "limits", "metrics")}
+             ("alerts", "cli", "configuration", "errors", "http-api", "legacy-names", "limits",
+              "metrics")}
 
 
 def prose(path):
