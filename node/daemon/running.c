@@ -5,6 +5,7 @@
 #include "node/cluster/forming.h"
 #include "node/host/say.h"
 #include "node/storage/system.h"
+#include "runtime/parts.h"
 
 enum pawl_error running_open(struct running *run, struct arena *arena,
                              struct replica_restored *restored_out, struct pawl_diag *diag)
@@ -37,6 +38,7 @@ void running_configure(const struct running *run, const struct daemon_options *s
     options->level_max = (uint32_t)strtoul(settings->version_max, NULL, 10);
     options->member_count = identity->member_count;
     options->voters_wanted = identity->voters_wanted;
+    options->parts_read = parts_read;
     options->clock = system_clock;
     options->entropy = system_entropy;
     options->jobs = runner_port(run->runner);

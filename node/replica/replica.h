@@ -70,6 +70,8 @@ struct replica_options {
     struct jobs_port jobs;
     struct init_port init;
     struct defects_port defects;
+    /* Returns the status's `parts`, or no bytes. Never blocks; may be NULL. */
+    struct bytes (*parts_read)(void);
     bool serves_metrics;      /* so it lists the deployed names, whose counters start at zero */
     struct bytes stopped;     /* as an earlier life's status said it; size 0: it has not */
     struct bytes quarantined; /* the same, for the store that it has still */

@@ -26,7 +26,7 @@ SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY, RESOURCES, RULES = (
 ARROWS = {
     "raft": ([], []),
     "proto": ([], ["msgpack", "sodium", "yaml"]),
-    "runtime": (["proto", "workflow/time"], []),
+    "runtime": (["proto", "workflow/time"], ["sodium"]),
     "workflow/regex": (["proto"], ["oniguruma"]),
     "workflow/time": (["proto"], []),
     "workflow/expression": (["proto", "workflow/time", "workflow/regex"], []),

@@ -161,6 +161,22 @@ static void put_versions(struct buffer *out, const struct replica *replica)
                        options->level_max != 0 ? options->level_max : options->level);
 }
 
+static struct bytes parts_of(const struct replica *replica)
+{
+    return replica->options.parts_read != NULL ? replica->options.parts_read() : bytes_of(NULL, 0);
+}
+
+static void put_node(struct buffer *out, const struct replica *replica, struct bytes parts)
+{
+    pack_pair_unsigned(out, "node", replica->options.node);
+    pack_pair_string(out, "name", replica->options.name);
+    put_versions(out, replica);
+    if (parts.size > 0) {
+        pack_text(out, "parts");
+        pack_value(out, parts);
+    }
+}
+
 static void put_store(struct buffer *out, const struct partition *partition)
 {
     enum { DAYS_MAX = 9999 };
@@ -211,12 +227,12 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     const bool is_waiting = status.leader == 0 && !is_stopped;
     const bool is_quarantined = status.quarantined.size > 0;
     const bool is_disputed = status.disputed.size > 0;
+    const struct bytes parts = parts_of(replica);
     pack_map(&out, 50u + (is_stopped || is_waiting) + is_quarantined + is_disputed +
-                       (status.trouble != NULL) + (partition->defects.version_count > 0));
+                       (status.trouble != NULL) + (partition->defects.version_count > 0) +
+                       (parts.size > 0));
     put_cluster(&out, replica);
-    pack_pair_unsigned(&out, "node", replica->options.node);
-    pack_pair_string(&out, "name", replica->options.name);
-    put_versions(&out, replica);
+    put_node(&out, replica, parts);
     pack_text(&out, "role");
     pack_text(&out, is_stopped ? "stopped" : replica_role_name(status.role));
     if (is_stopped)
