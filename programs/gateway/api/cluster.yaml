@@ -207,6 +207,17 @@ components:
           description: Estimated whole days until the disk is full; absent without an estimate.
         peerAddress: {type: string}
         clientAddress: {type: string}
+        parts: &parts
+          type: array
+          description: The other programs on the node's machine. Absent without `pawl serve`.
+          items: {$ref: '#/components/schemas/Part'}
+    Part:
+      type: object
+      required: [name, state, restarts]
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [ready, not-ready, down]}
+        restarts: {<<: *count, description: Restarts after a failure since `pawl serve` started.}
     Member:
       type: object
       required: [nodeId, name, role]
@@ -354,6 +365,7 @@ components:
         maxClusterVersion:
           type: integer
           description: The node's `max-cluster-version`, or else the supported version.
+        parts: *parts
       example:
         {clusterId: *id, nodeId: '1', name: n1, role: leader, term: 2, lastIndex: '48113',
          commitIndex: '48113', members: *one}
