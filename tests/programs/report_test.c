@@ -33,6 +33,7 @@ static void members_write(const char *roles, char *text, size_t size)
 
 #define VERSIONS(current, max)                                                                     \
     "\"clusterVersion\":" #current ",\"supportedClusterVersion\":12,\"maxClusterVersion\":" #max
+#define PARTS(state)       "\"parts\":[{\"name\":\"sso\",\"state\":\"" state "\",\"restarts\":1}]"
 #define HOLD(name, reason) "{\"name\":\"" name "\",\"reason\":\"" reason "\"}"
 
 static const struct report_row {
@@ -58,6 +59,16 @@ static const struct report_row {
      {"\"role\":\"leader\"," VERSIONS(12, 12), VERSIONS(12, 11), NULL},
      "\"formed\":true,\"votersWanted\":3",
      {"\"clusterVersion\":12,\"versionHeldBy\":[]", "n2 sets max-cluster-version to 11, but"}},
+    {"parts fail",
+     "vvv",
+     {"\"role\":\"leader\"," PARTS("ready"), PARTS("down"), PARTS("not-ready")},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"problems\":[\"sso on n2 is down", "sso on n3 is not ready", PARTS("ready")}},
+    {"parts wait for a leader",
+     "vvv",
+     {PARTS("not-ready"), PARTS("down"), ""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"problems\":[\"sso on n2 is down"}},
     {"one disk is filling up",
      "vvv",
      {"\"role\":\"leader\"", "\"daysUntilFull\":7", "\"daysUntilFull\":6"},

@@ -31,15 +31,57 @@ static void members_print(struct bytes answer)
         table_print(members, columns);
 }
 
-/* Everything but the members, who get a table. */
+/* Appends a row for each part of a status, or of a node in the report. Returns their number. */
+static uint32_t part_rows_append(struct buffer *rows, struct bytes node)
+{
+    struct value_cursor cursor = value_cursor_of(value_map_part(node, BYTES_LITERAL("parts")));
+    struct value_head head;
+    struct bytes part;
+    uint32_t count = 0;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return 0;
+    while (value_take(&cursor, &part) == PAWL_OK) {
+        struct value_cursor pairs = value_cursor_of(part);
+        if (value_next(&pairs, &head) != PAWL_OK || head.kind != VALUE_MAP)
+            continue;
+        pack_map(rows, head.count + 1);
+        pack_pair_string(rows, "node", value_map_string(node, BYTES_LITERAL("name")));
+        buffer_append(rows, pairs.at, (size_t)(pairs.end - pairs.at));
+        count++;
+    }
+    return count;
+}
+
+static void parts_print(struct value_cursor nodes)
+{
+    static const struct column columns[] = {
+        {"NODE", "node"}, {"PART", "name"}, {"STATE", "state"}, {"RESTARTS", "restarts"}, {0},
+    };
+    struct buffer rows = {0}, table = {0};
+    struct bytes node;
+    uint32_t count = 0;
+    while (value_take(&nodes, &node) == PAWL_OK)
+        count += part_rows_append(&rows, node);
+    if (count > 0 && !rows.is_failed) {
+        pack_array(&table, count);
+        pack_value(&table, buffer_bytes(&rows));
+        putchar('\n');
+        table_print(buffer_bytes(&table), columns);
+    }
+    buffer_done(&table);
+    buffer_done(&rows);
+}
+
+/* Everything but the members and the parts, which get tables. */
 static void status_print(struct bytes answer)
 {
-    static const char *const apart[] = {"members", NULL};
+    static const char *const apart[] = {"members", "parts", NULL};
     struct buffer map = {0};
     map_without(answer, apart, &map);
     answer_map_print(API_NodeStatus, buffer_bytes(&map));
     buffer_done(&map);
     members_print(answer);
+    parts_print(value_cursor_of(answer));
 }
 
 static void leadership_print(struct bytes answer)
@@ -148,9 +190,13 @@ static void nodes_print(struct bytes report)
         {"DAYS LEFT", "daysUntilFull"},
         {0},
     };
-    struct bytes nodes;
-    if (value_map_get(report, BYTES_LITERAL("nodes"), &nodes))
-        table_print(nodes, columns);
+    const struct bytes nodes = value_map_part(report, BYTES_LITERAL("nodes"));
+    struct value_cursor cursor = value_cursor_of(nodes);
+    struct value_head head;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    table_print(nodes, columns);
+    parts_print(cursor);
 }
 
 static void holders_print(struct bytes report)

@@ -313,6 +313,24 @@ static void node_problems(struct scene *scene, const struct node *node)
         problem(scene, "the clock of %.*s is off; synchronize it with NTP", TEXT(node->name));
 }
 
+static void part_problems(struct scene *scene, const struct node *node)
+{
+    struct value_cursor cursor =
+        value_cursor_of(value_map_part(node->status, BYTES_LITERAL("parts")));
+    struct value_head head;
+    struct bytes part;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return;
+    while (value_take(&cursor, &part) == PAWL_OK) {
+        const struct bytes state = text_of(part, "state");
+        /* Without a leader no part is ready, and these lines would bury the cause. */
+        if (is_text(state, "down") || (!is_text(state, "ready") && scene->has_leader))
+            problem(scene, "%.*s on %.*s is %s; see the log of pawl serve there",
+                    TEXT(text_of(part, "name")), TEXT(node->name),
+                    is_text(state, "down") ? "down" : "not ready");
+    }
+}
+
 static void standby_problem(struct scene *scene, const struct node *node)
 {
     const uint64_t lag_ms = number_of(node->member, "lagMs");
@@ -391,6 +409,7 @@ static void find_problems(struct scene *scene)
         space_problem(scene, &scene->nodes[i]);
         standby_problem(scene, &scene->nodes[i]);
         setting_problem(scene, &scene->nodes[i]);
+        part_problems(scene, &scene->nodes[i]);
         voters += scene->nodes[i].votes;
     }
     version_problems(scene);
@@ -444,7 +463,8 @@ static void put_value(struct buffer *out, const char *key, struct bytes map)
 
 static void put_node(struct buffer *out, const struct node *node)
 {
-    pack_map(out, 14);
+    const bool has_parts = value_map_part(node->status, BYTES_LITERAL("parts")).size > 0;
+    pack_map(out, 14u + has_parts);
     put_name(out, "name", node);
     put_value(out, "node", node->member);
     pack_pair_string(out, "role", node->role);
@@ -464,6 +484,8 @@ static void put_node(struct buffer *out, const struct node *node)
     put_value(out, "stepsCompleted", node->status);
     put_value(out, "workflowsStarted", node->status);
     put_value(out, "workflowsEnded", node->status);
+    if (has_parts)
+        put_value(out, "parts", node->status);
 }
 
 void cluster_report(const struct bytes *statuses, size_t status_count, struct buffer *out)

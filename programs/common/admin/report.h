@@ -14,7 +14,8 @@
  * incidentsWaiting, clusterVersion, versionHeldBy[], problems[], nodes[]}; of each node name, node,
  * role, up, behind, freeBytes, daysUntilFull, version, peerAddress, clientAddress, and what it has
  * decided since it began: stepsCompleted, workflowsStarted, workflowsEnded. leader and restartNext
- * are null when there is none. survives: how many voters more may fail. */
+ * are null when there is none. survives: how many voters more may fail. A node under `pawl serve`
+ * also has parts[]. */
 void cluster_report(const struct bytes *statuses, size_t status_count, struct buffer *out);
 
 #endif

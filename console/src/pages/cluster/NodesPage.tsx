@@ -15,6 +15,7 @@ import {
   type Tone,
 } from '../../ui';
 import { ConfirmButton, POLL_MS } from '../common';
+import { Parts } from './Parts';
 
 type Cluster = Schemas['Cluster'];
 type ClusterNode = Schemas['ClusterNode'];
@@ -224,6 +225,7 @@ function Nodes({ cluster }: { cluster: Cluster }) {
       <Card flush>
         <Table label="Nodes" columns={columns} rows={cluster.nodes} rowKey={(row) => row.nodeId} />
       </Card>
+      <Parts nodes={cluster.nodes} />
       {selected && <NodeDetails key={selected} name={selected} />}
     </>
   );
