@@ -11,11 +11,11 @@
 
 #define PARTS_VARIABLE "PAWL_PARTS_FD" /* the number of the descriptor in the node */
 
-enum part_state { PART_DOWN, PART_NOT_READY, PART_READY };
+enum part_condition { HEALTH_DOWN, HEALTH_NOT_READY, HEALTH_READY, HEALTH_STANDBY };
 
 struct part_health {
     const char *name;
-    enum part_state state;
+    enum part_condition state;
     uint64_t restart_count;
 };
 

@@ -24,8 +24,8 @@ static void parts_expect(const char *expected)
 
 static void test_parts_read_returns_the_last_complete_list(void **state)
 {
-    static const struct part_health parts[] = {{"sso", PART_READY, 0},
-                                               {"sql/shop", PART_NOT_READY, 2}};
+    static const struct part_health parts[] = {{"sso", HEALTH_READY, 0},
+                                               {"sql/shop", HEALTH_NOT_READY, 2}};
     const int fd = parts_open();
     char number[16];
     (void)state;
