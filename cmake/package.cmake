@@ -71,7 +71,7 @@ function(pawl_install_code component code)
     ${code}" COMPONENT ${component})
 endfunction()
 pawl_install_code(node "
-  pawl_install_relocated(lib/systemd/system pawld.service pawl-connect@.service
+  pawl_install_relocated(lib/systemd/system pawl.service pawld.service pawl-connect@.service
                          pawl-gateway.service pawl-stats.service pawl-traces.service
                          pawl-sso.service pawl-hooks.service)
   pawl_install_relocated(share/pawl/defaults defaults/pawld.yaml defaults/gateway.env

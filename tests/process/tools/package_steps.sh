@@ -146,13 +146,19 @@ step_use_remove_reinstall_purge() {
     [[ ! -e /usr/bin/pawld ]]
     local units
     units=$(printf 'pawl-%s.service ' 'connect@*' gateway stats traces sso hooks)
-    expect_calls 'stop pawl-'{kafka,sql}.service "stop ${units}pawld.service"
+    expect_calls 'stop pawl-'{kafka,sql}.service "stop ${units}pawld.service pawl.service"
     dpkg --install pawl.deb pawl-kafka.deb pawl-sql.deb
     expect_calls 'start '{pawld,pawl-{gateway,connect@shop,kafka,sso,hooks,sql}}.service
     sha256sum --check settings
     start pawld pawl health node
     pawl wf result first
     stop_all
+
+    ln -s /usr/lib/systemd/system/pawl.service $wants
+    dpkg --remove pawl-kafka pawl-sql pawl
+    : >calls
+    dpkg --install pawl.deb
+    expect_calls 'start '{pawl,pawl-{connect@shop,sso}}.service
 
     rm /etc/pawl/{kafka,sso,hooks,resources}.yaml
     dpkg --purge pawl-kafka pawl-sql pawl
@@ -175,6 +181,7 @@ step_upgrade() {
 
     dpkg --install pawl.deb </dev/null | grep 'pawld was not restarted'
     expect_calls
+    [[ $(cd $wants && echo pawl*) == pawld.service ]]
     pawl node status | grep '^version: 0.1'
     stop_all
     start pawld pawl health node
