@@ -53,3 +53,29 @@ test('schedules, limits, workers and nodes can be controlled', async ({ page }) 
   await confirm('Transfer leadership', `to ${name}`);
   await expect(row('Leader').getByRole('button')).toHaveText(name);
 });
+
+test('the parts of every machine are shown', async ({ page }) => {
+  const node = (name: string, up: boolean, parts?: object[]) => ({
+    nodeId: name,
+    name,
+    role: 'follower',
+    up,
+    parts,
+  });
+  const nodes = [
+    node('n1', true, [{ name: 'sql/shop', state: 'ready', restarts: 0 }]),
+    node('n2', true, [{ name: 'sql/shop', state: 'down', restarts: 2 }]),
+    node('n3', false),
+  ];
+  await page.route('**/v1/cluster', (route) =>
+    route.fulfill({ json: { clusterId: 'c', leader: 'n1', problems: [], nodes } }),
+  );
+  await page.goto('/n/shop/nodes');
+  await expect(page.getByRole('table', { name: 'Parts' }).getByRole('cell')).toHaveText([
+    'sql/shop',
+    'Ready',
+    'Down 2 restarts',
+    'Unknown',
+  ]);
+  await expectAccessible(page);
+});

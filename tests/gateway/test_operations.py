@@ -1,12 +1,15 @@
 """One scenario calls every operation with real content; Api checks each response's schema."""
+import hashlib
 import pathlib
 import re
+import struct
 
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
 from http_worker import Worker, detach_new, open_task, serve
 from stats import Stats
+from stranger import pack
 
 TRIP = '''# Books a room, charges a card and waits for approval.
 document:
@@ -453,14 +456,28 @@ def manage_access(test, api):
     assert {'batch-started', 'credential-deleted'} <= operations
 
 
+def start_with_parts(test, node, parts):
+    """Plays the supervisor's side of runtime/parts.h."""
+    value, path = pack(parts), pathlib.Path(test.path('parts'))
+    digest = hashlib.blake2b(value, digest_size=16).digest()
+    path.write_bytes(struct.pack('Q', len(value)) + digest + value)
+    node.within = ['env', 'PAWL_PARTS_FD=0', 'sh', '-c', 'exec "$@" <"$0"', str(path)]
+    node.start()
+
+
 def operate_the_cluster(test, api, cluster):
     first, second = cluster.nodes
-    second.start()
+    parts = [{'name': 'sql/shop', 'state': 'down', 'restarts': 2}]
+    start_with_parts(test, second, parts)
     test.pawl_ok('cluster', 'join', api.createJoinToken()['token'], at=second)
     wait_until('the learner', lambda: [node.get('lag') for node in api.getCluster()['nodes']] ==
                [0, 0])
     assert api.getCluster()['leader'] == first.name
     assert api.getNode(node=first.name)['role'] == 'leader'
+    assert api.getNode(node=second.name)['parts'] == parts
+    wait_until('the parts in the status', lambda: re.search(
+        r'(?s)sql/shop on n2 is down.*\nn2 +sql/shop +down +2\n',
+        test.pawl_ok('cluster', 'status').out))
     api.getNode(node='n9', status=404)
     assert api.drainNode(node=second.name) == {'nodeId': '2', 'name': second.name, 'drained': True}
     assert second.status()['drained'] and api.getNode(node='2')['drained']
