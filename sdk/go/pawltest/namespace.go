@@ -2,13 +2,14 @@ package pawltest
 
 import (
 	"context"
+	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"testing"
 
 	"pawl.example/pawl"
@@ -31,10 +32,17 @@ var shared struct {
 	connection pawl.Connection
 	err        error
 	lifeline   io.Closer // referenced here, so that no finalizer closes it
-	namespaces atomic.Int64
 }
 
 func startShared() error {
+	if url := os.Getenv("PAWL_TEST_URL"); url != "" {
+		shared.connection = pawl.Connection{URL: url, Token: os.Getenv("PAWL_TEST_TOKEN")}
+		if shared.connection.Token == "" {
+			return errors.New(
+				"PAWL_TEST_URL is set; also set PAWL_TEST_TOKEN to an administrator's token")
+		}
+		return nil
+	}
 	if _, err := exec.LookPath("pawl"); err != nil {
 		return fmt.Errorf("cannot run pawl dev; install pawl or add it to PATH: %w", err)
 	}
@@ -73,14 +81,19 @@ type TestNamespace struct {
 
 // Namespace returns a new namespace. All tests of the binary, parallel ones too, share one
 // "pawl dev" from PATH, which starts with the first call and stops when the binary exits.
+// PAWL_TEST_URL and PAWL_TEST_TOKEN select a running cluster instead.
 func Namespace(t testing.TB) *TestNamespace {
 	t.Helper()
 	shared.once.Do(func() { shared.err = startShared() })
 	if shared.err != nil {
 		t.Fatal(shared.err)
 	}
+	var suffix [6]byte
+	if _, err := rand.Read(suffix[:]); err != nil {
+		t.Fatal(err)
+	}
 	connection := shared.connection
-	connection.Namespace = fmt.Sprintf("test-%d", shared.namespaces.Add(1))
+	connection.Namespace = fmt.Sprintf("test-%x", suffix)
 	client, err := pawl.NewClient(pawl.ClientOptions{Connection: connection})
 	if err != nil {
 		t.Fatal(err)

@@ -3,6 +3,8 @@ package pawltest
 import (
 	"context"
 	"fmt"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -43,6 +45,22 @@ func TestMoveDefinition(t *testing.T) {
 		got := moveDefinition(strings.ReplaceAll(text, "HERE", "shop"), "test-1")
 		if want := strings.ReplaceAll(text, "HERE", "test-1"); got != want {
 			t.Errorf("got %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestOnlyTheVariablesForTestsSelectARunningCluster(t *testing.T) {
+	running := Namespace(t)
+	url, token := running.URL, running.Token
+	for want, variables := range map[string][]string{
+		"PASS":                     {"PAWL_TEST_URL=" + url, "PAWL_TEST_TOKEN=" + token},
+		"also set PAWL_TEST_TOKEN": {"PAWL_TEST_URL=" + url, "PAWL_TOKEN=" + token},
+		"cannot run pawl dev":      {"PAWL_URL=" + url, "PAWL_TOKEN=" + token},
+	} {
+		command := exec.Command(os.Args[0], "-test.run=TestNamespacesAreSeparate")
+		command.Env = variables // without PATH
+		if output, _ := command.CombinedOutput(); !strings.Contains(string(output), want) {
+			t.Errorf("got %s\nwant %s", output, want)
 		}
 	}
 }

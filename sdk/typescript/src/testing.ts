@@ -129,14 +129,22 @@ async function startShared(): Promise<DevCluster> {
   return cluster;
 }
 
+function runningCluster(): Pick<DevCluster, 'url' | 'token'> | undefined {
+  const { PAWL_TEST_URL: url, PAWL_TEST_TOKEN: token } = process.env;
+  if (!url) return undefined;
+  if (token) return { url, token };
+  throw new Error("PAWL_TEST_URL is set; also set PAWL_TEST_TOKEN to an administrator's token");
+}
+
 /**
  * Returns a new namespace. By default, the tests of a file share one `pawl dev` from `PATH`, which
- * starts with the first call and stops when the process exits.
+ * starts with the first call and stops when the process exits. `PAWL_TEST_URL` and
+ * `PAWL_TEST_TOKEN` select a running cluster instead.
  */
 export async function testNamespace(
   cluster?: Pick<DevCluster, 'url' | 'token'>,
 ): Promise<TestNamespace> {
-  const { url, token } = cluster ?? (await (shared ??= startShared()));
+  const { url, token } = cluster ?? runningCluster() ?? (await (shared ??= startShared()));
   const namespace = `test-${randomUUID()}`;
   const client = new Client({ url, token, namespace });
   const deploy = (source: string): Promise<Schemas['Deployment']> =>

@@ -3,7 +3,7 @@ import { beforeAll, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 
 import { Client, Worker, WorkflowFailedError } from '../dist/index.js';
-import { type DevCluster, startDevCluster } from '../dist/testing.js';
+import { type DevCluster, startDevCluster, testNamespace } from '../dist/testing.js';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
@@ -19,6 +19,18 @@ beforeAll(async () => {
   client = new Client(cluster);
   await deploy('one', '{only: {call: one}}');
   return cluster.stop;
+});
+
+test('only the variables for tests select a running cluster', async ({ onTestFinished }) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('PATH', '/nonexistent');
+  vi.stubEnv('PAWL_URL', cluster.url);
+  vi.stubEnv('PAWL_TOKEN', cluster.token);
+  await expect(testNamespace()).rejects.toThrow('cannot find pawl');
+  vi.stubEnv('PAWL_TEST_URL', cluster.url);
+  await expect(testNamespace()).rejects.toThrow('also set PAWL_TEST_TOKEN');
+  vi.stubEnv('PAWL_TEST_TOKEN', cluster.token);
+  expect(await testNamespace()).toMatchObject({ url: cluster.url, token: cluster.token });
 });
 
 test('a schema validates and converts the input', async () => {

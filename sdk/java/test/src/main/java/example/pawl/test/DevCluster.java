@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +23,23 @@ record DevCluster(String url, String token) {
 
   static synchronized DevCluster shared() {
     if (shared == null) {
-      shared = start(System.getProperty("pawl.program", "pawl"));
+      shared = select(System.getenv(), System.getProperty("pawl.program", "pawl"));
     }
     return shared;
+  }
+
+  /** Returns the running cluster that the environment names, or else starts one. */
+  static DevCluster select(Map<String, String> environment, String program) {
+    String url = environment.getOrDefault("PAWL_TEST_URL", "");
+    String token = environment.getOrDefault("PAWL_TEST_TOKEN", "");
+    if (url.isEmpty()) {
+      return start(program);
+    }
+    if (token.isEmpty()) {
+      throw new IllegalStateException(
+          "PAWL_TEST_URL is set; also set PAWL_TEST_TOKEN to an administrator's token");
+    }
+    return new DevCluster(url, token);
   }
 
   static DevCluster start(String program) {

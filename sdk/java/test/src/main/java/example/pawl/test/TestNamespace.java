@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** A new namespace in the cluster of this JVM's tests, which the first instance starts. */
+/**
+ * A new namespace in the cluster of this JVM's tests, which the first instance starts. The
+ * variables PAWL_TEST_URL and PAWL_TEST_TOKEN select a running cluster instead.
+ */
 public final class TestNamespace {
   private final String name = "test-" + UUID.randomUUID().toString().substring(24);
   private final Connection connection;

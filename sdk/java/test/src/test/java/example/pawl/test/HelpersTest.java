@@ -64,6 +64,17 @@ class HelpersTest {
   }
 
   @Test
+  void onlyTheVariablesForTestsSelectARunningCluster() {
+    DevCluster running = DevCluster.shared();
+    var both = Map.of("PAWL_TEST_URL", running.url(), "PAWL_TEST_TOKEN", running.token());
+    assertEquals(running, DevCluster.select(both, "false"));
+    for (String variable : List.of("PAWL_URL", "PAWL_TEST_URL")) {
+      var others = Map.of(variable, running.url(), "PAWL_TOKEN", running.token());
+      assertThrows(IllegalStateException.class, () -> DevCluster.select(others, "false"));
+    }
+  }
+
+  @Test
   void aTestStepRecordsWhatTheHandlerReports() throws Exception {
     Handler<Integer, Integer> handler =
         (input, step) -> {
