@@ -5,6 +5,8 @@
 #if defined(__x86_64__)
 #include <nmmintrin.h>
 #include <wmmintrin.h>
+#elif defined(__AARCH64EL__)
+#include <sys/auxv.h>
 #endif
 
 /* The remainders of all bytes for the reflected polynomial 0x82f63b78. */
@@ -100,6 +102,17 @@ CRC_TARGET static uint32_t crc32c_sse42(uint32_t crc, const uint8_t *at, size_t 
         crc = _mm_crc32_u8(crc, *at);
     return ~crc;
 }
+#elif defined(__AARCH64EL__)
+/* Assembly, because gcc and clang enable the intrinsics for one function in different ways. */
+static uint32_t crc32c_arm64(uint32_t crc, const uint8_t *at, size_t size)
+{
+    crc = ~crc;
+    for (uint64_t word; size >= sizeof word; at += sizeof word, size -= sizeof word) {
+        memcpy(&word, at, sizeof word);
+        __asm__ volatile(".arch_extension crc\ncrc32cx %w0, %w0, %x1" : "+r"(crc) : "r"(word));
+    }
+    return wal_crc32c_table(~crc, at, size);
+}
 #endif
 
 uint32_t wal_crc32c(uint32_t crc, const void *data, size_t size)
@@ -107,6 +120,9 @@ uint32_t wal_crc32c(uint32_t crc, const void *data, size_t size)
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul"))
         return crc32c_sse42(crc, data, size);
+#elif defined(__AARCH64EL__)
+    if (getauxval(AT_HWCAP) & HWCAP_CRC32)
+        return crc32c_arm64(crc, data, size);
 #endif
     return wal_crc32c_table(crc, data, size);
 }
