@@ -3,11 +3,13 @@
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/http/reply.h"
 #include "runtime/file.h"
+#include "runtime/prefix.h"
 
 static const char html[] = "text/html; charset=utf-8";
 static const char nonce_placeholder[] = "__CSP_NONCE__";
@@ -27,6 +29,7 @@ static const char missing_page[] =
 static const char *content_type_of(const char *path)
 {
     static const char *const types[][2] = {
+        {".html", html},
         {".js", "text/javascript; charset=utf-8"},
         {".css", "text/css; charset=utf-8"},
         {".json", "application/json"},
@@ -74,9 +77,9 @@ static void policy_add(struct request *request, const char *nonce)
     request_add_header(request, "Referrer-Policy", "same-origin");
 }
 
-static bool file_serve(struct request *request, const char *path, bool is_immutable)
+static bool file_serve(struct request *request, const char *folder, const char *path,
+                       bool is_immutable)
 {
-    const char *folder = request->gateway->config->console;
     const char *encodings = request_header(request, "Accept-Encoding");
     const bool takes_gzip = bytes_string(encodings).size > 0 && field_weight(encodings, "gzip") > 0;
     uint64_t size = 0;
@@ -134,12 +137,34 @@ static bool wants_page(struct request *request, struct bytes path)
            (names_html || text_is(path, "/") || text_is(path, "/index.html"));
 }
 
+/* `path` is what follows /manual. The links of its pages are relative, so they need the slash. */
+static void manual_serve(struct request *request, const char *path)
+{
+    char folder[PATH_MAX];
+    (void)prefix_path("share/pawl/manual", folder);
+    if (strlen(path) <= 1) {
+        request_add_header(request, "Location", "/manual/index.html");
+        request_reply_bytes(request, 302, html, bytes_of(NULL, 0));
+    } else if (!is_file_name(path) || !file_serve(request, folder, path, false)) {
+        request_fail(request, PAWL_E_NOT_FOUND, "%s",
+                     access(folder, F_OK) == 0
+                         ? "the manual has no such page; it starts at /manual/"
+                         : "the manual is not installed; run scripts/build-manual in pawl's source "
+                           "directory");
+    }
+}
+
 void console_serve(struct request *request)
 {
     const struct bytes path = exchange_of(request)->path;
     const char *name = (const char *)path.data;
+    if (text_is(path, "/manual") || bytes_have_prefix(path, BYTES_LITERAL("/manual/"))) {
+        manual_serve(request, name + strlen("/manual"));
+        return;
+    }
     const bool is_asset = bytes_have_prefix(path, BYTES_LITERAL("/assets/"));
-    if (is_file_name(name) && !text_is(path, "/index.html") && file_serve(request, name, is_asset))
+    if (is_file_name(name) && !text_is(path, "/index.html") &&
+        file_serve(request, request->gateway->config->console, name, is_asset))
         return;
     if (is_asset || !wants_page(request, path))
         request_fail(request, PAWL_E_NOT_FOUND, "there is no such file; the API is under /v1");

@@ -1,4 +1,4 @@
-/* Serves the web console's static files. */
+/* Serves the static files of the web console and the manual. */
 #ifndef PAWL_GATEWAY_CONSOLE_H
 #define PAWL_GATEWAY_CONSOLE_H
 

@@ -1,0 +1,133 @@
+"""Adapts pages that are written for GitHub to MkDocs, and adds the files to which they link."""
+import gzip
+import importlib.resources
+import os
+import re
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.plugins import event_priority
+from mkdocs.structure.files import File, Files
+
+FENCE = r'^ *(?P<fence>```+)(?s:.*?)^ *(?P=fence)'
+LINK = re.compile(rf'{FENCE}|`[^`\n]*`|\]\((?P<path>[^)\s#:]+)(?=[)#])', re.M)
+BUILD_OUTPUT = ('node_modules', 'dist', 'target', '__pycache__', 'package-lock.json')
+IMAGES = ('.png', '.svg')
+
+
+def on_config(config: MkDocsConfig) -> None:
+    """Makes a section of each heading of the index, with the pages that are listed under it."""
+    docs = Path(config.docs_dir).resolve()
+    config.nav = [{'Contents': 'README.md'}]
+    section: list[Any] = []
+    for level, heading, text in re.findall(r'^(##+) (.*)\n((?:(?!#).*\n)*)',
+                                           (docs / 'README.md').read_text(), re.M):
+        pages = [{title.replace('`', ''): _uri(_target(docs / path, docs), docs)}
+                 for title, path in re.findall(r'\[([^]]+)\]\(([^)#:]+)\)', text)]
+        if level == '##':
+            section = pages
+        (config.nav if level == '##' else section).append({heading: pages})
+
+
+def _target(path: Path, docs: Path) -> Path:
+    """The README of an example stands for its folder."""
+    path = path.resolve()
+    is_example = path.name == 'README.md' and path.is_relative_to(docs.parent / 'examples')
+    return path.parent if is_example and path.exists() else path
+
+
+def _uri(path: Path, docs: Path) -> str:
+    """Returns where a file or folder of the repository is in the site."""
+    if path.is_relative_to(docs) and not path.is_dir():
+        return str(path.relative_to(docs))
+    name = re.sub(r'[^\w./-]|(?<=/)\.', '_', f'source/{path.relative_to(docs.parent)}')
+    if path.is_dir():
+        return f'{name}/README.md'
+    return name if path.suffix in ('.md', *IMAGES) else f'{name}.md'
+
+
+def _markdown(path: Path, docs: Path) -> str:
+    """Returns the page of a file. That of a folder is its README and a list of its files."""
+    title = f'# `{path.relative_to(docs.parent)}`\n'
+    if path.is_dir():
+        readme = path / 'README.md'
+        names = sorted(each.name for each in path.glob('[!.]*')
+                       if each != readme and each.name not in BUILD_OUTPUT)
+        return (f'{readme.read_text() if readme.exists() else title}\n## Files\n\n'
+                + ''.join(f'- [`{name}`]({name})\n' for name in names))
+    text = path.read_text(errors='replace')
+    if '\0' in text:
+        return f'{title}\nThis file is not text.\n'
+    return text if path.suffix == '.md' else f'{title}\n`````{path.suffix[1:]}\n{text}\n`````\n'
+
+
+def _relinked(path: Path, docs: Path, found: Callable[[Path], None]) -> str:
+    def replace(link: re.Match[str]) -> str:
+        if not link['path']:
+            return link[0]
+        target = _target((path if path.is_dir() else path.parent) / link['path'], docs)
+        if not (target.exists() and target.is_relative_to(docs.parent)):
+            return link[0]  # MkDocs reports it
+        found(target)
+        return '](' + os.path.relpath(_uri(target, docs), Path(_uri(path, docs)).parent)
+
+    return LINK.sub(replace, _markdown(path, docs))
+
+
+def on_files(files: Files, config: MkDocsConfig) -> None:
+    docs = Path(config.docs_dir).resolve()
+    linked: list[Path] = []
+    for file in files.documentation_pages():
+        file.content_string = _relinked(docs / file.src_uri, docs, linked.append)
+    while linked:
+        path = linked.pop()
+        if (uri := _uri(path, docs)) not in files.src_uris:
+            content = (path.read_bytes() if path.suffix in IMAGES
+                       else _relinked(path, docs, linked.append))
+            files.append(File.generated(config, uri, content=content))
+
+
+def on_page_markdown(markdown: str, **_: object) -> str:
+    """Python-Markdown needs a blank line before a list item, and four spaces inside it."""
+    lines: list[str] = []
+    columns: list[int] = []  # where the text of each open item starts
+    fence = ''
+    for line in markdown.splitlines():
+        text = line.lstrip(' ')
+        indent = len(line) - len(text)
+        in_paragraph = not columns and lines and lines[-1]
+        if text and not fence:
+            columns = [column for column in columns if column <= indent]
+        moved = '    ' * len(columns) + line[columns[-1]:] if columns else line
+        if fence:
+            fence = '' if text == fence else fence
+        elif opening := re.match('```+', text):
+            fence = opening[0]
+        elif item := re.match(r'([-*]|1\.) ' if in_paragraph else r'([-*]|\d+\.) ', text):
+            columns.append(indent + item.end())
+            lines.append('')
+        lines.append(moved)
+    return '\n'.join(lines)
+
+
+def on_page_content(html: str, **_: object) -> str:
+    """Unescapes bars in the code of tables, and removes inline styles."""
+    html = re.sub(r'<td.*', lambda cell: cell[0].replace(r'\|', '|'), html)
+    return re.sub(r'<(t[dh]) style="text-align: (\w+);">', r'<\1 class="\2">', html)
+
+
+def _finish_search(config: MkDocsConfig) -> None:
+    """Turns the index into a script, because a page from the file system cannot fetch."""
+    folder = Path(config.site_dir, 'search')
+    index = folder / 'search_index.json'
+    lunr = importlib.resources.files('mkdocs.contrib.search') / 'templates/search/lunr.js'
+    script = b'%s\nwindow.searchIndex = %s;\n' % (lunr.read_bytes(), index.read_bytes())
+    (folder / 'index.js').write_bytes(script)
+    (folder / 'index.js.gz').write_bytes(gzip.compress(script, mtime=0))
+    for unused in (index, *folder.parent.glob('sitemap.*')):
+        unused.unlink()
+
+
+on_post_build = event_priority(-100)(_finish_search)
