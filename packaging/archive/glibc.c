@@ -1,10 +1,12 @@
 /* Each function calls the real one if the machine's glibc has it. */
-#include "packaging/archive/glibc.h"
-
 #include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
+#include <pthread.h>
+#include <spawn.h>
 #include <stdlib.h>
+
+#include "packaging/archive/glibc.h"
 
 enum { NS_PER_S = 1000000000, CONDITION_IS_MONOTONIC = 2 /* a bit in glibc 2.28 and 2.29 */ };
 
@@ -18,12 +20,12 @@ __attribute__((constructor)) static void functions_find(void)
 }
 
 /* Without the real function, a step of the wall clock during the wait changes its length. */
-int archive_cond_clockwait(pthread_cond_t *condition, pthread_mutex_t *mutex, clockid_t clock,
-                           const struct timespec *until)
+int archive_cond_clockwait(void *condition, void *mutex, int clock, const struct timespec *until)
 {
     if (real_clockwait != NULL)
         return real_clockwait(condition, mutex, clock, until);
-    const unsigned flags = __atomic_load_n(&condition->__data.__wrefs, __ATOMIC_RELAXED);
+    const unsigned flags =
+        __atomic_load_n(&((pthread_cond_t *)condition)->__data.__wrefs, __ATOMIC_RELAXED);
     struct timespec now, end;
     (void)clock_gettime(clock, &now);
     (void)clock_gettime(flags & CONDITION_IS_MONOTONIC ? CLOCK_MONOTONIC : CLOCK_REALTIME, &end);
@@ -34,7 +36,7 @@ int archive_cond_clockwait(pthread_cond_t *condition, pthread_mutex_t *mutex, cl
 }
 
 /* posix_spawn ignores a descriptor that has been closed in the meantime. */
-int archive_addclosefrom(posix_spawn_file_actions_t *actions, int first)
+int archive_addclosefrom(void *actions, int first)
 {
     if (real_addclosefrom != NULL)
         return real_addclosefrom(actions, first);

@@ -23,6 +23,7 @@ CHART, GO, OTEL = f'pawl-{VERSION}.tgz', f'pawl-go-{VERSION}.zip', f'pawl-go-ote
 WHEEL, SDIST = f'pawl_sdk-{VERSION}-py3-none-any.whl', f'pawl_sdk-{VERSION}.tar.gz'
 NPM, IMAGE = f'pawl-sdk-{VERSION}.tgz', f'pawl-image-{VERSION}.tar'
 JAVA = f'pawl-java-{VERSION}.tar.gz'
+ARCHIVE = f'pawl-{VERSION}-linux-x86_64.tar.gz'
 TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl.h', 'package.json', 'packaging', 'scripts', 'sdk',
            'docs/guides/java.md', '*/pom.xml')
@@ -120,6 +121,7 @@ def test_wrong_arguments_and_missing_tools_fail_before_any_build(checkout):
     checkout.fails('--output needs a value', '--output', code=2)
     checkout.fails('node is not installed')
     checkout.fails('cmake is not installed', 'go', 'debian')
+    checkout.fails('cmake is not installed', 'go', 'archive')
     checkout.mock('docker', 'echo no daemon >&2; exit 1')
     checkout.fails('docker: no daemon\n  podman: not installed', 'go', 'image')
     (checkout.root / 'build/tools').unlink()
@@ -176,7 +178,7 @@ def test_every_artifact(tmp_path):
     architecture = run('dpkg', '--print-architecture').strip()
     packages = [f'{name}_{VERSION}_{architecture}.deb'
                 for name in ('pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev')]
-    check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, JAVA, IMAGE, *packages])
+    check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, JAVA, IMAGE, ARCHIVE, *packages])
     check_offline_artifacts(output)
     for package in packages:
         assert run('dpkg-deb', '--field', output / package, 'Version') == f'{VERSION}\n'

@@ -32,7 +32,7 @@ def test_a_login_that_cannot_work_is_logged(test: Test) -> None:
     test.cluster(1).form()
     kafka = kafka_start(test, False, {'orders': 1})
     bridge = Bridge(test, kafka, START, 'scram', **SCRAM).start()
-    assert ('Kafka 4 rejects' in bridge.log()) == (library_version() < SCRAM_FIXED)
+    assert ('Kafka 4 rejects' in bridge.log()) == (library_version(test.options.build) < SCRAM_FIXED)
     bridge.kill()
     path = test.write('token', 'hunter2\n')
     bridge = Bridge(test, kafka, START + OAUTH, **BEARER).start()
@@ -65,7 +65,7 @@ def test_scram_and_oauthbearer_with_kafka_4(test: Test) -> None:
     server = {'bootstrap.servers': f'127.0.0.1:{port}'}
 
     bridge = Bridge(test, kafka, START, 'scram', **server, **SCRAM).start()
-    if library_version() >= SCRAM_FIXED:
+    if library_version(test.options.build) >= SCRAM_FIXED:
         bridge.wait_ready()
     else:
         wait_until('the predicted failure', lambda: 'invalid credentials' in bridge.log())
@@ -90,7 +90,7 @@ def test_scram_and_oauthbearer_with_kafka_4(test: Test) -> None:
         'sasl.oauthbearer.method': 'oidc', 'sasl.oauthbearer.client.id': 'shop',
         'sasl.oauthbearer.client.secret': 's3cret',
         'sasl.oauthbearer.token.endpoint.url': provider.at('/token')})
-    if library_version() >= SCRAM_FIXED:  # Debian 13 also builds it with libcurl
+    if library_version(test.options.build) >= SCRAM_FIXED:  # Debian 13 also builds it with libcurl
         bridge.start().wait_ready()
     else:
         with pytest.raises(AssertionError, match="cannot fetch tokens; use 'oauth"):

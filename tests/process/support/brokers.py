@@ -8,6 +8,7 @@ import pathlib
 import socket
 import struct
 import subprocess
+import sys
 from ctypes import c_char_p, c_int, c_int32, c_int64, c_size_t, c_void_p
 
 POM = pathlib.Path(__file__).parents[1] / 'kafka' / 'pom.xml'
@@ -42,7 +43,11 @@ def _call(name, *arguments, returns=c_void_p):
     return c_void_p(result) if returns is c_void_p else result
 
 
-def library_version() -> int:
+def library_version(build: str) -> int:
+    """Returns the version that the programs in `build` use. The archive has its own library."""
+    if (own := pathlib.Path(build, 'lib/pawl/librdkafka.so.1')).exists():
+        code = f'import ctypes; print(ctypes.CDLL({str(own)!r}).rd_kafka_version())'
+        return int(subprocess.check_output([sys.executable, '-c', code]))
     return _call('version', returns=c_int)
 
 
