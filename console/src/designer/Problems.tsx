@@ -1,4 +1,5 @@
 import { capitalize, plural } from '../lib/format';
+import { manualLink } from '../shell/manual';
 import { Icon } from '../ui';
 import type { Lint } from './useLint';
 
@@ -38,6 +39,11 @@ export function Problems({ lint, onShow }: { lint: Lint; onShow: (offset: number
           </li>
         ))}
       </ul>
+      {lint.problems.some(({ severity }) => severity === 'warning') && (
+        <a className="problems-summary" href={manualLink('lint')} target="_blank" rel="noreferrer">
+          Read about warnings in the manual
+        </a>
+      )}
     </section>
   );
 }

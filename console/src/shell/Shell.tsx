@@ -7,6 +7,7 @@ import { capitalize } from '../lib/format';
 import { useStore, writePreference } from '../lib/store';
 import { Button, Icon, Loading, toast, type IconName, TimeStyleMenu } from '../ui';
 import { inboxLink, pageLink } from './links';
+import { manualLink } from './manual';
 import { NamespaceSwitch } from './namespaces';
 import { hasOnlyInbox } from './permissions';
 import { NamespaceContext, useSession } from './session';
@@ -145,6 +146,10 @@ export function Shell() {
             <Icon name="inbox" />
             Inbox
           </Link>
+          <a className="button ghost" href={manualLink(section)} target="_blank" rel="noreferrer">
+            <Icon name="info" />
+            Manual
+          </a>
           <Account />
         </header>
         <main id="content" key={`${namespace}/${page}`} tabIndex={-1}>

@@ -5,6 +5,7 @@
 
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/definition/functions.h"
+#include "programs/cli/definition/lint_links.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
@@ -116,6 +117,8 @@ enum exit_code lint_run(const struct arguments *arguments)
                 finding_pack(path, &findings.finding[k], &all);
             else
                 finding_print(path, &findings.finding[k]);
+        if (!is_json)
+            lint_links_print(&findings);
         if (document.definition != NULL && !is_json)
             definition_praise(path, document.definition);
         if (fails(arguments, &findings))
