@@ -15,6 +15,15 @@ COPY console ./
 COPY examples/patterns ../examples/patterns
 RUN npm run build
 
+FROM ${BASE} AS manual
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+        ca-certificates python3-venv
+WORKDIR /src
+COPY packaging/manual/requirements.txt ./
+RUN python3 -m venv /mkdocs && /mkdocs/bin/pip install --quiet -r requirements.txt
+COPY . ./
+RUN /mkdocs/bin/mkdocs build
+
 FROM ${BASE} AS programs
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ccache cmake gcc libc6-dev make ninja-build pkgconf \
@@ -41,6 +50,7 @@ RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
     && cmake --build /build --target programs
 COPY README.md CONTRIBUTING.md SECURITY.md ./
 COPY --from=console /src/console/dist console/dist
+COPY --from=manual /src/build/manual build/manual
 RUN for component in node kafka sql; do \
         DESTDIR=/install cmake --install /build --strip --component $component || exit; \
     done
