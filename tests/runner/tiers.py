@@ -45,7 +45,7 @@ def _marked(markers: str) -> list[str]:
 
 def _console(name: str, lane: Lane, *scripts: str) -> Job:
     command = ' && '.join(f'NO_COLOR=1 npm --prefix console run -s {script}' for script in scripts)
-    return Job(name, lane, command, ('build-sim', 'build-console'))
+    return Job(name, lane, command, ('build-sim', 'build-console', 'build-manual'))
 
 
 _TOOLS = ('install-integration',)
@@ -55,16 +55,18 @@ JOBS = {job.name: job for job in (
     _build('build-release', 'release programs budget steps'),
     _build('build-tsan', 'tsan programs threaded_tests'),
     Job('build-console', Lane.SERIAL, 'scripts/build-console'),
+    Job('build-manual', Lane.SERIAL, 'scripts/build-manual'),
     Job('build-typescript', Lane.SERIAL, 'node sdk/typescript/build.js'),
     Job('sdk-unit', Lane.COMPUTING, 'scripts/build-sdks --test', ('build-sim', 'build-typescript')),
     Job('build-sdks', Lane.SERIAL, 'scripts/build-sdks', ('build-typescript',), ('sdk-unit',)),
+    Job('pack-sdks', Lane.SERIAL, 'scripts/pack-sdks', ('build-typescript',), ('sdk-unit',)),
     Job('build-old', Lane.SERIAL, 'nice python3 tests/compat/releases.py', ('build-sdks',)),
 
     # Compiles the cases once. Otherwise all workers would, at the same time.
     Job('collect', Lane.WAITING, f'{PYTEST} -qqq --collect-only', (), (),
         (*CASE_FOLDERS, 'tests/sdk')),
     _pytest('cases', 'sim', 'not integration and not release', *CASE_FOLDERS,
-            needs=('build-console', 'build-typescript')),
+            needs=('build-console', 'build-manual', 'build-typescript')),
     _pytest('sdk-cases', 'sim', 'not integration', 'tests/sdk', needs=('sdk-unit',)),
     _console('browser', Lane.SERIAL, 'e2e'),
     _ctest('ctest', 'sim', "-LE 'seeds|search|random|sanitized|style' -E ^architecture_"),
@@ -72,7 +74,7 @@ JOBS = {job.name: job for job in (
     _ctest('seeds', 'sim', '-L seeds', 'nice '),
 
     _pytest('sanitized', 'dev', 'sanitized and not integration and not release', *CASE_FOLDERS,
-            needs=('build-console',)),
+            needs=('build-console', 'build-manual')),
     _pytest('compat', 'sim', 'not integration', 'tests/compat', needs=('build-old',)),
     _pytest('release-cases', 'release', '(release or quick) and not integration',
             *_marked('release|quick'), needs=('build-console',)),
@@ -102,6 +104,8 @@ JOBS = {job.name: job for job in (
     _pytest('kafka', 'sim', 'integration and kafka', needs=_TOOLS),
     Job('debian', Lane.WAITING, f'{PYTEST} tests/debian', _TOOLS,
         ('artifacts', 'long-cases', 'ingress', 'kafka')),
+    Job('archive', Lane.WAITING, 'tests/portable/archive', _TOOLS, ('artifacts',)),
+    Job('arm64', Lane.COMPUTING, 'nice tests/portable/arm64', _TOOLS),
 )}
 
 TIERS = {
@@ -111,7 +115,8 @@ TIERS = {
                  'tsan-ctest', 'tsan-cases', 'mutants', 'more-seeds', 'random', 'compat',
                  'release-cases', 'instructions', 'layering'),
     'quick': ('style-rules', 'linters', 'layering', 'ctest', 'seeds', 'quick-cases'),
-    'integration': ('artifacts', 'long-cases', 'long-seeds', 'ingress', 'kafka', 'debian'),
+    'integration': ('artifacts', 'long-cases', 'long-seeds', 'ingress', 'kafka', 'debian',
+                    'archive', 'arm64'),
 }
 
 # Further names for --only.
