@@ -28,7 +28,7 @@ export interface PawlErrorDetails {
  * Makes `instanceof` accept the errors of the other build, in a process that has loaded both the ES
  * module and the CommonJS build.
  */
-function brand(base: abstract new (...parameters: never[]) => Error, name: string): void {
+export function brand(base: abstract new (...parameters: never[]) => Error, name: string): void {
   const mark = Symbol.for(`pawl.${name}`);
   Object.defineProperty(base.prototype, mark, { value: true });
   Object.defineProperty(base, Symbol.hasInstance, {

@@ -1,3 +1,18 @@
+export type { Context } from './code/context.js';
+export { child, human, signal, step, workflow } from './code/declarations.js';
+export type {
+  Decision,
+  Declaration,
+  DeclaredChild,
+  DeclaredHuman,
+  DeclaredSignal,
+  DeclaredStep,
+  HumanOptions,
+  StepOptions,
+  WorkflowFunction,
+  WorkflowOptions,
+} from './code/declarations.js';
+export { type Operation, StepFailedError, WorkflowCodeError } from './code/operations.js';
 export * from './common.js';
 export { StepError, type StepErrorOptions } from './errors.js';
 export { Client, type ClientOptions } from './node/client.js';

@@ -1,9 +1,13 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { Logger } from '../caller.js';
+import type { AnyWorkflow } from '../code/declarations.js';
+import { Host } from '../code/host.js';
 import { resolveConnection } from '../connection.js';
-import { invalid, StepError } from '../errors.js';
+import { invalid, PawlError, StepError } from '../errors.js';
+import { Client } from '../node/client.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { type Check, mismatch } from '../shapes.js';
@@ -20,6 +24,7 @@ import {
 
 const CONCURRENCY_MAX = 4096;
 const TIMER_MS_MAX = 2 ** 31 - 1;
+const DEPLOY_INTERVAL_MS = 1000;
 const STOP_SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 
 export interface WorkerOptions extends ConnectionOptions {
@@ -32,6 +37,10 @@ export interface WorkerOptions extends ConnectionOptions {
   version?: string;
   /** Receives connection problems and the failures of steps. Default: `console`. */
   logger?: Logger;
+  /** Functions that the worker deploys and serves, with the handlers of their steps. */
+  workflows?: readonly AnyWorkflow[];
+  /** The number of suspended functions that it keeps. Default: 2,000. */
+  cacheSize?: number;
 }
 
 /** Only `serving` means ready. */
@@ -52,6 +61,8 @@ export class Worker {
   readonly #options: WorkerOptions;
   readonly #handlers = new Map<string, WorkerHandler>();
   readonly #middleware: Middleware[] = [];
+  readonly #host: Host;
+  #deployment: AbortController | undefined;
   #runner: Runner | undefined;
   #failure: Error | undefined;
 
@@ -62,11 +73,16 @@ export class Worker {
       throw invalid(`concurrency must be an integer from 1 to ${CONCURRENCY_MAX}`);
     }
     if (!(drainTimeoutMs >= 0)) throw invalid('drainTimeoutMs must not be negative');
+    const { workflows = [], cacheSize = 2000, logger = console } = options;
+    if (!(cacheSize >= 0)) throw invalid('cacheSize must not be negative');
     this.#options = options;
+    this.#host = new Host(workflows, cacheSize, () => new Client(options), logger);
+    for (const [type, handler] of this.#host.handlers()) this.step(type, handler);
   }
 
   /** For a health check. */
   get state(): WorkerState {
+    if (this.#deployment) return 'starting';
     return this.#runner?.state ?? (this.#failure ? 'failed' : 'stopped');
   }
 
@@ -78,7 +94,8 @@ export class Worker {
   /** Adds middleware around each handler. The first is the outermost. */
   use(middleware: Middleware): this {
     if (typeof middleware !== 'function') throw invalid('the middleware is not a function');
-    if (this.#runner) throw invalid('add all middleware before the worker runs');
+    if (this.#runner ?? this.#deployment)
+      throw invalid('add all middleware before the worker runs');
     this.#middleware.push(middleware);
     return this;
   }
@@ -110,7 +127,8 @@ export class Worker {
     const type = typeof stepType === 'object' ? stepType.type : stepType;
     const handler = second ?? first;
     if (typeof handler !== 'function') throw invalid(`the handler of ${type} is not a function`);
-    if (this.#runner) throw invalid('register all handlers before the worker runs');
+    if (this.#runner ?? this.#deployment)
+      throw invalid('register all handlers before the worker runs');
     if (this.#handlers.has(type)) throw invalid(`the step type ${type} already has a handler`);
     const checked: WorkerHandler = async (step) => {
       const input = await validate(first as Schema<unknown>, step.input);
@@ -127,7 +145,7 @@ export class Worker {
    * Rejects with a `PawlError` if the cluster rejects the worker, for example its token.
    */
   async run({ signal }: { signal?: AbortSignal } = {}): Promise<void> {
-    if (this.#runner) throw invalid('the worker is already running');
+    if (this.#runner ?? this.#deployment) throw invalid('the worker is already running');
     this.#failure = undefined;
     let options;
     try {
@@ -136,6 +154,19 @@ export class Worker {
       throw (this.#failure = error as Error);
     }
     if (signal?.aborted) return;
+    if (this.#options.workflows?.length) {
+      const deployment = (this.#deployment = new AbortController());
+      const abort = (): void => deployment.abort();
+      signal?.addEventListener('abort', abort);
+      try {
+        await this.#deploy(options.namespace, deployment.signal);
+      } finally {
+        this.#deployment = undefined;
+        signal?.removeEventListener('abort', abort);
+        this.#host.close();
+      }
+      if (deployment.signal.aborted) return;
+    }
     const handlers = new Map(this.#handlers);
     for (const [type, each] of handlers) handlers.set(type, withMiddleware(each, this.#middleware));
     const runner = (this.#runner = new Runner(options, handlers, this.#options.logger ?? console));
@@ -151,6 +182,7 @@ export class Worker {
       throw (this.#failure = error as Error);
     } finally {
       this.#runner = undefined;
+      this.#host.close();
       signal?.removeEventListener('abort', stop);
       for (const name of STOP_SIGNALS) process.off(name, stop);
     }
@@ -158,8 +190,26 @@ export class Worker {
 
   /** Drains the worker, and resolves when it has stopped. */
   async stop(): Promise<void> {
+    this.#deployment?.abort();
     this.#runner?.drain(this.#drainTimeoutMs());
     await this.#runner?.done.catch(() => undefined); // run() reports the error
+  }
+
+  async #deploy(namespace: string, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        await this.#host.deploy(namespace, signal);
+        break;
+      } catch (error) {
+        if (signal.aborted) break;
+        this.#failure = error as Error;
+        if (!(error instanceof PawlError && error.retryable)) throw error;
+        const { logger = console } = this.#options;
+        logger.warn(`pawl: cannot deploy the workflows, retrying: ${error.message}`);
+        await sleep(DEPLOY_INTERVAL_MS);
+      }
+    }
+    this.#failure = undefined;
   }
 
   #drainTimeoutMs(): number {

@@ -1,0 +1,278 @@
+/** Drives a function from one operation to the next. This module does no I/O. */
+import timers from 'node:timers';
+import { isDeepStrictEqual } from 'node:util';
+
+import { isError, messageOf, nameOf, type Problem, StepError } from '../errors.js';
+import { stringify } from '../json.js';
+import type { Schemas } from '../types.js';
+import { Context } from './context.js';
+import type { AnyWorkflow } from './declarations.js';
+import {
+  type Activity,
+  copied,
+  observe,
+  type Request,
+  sourceLine,
+  StepFailedError,
+  type Waiter,
+  WorkflowCodeError,
+} from './operations.js';
+
+const FOREIGN =
+  'after this line, the function awaits something other than an operation; ' +
+  'use ctx.sleep, and do I/O in a step';
+const CONCURRENT = 'use ctx.all or ctx.race instead of Promise, and await each async function';
+const STATUSES = new Map(
+  Object.entries({
+    configuration: 400,
+    validation: 400,
+    expression: 400,
+    authentication: 401,
+    authorization: 403,
+    timeout: 408,
+  }),
+);
+const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?(code[\\/]\w+|json)\.js/;
+/** Read now, before a test can install fake timers. */
+const { setImmediate } = timers;
+
+export interface Outcome {
+  completed?: string | undefined;
+  value?: unknown;
+  error?: Problem | undefined;
+}
+
+export interface Received extends Outcome {
+  time: number;
+  workflowId?: string;
+  seed?: string;
+}
+
+interface Choice {
+  operation: string;
+  arguments: unknown;
+}
+
+/** The output of a code step. */
+export interface Entry extends Choice {
+  sequence: number;
+  fence: string;
+  source: string;
+  received: Received;
+}
+
+/** Returns the outputs of the code steps that resumed the function. */
+export function journal(history: readonly Schemas['HistoryEvent'][]): Entry[] {
+  return history
+    .filter(
+      ({ event, task }) => event === 'step-completed' && /\/pawl-(code|catch)$/.test(task ?? ''),
+    )
+    .map(({ value }) => value as Entry)
+    .filter((entry) => entry?.received);
+}
+
+export function problemOf(error: StepError | StepFailedError): Problem {
+  const { type, title, status = STATUSES.get(type) ?? 500 } = error;
+  const detail = error instanceof StepFailedError ? error.detail : error.message;
+  return { type, status, ...(title && { title }), detail };
+}
+
+let idle: Promise<void> | undefined;
+
+/** Resolves when the resumed functions have run as far as they can. */
+function whenIdle(): Promise<void> {
+  return (idle ??= new Promise((resolve) => {
+    setImmediate(() => {
+      idle = undefined;
+      resolve();
+    });
+  }));
+}
+
+/** Returns an operation as a call, with the part of its arguments that differs from `other`. */
+function shown(choice: Choice, other: Choice): string {
+  const [own, others] = [stringify(choice.arguments), stringify(other.arguments)];
+  let common = 0;
+  while (common < own.length && own[common] === others[common]) common++;
+  const text = common > 100 ? `...${own.slice(common - 100)}` : own;
+  return `${choice.operation}(${text.length > 200 ? `${text.slice(0, 200)}...` : text})`;
+}
+
+/** One call of a function. Discard it after any error. */
+export class Execution {
+  sequence = 0;
+  fence: string | undefined;
+  cursor: string | undefined;
+  source: string;
+  failure: Error | undefined;
+  readonly #code: AnyWorkflow['~code'];
+  readonly #version: string;
+  readonly #activity: Activity = { created: [], waiters: [] };
+  #waiter: Waiter | undefined;
+  #time = 0;
+
+  constructor(workflow: AnyWorkflow, version: string) {
+    this.#code = workflow['~code'];
+    this.#version = version;
+    this.source = this.#code.source;
+  }
+
+  get pending(): Request | undefined {
+    return this.#waiter?.request;
+  }
+
+  /**
+   * Gives the function its input or a result, and returns the next entry of the journal. Rejects with
+   * a `StepFailedError` if `received` is an error that the function does not catch.
+   */
+  async advance(received: Received, fence: string): Promise<Entry> {
+    this.#time = received.time;
+    const result = this.sequence === 0 ? this.#start(received) : this.#resume(received);
+    await whenIdle();
+    const { operation, arguments: input } = this.#choice(result);
+    this.fence = fence;
+    const sequence = ++this.sequence;
+    return { sequence, fence, source: this.source, operation, arguments: input, received };
+  }
+
+  /** Advances through recorded entries, and checks that the function repeats each of them. */
+  async replay(entries: readonly Entry[]): Promise<void> {
+    for (const recorded of entries) {
+      if (recorded.sequence !== this.sequence + 1) {
+        throw this.#defect(`the history is missing operation ${this.sequence + 1}`);
+      }
+      const choice = await this.advance(recorded.received, recorded.fence).catch((error) => {
+        if (!(error instanceof StepFailedError)) throw error;
+        return { operation: 'fail', arguments: error.message };
+      });
+      const isSame = isDeepStrictEqual(choice.arguments, copied(recorded.arguments));
+      if (!isSame || choice.operation !== recorded.operation) {
+        throw this.#defect(
+          `operation ${recorded.sequence} is now ${shown(choice, recorded)}, but the history has ` +
+            `${shown(recorded, choice)} from ${recorded.source}; restore the code or make it ` +
+            'deterministic, and retry',
+        );
+      }
+    }
+  }
+
+  #defect(message: string, source = this.source, cause?: unknown): WorkflowCodeError {
+    return new WorkflowCodeError(`${source}: ${message}`, cause ? { cause } : {});
+  }
+
+  #start({ value, workflowId = '', seed = '' }: Received): void {
+    const context = new Context(this.#version, workflowId, seed, () => this.#time);
+    observe(this.#activity, () => this.#code.body(context, copied(value) as never));
+  }
+
+  #resume(received: Received): unknown {
+    if (!this.#waiter) {
+      throw this.#defect('the function has already finished; fork the run to repeat a step');
+    }
+    const { created, ending } = this.#activity;
+    if (ending || created.length > 0) throw this.#defect(FOREIGN);
+    const { request, resolve, reject } = this.#waiter;
+    // One part of `all` or `race` can ask whether its error is caught.
+    const part = received.error && request.parts.find(({ name }) => name === received.completed);
+    let result;
+    try {
+      result = this.#outcome(part ?? request, received);
+    } catch (error) {
+      if (error instanceof WorkflowCodeError) throw error;
+      throw this.#defect(
+        `the result of ${request.name} is invalid: ${messageOf(error)}; correct it with ` +
+          `\`pawl wf set ID --input '{"value": ...}'\`, and retry`,
+      );
+    }
+    this.#waiter = undefined;
+    if (result instanceof StepFailedError) reject(result);
+    else resolve(result as never);
+    return result;
+  }
+
+  /** Returns the result of an operation, or its `StepFailedError`. */
+  #outcome({ name, source, parts, read }: Request, { completed, error, value }: Outcome): unknown {
+    if (completed !== name) {
+      throw this.#defect(
+        `${name} has no result, because the run was moved or version ${this.#version} does not ` +
+          'use it; fork or cancel the run',
+        source,
+      );
+    }
+    if (error) return new StepFailedError(name, error);
+    let results;
+    if (name === 'all') {
+      results = parts.map((part, i) => this.#outcome(part, (value as unknown[])[i] as Outcome));
+    } else if (name === 'race') {
+      const [index, outcome] = value as [number, Outcome];
+      results = [index, this.#outcome(parts[index] as Request, outcome)];
+    } else {
+      return read(copied(value));
+    }
+    return results.find((result) => result instanceof StepFailedError) ?? results;
+  }
+
+  #choice(result: unknown): Choice {
+    const { ending } = this.#activity;
+    if (ending && 'error' in ending) return this.#failed(ending.error, result);
+    if (ending) {
+      this.#checkAwaited([]);
+      try {
+        return { operation: 'return', arguments: copied(ending.output) };
+      } catch (error) {
+        const message = `the output cannot be serialised: ${messageOf(error)}`;
+        throw this.#defect(message, this.#code.source);
+      }
+    }
+    const [waiter, second] = this.#activity.waiters.splice(0);
+    if (!waiter) throw this.#defect(FOREIGN);
+    const { request } = waiter;
+    this.source = request.source;
+    if (second) {
+      const names = `${request.name} and ${second.request.name}`;
+      throw this.#defect(`${names} are awaited concurrently; ${CONCURRENT}`);
+    }
+    this.#checkAwaited([...request.parts, request]);
+    for (const { use, name } of request.parts) {
+      const kind = use?.kind ?? name;
+      if (!(use || kind === 'sleep') || (request.name === 'all' && kind === 'signal')) {
+        throw this.#defect(`ctx.${request.name} cannot contain ${kind}; await it separately`);
+      }
+    }
+    this.#waiter = waiter;
+    return { operation: request.name, arguments: request.arguments };
+  }
+
+  #failed(error: unknown, result: unknown): Choice {
+    const frames = (isError(error) && String(error.stack).match(/^ +at .*/gm)) || [];
+    const own = frames.filter((frame) => !LIBRARY.test(frame)).flatMap((f) => sourceLine(f) ?? []);
+    if (!(error instanceof StepFailedError)) this.source = own[0] ?? this.source;
+    if (!(error instanceof StepError || error instanceof StepFailedError)) {
+      const lines = [`${nameOf(error)}: ${messageOf(error)}`, ...own.slice(1)];
+      throw this.#defect(lines.join('\n  called from '), this.source, error);
+    }
+    this.#checkAwaited([]);
+    if (error === result) throw error;
+    this.failure = error;
+    return { operation: 'fail', arguments: problemOf(error) };
+  }
+
+  #checkAwaited(awaited: Request[]): void {
+    const unused = new Set(this.#activity.created.splice(0));
+    for (const request of awaited) {
+      const { name, source, use } = request;
+      if (!unused.delete(request)) {
+        throw this.#defect(`${name} is awaited twice; call it again`, source);
+      }
+      if (use && !isDeepStrictEqual(use, this.#code.uses.get(name)?.['~use'])) {
+        throw this.#defect(
+          `${name} is not in the workflow's uses; add it in a new version`,
+          source,
+        );
+      }
+    }
+    for (const { name, source } of unused) {
+      throw this.#defect(`${name} is not awaited; add await, or pass it to ctx.all`, source);
+    }
+  }
+}
