@@ -854,6 +854,64 @@ enum pawl_error pawl_human_task_change(struct pawl *pawl,
                                        const struct pawl_human_task_change *change,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
 
+/* The human tasks of all candidates. These calls need the permission `control`. */
+
+struct pawl_open_task_list {
+    size_t size;
+    const char *workflow_id; /* NULL: of all workflows */
+    const char *user;        /* only the tasks that name, or are claimed by, this user; or NULL */
+    const char *after;       /* `next` of the previous page */
+    uint32_t limit;          /* 0: 50; at most 1000 */
+};
+/* Answer: as of pawl_human_task_list; each task also has workflowId, users, groups and excluded. */
+enum pawl_error pawl_open_task_list(struct pawl *pawl, const struct pawl_open_task_list *list,
+                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+struct pawl_open_task_change {
+    size_t size;
+    const char *id;
+    const char *const *users, *const *groups; /* reassign: the new candidates */
+    size_t user_count, group_count;
+    const char *from;       /* reassign: the user whom they replace; NULL: all candidates */
+    const char *reason;     /* for the history and the audit log; may be NULL */
+    const char *request_id; /* a UUID, to repeat an earlier call; NULL: generated */
+};
+/* Ends the claim of any user. Answer: id, state, actor. */
+enum pawl_error pawl_open_task_release(struct pawl *pawl,
+                                       const struct pawl_open_task_change *change,
+                                       struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Answer: the same. PAWL_E_CONFLICT: `except` names a new user, or `from` does not have the task. */
+enum pawl_error pawl_open_task_reassign(struct pawl *pawl,
+                                        const struct pawl_open_task_change *change,
+                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+/* Requests: runs that a person starts from a form. These calls need the permission `request`. The
+ * lists use only `limit` and `after`, and without a namespace cover all that are permitted. */
+
+/* Answer: forms[], each with namespace, definition, title, and summary if set; next. */
+enum pawl_error pawl_request_form_list(struct pawl *pawl, const struct pawl_list *list,
+                                       struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Answer: as in the list, and form, a JSON Schema. */
+enum pawl_error pawl_request_form_show(struct pawl *pawl, const char *definition,
+                                       struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+struct pawl_request_submit {
+    size_t size;
+    const char *definition;
+    const char *input_json; /* the filled form; NULL: {} */
+    const char *request_id; /* a UUID, to repeat an earlier call; NULL: generated */
+};
+/* Answer: id, namespace. PAWL_E_INVALID: the input does not fit the form. */
+enum pawl_error pawl_request_submit(struct pawl *pawl, const struct pawl_request_submit *submit,
+                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Lists the caller's requests, newest first. Answer: requests[], each with id, namespace,
+ * definition, title, status, submittedAt, and finishedAt and outcome if set; next. */
+enum pawl_error pawl_request_list(struct pawl *pawl, const struct pawl_list *list,
+                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Answer: as in the list. */
+enum pawl_error pawl_request_show(struct pawl *pawl, const char *id,
+                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 /* Working */
 
 struct pawl_worker_options {

@@ -215,11 +215,15 @@ struct msg_finish {
     struct msg_fault fault;
 };
 
-enum task_act { TASK_CLAIM = 1, TASK_RELEASE = 2, TASK_COMPLETE = 3 };
+enum task_act { TASK_CLAIM = 1, TASK_RELEASE = 2, TASK_COMPLETE = 3, TASK_REASSIGN = 4 };
 struct msg_task_act {
     struct bytes namespace_name, id;
     uint8_t act;       /* enum task_act */
     struct bytes data; /* COMPLETE: value; empty: null */
+    /* Only from an operator: */
+    struct list users, groups; /* REASSIGN: struct bytes, the new candidates */
+    struct bytes from;         /* REASSIGN: the user whom they replace; empty: all candidates */
+    struct bytes reason;
 };
 
 /* A client that may be a candidate of human tasks. */
@@ -228,14 +232,22 @@ struct task_viewer {
     struct bytes subject; /* empty unless its credential is issued */
     struct list groups;   /* struct bytes */
     struct list rights;   /* struct right */
+    uint64_t created_us;  /* of its credential */
     bool is_admin;
 };
 struct task_viewer task_viewer_of(const struct credential_row *credential);
+/* Returns the owner of the viewer's requests: a digest of the provider and subject of an issued
+ * credential. Any other credential is its own owner, even if it has the name of a deleted one. */
+struct id128 requester_of(const struct task_viewer *viewer);
+/* Returns a request ID that no other requester can produce. */
+struct id128 requester_request_id(struct id128 requester, struct id128 request);
 
+/* A read whose answer depends on the caller: of human tasks, request forms or requests. */
 struct msg_tasks {
     struct bytes namespace_name; /* empty: default; for a page, all in which the viewer may work */
     struct bytes id;             /* empty: a page of all open tasks */
     struct bytes workflow_id;    /* of a page: only the tasks of this workflow; empty: of all */
+    struct bytes user;           /* OPEN_TASKS: only those that name, or are claimed by, this one */
     uint32_t limit;              /* 0: 50; at most 1000 */
     struct bytes after;          /* `next` of the previous page */
     struct task_viewer viewer;   /* the node replaces what a client sends */

@@ -1,3 +1,5 @@
+#include <sodium.h>
+
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"
 
@@ -21,9 +23,16 @@ static const struct field task_act_fields[] = {
     FIELD(struct msg_task_act, id, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "of the human task"),
     FIELD(struct msg_task_act, act, 3, FIELD_U8, .is_required = true,
-          .meaning = "1 claim, 2 release, 3 complete"),
+          .meaning = "1 claim, 2 release, 3 complete, 4 reassign"),
     FIELD(struct msg_task_act, data, 4, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "the filled form"),
+    FIELD(struct msg_task_act, users, 5, FIELD_STRING, .is_list = true,
+          .meaning = "the new candidates"),
+    FIELD(struct msg_task_act, groups, 6, FIELD_STRING, .is_list = true,
+          .meaning = "the new candidates"),
+    FIELD(struct msg_task_act, from, 7, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "the user to replace; empty: all candidates"),
+    FIELD(struct msg_task_act, reason, 8, FIELD_STRING, .max = 1024, .meaning = "for the history"),
 };
 const struct schema schema_task_act = SCHEMA("task-act", struct msg_task_act, task_act_fields);
 
@@ -46,6 +55,9 @@ static const struct field tasks_fields[] = {
           .schema = &schema_right, .meaning = "set by the node"),
     FIELD(struct msg_tasks, viewer.subject, 10, FIELD_BINARY, .max = SUBJECT_BYTES,
           .meaning = "set by the node"),
+    FIELD(struct msg_tasks, viewer.created_us, 11, FIELD_U64, .meaning = "set by the node"),
+    FIELD(struct msg_tasks, user, 12, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "for an operator: only the tasks of this user"),
 };
 const struct schema schema_tasks = SCHEMA("tasks", struct msg_tasks, tasks_fields);
 
@@ -55,5 +67,31 @@ struct task_viewer task_viewer_of(const struct credential_row *credential)
                                 .subject = credential->subject,
                                 .groups = credential->groups,
                                 .rights = credential->rights,
+                                .created_us = credential->created_us,
                                 .is_admin = rights_have(&credential->rights, VERB_ADMIN)};
+}
+
+struct id128 requester_of(const struct task_viewer *viewer)
+{
+    uint8_t created[crypto_generichash_KEYBYTES_MIN] = {0};
+    struct bytes name = viewer->name, key = bytes_of(created, sizeof created);
+    struct id128 requester = {{0}};
+    be64_put(created, viewer->created_us);
+    if (viewer->subject.size > 0) {
+        /* The prefix stays, so that another issuer cannot claim the subject. */
+        const uint8_t *colon = memchr(name.data, ':', name.size);
+        name.size = colon != NULL ? (size_t)(colon - name.data) : name.size;
+        key = viewer->subject;
+    }
+    (void)crypto_generichash(requester.byte, sizeof requester.byte, name.data, name.size, key.data,
+                             key.size);
+    return requester;
+}
+
+struct id128 requester_request_id(struct id128 requester, struct id128 request)
+{
+    struct id128 id;
+    (void)crypto_generichash(id.byte, sizeof id.byte, request.byte, sizeof request.byte,
+                             requester.byte, sizeof requester.byte);
+    return id;
 }

@@ -89,6 +89,7 @@ enum {
     LEVEL_WIDER_MIGRATION = 12, /* to other loop options; of a human task without its input */
     LEVEL_FULL_MAILBOX = 12,    /* it accepts a signal that a task consumes immediately */
     LEVEL_QUEUED_MIGRATION = 12,
+    LEVEL_REQUESTS = 12,     /* also reassigned human tasks, and the options of their forms */
     LEVEL_ITEM_INDICES = 12, /* in history events */
     RELEASE_LEVEL = 12,
 };

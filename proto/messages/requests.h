@@ -27,16 +27,18 @@
     X(DECIDED, ISSUE, 180, &schema_credential, RANDOM, ISSUE)    /* {name, expiresAt} */           \
     X(DECIDED, NAME_UNBLOCK, 181, &schema_revoke, TIMED, ADMIN)  /* {name} */                      \
     X(DECIDED, RETENTION_SET, 30, &schema_retention, TIMED,                                        \
-      CONTROL)                                                 /* {namespace, rules[], ..} */      \
-    X(DECIDED, PUBLISH, 52, &schema_publish, TIMED, SIGNAL)    /* {id, source, known, ..} */       \
-    X(DECIDED, SIGNAL, 140, &schema_publish, TIMED, SIGNAL)    /* PUBLISH with start or reply */   \
-    X(DECIDED, SCHEDULE, 60, &schema_schedule, TIMED, CONTROL) /* the schedule */                  \
-    X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)   /* what limits the type */          \
-    X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)       /* the batch */                     \
-    X(DECIDED, FINISH, 160, &schema_finish, TIMED, SERVE)      /* {run, workflowId, ..} */         \
-    X(DECIDED, TASK, 161, &schema_task_act, TIMED, WORK)       /* {id, ..} */                      \
-    X(DECIDED, CALLBACK, 200, &schema_finish, TIMED, CALLBACK) /* FINISH by a token */             \
-    X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)         /* the quota */                     \
+      CONTROL)                                                   /* {namespace, rules[], ..} */    \
+    X(DECIDED, PUBLISH, 52, &schema_publish, TIMED, SIGNAL)      /* {id, source, known, ..} */     \
+    X(DECIDED, SIGNAL, 140, &schema_publish, TIMED, SIGNAL)      /* PUBLISH with start or reply */ \
+    X(DECIDED, SCHEDULE, 60, &schema_schedule, TIMED, CONTROL)   /* the schedule */                \
+    X(DECIDED, LIMIT, 62, &schema_limit_act, TIMED, CONTROL)     /* what limits the type */        \
+    X(DECIDED, BATCH, 70, &schema_batch, TIMED, CONTROL)         /* the batch */                   \
+    X(DECIDED, FINISH, 160, &schema_finish, TIMED, SERVE)        /* {run, workflowId, ..} */       \
+    X(DECIDED, TASK, 161, &schema_task_act, TIMED, WORK)         /* {id, ..} */                    \
+    X(DECIDED, CALLBACK, 200, &schema_finish, TIMED, CALLBACK)   /* FINISH by a token */           \
+    X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)           /* the quota */                   \
+    X(DECIDED, SUBMIT, 210, &schema_start, RANDOM, REQUEST)      /* {id, namespace} */             \
+    X(DECIDED, OPEN_TASK, 211, &schema_task_act, TIMED, CONTROL) /* TASK, by an operator */        \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \
@@ -57,15 +59,18 @@
     X(READ, CREDENTIAL_LIST, 23, &schema_list, NONE, ADMIN)     /* {credentials[], next} */        \
     X(READ, AUDIT, 24, &schema_list, NONE, ADMIN)               /* {acts[], next}, newest first */ \
     X(READ, WHOAMI, 25, NULL, NONE, NONE)                       /* who asks, as a credential */    \
-    X(READ, RETENTION, 31, &schema_retention, NONE, READ) /* {namespace, rules[], inForce} */      \
-    X(READ, SCHEDULE_LIST, 61, &schema_list, NONE, READ)  /* {schedules[], areMore} */             \
-    X(READ, LIMIT_LIST, 63, &schema_list, NONE, READ)     /* {limits[], areMore} */                \
-    X(READ, BATCHES, 71, &schema_batch, NONE, READ)       /* {batches[]}, newest first */          \
-    X(READ, TASKS, 162, &schema_tasks, NONE, WORK)        /* {tasks[], next}, or one task */       \
-    X(READ, QUOTAS, 81, &schema_list, NONE, READ)         /* {quotas[], areMore} */                \
-    X(READ, WHY, 40, &schema_target, NONE, READ)          /* {says, waits[], ..} */                \
-    X(READ, WORKERS, 41, &schema_workers, NONE, READ)     /* {workers[]} */                        \
-    X(READ, INCIDENTS, 43, &schema_incidents, NONE, READ) /* {incidents[], next} */                \
+    X(READ, RETENTION, 31, &schema_retention, NONE, READ)   /* {namespace, rules[], inForce} */    \
+    X(READ, SCHEDULE_LIST, 61, &schema_list, NONE, READ)    /* {schedules[], areMore} */           \
+    X(READ, LIMIT_LIST, 63, &schema_list, NONE, READ)       /* {limits[], areMore} */              \
+    X(READ, BATCHES, 71, &schema_batch, NONE, READ)         /* {batches[]}, newest first */        \
+    X(READ, TASKS, 162, &schema_tasks, NONE, WORK)          /* {tasks[], next}, or one task */     \
+    X(READ, OPEN_TASKS, 212, &schema_tasks, NONE, CONTROL)  /* TASKS of all candidates */          \
+    X(READ, FORMS, 213, &schema_tasks, NONE, REQUEST)       /* {forms[], next}, or one */          \
+    X(READ, SUBMISSIONS, 214, &schema_tasks, NONE, REQUEST) /* {requests[], next}, or one */       \
+    X(READ, QUOTAS, 81, &schema_list, NONE, READ)           /* {quotas[], areMore} */              \
+    X(READ, WHY, 40, &schema_target, NONE, READ)            /* {says, waits[], ..} */              \
+    X(READ, WORKERS, 41, &schema_workers, NONE, READ)       /* {workers[]} */                      \
+    X(READ, INCIDENTS, 43, &schema_incidents, NONE, READ)   /* {incidents[], next} */              \
     X(READ, WORKER_DRAIN, 42, &schema_workers, NONE,                                               \
       CONTROL)                                  /* the same, of those that it meant */             \
     X(READ, FIND, 45, &schema_list, NONE, READ) /* {instances[], next, ..} or {count, next, ..} */ \

@@ -24,7 +24,8 @@
     X(ADMIN, 8, "admin", CLUSTER, "everything, in every namespace")                                \
     X(WORK, 9, "work", NAMESPACE, "see and complete the human tasks for which it is a candidate")  \
     X(ISSUE, 10, "issue", NAMES, "issue expiring credentials whose names have a prefix")           \
-    X(CALLBACK, 11, "callback", NAMESPACE, "finish a step by the token of its callback URL")
+    X(CALLBACK, 11, "callback", NAMESPACE, "finish a step by the token of its callback URL")       \
+    X(REQUEST, 12, "request", NAMESPACE, "submit request forms, and follow its own requests")
 
 #define VERB_NUMBER(name, number, text, where, meaning) VERB_##name = (number),
 enum verb {

@@ -37,6 +37,7 @@ static const char *const event_names[EV_COUNT] = {
     [EV_HUMAN_TASK_OPENED] = "human-task-opened",
     [EV_HUMAN_TASK_CLAIMED] = "human-task-claimed",
     [EV_HUMAN_TASK_RELEASED] = "human-task-released",
+    [EV_HUMAN_TASK_REASSIGNED] = "human-task-reassigned",
     [EV_CONTROLLED] = "asked-for",
     [EV_WORKFLOW_CANCELLED] = "workflow-cancelled",
     [EV_WORKFLOW_RESUMED] = "workflow-resumed",

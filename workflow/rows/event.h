@@ -55,6 +55,7 @@ enum event_kind {
     EV_HUMAN_TASK_CLAIMED,
     EV_HUMAN_TASK_RELEASED,
     EV_DRAIN_STARTED, /* `detail` says what follows it */
+    EV_HUMAN_TASK_REASSIGNED,
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

@@ -245,6 +245,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_cancelling, 62, FIELD_BOOL),
     FIELD(struct run_row, unknown_count, 63, FIELD_U32),
     FIELD(struct run_row, starter_subject, 64, FIELD_BINARY),
+    FIELD(struct run_row, submission, 65, FIELD_BINARY),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

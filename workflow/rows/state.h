@@ -329,6 +329,7 @@ struct run_row {
     struct id128 request;     /* that started it */
     struct bytes started_by;  /* name of a credential; empty: none, or an earlier release */
     struct bytes starter_subject; /* of that credential, if it was issued; see starter.h */
+    struct bytes submission;      /* empty unless it is a request; see run/forms/submission.h */
     uint64_t started_us, ended_us;
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;

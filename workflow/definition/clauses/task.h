@@ -135,6 +135,7 @@ struct definition {
     const struct template *priority;   /* likewise */
     const struct schedule *schedule;   /* when they begin by themselves; NULL: they do not */
     struct task **tasks;
+    const struct template *request_title; /* over the input; NULL: none */
     uint32_t task_count;
     struct definition_warning *warnings;
     size_t warning_count;
