@@ -10,6 +10,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
+#include "workflow/run/forms/submission.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/shape/migration/run_check.h"
@@ -73,7 +74,7 @@ static enum pawl_error command_decide(struct decide *decide)
 {
     switch (decide->command->kind) {
     case CMD_START:
-        return wf_start(decide);
+        return decide->command->verb == VERB_REQUEST ? wf_submit(decide) : wf_start(decide);
     case CMD_STEP_REPORT:
         return wf_report(decide);
     case CMD_TASK:

@@ -306,7 +306,7 @@ static bool may_only_work(const struct credential_row *by)
 {
     const struct right *rights = by->rights.elements;
     for (size_t i = 0; i < by->rights.count; i++)
-        if (rights[i].verb != VERB_WORK)
+        if (rights[i].verb != VERB_WORK && rights[i].verb != VERB_REQUEST)
             return false;
     return by->rights.count > 0;
 }
@@ -324,8 +324,9 @@ static bool is_refused(struct replica *replica, struct client_connection *connec
     if (rule->way != WAY_OF_NODE && rule->way != WAY_OF_CLUSTER)
         return false;
     if (request->kind == REQUEST_STATUS && may_only_work(by))
-        error = diag_fail(&diag, PAWL_E_FORBIDDEN,
-                          "a credential with only 'work' has no permission to read the status");
+        error = diag_fail(
+            &diag, PAWL_E_FORBIDDEN,
+            "a credential with only 'work' or 'request' has no permission to read the status");
     else if (rule->verb != VERB_LOCAL)
         error = caller_permit(by, (enum verb)rule->verb, none, none, &diag);
     else if (!connection->caller.is_local)

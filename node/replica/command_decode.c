@@ -17,6 +17,18 @@ static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, s
     return asked.name.size > 0 && asked.version.size > 0 ? PAWL_OK : PAWL_E_INVALID;
 }
 
+static enum pawl_error start_decode(const struct msg_request *request, struct arena *arena,
+                                    struct command *out)
+{
+    out->kind = CMD_START;
+    /* A requester has only one ID, which the engine hashes. The alias is the canonical one. */
+    if (request->kind == REQUEST_SUBMIT && !id128_is_none(out->alias)) {
+        out->request = out->alias;
+        out->alias = (struct id128){{0}};
+    }
+    return codec_decode(&schema_start, request->body, arena, &out->start, NULL);
+}
+
 static enum pawl_error save_decode(struct replica *replica, struct bytes body,
                                    const struct client_connection *connection, struct command *out)
 {
@@ -66,8 +78,8 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
                             .verb = request_rule(request->kind)->verb};
     switch ((enum request_kind)request->kind) {
     case REQUEST_START:
-        out->kind = CMD_START;
-        return codec_decode(&schema_start, request->body, arena, &out->start, NULL);
+    case REQUEST_SUBMIT:
+        return start_decode(request, arena, out);
     case REQUEST_REPORT:
         out->kind = CMD_STEP_REPORT;
         return codec_decode(&schema_report, request->body, arena, &out->report, NULL);
@@ -77,6 +89,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_SAVE:
         return save_decode(replica, request->body, connection, out);
     case REQUEST_TASK:
+    case REQUEST_OPEN_TASK:
         out->kind = CMD_TASK;
         return codec_decode(&schema_task_act, request->body, arena, &out->task, NULL);
     case REQUEST_DEPLOY:

@@ -42,7 +42,8 @@ set_tests_properties(sim_seeds_from_31 sim_seeds_from_291 PROPERTIES COST 1000)
 set_tests_properties(sim_seeds_from_1 sim_seeds_from_31 sim_seeds_from_291 PROPERTIES
   FAIL_REGULAR_EXPRESSION "workload [a-z-]+ +0\n")
 set_tests_properties(sim_seeds_all_workloads PROPERTIES
-  FAIL_REGULAR_EXPRESSION "(through gateways|tasks decided|with children) +0\n")
+  FAIL_REGULAR_EXPRESSION
+    "(through gateways|tasks (decided|reassigned|released)|with children) +0\n")
 
 if(PAWL_MUTANTS)
   add_test(NAME sim_tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools_test.sh $<TARGET_FILE:sim>)

@@ -53,6 +53,8 @@
     X(RUNS_MIGRATED, "times that one came to another version")                                     \
     X(VERSIONS_DELETED, "versions deleted")                                                        \
     X(FAMILIES_DELETED, "runs deleted with children")                                              \
+    X(REASSIGNMENTS, "human tasks reassigned")                                                     \
+    X(TASK_RELEASES, "human tasks released")                                                       \
     X(DECISIONS, "human tasks decided")                                                            \
     X(RECEIPTS, "receipts returned")                                                               \
     X(QUOTA_STARTS, "workflows begun under a quota")                                               \

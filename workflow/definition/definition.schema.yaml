@@ -131,6 +131,16 @@ $defs:
                     input: { description: The schema of the arguments., type: [object, boolean] }
                     output: { description: The schema of the result., type: [object, boolean] }
               tool: { description: Offer the definition to AI agents as a tool., type: boolean }
+              request:
+                description: Offer the input schema as a form to people with the permission request.
+                type: object
+                additionalProperties: false
+                properties:
+                  title: { description: 'The title of a request, from its input.', type: string }
+                  outcome:
+                    description: The fields of the output that the requester sees.
+                    type: array
+                    items: { type: string, pattern: '^[^.]', not: { pattern: '\$\{.*\}' } }
               limits:
                 description: What limits the steps of a type, whoever calls it; by that type.
                 type: object
@@ -728,9 +738,19 @@ $defs:
       except: { description: Credentials that may not decide., $ref: '#/$defs/candidates' }
       show: { description: Data for the candidate. }
       form: { description: The JSON Schema of the decision., type: [object, boolean] }
+      defaults: { description: The initial values of fields of the form., type: object }
+      choices:
+        description: 'By field, a list of values, or of objects with value and label.'
+        type: object
+        additionalProperties: { $ref: '#/$defs/choices' }
+      requiredToReject:
+        description: The fields that are required if approved is false.
+        type: array
+        items: { type: string }
     anyOf:
       - { required: [users], properties: { users: { minItems: 1 } } }
       - { required: [groups], properties: { groups: { minItems: 1 } } }
+  choices: { type: [array, string], pattern: '^\s*\$\{' }
   candidates:
     anyOf:
       - { type: array, items: { type: string } }

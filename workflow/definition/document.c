@@ -13,6 +13,7 @@
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/clauses/record.h"
+#include "workflow/definition/clauses/request_form.h"
 #include "workflow/definition/clauses/step_schemas.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
@@ -163,6 +164,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"schedule", NULL},
         {"runBy", NULL},
         {"record", NULL},
+        {"request", NULL},
         {"steps", NULL},
         {"tool", NULL},
         {"onCancel", "the command decides: wf cancel compensates, and wf terminate does not"},
@@ -176,6 +178,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
     CHECK(compile, tool_keys_check(compile, pawl));
     if (node_get(pawl, "defaults", &part))
         CHECK(compile, defaults_read(compile, part));
+    if (node_get(pawl, "request", &part))
+        CHECK(compile, compile_request_form(compile, part));
     if (node_get(pawl, "runBy", &part))
         CHECK(compile, runners_check(compile, part));
     if (node_get(pawl, "attributes", &part))

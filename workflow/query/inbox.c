@@ -1,10 +1,12 @@
 /* The human tasks of a candidate. A page merges the inbox rows of the candidate's name and groups
- * in each namespace. They sort by due time, so its cost does not depend on the number of tasks. */
+ * in each namespace. They sort by due time, so its cost does not depend on the number of tasks.
+ * An operator lists the tasks of all candidates. */
 #include <assert.h>
 #include <stdio.h>
 
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
@@ -41,8 +43,18 @@ static void part_pack(struct buffer *out, struct bytes arguments, const char *ke
     pack_value(out, part.size > 0 ? part : value_null);
 }
 
+enum detail { DETAIL_LISTED, DETAIL_WHOLE, DETAIL_OPERATOR };
+
+static bool is_listed(const struct msg_tasks *asked, enum verb verb, const struct human_task *task)
+{
+    if (verb == VERB_CONTROL)
+        return asked->user.size == 0 || wf_human_is_with(task, asked->user);
+    return wf_human_standing(task, &asked->viewer) == HUMAN_CANDIDATE;
+}
+
 /* Reveals nothing else of the run: the viewer may lack the permission to read it. */
-static enum pawl_error task_pack(struct query *query, const struct open_task *found, bool is_whole)
+static enum pawl_error task_pack(struct query *query, const struct open_task *found,
+                                 enum detail detail)
 {
     struct buffer *out = query->scratch;
     assert(found->step != NULL);
@@ -52,7 +64,11 @@ static enum pawl_error task_pack(struct query *query, const struct open_task *fo
         TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
                         &arguments));
     wf_human_id_format(found->run.id, found->task.number, id);
-    pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole);
+    const bool is_whole = detail == DETAIL_WHOLE;
+    const bool has_rejection =
+        is_whole && value_map_part(arguments, BYTES_LITERAL("requiredToReject")).size > 0;
+    pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole +
+                      has_rejection + 4u * (detail == DETAIL_OPERATOR));
     pack_pair_string(out, "id", bytes_string(id));
     pack_pair_string(out, "namespace", found->run.row.namespace_name);
     part_pack(out, arguments, "title");
@@ -66,7 +82,16 @@ static enum pawl_error task_pack(struct query *query, const struct open_task *fo
         pack_pair_string(out, "claimedBy", found->task.by);
     if (is_whole) {
         part_pack(out, arguments, "show");
-        part_pack(out, arguments, "form");
+        pack_text(out, "form");
+        wf_task_form_pack(arguments, bytes_of(NULL, 0), out);
+    }
+    if (has_rejection)
+        part_pack(out, arguments, "requiredToReject");
+    if (detail == DETAIL_OPERATOR) {
+        pack_pair_string(out, "workflowId", found->run.row.workflow_id);
+        wf_human_names_pack(out, "users", found->task.users);
+        wf_human_names_pack(out, "groups", found->task.groups);
+        wf_human_names_pack(out, "excluded", found->task.except);
     }
     return PAWL_OK;
 }
@@ -81,7 +106,7 @@ static enum pawl_error one_show(struct query *query, const struct msg_tasks *ask
     if (found.step == NULL)
         return wf_human_admit(HUMAN_STRANGER, query->diag);
     TRY(wf_human_admit(wf_human_standing(&found.task, &asked->viewer), query->diag));
-    return task_pack(query, &found, true);
+    return task_pack(query, &found, DETAIL_WHOLE);
 }
 
 /* ---- a page ---- */
@@ -112,7 +137,7 @@ static void tails_seek(struct stream *stream, struct bytes after)
 
 /* Collects only the viewer's tasks, so that `next` reveals nothing about the others. */
 static enum pawl_error tails_collect(struct query *query, const struct msg_tasks *asked,
-                                     struct bytes space, struct bytes *tails_out)
+                                     enum verb verb, struct bytes space, struct bytes *tails_out)
 {
     struct id128 run;
     struct run_row row;
@@ -130,7 +155,7 @@ static enum pawl_error tails_collect(struct query *query, const struct msg_tasks
         if (tokens[i].awaited.human.size == 0)
             continue;
         TRY(codec_decode(&schema_human_task, tokens[i].awaited.human, query->arena, &task, NULL));
-        if (wf_human_standing(&task, &asked->viewer) == HUMAN_CANDIDATE)
+        if (is_listed(asked, verb, &task))
             wf_inbox_tail(run, &task, tails + INBOX_TAIL_BYTES * count++);
     }
     *tails_out = bytes_of(tails, INBOX_TAIL_BYTES * count);
@@ -165,6 +190,7 @@ static enum pawl_error stream_seek(struct query *query, struct stream *stream, s
 }
 
 struct merge {
+    enum verb verb; /* `control` for an operator, and otherwise `work` */
     struct stream *streams;
     size_t count;
     struct bytes after; /* empty on the first page */
@@ -207,8 +233,8 @@ static enum pawl_error space_add(struct query *query, const struct msg_tasks *as
     struct stream stream = {.space = space, .kind = INBOX_ALL};
     stream.is_of_run = asked->workflow_id.size > 0;
     if (stream.is_of_run)
-        TRY(tails_collect(query, asked, space, &stream.tails));
-    if (stream.is_of_run || viewer->is_admin)
+        TRY(tails_collect(query, asked, merge->verb, space, &stream.tails));
+    if (stream.is_of_run || viewer->is_admin || merge->verb == VERB_CONTROL)
         return stream_add(query, merge, stream);
     TRY(stream_seek(query, &stream, merge->after));
     if (!stream.has_head) /* the namespace has no more tasks for any candidate */
@@ -245,7 +271,7 @@ static enum pawl_error merge_open(struct query *query, const struct msg_tasks *a
         TRY(query_namespace_next(query->rows.view, query->arena, TABLE_SEARCH, &space));
         if (space.size == 0)
             return PAWL_OK;
-        if (rights_allow(&asked->viewer.rights, VERB_WORK, space, bytes_of(NULL, 0)))
+        if (rights_allow(&asked->viewer.rights, merge->verb, space, bytes_of(NULL, 0)))
             TRY(space_add(query, asked, space, merge));
     }
 }
@@ -269,25 +295,25 @@ static enum pawl_error merge_take(struct query *query, struct merge *merge, stru
     return PAWL_E_INTERNAL;
 }
 
-static enum pawl_error page_show(struct query *query, const struct msg_tasks *asked)
+static enum pawl_error page_show(struct query *query, const struct msg_tasks *asked, enum verb verb)
 {
     const uint32_t limit = asked->limit == 0         ? PAGE_DEFAULT
                            : asked->limit > PAGE_MAX ? PAGE_MAX
                                                      : asked->limit;
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
-    struct merge merge = {.count = 0};
+    struct merge merge = {.verb = verb};
     struct bytes tasks = {NULL, 0};
     char next[2 * INBOX_TAIL_BYTES + 1];
     uint32_t count = 0, excluded_count = 0;
     TRY(merge_open(query, asked, &merge));
     while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
-           query->arena->used < ARENA_BYTES_MAX / 2) {
+           query->arena->used < ARENA_BYTES_MAX / 2 && out->size - begin < VALUE_BYTES_MAX) {
         struct open_task found;
         TRY(merge_take(query, &merge, &found));
-        const bool is_shown = wf_human_standing(&found.task, &asked->viewer) == HUMAN_CANDIDATE;
+        const bool is_shown = is_listed(asked, verb, &found.task);
         if (is_shown)
-            TRY(task_pack(query, &found, false));
+            TRY(task_pack(query, &found, verb == VERB_CONTROL ? DETAIL_OPERATOR : DETAIL_LISTED));
         count += is_shown;
         excluded_count += !is_shown;
     }
@@ -307,13 +333,17 @@ static enum pawl_error page_show(struct query *query, const struct msg_tasks *as
     return PAWL_OK;
 }
 
-enum pawl_error query_tasks(struct query *query, struct bytes body, struct bytes *answer_out)
+enum pawl_error query_tasks(struct query *query, enum request_kind kind, struct bytes body,
+                            struct bytes *answer_out)
 {
     const size_t begin = query->scratch->size;
     struct msg_tasks asked;
     TRY(codec_decode(&schema_tasks, body, query->arena, &asked, query->diag));
     if (asked.namespace_name.size == 0 && asked.id.size > 0)
         asked.namespace_name = BYTES_LITERAL("default");
-    TRY(asked.id.size > 0 ? one_show(query, &asked) : page_show(query, &asked));
+    if (kind == REQUEST_OPEN_TASKS)
+        TRY(page_show(query, &asked, VERB_CONTROL));
+    else
+        TRY(asked.id.size > 0 ? one_show(query, &asked) : page_show(query, &asked, VERB_WORK));
     return query_answer_take(query, begin, answer_out);
 }

@@ -354,7 +354,11 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_INCIDENTS:
         return query_incidents(&query, body, answer_out);
     case REQUEST_TASKS:
-        return query_tasks(&query, body, answer_out);
+    case REQUEST_OPEN_TASKS:
+        return query_tasks(&query, kind, body, answer_out);
+    case REQUEST_FORMS:
+    case REQUEST_SUBMISSIONS:
+        return query_requests(&query, kind, body, answer_out);
     case REQUEST_RETENTION:
         return query_retention(&query, body, answer_out);
     case REQUEST_BATCHES:

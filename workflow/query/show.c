@@ -2,11 +2,13 @@
 #include "workflow/query/scan/answer.h"
 
 #include "proto/base/utf8.h"
+#include "proto/value/value_merge.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/query/loops.h"
 #include "workflow/query/unknown.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
 #include "workflow/time/time.h"
 
@@ -134,6 +136,24 @@ static enum pawl_error step_name(struct query *query, const struct query_run *ru
     return PAWL_OK;
 }
 
+/* Shows the current candidates of a human task that was reassigned. */
+static enum pawl_error candidates_update(struct query *query, const struct step_row *step,
+                                         struct bytes *arguments)
+{
+    const size_t begin = query->scratch->size;
+    struct human_task task;
+    struct bytes candidates;
+    TRY(codec_decode(&schema_human_task, step->human, query->arena, &task, NULL));
+    if (!task.is_reassigned)
+        return PAWL_OK;
+    pack_map(query->scratch, 2);
+    wf_human_names_pack(query->scratch, "users", task.users);
+    wf_human_names_pack(query->scratch, "groups", task.groups);
+    TRY(query_answer_take(query, begin, &candidates));
+    (void)value_map_merge(*arguments, candidates, true, query->scratch);
+    return query_answer_take(query, begin, arguments);
+}
+
 /* An open run has the arguments of the steps that are awaited or shelved. */
 static enum pawl_error arguments_find(struct query *query, const struct query_run *run,
                                       uint32_t number, struct bytes *arguments_out)
@@ -177,6 +197,8 @@ static enum pawl_error steps_pack(struct query *query, const struct query_run *r
         }
         struct bytes input;
         TRY(arguments_find(query, run, number, &input));
+        if (awaited != NULL && awaited->human.size > 0)
+            TRY(candidates_update(query, awaited, &input));
         step_pack(query->scratch, number, awaited != NULL ? awaited : &step, input);
     }
     return PAWL_OK;

@@ -157,12 +157,30 @@ static bool calls_mcp_tool(const struct task *task)
                        BYTES_LITERAL("tools/call"));
 }
 
+/* With `requiredToReject`, a rejection can omit fields that the form requires. */
+static const struct shape *form_relax(struct shapes *shapes, const struct shape *form)
+{
+    struct shape draft = *form;
+    struct shape_field *fields = shapes_alloc(shapes, form->field_count, sizeof *fields);
+    if (fields == NULL)
+        return form;
+    for (uint32_t i = 0; i < form->field_count; i++) {
+        fields[i] = form->fields[i];
+        fields[i].is_optional |= !bytes_equal(fields[i].name, BYTES_LITERAL("approved"));
+    }
+    draft.fields = fields;
+    draft.schema = bytes_of(NULL, 0);
+    return shape_make(shapes, draft);
+}
+
 static const struct shape *decision_of(const struct known *known, struct shapes *shapes,
                                        const struct task *task, uint32_t origin)
 {
     const struct bytes with = value_map_part(task->source, BYTES_LITERAL("with"));
     const struct shape *form =
         shape_of_schema(shapes, value_map_part(with, BYTES_LITERAL("form")), origin);
+    if (value_map_part(with, BYTES_LITERAL("requiredToReject")).size > 0)
+        form = form_relax(shapes, form);
     return shape_field_set(shapes, known_shape(known, shapes, "human", origin),
                            BYTES_LITERAL("value"), form, origin);
 }

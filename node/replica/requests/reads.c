@@ -352,7 +352,7 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_STEPS || kind == REQUEST_SCHEDULE_LIST || kind == REQUEST_LIMIT_LIST ||
            kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
            kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS ||
-           kind == REQUEST_UNDEPLOY || kind == REQUEST_TASKS;
+           kind == REQUEST_UNDEPLOY || request_rule((uint8_t)kind)->schema == &schema_tasks;
 }
 
 static bool waits_for_end(const struct reading *reading)

@@ -97,8 +97,9 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
         return PAWL_OK;
     if (verb_rule((uint8_t)verb)->scope == IN_NAMESPACE)
         TRY(wf_query_scope((enum request_kind)request, body, arena, &namespace_name));
-    /* That query leaves out the namespaces in which its viewer may not work. */
-    if (namespace_name.size == 0 && request == REQUEST_TASKS && rights_have(&by->rights, verb))
+    /* These queries leave out the namespaces in which their viewer has no permission. */
+    if (namespace_name.size == 0 && request_rule(request)->schema == &schema_tasks &&
+        rights_have(&by->rights, verb))
         return PAWL_OK;
     if (namespace_name.size == 0 && !rights_allow(&by->rights, verb, none, none) &&
         rights_have(&by->rights, verb))
@@ -116,7 +117,7 @@ enum pawl_error caller_query_body(struct partition *partition, uint64_t connecti
     struct arena *arena = &job->arena;
     struct bytes *body_out = &job->query.body;
     struct msg_tasks tasks;
-    if (job->query.kind != REQUEST_TASKS) {
+    if (request_rule((uint8_t)job->query.kind)->schema != &schema_tasks) {
         *body_out = arena_copy(arena, body);
         return body_out->size == body.size ? PAWL_OK : PAWL_E_NO_MEMORY;
     }

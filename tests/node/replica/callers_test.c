@@ -214,9 +214,9 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
     if (kind == REQUEST_EVENTS)
         return (union body){.events = {.namespace_name = space}};
-    if (kind == REQUEST_TASK)
-        return (union body){.task = {.namespace_name = space, .id = one, .act = TASK_CLAIM}};
-    if (kind == REQUEST_TASKS)
+    if (kind == REQUEST_TASK || kind == REQUEST_OPEN_TASK)
+        return (union body){.task = {.namespace_name = space, .id = one, .act = TASK_RELEASE}};
+    if (request_rule((uint8_t)kind)->schema == &schema_tasks)
         return (union body){.tasks = {.namespace_name = space}};
     static char token[CALLBACK_TOKEN_BYTES];
     callback_token_make((const uint8_t[CALLBACK_SECRET_BYTES]){0}, run, step_key(run), token);
@@ -242,6 +242,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
 {
     switch (kind) {
     case REQUEST_START:
+    case REQUEST_SUBMIT:
         return (union body){.start = {.namespace_name = space, .definition = one}};
     case REQUEST_REPORT:
         return (union body){.report = {.run = run, .step = 1, .outcome = REPORT_COMPLETED}};
@@ -295,6 +296,10 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_EVENTS:
     case REQUEST_TASK:
     case REQUEST_TASKS:
+    case REQUEST_OPEN_TASK:
+    case REQUEST_OPEN_TASKS:
+    case REQUEST_FORMS:
+    case REQUEST_SUBMISSIONS:
     case REQUEST_FINISH:
     case REQUEST_CALLBACK:
     case REQUEST_BATCH:

@@ -1,5 +1,5 @@
 /* The clerk works in rounds. In each, it starts a run with human tasks, reads the inbox, sends two
- * decisions about one task, and ends the task in another way at about the same time. */
+ * decisions about one task, and ends the task in another way at about the same time. Meanwhile it also claims, releases and reassigns that task. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,7 +20,18 @@
 enum { ROUNDS_MAX = 64, ID_BYTES = 48 };
 
 /* The detail of a timer or a request is round * MOVE_COUNT + move. */
-enum move { MOVE_ROUND, MOVE_DEPLOY, MOVE_START, MOVE_LIST, MOVE_DECIDE, MOVE_CONTROL, MOVE_COUNT };
+enum move {
+    MOVE_ROUND,
+    MOVE_DEPLOY,
+    MOVE_START,
+    MOVE_LIST,
+    MOVE_DECIDE,
+    MOVE_CLAIM,
+    MOVE_RELEASE,
+    MOVE_REASSIGN,
+    MOVE_CONTROL,
+    MOVE_COUNT
+};
 
 struct clerk {
     struct host *host;
@@ -67,6 +78,22 @@ static void control_send(struct host *host, uint64_t detail, const char *id)
     ask(host, detail, REQUEST_CONTROL, &control, id);
 }
 
+/* The deputies overlap with the candidates, so some inbox rows stay while others move. */
+static void change_send(struct host *host, uint64_t detail, struct msg_task_act change)
+{
+    struct bytes users[] = {BYTES_LITERAL("bob"), BYTES_LITERAL("ada")};
+    struct bytes groups[] = {BYTES_LITERAL("b"), BYTES_LITERAL("c")};
+    const enum move move = (enum move)(detail % MOVE_COUNT);
+    change.act = move == MOVE_CLAIM ? TASK_CLAIM : TASK_RELEASE;
+    if (move == MOVE_REASSIGN) {
+        change.act = TASK_REASSIGN;
+        change.users = (struct list){users, 1 + random_below(&host->random, 2)};
+        change.groups = (struct list){groups, random_below(&host->random, 3)};
+        change.from = bytes_string(random_below(&host->random, 2) == 0 ? "ada" : "");
+    }
+    ask(host, detail, move == MOVE_CLAIM ? REQUEST_TASK : REQUEST_OPEN_TASK, &change, "");
+}
+
 static void timer(void *self, uint64_t detail)
 {
     static const char *const sources[] = {SOURCE("1.0.0", "old"), SOURCE("2.0.0", "new")};
@@ -102,10 +129,15 @@ static void timer(void *self, uint64_t detail)
         ask(host, detail, REQUEST_START, &start, id);
         break;
     case MOVE_LIST:
-        ask(host, detail, REQUEST_TASKS, &list, "");
+        ask(host, detail, round % 2 == 0 ? REQUEST_TASKS : REQUEST_OPEN_TASKS, &list, "");
         break;
     case MOVE_DECIDE:
         ask(host, detail, REQUEST_TASK, &decision, "");
+        break;
+    case MOVE_CLAIM:
+    case MOVE_RELEASE:
+    case MOVE_REASSIGN:
+        change_send(host, detail, decision);
         break;
     case MOVE_CONTROL:
     case MOVE_COUNT:
@@ -124,6 +156,8 @@ static void task_choose(struct clerk *clerk, unsigned round, struct bytes page)
                            TEXT_OF(value_map_string(task, BYTES_LITERAL("id"))));
     for (int i = 0; i < 2 && clerk->tasks[round][0] != '\0'; i++)
         plan_move(clerk->host, 20000, round, MOVE_DECIDE);
+    for (int move = MOVE_CLAIM; move <= MOVE_REASSIGN && clerk->tasks[round][0] != '\0'; move++)
+        plan_move(clerk->host, 10000, round, (enum move)move);
 }
 
 static void decision_accepted(struct clerk *clerk, unsigned round)
@@ -153,6 +187,9 @@ static void answer(void *self, const struct client_output *answer)
     }
     if (move == MOVE_LIST)
         task_choose(clerk, round, answer->answer);
+    if (move == MOVE_RELEASE || move == MOVE_REASSIGN)
+        totals_count(&host->sim->totals,
+                     move == MOVE_RELEASE ? TOTAL_TASK_RELEASES : TOTAL_REASSIGNMENTS);
     if (move == MOVE_DECIDE)
         decision_accepted(clerk, round);
 }

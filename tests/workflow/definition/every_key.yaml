@@ -13,7 +13,7 @@ document:
                                         each: { running: 1 }, keys: { a: { weight: 2 } },
                                         breaker: { failures: 50%, least: 4, probes: 2, window: 9s,
                                                    wait: 5s, slow: 1s, errors: [timeout] } } },
-                      runBy: [ other ], tool: true,
+                      runBy: [ other ], tool: true, request: { title: An order, outcome: [] },
                       steps: { stock.look: { input: true, output: true } },
                       schedule: { timeZone: UTC, overlap: skip, catchUp: PT1M, input: { a: 1 } } } }
 schedule: { every: PT1H }

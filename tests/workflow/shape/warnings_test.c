@@ -410,9 +410,42 @@ static void test_analysis_that_takes_too_long_rejects_nothing(void **state)
     arena_done(&arena);
 }
 
+#define OUTCOME(task)                                                                              \
+    "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0', metadata: { pawl: { "      \
+    "request: { outcome: [ decision ] } } } }\ndo: [ a: { " task " } ]"
+
+static void test_an_outcome_that_the_output_lacks(void **state)
+{
+    (void)state;
+    const char *const sources[] = {OUTCOME("set: { decison: 1 }"), OUTCOME("set: { decision: 1 }"),
+                                   OUTCOME("wait: PT1S")};
+    for (size_t i = 0; i < 3; i++) {
+        struct arena arena = {0};
+        struct findings found;
+        definition_free(lint(bytes_string(sources[i]), &arena, &found));
+        assert_int_equal(found.count, i == 0);
+        arena_done(&arena);
+    }
+}
+
+#define NOTE(more)                                                                                 \
+    "call: pawl.human, with: { title: t, groups: [g], form: { type: object, required: [note], "    \
+    "properties: { approved: {}, note: { type: string } } }" more " }"
+
+static void test_a_rejection_can_omit_required_fields(void **state)
+{
+    (void)state;
+    assert_true(
+        is_as_expected(&(struct row){THEN_IF(NOTE(""), ".value.note"), "constant-condition"}));
+    assert_true(is_as_expected(
+        &(struct row){THEN_IF(NOTE(", requiredToReject: []"), ".value.note"), NULL}));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_rejection_can_omit_required_fields),
+        cmocka_unit_test(test_an_outcome_that_the_output_lacks),
         cmocka_unit_test(test_replaced_data),
         cmocka_unit_test(test_missing_fields),
         cmocka_unit_test(test_wrong_kinds),

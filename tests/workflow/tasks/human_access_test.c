@@ -174,11 +174,17 @@ static void test_a_task_needs_its_exact_id_and_namespace(void **state)
 static void test_a_decision_is_bounded_by_64_kib_and_by_the_quota(void **state)
 {
     (void)state;
-    struct msg_task_act task = {space, task_open("w"), TASK_COMPLETE, value_of_size(65537)};
+    struct msg_task_act task = {.namespace_name = space,
+                                .id = task_open("w"),
+                                .act = TASK_COMPLETE,
+                                .data = value_of_size(65537)};
     assert_int_equal(act_with(ADA, task), PAWL_E_LIMIT);
     task.data = value_of_size(65536);
     assert_int_equal(act_with(ADA, task), PAWL_OK);
-    task = (struct msg_task_act){space, task_open("w"), TASK_COMPLETE, value_of_size(1025)};
+    task = (struct msg_task_act){.namespace_name = space,
+                                 .id = task_open("w"),
+                                 .act = TASK_COMPLETE,
+                                 .data = value_of_size(1025)};
     payload_quota_set_1024();
     assert_int_equal(act_with(ADA, task), PAWL_E_QUOTA_PAYLOAD);
     task.data = value_of_size(1024);
@@ -194,7 +200,10 @@ static void test_the_form_also_binds_an_administrator_and_absent_data(void **sta
             " users: [ ada ], show: '${ \"s\" * . }', form: { type: string, format: email } } } ]");
     for (int is_large = 0; is_large < 2; is_large++) {
         driver_start("ask", "w", is_large ? "9000" : "1");
-        const struct msg_task_act task = {space, task_of("w"), TASK_COMPLETE, json_value("\"x\"")};
+        const struct msg_task_act task = {.namespace_name = space,
+                                          .id = task_of("w"),
+                                          .act = TASK_COMPLETE,
+                                          .data = json_value("\"x\"")};
         assert_int_equal(act(ROOT, task.id, TASK_COMPLETE), PAWL_E_INVALID);
         assert_int_equal(act(ADA, task.id, TASK_CLAIM), PAWL_OK);
         assert_int_equal(act(ADA, task.id, TASK_COMPLETE), PAWL_E_INVALID);

@@ -239,8 +239,10 @@ static void task_decide(void)
     const struct opened before = test.tasks[recent(test.task_count)];
     const size_t user = draw(2) == 0 ? 0 : draw(USERS);
     const bool is_valid = draw(5) > 0;
-    const struct msg_task_act act = {space, before.id, TASK_COMPLETE,
-                                     is_valid ? value_null : value_empty_map};
+    const struct msg_task_act act = {.namespace_name = space,
+                                     .id = before.id,
+                                     .act = TASK_COMPLETE,
+                                     .data = is_valid ? value_null : value_empty_map};
     require(decide((struct command){.kind = CMD_FINISH,
                                     .finish = {.namespace_name = space,
                                                .key = before.key,

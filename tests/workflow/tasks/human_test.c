@@ -33,8 +33,9 @@ static struct bytes first_id(void)
 
 static enum pawl_error complete(struct bytes namespace_name, struct bytes id, struct bytes data)
 {
-    return driver_decide(
-        (struct command){.kind = CMD_TASK, .task = {namespace_name, id, TASK_COMPLETE, data}});
+    return driver_decide((struct command){
+        .kind = CMD_TASK,
+        .task = {.namespace_name = namespace_name, .id = id, .act = TASK_COMPLETE, .data = data}});
 }
 
 static void assert_failure(const char *id, const char *part)

@@ -68,8 +68,11 @@ MUST_USE enum pawl_error query_reply(struct query *query, const struct query_run
 /* body: of INCIDENTS. */
 MUST_USE enum pawl_error query_incidents(struct query *query, struct bytes body,
                                          struct bytes *answer_out); /* incidents.c */
-MUST_USE enum pawl_error query_tasks(struct query *query, struct bytes body,
+MUST_USE enum pawl_error query_tasks(struct query *query, enum request_kind kind, struct bytes body,
                                      struct bytes *answer_out); /* inbox.c */
+MUST_USE enum pawl_error query_requests(struct query *query, enum request_kind kind,
+                                        struct bytes body,
+                                        struct bytes *answer_out); /* requests.c */
 /* body: of RETENTION. */
 MUST_USE enum pawl_error query_retention(struct query *query, struct bytes body,
                                          struct bytes *answer_out); /* retention.c */

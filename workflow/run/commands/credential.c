@@ -106,6 +106,12 @@ static enum pawl_error work_check(struct decide *decide)
                 diag, PAWL_E_VERSION,
                 "the permission callback needs cluster version %d; upgrade all nodes first",
                 LEVEL_DETACHED_STEPS);
+    for (size_t i = 0; i < credential->rights.count; i++)
+        if (rights[i].verb == VERB_REQUEST && decide->context->level < LEVEL_REQUESTS)
+            return diag_fail(
+                diag, PAWL_E_VERSION,
+                "the permission request needs cluster version %d; upgrade all nodes first",
+                LEVEL_REQUESTS);
     if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the permission work needs cluster version %d; upgrade all nodes first",

@@ -1,8 +1,11 @@
 /* CMD_TASK: a candidate claims, releases or completes a human task. A decision leaves the task's
- * candidates and its decider in TABLE_TAKEN, so that a later candidate learns who was first. */
+ * candidates and its decider in TABLE_TAKEN, so that a later candidate learns who was first.
+ * An operator, whose command has the verb `control`, releases or reassigns any task. */
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -12,6 +15,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
@@ -31,6 +35,18 @@ static struct bytes decision_key(struct decide *decide, const struct act *act)
     return key_taken(decide->arena, act->run.id, sum);
 }
 
+static bool is_operator(const struct decide *decide)
+{
+    return decide->command->verb == VERB_CONTROL;
+}
+
+static enum pawl_error admit(struct decide *decide, const struct act *act)
+{
+    if (is_operator(decide))
+        return PAWL_OK;
+    return wf_human_admit(wf_human_standing(&act->task, &act->viewer), &decide->decision->diag);
+}
+
 static enum pawl_error closed_fail(struct decide *decide, struct act *act)
 {
     struct pawl_diag *diag = &decide->decision->diag;
@@ -41,7 +57,7 @@ static enum pawl_error closed_fail(struct decide *decide, struct act *act)
         return wf_human_admit(HUMAN_STRANGER, diag);
     TRY(error);
     assert(act->task.number == act->number);
-    TRY(wf_human_admit(wf_human_standing(&act->task, &act->viewer), diag));
+    TRY(admit(decide, act));
     time_format(act->task.decided_us, at);
     return diag_fail(diag, PAWL_E_CONFLICT,
                      "the task was already completed by \"%.*s\" at %s; nothing was changed",
@@ -67,7 +83,7 @@ static enum pawl_error task_find(struct decide *decide, struct act *act)
         TRY(wf_human_match(decide->arena, &act->token->row.awaited, act->number, &act->task,
                            &is_found));
         if (is_found)
-            return wf_human_admit(wf_human_standing(&act->task, &act->viewer), diag);
+            return admit(decide, act);
     }
     return closed_fail(decide, act);
 }
@@ -76,11 +92,12 @@ static enum pawl_error task_find(struct decide *decide, struct act *act)
 static enum pawl_error claim_set(struct decide *decide, struct act *act, struct bytes name)
 {
     struct step_row *step = &act->token->row.awaited;
-    const struct journal_event event = {.kind = name.size > 0 ? EV_HUMAN_TASK_CLAIMED
-                                                              : EV_HUMAN_TASK_RELEASED,
-                                        .task = step->pointer,
-                                        .step = act->token->row.step,
-                                        .by = act->viewer.name};
+    const struct journal_event event = {
+        .kind = name.size > 0 ? EV_HUMAN_TASK_CLAIMED : EV_HUMAN_TASK_RELEASED,
+        .task = step->pointer,
+        .step = act->token->row.step,
+        .by = act->viewer.name,
+        .detail = is_operator(decide) ? decide->command->task.reason : bytes_of(NULL, 0)};
     if (bytes_equal(act->task.by, name))
         return PAWL_OK;
     assert(act->task.by.size == 0 || name.size == 0); /* a claim never replaces another */
@@ -101,8 +118,13 @@ static enum pawl_error data_check(struct decide *decide, struct act *act, struct
     TRY(wf_quota_payload(decide, act->run.row.namespace_name, "the data", data));
     if (step->arguments_value != 0)
         TRY(wf_value_get(decide, &act->run, step->arguments_value, &arguments));
-    const enum pawl_error error = wf_schema_hold(
-        decide, &act->run, value_map_part(arguments, BYTES_LITERAL("form")), data, "data");
+    struct bytes form;
+    if (!node_get(arguments, "form", &form))
+        return PAWL_OK;
+    const size_t begin = decide->scratch->size;
+    wf_task_form_pack(arguments, data, decide->scratch);
+    TRY(wf_scratch_take(decide, begin, &form));
+    const enum pawl_error error = wf_schema_hold(decide, &act->run, form, data, "data");
     if (error != PAWL_E_EXPRESSION)
         return error;
     return diag_fail(diag, PAWL_E_INVALID, "%.*s; the task is still open",
@@ -131,6 +153,49 @@ static enum pawl_error complete(struct decide *decide, struct act *act)
     const enum pawl_error error = wf_report_take(decide, &act->run, act->token, &step);
     decide->command = asked;
     return error;
+}
+
+static enum pawl_error reassign(struct decide *decide, struct act *act)
+{
+    struct step_row *step = &act->token->row.awaited;
+    struct journal_event event = {.kind = EV_HUMAN_TASK_REASSIGNED,
+                                  .task = step->pointer,
+                                  .step = act->token->row.step,
+                                  .by = act->viewer.name,
+                                  .detail = decide->command->task.reason};
+    if (decide->context->level < LEVEL_REQUESTS)
+        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
+                         "reassigning a task needs cluster version %d; upgrade all nodes first",
+                         LEVEL_REQUESTS);
+    TRY(wf_human_reassign(decide, &act->run, step, &act->task, &decide->command->task));
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 2);
+    wf_human_names_pack(decide->scratch, "users", act->task.users);
+    wf_human_names_pack(decide->scratch, "groups", act->task.groups);
+    TRY(wf_scratch_take(decide, begin, &event.value));
+    return wf_journal(decide, &act->run, &event);
+}
+
+/* Equal operations share an audit record, so that a large hand-over does not displace the log. */
+static enum pawl_error operate(struct decide *decide, struct act *act)
+{
+    const struct msg_task_act *asked = &decide->command->task;
+    const struct bytes space = act->run.row.namespace_name, claimant = act->task.by;
+    if (asked->act == TASK_RELEASE) {
+        TRY(claim_set(decide, act, bytes_of(NULL, 0)));
+        return claimant.size > 0
+                   ? wf_audit_counted(decide, space, "task-released",
+                                      wf_text(decide, "claimed by %.*s", TEXT_OF(claimant)),
+                                      asked->reason)
+                   : PAWL_OK;
+    }
+    TRY(reassign(decide, act));
+    const struct bytes *first =
+        asked->users.count > 0 ? asked->users.elements : asked->groups.elements;
+    const struct bytes detail =
+        wf_text(decide, "to %.*s%s", TEXT_OF(*first),
+                asked->users.count + asked->groups.count > 1 ? " and others" : "");
+    return wf_audit_counted(decide, space, "task-reassigned", detail, asked->reason);
 }
 
 static enum pawl_error answer_keep(struct decide *decide, const struct act *act)
@@ -169,7 +234,8 @@ enum pawl_error wf_task_act(struct decide *decide)
     bool is_answered;
     if (by != NULL)
         act.viewer = task_viewer_of(by);
-    if (asked->act < TASK_CLAIM || asked->act > TASK_COMPLETE)
+    if (is_operator(decide) ? asked->act != TASK_RELEASE && asked->act != TASK_REASSIGN
+                            : asked->act < TASK_CLAIM || asked->act > TASK_COMPLETE)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown operation on a task");
     TRY(wf_permit(decide, asked->namespace_name));
     TRY(wf_request_answered(decide, &is_answered));
@@ -178,13 +244,16 @@ enum pawl_error wf_task_act(struct decide *decide)
     TRY(task_find(decide, &act));
     assert(act.token != NULL && act.task.decided_us == 0);
     assert(act.token->row.awaited.is_human && act.token->row.awaited.state == STEP_DETACHED);
-    if (act.task.by.size > 0 && !bytes_equal(act.task.by, act.viewer.name) &&
+    if (!is_operator(decide) && act.task.by.size > 0 &&
+        !bytes_equal(act.task.by, act.viewer.name) &&
         !(asked->act == TASK_RELEASE && act.viewer.is_admin))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the task is claimed by \"%.*s\"; nothing was changed; that user or an "
-                         "administrator can release it",
+                         "operator can release it",
                          TEXT_OF(act.task.by));
-    if (asked->act == TASK_COMPLETE)
+    if (is_operator(decide))
+        TRY(operate(decide, &act));
+    else if (asked->act == TASK_COMPLETE)
         TRY(complete(decide, &act));
     else
         TRY(claim_set(decide, &act,

@@ -14,6 +14,7 @@
 #include "workflow/run/eval/run.h"
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/execute/child.h"
+#include "workflow/run/forms/submission.h"
 #include "workflow/run/state/retention.h"
 
 #define NEEDED_US ((uint64_t)600000000) /* then a run is looked at again that another one needs */
@@ -60,6 +61,7 @@ enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct ru
     if (row->status == RUN_FORGOTTEN)
         return PAWL_OK;
     TRY(name_drop(decide, run, row));
+    TRY(wf_submission_remove(decide, run, row));
     TRY(wf_search_move(decide, run, row->namespace_name, row->status, RUN_FORGOTTEN));
     TRY(wf_retention_forgot(decide, row->namespace_name, row->last_index));
     if (row->unknown_count > 0) /* a child may have added this row after the scan */

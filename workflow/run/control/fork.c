@@ -24,6 +24,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/execute/start.h"
+#include "workflow/run/forms/submission.h"
 #include "workflow/run/state/fault.h"
 
 static const struct msg_control *control_of(const struct decide *decide)
@@ -259,6 +260,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     run->row.since_index = old->since_index;
     run->row.started_by = old->started_by;
     run->row.starter_subject = old->starter_subject;
+    TRY(wf_submission_add(decide, run, old->submission));
     TRY(wf_replay(decide, run, past, old, &start));
     if (bytes_equal(branch.version, run->row.version))
         branch.version = bytes_of(NULL, 0);

@@ -59,6 +59,12 @@ static uint64_t finish_sum(uint64_t sum, struct bytes name, uint8_t act, struct 
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
 
+static uint64_t reassign_sum(uint64_t sum, const struct msg_task_act *task)
+{
+    sum = wf_sum(sum_of(sum, task->users.elements, task->users.count), task->from);
+    return sum_of(sum + task->users.count, task->groups.elements, task->groups.count);
+}
+
 /* What is asked for, as a number: an id that is used for something else is a mistake, which would
  * be answered as if it had been done. 0: of other commands their kind is enough. */
 static uint32_t content_of(const struct command *command, bool is_by_meaning)
@@ -90,6 +96,8 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
         sum = wf_sum(sum, command->control.visit);
     if (command->kind == CMD_CONTROL && command->control.signals.size > 0)
         sum = wf_sum(sum, command->control.signals);
+    if (command->kind == CMD_TASK && command->task.act == TASK_REASSIGN)
+        sum = reassign_sum(sum, &command->task);
     return (uint32_t)sum | 1;
 }
 

@@ -25,6 +25,7 @@ static const struct field human_task_fields[] = {
     FIELD(struct human_task, by, 7, FIELD_STRING),
     FIELD(struct human_task, decided_us, 8, FIELD_U64),
     FIELD(struct human_task, except_subjects, 9, FIELD_BINARY, .is_list = true),
+    FIELD(struct human_task, is_reassigned, 10, FIELD_BOOL),
 };
 const struct schema schema_human_task = SCHEMA("human-task", struct human_task, human_task_fields);
 
@@ -332,4 +333,87 @@ enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struc
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                      "the data does not fit into the task's output: %s; nothing was changed",
                      diag.text);
+}
+
+/* ---- reassigning ---- */
+
+bool wf_human_is_with(const struct human_task *task, struct bytes user)
+{
+    return is_among(&task->users, user) || bytes_equal(task->by, user);
+}
+
+void wf_human_names_pack(struct buffer *out, const char *key, struct list names)
+{
+    pack_text(out, key);
+    pack_array(out, (uint32_t)names.count);
+    for (size_t i = 0; i < names.count; i++)
+        pack_string(out, ((const struct bytes *)names.elements)[i]);
+}
+
+static enum pawl_error names_change(struct decide *decide, struct list *list, struct bytes removed,
+                                    struct list added)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    const struct bytes *before = list->elements, *given = added.elements;
+    struct bytes *names = arena_array(decide->arena, NAMES_MAX + NAMES_MAX, sizeof *names);
+    struct list after = {names, 0};
+    assert(list->count <= NAMES_MAX);
+    if (names == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < list->count; i++)
+        if (!bytes_equal(before[i], removed))
+            names[after.count++] = before[i];
+    for (size_t i = 0; i < added.count && i < NAMES_MAX; i++) {
+        if (!utf8_is_name(given[i]))
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "a name must have 1 to %d bytes; nothing was changed", NAME_BYTES_MAX);
+        if (!is_among(&after, given[i]))
+            names[after.count++] = given[i];
+    }
+    if (added.count > NAMES_MAX || after.count > NAMES_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT,
+                         "a task can have at most %d users and %d groups; nothing was changed",
+                         NAMES_MAX, NAMES_MAX);
+    *list = after;
+    return PAWL_OK;
+}
+
+/* The exclusion would apply anyway, but the task could be left without a candidate. */
+static enum pawl_error deputy_check(struct decide *decide, const struct human_task *task,
+                                    struct bytes name)
+{
+    struct task_viewer deputy = {.name = name};
+    TRY(subject_find(decide, name, &deputy.subject));
+    if (wf_human_standing(task, &deputy) == HUMAN_CANDIDATE)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the task excludes \"%.*s\"; nothing was changed; choose another user",
+                     TEXT_OF(name));
+}
+
+enum pawl_error wf_human_reassign(struct decide *decide, const struct run *run,
+                                  struct step_row *step, struct human_task *task,
+                                  const struct msg_task_act *asked)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (asked->users.count + asked->groups.count == 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "specify at least one user or group; nothing was changed");
+    if (asked->from.size == 0)
+        task->users = task->groups = (struct list){NULL, 0};
+    else if (!wf_human_is_with(task, asked->from))
+        return diag_fail(diag, PAWL_E_CONFLICT,
+                         "the task is neither assigned to \"%.*s\" nor claimed by that user; "
+                         "nothing was changed",
+                         TEXT_OF(asked->from));
+    if (asked->from.size == 0 || bytes_equal(task->by, asked->from))
+        task->by = bytes_of(NULL, 0);
+    TRY(names_change(decide, &task->users, asked->from, asked->users));
+    TRY(names_change(decide, &task->groups, bytes_of(NULL, 0), asked->groups));
+    for (size_t i = 0; i < asked->users.count; i++)
+        TRY(deputy_check(decide, task, ((const struct bytes *)asked->users.elements)[i]));
+    TRY(rows_change(decide, run, step, false));
+    task->is_reassigned = true;
+    step->human = codec_encode_in(decide->arena, &schema_human_task, task);
+    return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
 }

@@ -18,6 +18,7 @@ enum {
 
 struct human_task {
     uint32_t number;
+    bool is_reassigned;
     uint64_t opened_us, due_us;        /* due 0: it has no timeout */
     struct list users, groups, except; /* struct bytes */
     struct bytes by;                   /* has claimed it; once it is decided, has decided it */
@@ -60,6 +61,14 @@ MUST_USE enum pawl_error wf_human_open(struct decide *decide, struct run *run,
                                        const struct token *token, struct step_row *step);
 MUST_USE enum pawl_error wf_human_close(struct decide *decide, const struct run *run,
                                         struct step_row *step);
+/* Returns whether the task names the user as a candidate, or is claimed by the user. */
+bool wf_human_is_with(const struct human_task *task, struct bytes user);
+/* Packs the pair `key`, with a list of names. */
+void wf_human_names_pack(struct buffer *out, const char *key, struct list names);
+/* Changes the candidates of the step's open task, and moves its inbox rows. */
+MUST_USE enum pawl_error wf_human_reassign(struct decide *decide, const struct run *run,
+                                           struct step_row *step, struct human_task *task,
+                                           const struct msg_task_act *asked);
 /* Builds the output of a human task. `by` is empty if an operator has skipped the task. */
 MUST_USE enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struct bytes by,
                                          struct bytes *output_out);

@@ -1,6 +1,7 @@
 #include "workflow/shape/lint/warnings.h"
 
 #include "workflow/definition/analysis/uncorrelated.h"
+#include "workflow/definition/clauses/request_form.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/shape/lint/arguments.h"
 #include "workflow/shape/lint/conditions.h"
@@ -238,6 +239,26 @@ static enum pawl_error items_check(struct compile *compile, const struct data_fl
     return PAWL_OK;
 }
 
+static enum pawl_error outcome_check(struct compile *compile, const struct shape *output)
+{
+    struct request_form form;
+    struct bytes element, name;
+    if (output == NULL || !request_form_read(compile->document, &form) ||
+        ((output->kinds & KIND_OBJECT) != 0 && output->rest == REST_OPEN))
+        return PAWL_OK;
+    for (struct node_elements at = node_elements_of(form.outcome);
+         node_element_next(&at, &element);) {
+        if (!value_string(element, &name) || shape_field_find(output, name) != NULL)
+            continue;
+        TRY(compile_warn(compile, element,
+                         "the requester never sees '%.*s', because the workflow's output has no "
+                         "such field; set it in the last task",
+                         TEXT_OF(name)));
+        compile_mark_code(compile, "no-such-field");
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error complexity_warn(struct compile *compile)
 {
     TRY(compile_warn(compile, node_key(compile->document, "do"),
@@ -266,6 +287,7 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     }
     for (uint32_t i = 1; i < compile->task_count; i++)
         TRY(items_check(compile, linter.flow, compile->tasks[i]));
+    TRY(outcome_check(compile, linter.flow->tasks[0].output));
     TRY(arguments_check(compile, linter.flow));
     TRY(exports_check(compile, linter.flow));
     return linter.flow->shapes->is_exhausted ? complexity_warn(compile) : PAWL_OK;

@@ -1,0 +1,266 @@
+/* Requests: who can submit one, and who sees what of it. */
+#include "tests/workflow/tasks/callers.h"
+
+#define OFFER(request) ", title: Laptop, metadata: { pawl: { request: " request " } }"
+#define INPUT          "input: { schema: { document: { properties: { n: { type: integer } } } } }\n"
+#define REST           "do: [ rest: { wait: PT1H } ]"
+#define LAPTOP                                                                                     \
+    DRIVER_HEAD("laptop", "1.0.0", OFFER("{ title: 'No. ${ .n * 1 }', outcome: [ ok, absent ] }")) \
+    INPUT "do: [ buy: { call: work, with: { ok: true, price: 900 } } ]"
+
+#define ADA caller("ada", "*/request", NULL)
+#define BOB caller("bob", "request", NULL)
+
+static struct credential_row *person(const char *name, char subject)
+{
+    struct credential_row *row = caller(name, "request", NULL);
+    row->subject = bytes_of(
+        memset(arena_room(&driven.lasting, SUBJECT_BYTES), subject, SUBJECT_BYTES), SUBJECT_BYTES);
+    return row;
+}
+
+static struct command submission(const char *definition, const char *input)
+{
+    return (struct command){.kind = CMD_START,
+                            .verb = VERB_REQUEST,
+                            .start = {.namespace_name = space,
+                                      .definition = bytes_string(definition),
+                                      .input = json_value(input)}};
+}
+
+static const char *accepted(const struct credential_row *by, struct command command)
+{
+    assert_int_equal(decide_as(by, command), PAWL_OK);
+    return answer_text("id");
+}
+
+static const char *ask(const struct credential_row *by, enum request_kind kind,
+                       struct msg_tasks asked, const char *program)
+{
+    asked.viewer = task_viewer_of(by);
+    return driver_ask(kind, &schema_tasks, &asked, program);
+}
+
+static const char *listed(const struct credential_row *by, const char *program)
+{
+    return ask(by, REQUEST_SUBMISSIONS, (struct msg_tasks){0}, program);
+}
+
+static enum pawl_error show_error(const struct credential_row *by, const char *id)
+{
+    const struct msg_tasks asked = {
+        .namespace_name = space, .id = bytes_string(id), .viewer = task_viewer_of(by)};
+    const struct view view = world_view(&driven);
+    struct bytes answer;
+    return wf_query(driven.engine, &view, REQUEST_SUBMISSIONS,
+                    codec_encode_in(&driven.lasting, &schema_tasks, &asked), &driven.lasting,
+                    &answer, NULL, NULL);
+}
+
+static void control(const char *id, struct msg_control asked)
+{
+    assert_true(id128_parse(bytes_string(id), &asked.run));
+    assert_int_equal(driver_control("", asked), PAWL_OK);
+}
+
+static struct bytes unquoted(const char *json)
+{
+    return bytes_of(json + 1, strlen(json) - 2);
+}
+
+static void test_a_requester_sees_the_status_and_the_declared_outcome(void **state)
+{
+    (void)state;
+    driver_deploy(LAPTOP);
+    accepted(ADA, submission("laptop", "{\"n\": 7}"));
+    assert_string_equal(listed(ADA, ".requests[0] | [.title, .status, .outcome]"),
+                        "[\"No. 7\",\"running\",null]");
+    driver_complete();
+    assert_string_equal(listed(ADA, ".requests[0] | del(.id, .submittedAt, .finishedAt) | [.[]]"),
+                        "[\"test\",\"laptop\",\"No. 7\",\"completed\",{\"ok\":true}]");
+    driver_advance_ms(1);
+    const char *id = accepted(ADA, submission("laptop", "{}"));
+    control(id, (struct msg_control){.act = CONTROL_PAUSE});
+    assert_string_equal(listed(ADA, ".requests[0] | [.title, .status]"),
+                        "[\"Laptop\",\"running\"]");
+    control(id, (struct msg_control){.act = CONTROL_TERMINATE});
+    assert_string_equal(listed(ADA, ".requests[0].status"), "\"cancelled\"");
+}
+
+static void test_a_failure_reveals_no_error(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD(
+        "bad", "1.0.0",
+        OFFER("{ outcome: [ detail ] }")) "do: [ a: { set: '${ error(\"secret\") }' } ]");
+    accepted(ADA, submission("bad", "{}"));
+    assert_string_equal(answer_text("status"), "");
+    assert_string_equal(listed(ADA, ".requests[0] | [.status, .outcome]"), "[\"failed\",null]");
+}
+
+static void test_a_request_belongs_to_its_subject_and_not_to_a_name(void **state)
+{
+    (void)state;
+    struct credential_row *successor = ADA, *renamed = person("sso:lovelace", 1);
+    successor->created_us = renamed->created_us = 5;
+    driver_deploy(LAPTOP);
+    const char *plain = accepted(ADA, submission("laptop", "{}"));
+    const char *issued = accepted(person("sso:ada", 1), submission("laptop", "{}"));
+    const struct credential_row *others[] = {BOB,
+                                             successor,
+                                             person("sso:ada", 2),
+                                             person("partner:ada", 1),
+                                             caller("sso:ada", "request", NULL),
+                                             caller("root", "admin", NULL)};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        assert_string_equal(listed(others[i], "[.requests, .next]"), "[[],null]");
+        assert_int_equal(show_error(others[i], plain), PAWL_E_NOT_FOUND);
+        assert_int_equal(show_error(others[i], issued), PAWL_E_NOT_FOUND);
+    }
+    assert_int_equal(show_error(ADA, plain), PAWL_OK);
+    assert_int_equal(show_error(renamed, issued), PAWL_OK);
+    assert_string_equal(listed(renamed, ".requests | length"), "1");
+    assert_string_equal(listed(caller("ada", "other/request", NULL), ".requests"), "[]");
+}
+
+static void test_a_rejected_submission_starts_nothing(void **state)
+{
+    (void)state;
+    driver_deploy(LAPTOP);
+    driver_deploy(DRIVER_HEAD("draft", "1.0.0-rc", OFFER("{}")) REST);
+    driver_deploy(DRIVER_HEAD("retired", "1.0.0", OFFER("{}")) REST);
+    driver_deploy(DRIVER_HEAD("retired", "2.0.0", "") REST);
+    const char *const names[] = {"absent", "draft", "retired"};
+    const char *const inputs[] = {"{\"n\": \"x\"}", "{\"approved\": true}", "[]"};
+    for (size_t i = 0; i < 3; i++) {
+        struct command command = submission(names[i], "{}");
+        command.start.version = BYTES_LITERAL("1.0.0");
+        assert_int_equal(decide_as(ADA, command), PAWL_E_NOT_FOUND);
+        assert_non_null(strstr(driven.decision.diag.text, "there is no request form"));
+        assert_int_equal(decide_as(ADA, submission("laptop", inputs[i])), PAWL_E_INVALID);
+    }
+    struct command large = submission("laptop", "{}");
+    large.start.input = value_of_size(65537);
+    assert_int_equal(decide_as(ADA, large), PAWL_E_LIMIT);
+    assert_int_equal(
+        decide_as(caller("eve", "other/request,start", NULL), submission("laptop", "{}")),
+        PAWL_E_FORBIDDEN);
+    assert_null(world_first(&driven, TABLE_INSTANCE));
+    assert_string_equal(ask(ADA, REQUEST_FORMS, (struct msg_tasks){0}, "[.forms[].definition]"),
+                        "[\"laptop\"]");
+}
+
+static void test_request_ids_are_separate_for_each_requester(void **state)
+{
+    (void)state;
+    struct command command = submission("laptop", "{}");
+    char taken[37];
+    command.request = world_id(777777);
+    id128_format(command.request, taken);
+    command.start.workflow_id = bytes_string(taken);
+    command.start.on_conflict = ON_CONFLICT_TERMINATE;
+    driver_deploy(LAPTOP);
+    driver_start("laptop", taken, "{}");
+    const char *before = driver_show(taken, "[.run, .status]"), *first = accepted(ADA, command);
+    assert_string_equal(accepted(ADA, command), first);
+    assert_string_not_equal(accepted(BOB, command), first);
+    assert_string_equal(driver_show(taken, "[.run, .status]"), before);
+    command.start.input = json_value("{\"n\": 2}");
+    assert_int_equal(decide_as(ADA, command), PAWL_E_CONFLICT);
+    assert_string_equal(listed(ADA, ".requests | length"), "1");
+
+    const struct task_viewer viewer = task_viewer_of(ADA);
+    struct command start = command = submission("laptop", "{}");
+    command.request = world_id(777778);
+    start.request = requester_request_id(requester_of(&viewer), command.request);
+    start.verb = VERB_START;
+    assert_int_equal(decide_as(caller("app", "start", NULL), start), PAWL_OK);
+    assert_int_equal(show_error(ADA, answer_text("run")), PAWL_E_NOT_FOUND);
+    assert_int_equal(decide_as(ADA, command), PAWL_E_CONFLICT);
+}
+
+static void test_a_fork_is_a_request_until_it_is_deleted_but_a_child_is_not(void **state)
+{
+    (void)state;
+    driver_deploy(LAPTOP);
+    driver_deploy(DRIVER_HEAD("parent", "1.0.0",
+                              OFFER("{}")) "do: [ a: { run: { workflow: { namespace: test, name: "
+                                           "laptop, version: '1.0.0', input: {} } } } ]");
+    accepted(BOB, submission("parent", "{}"));
+    driver_advance_ms(1);
+    driver_complete();
+    assert_string_equal(listed(BOB, "[.requests[] | .definition, .status, .outcome]"),
+                        "[\"parent\",\"completed\",null]");
+    const char *id = accepted(ADA, submission("laptop", "{\"n\": 1}"));
+    driver_complete();
+    driver_advance_ms(1);
+    control(id, (struct msg_control){.act = CONTROL_FORK, .task = BYTES_LITERAL("buy")});
+    assert_string_equal(listed(ADA, "[.requests[].status]"), "[\"running\",\"completed\"]");
+    control(id, (struct msg_control){.act = CONTROL_DELETE});
+    assert_string_equal(listed(ADA, "[.requests[] | .title, .status]"), "[\"No. 1\",\"running\"]");
+    assert_int_equal(show_error(ADA, id), PAWL_E_NOT_FOUND);
+}
+
+static void test_pages_cover_the_permitted_namespaces(void **state)
+{
+    (void)state;
+    static const char *const pages[] = {"[\"test\",\"hr\"]", "[\"test\",\"test\"]", "[\"hr\"]"};
+    struct msg_tasks asked = {.limit = 2};
+    driver_deploy(LAPTOP);
+    driver_deploy("document: { dsl: '1.0.3', namespace: hr, name: laptop, version: '1.0.0'" OFFER(
+        "{}") " }\n" REST);
+    for (int i = 0; i < 5; i++) {
+        struct command command = submission("laptop", "{}");
+        accepted(BOB, command);
+        command.start.namespace_name = i % 3 == 0 ? BYTES_LITERAL("hr") : space;
+        accepted(ADA, command);
+        driver_advance_ms(1);
+    }
+    for (size_t i = 0; i < 3; i++) {
+        assert_string_equal(ask(ADA, REQUEST_SUBMISSIONS, asked, "[.requests[].namespace]"),
+                            pages[i]);
+        asked.after = unquoted(ask(ADA, REQUEST_SUBMISSIONS, asked, ".next // \"\""));
+    }
+    assert_int_equal(asked.after.size, 0);
+    asked.limit = 1;
+    assert_string_equal(ask(BOB, REQUEST_FORMS, asked, "[.forms[].namespace]"), "[\"test\"]");
+    assert_string_equal(ask(ADA, REQUEST_FORMS, asked, "[.forms[].namespace]"), "[\"hr\"]");
+    asked.after = unquoted(ask(ADA, REQUEST_FORMS, asked, ".next"));
+    assert_string_equal(ask(ADA, REQUEST_FORMS, asked, "[.forms[].namespace]"), "[\"test\"]");
+}
+
+static void test_wrong_forms_and_cluster_version_11_are_rejected(void **state)
+{
+    (void)state;
+    const struct command create = {.kind = CMD_CREDENTIAL,
+                                   .credential = {.name = BYTES_LITERAL("bob"),
+                                                  .key = person("sso:bob", 9)->subject,
+                                                  .kind = CREDENTIAL_PERSON,
+                                                  .rights = BOB->rights}};
+    driver_assert_rejected(DRIVER_HEAD("a", "1.0.0", OFFER("{ outcome: [ '${ .a }' ] }")) REST,
+                           "no expressions");
+    driver_assert_rejected(
+        DRIVER_HEAD("a", "1.0.0",
+                    OFFER("{}")) "input: { schema: { document: { type: string } } }\n" REST,
+        "needs its fields");
+    driven.level = 11;
+    assert_int_equal(driver_try_deploy(LAPTOP), PAWL_E_VERSION);
+    assert_int_equal(driver_decide(create), PAWL_E_VERSION);
+    driven.level = 12;
+    assert_int_equal(driver_decide(create), PAWL_OK);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_a_requester_sees_the_status_and_the_declared_outcome),
+        TEST(test_a_failure_reveals_no_error),
+        TEST(test_a_request_belongs_to_its_subject_and_not_to_a_name),
+        TEST(test_a_rejected_submission_starts_nothing),
+        TEST(test_request_ids_are_separate_for_each_requester),
+        TEST(test_a_fork_is_a_request_until_it_is_deleted_but_a_child_is_not),
+        TEST(test_pages_cover_the_permitted_namespaces),
+        TEST(test_wrong_forms_and_cluster_version_11_are_rejected),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

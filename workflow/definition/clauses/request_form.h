@@ -1,0 +1,18 @@
+/* document.metadata.pawl.request: a definition offers its input schema as a form. */
+#ifndef PAWL_WORKFLOW_DEFINITION_REQUEST_FORM_H
+#define PAWL_WORKFLOW_DEFINITION_REQUEST_FORM_H
+
+#include "workflow/definition/read/node.h"
+
+struct request_form {
+    struct bytes title;   /* of the document, or else its name */
+    struct bytes summary; /* may be empty, like the next two */
+    struct bytes schema;
+    struct bytes outcome; /* an array: the fields of the output that the requester sees */
+};
+
+/* Reads a whole definition. Returns false if it offers no form. */
+bool request_form_read(struct bytes definition, struct request_form *form_out);
+MUST_USE enum pawl_error compile_request_form(struct compile *compile, struct bytes node);
+
+#endif

@@ -1,0 +1,13 @@
+/* The form of a human task, with the arguments `defaults`, `choices` and `requiredToReject`. */
+#ifndef PAWL_WORKFLOW_RUN_TASK_FORM_H
+#define PAWL_WORKFLOW_RUN_TASK_FORM_H
+
+#include "proto/value/value.h"
+
+/* Checks the computed `choices` in a task's arguments. PAWL_E_INVALID. */
+MUST_USE enum pawl_error wf_task_choices_check(struct bytes arguments, struct pawl_diag *diag);
+/* Packs one JSON Schema that includes the defaults and choices, or null if there is no form. If
+ * `decision` is a rejection, the schema is the one for rejections. `decision` may be empty. */
+void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buffer *out);
+
+#endif
