@@ -92,8 +92,10 @@ enum pawl_error pawl_human_task_change(struct pawl *pawl,
     enum pawl_error error = given.data_json != NULL
                                 ? json_read(bytes_string(given.data_json), NULL, &data, diag)
                                 : PAWL_OK;
-    const struct msg_task_act message = {question_namespace(pawl), bytes_string(given.id),
-                                         (uint8_t)given.action, buffer_bytes(&data)};
+    const struct msg_task_act message = {.namespace_name = question_namespace(pawl),
+                                         .id = bytes_string(given.id),
+                                         .act = (uint8_t)given.action,
+                                         .data = buffer_bytes(&data)};
     const struct question question = {.kind = REQUEST_TASK,
                                       .message = &message,
                                       .request_id = given.request_id,

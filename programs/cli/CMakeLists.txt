@@ -14,7 +14,7 @@ file(CONFIGURE OUTPUT dev_demo_definitions.c CONTENT
   "const char *const dev_demo_definitions[] = {\n@demo_texts@0};\n" @ONLY)
 
 pawl_room(cli
-  FOLDERS workflow definition types admin .
+  FOLDERS workflow people definition types admin .
   ROOMS admin authoring exec shell client trial shape tasks definition schema expression proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c
   LIBRARIES Threads::Threads PkgConfig::ZSTD)

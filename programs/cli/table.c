@@ -3,6 +3,7 @@
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/commands.h"
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/people/commands.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/exec/gateway_command.h"
@@ -43,11 +44,11 @@ const struct noun nouns[] = {
     {"incident", "List, resolve incidents", "workflows"},
     {"schedule", "Pause, trigger, backfill", "workflows"},
     {"task", "Complete human tasks", "workflows"},
+    {"request", "Submit and follow requests", "workflows"},
     {"step", "Finish a detached step", "workflows"},
     {"event", "Publish an event", "workflows"},
     {"events", "Follow history events", "workflows"},
     {"retention", "Set retention periods", "workflows"},
-    {"archive", "Export and delete old runs", "workflows"},
 
     {"run", "Run a program as a worker", "workers"},
     {"connect", "Run built-in connectors", "workers"},
@@ -66,6 +67,7 @@ const struct noun nouns[] = {
     {"health", "Check a program's health", "cluster"},
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},
+    {"archive", "Export and delete old runs", "cluster"},
     {"offline", "Recover a stopped node", "cluster"},
     {"auth", "Manage credentials", "cluster"},
     {"audit", "Show the audit log", "cluster"},

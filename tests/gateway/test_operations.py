@@ -5,7 +5,7 @@ import re
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
-from http_worker import Worker, detach_new, open_task, serve
+from http_worker import Worker, detach_new, offer_form, open_task, serve
 from stats import Stats
 
 TRIP = '''# Books a room, charges a card and waits for approval.
@@ -498,6 +498,22 @@ def call_the_rest_with_examples(api):
             api.request(operation.id, body)
 
 
+def submit_and_reassign(api):
+    offer_form(api)
+    form = api.getRequestForm(name='wish')
+    assert list(form.pop('form')['properties']) == ['what', 'why']
+    assert api.listRequestForms()['forms'] == [form]
+    receipt = api.submitRequest({'definition': 'wish', 'input': {'what': PAYLOAD, 'why': 1}})
+    request = api.getRequest(id=receipt['id'])
+    assert request['outcome'] == {'what': PAYLOAD}
+    assert api.listRequests(namespace='-')['requests'] == [request]
+    task = {'taskId': open_task(api, 'handed')}
+    api.reassignOpenTask({'users': ['bob']}, **task)
+    claimant = api.claimHumanTask(**task)['actor']
+    assert [each['users'] for each in api.listOpenTasks(user=claimant)['tasks']] == [['bob']]
+    assert api.releaseOpenTask(**task)['state'] == 'open'
+
+
 def response_fields(document):
     """Returns the fields of the schemas whose names the gateway maps from the cluster's."""
     fragments = pathlib.Path(SUPPORT).parents[2].glob('programs/gateway/api/*.yaml')
@@ -536,6 +552,7 @@ def test_every_operation(test):
     manage_access(test, api)
     operate_the_cluster(test, api, cluster)
     leave_unknown_outcomes(api)
+    submit_and_reassign(api)
     call_the_rest_with_examples(api)
 
     assert api.document.operations.keys() - api.succeeded == set()

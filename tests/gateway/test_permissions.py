@@ -2,11 +2,12 @@
 import pathlib
 import uuid
 
-from cluster import SUPPORT
+from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
+from http_worker import offer_form
 
-VERBS = ['start', 'signal', 'control', 'read', 'deploy', 'work', 'serve:*']
+VERBS = ['start', 'signal', 'control', 'read', 'deploy', 'work', 'request', 'serve:*']
 
 
 def example_request(api, operation, run):
@@ -96,3 +97,34 @@ def test_the_stated_permission_is_enough(test):
             if (response.status in (401, 403)) != is_forbidden:
                 wrong.append((operation.id, held, response))
     assert not wrong, '\n'.join(map(str, wrong))
+
+
+def test_a_requester_reaches_nothing_but_its_own_requests(test):
+    test.cluster(1).form()
+    api = Api(Gateway(test).start())
+    offer_form(api)
+
+    def requester(name):
+        return api.createCredential({'name': name, 'permissions': ['*/request']})['token']
+    ada, bob = requester('ada'), requester('bob')
+    wish = {'definition': 'wish', 'input': {'what': 'pony', 'why': 'pony'}}
+    run = api.submitRequest(wish, token=ada)['id']
+    known = {'id': run, 'workflowId': api.getRun(run=run)['workflowId'], 'name': 'wish'}
+    allowed = set()
+    for operation in api.document.operations.values():
+        body, options = example_request(api, operation, run)
+        options = {name: known.get(name, value) for name, value in options.items()}
+        for token in (ada, bob) if operation.spec.get('security') != [] else ():
+            response = api.request(operation.id, body, token=token, **options)
+            is_own = token == ada and operation.id in ('getRequest', 'listRequests')
+            assert response.body.count(b'pony') == is_own, operation.id
+            if response.status != 403 and operation.spec.get('x-permission') != 'request':
+                allowed.add(operation.id)
+    assert allowed == {'whoami'}
+
+    api.revokeCredential(name='ada')
+    api.getRequest(id=run, token=requester('ada'), status=404)
+    run = api.submitRequest(wish, token=bob)['id']
+    api.getRequest(id=run, token=bob)
+    test.pawl_ok('retention', 'set', '1s', namespace='shop')
+    wait_until('the request to expire', lambda: not api.listRequests(token=bob)['requests'])

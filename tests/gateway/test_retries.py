@@ -10,7 +10,7 @@ import pytest
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway, token_of
-from http_worker import detach_new, open_task
+from http_worker import detach_new, offer_form, open_task
 from serving import SHOP, check_problem, open_shop, start
 
 HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
@@ -137,6 +137,10 @@ def repeat_on_detached_steps(repeat, api):
     task = {'taskId': open_task(api, 'asked')}
     repeat('claimHumanTask', undo=lambda: api.releaseHumanTask(**task), **task)
     repeat('releaseHumanTask', undo=lambda: api.claimHumanTask(**task), **task)
+    repeat('releaseOpenTask', {'reason': 'é'}, undo=lambda: api.claimHumanTask(**task), **task)
+    repeat('reassignOpenTask', {'users': ['é'], 'groups': ['all']}, **task)
+    offer_form(api)
+    repeat('submitRequest', {'definition': 'wish', 'input': {'what': DATA}})
     repeat('completeHumanTask', {'data': DATA}, **task)
 
 

@@ -184,6 +184,7 @@ components:
              task-faulted, fault-caught, step-scheduled, step-dispatched, step-completed,
              step-failed, step-abandoned, step-returned, step-handed-over, step-skipped,
              step-detached, human-task-opened, human-task-claimed, human-task-released,
+             human-task-reassigned,
              lease-lost, report-rejected, wait-started, timer-fired, retry-scheduled,
              decision-continued, compensation-captured, compensation-started,
              compensation-completed, compensation-step-completed, compensation-step-failed,

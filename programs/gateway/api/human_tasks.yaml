@@ -12,7 +12,8 @@ paths:
           description: The namespace, or `-` for all in which the caller may work.
           schema: {type: string, pattern: '^(-|[A-Za-z0-9][A-Za-z0-9-]{0,62})$'}
           example: shop
-        - name: workflowId
+        - &workflow
+          name: workflowId
           in: query
           description: Only the tasks of this workflow's latest run.
           schema: {type: string, minLength: 1, maxLength: 128}
@@ -77,6 +78,50 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/HumanTaskDecision'}}}
       responses: *changed
+  /v1/namespaces/{namespace}/open-tasks:
+    get:
+      operationId: listOpenTasks
+      tags: [workflows]
+      summary: List the open human tasks of all candidates by due time
+      x-permission: control
+      parameters:
+        - *namespace
+        - *workflow
+        - name: user
+          in: query
+          description: Only the tasks that name this user, or that this user has claimed.
+          schema: &name {type: string, minLength: 1, maxLength: 128}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+      responses:
+        '200':
+          description: A page, which can be short or empty although `next` is not null.
+          content: {application/json: {schema: {$ref: '#/components/schemas/OpenTaskList'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/open-tasks/{taskId}/release:
+    post:
+      operationId: releaseOpenTask
+      tags: [workflows]
+      summary: End any user's reservation of a human task
+      x-permission: control
+      parameters: *changing
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/TaskRelease'}}}
+      responses: *changed
+  /v1/namespaces/{namespace}/open-tasks/{taskId}/reassign:
+    post:
+      operationId: reassignOpenTask
+      tags: [workflows]
+      summary: Hand a human task to other candidates
+      x-permission: control
+      description: >-
+        The task keeps its ID, data, due time and exclusions. Naming an excluded user fails with
+        409.
+      parameters: *changing
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/TaskReassignment'}}}
+      responses: *changed
 components:
   schemas:
     HumanTask:
@@ -91,6 +136,10 @@ components:
         claimedBy: {type: string, description: The user who has reserved the task.}
         show: {description: The data to show. A list omits it.}
         form: {description: The JSON Schema of the decision. A list omits it.}
+        requiredToReject:
+          type: array
+          items: {type: string}
+          description: Replaces the form's `required` if `approved` is false. A list omits it.
       example: &example
         {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
     HumanTaskList:
@@ -114,3 +163,47 @@ components:
         state: {type: string, enum: [open, claimed, completed]}
         actor: {type: string, description: The credential that made the request.}
       example: {id: *id, state: completed, actor: clerk}
+    OpenTask:
+      type: object
+      required: [id, namespace, title, openedAt, workflowId, users, groups, excluded]
+      properties:
+        id: {type: string}
+        namespace: {type: string}
+        title: {type: string}
+        openedAt: {type: string, format: date-time}
+        dueAt: {type: string, format: date-time, description: When the task times out.}
+        claimedBy: {type: string, description: The user who has reserved the task.}
+        workflowId: {type: string}
+        users: {type: array, items: {type: string}}
+        groups: {type: array, items: {type: string}}
+        excluded: {type: array, items: {type: string}, description: The users in `except`.}
+      example: &open
+        {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z',
+         workflowId: o-7, users: [ada], groups: [], excluded: [rex]}
+    OpenTaskList:
+      type: object
+      required: [tasks, next]
+      properties:
+        tasks: {type: array, items: {$ref: '#/components/schemas/OpenTask'}}
+        next: {type: string, nullable: true, description: The cursor of the next page.}
+      example: {tasks: [*open], next: null}
+    TaskRelease:
+      type: object
+      additionalProperties: false
+      properties:
+        reason: &reason
+          {type: string, maxLength: 1024, description: For the history and the audit log.}
+      example: {reason: on leave}
+    TaskReassignment:
+      type: object
+      additionalProperties: false
+      properties:
+        users: {type: array, maxItems: 32, items: *name, description: The new candidates.}
+        groups: {type: array, maxItems: 32, items: *name, description: The new groups.}
+        fromUser:
+          type: string
+          minLength: 1
+          maxLength: 128
+          description: 'The user whom they replace (default: all candidates).'
+        reason: *reason
+      example: {users: [bob], fromUser: ada, reason: on leave}

@@ -38,6 +38,9 @@ ASKING = {
     'step fail': (f'{SOME_BATCH}/do/0/a/0', 'serve'),
     'task ls': ('', 'work'), 'task show': ('any', 'work'), 'task claim': ('any', 'work'),
     'task complete': ('any', 'work'),
+    'task release': ('any', 'control'), 'task reassign': ('any --to bob', 'control'),
+    'request forms': ('', 'request'), 'request submit': ('hold', 'request'),
+    'request ls': ('', 'request'), 'request show': ('any', 'request'),
     'wf move': ('kept --by id --to approve', 'control'), 'wf count': ('', 'read'),
     'wf migrate': ('kept --by id --to 2.0.0', 'control'),
     'wf fork': ('kept --by id --from charge', 'control'),
@@ -100,8 +103,8 @@ def case_every_command_with_what_is_not_yours(test):
                offered ^ (set(ASKING) | OTHERS))
     test.pawl_ok('def', 'deploy', HOLD)
     test.pawl_ok('wf', 'start', 'hold', '--id', 'kept', namespace='shop')
-    stolen = _create(test, 'stolen', '--can', 'start,signal,read,deploy,control,work,serve:*',
-                     namespace='guest')
+    stolen = _create(test, 'stolen', '--can',
+                     'start,signal,read,deploy,control,work,request,serve:*', namespace='guest')
     expired = _create(test, 'expired', '--can', 'admin', '--ttl', '1s', namespace='shop')
     wait_until('a credential to expire',
                lambda: _by(test, expired, 'auth whoami', 'shop').code == DENIED)

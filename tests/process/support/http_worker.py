@@ -62,3 +62,11 @@ def open_task(api, workflow):
                'do: [{ask: {call: pawl.human, with: {title: Agree, groups: [all]}}}]')
     run = api.start('agree', workflow)
     return next(task['id'] for task in api.listHumanTasks()['tasks'] if run in task['id'])
+
+
+def offer_form(api):
+    """Deploys `wish`, whose request form has the fields `what` and `why`."""
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: wish, version: '1.0.0',\n"
+               '  summary: Ask for anything, metadata: {pawl: {request: {outcome: [what]}}}}\n'
+               'input: {schema: {document: {properties: {what: {}, why: {}}}}}\n'
+               "do: [{grant: {set: '${ . }'}}]")

@@ -133,14 +133,25 @@ def _steps(story):
 def _tasks(story):
     source = story.test.path('ask.yaml')
     with open(source, 'w') as file:
-        file.write("document: {dsl: '1.0.3', namespace: shop, name: agree, version: '1.0.0'}\n"
+        file.write("document: {dsl: '1.0.3', namespace: shop, name: agree, version: '1.0.0',\n"
+                   '  metadata: {pawl: {request: {}}}}\n'
                    'do: [{ask: {call: pawl.human, with: {title: Agree, groups: [all]}}}]')
     story(f'def deploy {source}')
     story('wf start agree --id agree')
     task = story('task ls', r'TITLE\n\S+ .*Agree').out.splitlines()[1].split()[0]
     story(f'task show {task}', 'title: Agree')
     story(f'task claim {task}', 'now claimed')
+    story(f'task release {task}', f'released {task}')
+    story('request forms', 'shop +agree')
+    request = story('request submit agree').out.split()[1]
+    story('request ls', f'{request} .* running')
+    second = next(word for word in story('task ls --all').out.split() if request in word)
+    story(f"task reassign {task} {second} --to 'una , ada'", f'reassigned {second}')
+    story('task reassign --from ada --to bob', f'{task}\\nreassigned {second}')
+    story('task ls --user bob', f'{task} .*una.*bob')
     story(f'task complete {task} --data 7', 'now completed')
+    story(f'task complete {second}')
+    story(f'request show {request}', 'status: completed')
 
 
 def _events(story):
