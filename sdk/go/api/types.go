@@ -369,6 +369,7 @@ const (
 	HistoryEventTypeHumanTaskOpened           HistoryEventType = "human-task-opened"
 	HistoryEventTypeHumanTaskClaimed          HistoryEventType = "human-task-claimed"
 	HistoryEventTypeHumanTaskReleased         HistoryEventType = "human-task-released"
+	HistoryEventTypeHumanTaskReassigned       HistoryEventType = "human-task-reassigned"
 	HistoryEventTypeLeaseLost                 HistoryEventType = "lease-lost"
 	HistoryEventTypeReportRejected            HistoryEventType = "report-rejected"
 	HistoryEventTypeWaitStarted               HistoryEventType = "wait-started"
@@ -407,6 +408,8 @@ type HumanTask struct {
 	ID        string          `json:"id"`
 	Namespace string          `json:"namespace"`
 	OpenedAt  *time.Time      `json:"openedAt"`
+	// Replaces the form's "required" if "approved" is false. A list omits it.
+	RequiredToReject []string `json:"requiredToReject,omitempty"`
 	// The data to show. A list omits it.
 	Show  json.RawMessage `json:"show,omitempty"`
 	Title string          `json:"title"`

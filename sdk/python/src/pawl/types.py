@@ -168,8 +168,8 @@ HistoryEventType = Literal[
     "workflow-resumed", "task-completed", "task-skipped", "task-faulted", "fault-caught",
     "step-scheduled", "step-dispatched", "step-completed", "step-failed", "step-abandoned",
     "step-returned", "step-handed-over", "step-skipped", "step-detached", "human-task-opened",
-    "human-task-claimed", "human-task-released", "lease-lost", "report-rejected",
-    "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
+    "human-task-claimed", "human-task-released", "human-task-reassigned", "lease-lost",
+    "report-rejected", "wait-started", "timer-fired", "retry-scheduled", "decision-continued",
     "compensation-captured", "compensation-started", "compensation-completed",
     "compensation-step-completed", "compensation-step-failed", "incident-raised",
     "incident-resolved", "operator-request", "listen-started", "event-received",
@@ -236,6 +236,7 @@ class HumanTask(TypedDict):
     claimedBy: NotRequired[str]
     show: NotRequired[Any]
     form: NotRequired[Any]
+    requiredToReject: NotRequired[list[str]]
 
 
 class HumanTaskChange(TypedDict):

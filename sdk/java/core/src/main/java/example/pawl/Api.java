@@ -139,7 +139,14 @@ public final class Api {
   /** The schema HumanTask. */
   public record HumanTask(String id, String namespace, String title, Instant openedAt,
       @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
-      @Nullable Object form) {}
+      @Nullable Object form, @Nullable List<String> requiredToReject) {
+    /** Sets the components of later releases to null or false. */
+    public HumanTask(String id, String namespace, String title, Instant openedAt,
+        @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
+        @Nullable Object form) {
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null);
+    }
+  }
 
   /** The schema HumanTaskChange. */
   public record HumanTaskChange(String id, String state, String actor) {}
