@@ -7,7 +7,8 @@ import { startSso } from './support/sso';
 const SHOP = '/v1/namespaces/shop';
 const LINK = '/inbox?workflow=sso-refund';
 const REFUND = `
-document: { dsl: '1.0.3', namespace: shop, name: sso-refund, version: '1.0.0' }
+document:
+  { dsl: '1.0.3', namespace: shop, name: sso-refund, version: '1.0.0', metadata: { pawl: { request: {} } } }
 do:
   - approve:
       call: pawl.human
@@ -15,7 +16,10 @@ do:
         title: Refund the lamp
         groups: [ finance ]
         except: [ '\${ $workflow.startedBy }' ]
-        form: { type: object, required: [ approved ], properties: { approved: { type: boolean } } }
+        form:
+          type: object
+          required: [ approved ]
+          properties: { approved: { type: boolean }, comment: { type: string } }
 `;
 
 const cleanUps: (() => unknown)[] = [];
@@ -89,7 +93,22 @@ test('people log in through a provider, and only the approver decides', async ({
   );
   await expectAccessible(outsider);
 
+  const logInAgain = async (page: Page) => {
+    await page.context().clearCookies({ name: /pawl/ });
+    await page.reload();
+    await page.getByRole('link', { name: 'Log in with Shop account' }).click();
+  };
+  expect(await post(requester, `${SHOP}/requests`, { definition: 'sso-refund' })).toBe(200);
+  for (const page of [requester, bystander])
+    await page.getByRole('link', { name: 'Requests' }).click();
+  await logInAgain(requester);
+  await expect(requester.getByRole('list', { name: 'Requests' })).toContainText('In progress');
+  await expect(bystander.getByText('You have no requests')).toBeVisible();
+
   await tasksOf(approver).click();
+  await approver.getByLabel('Comment').fill('It was broken');
+  await logInAgain(approver);
+  await expect(approver.getByLabel('Comment')).toHaveValue('It was broken');
   await button(approver, 'Approve').click();
   const path = `${SHOP}/workflows/sso-refund`;
   await expect

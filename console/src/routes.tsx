@@ -25,6 +25,7 @@ const PAGES: Record<string, ComponentType> = {
   workflows: SearchPage,
   workflow: WorkflowPage,
   incidents: IncidentsPage,
+  tasks: lazy(() => import('./pages/namespace/TasksPage')),
   batches: BatchesPage,
   schedules: SchedulesPage,
   workers: WorkersPage,

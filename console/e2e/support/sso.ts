@@ -70,7 +70,8 @@ export async function startSso(cluster: Cluster, defer: Defer): Promise<string> 
   };
   for (const name of ['sso.key', 'identity.key'])
     writeFileSync(join(cwd, name), randomBytes(32).toString('base64'));
-  const create = 'auth create sso --can issue:sso:*,shop/work,shop/start --groups finance';
+  const create =
+    'auth create sso --can issue:sso:*,shop/work,shop/start,shop/request --groups finance';
   execFileSync(pawl, create.split(' '), { cwd, env, stdio: 'pipe' });
 
   const external = process.env.PAWL_TEST_ISSUER;
@@ -88,7 +89,12 @@ export async function startSso(cluster: Cluster, defer: Defer): Promise<string> 
         userInfo: !external,
         logout: !external,
       },
-      rules: [{ if: '${ any(.groups[]; . == "staff") }', can: ['shop/work', 'shop/start'] }],
+      rules: [
+        {
+          if: '${ any(.groups[]; . == "staff") }',
+          can: ['shop/work', 'shop/start', 'shop/request'],
+        },
+      ],
     };
     writeFileSync(join(cwd, 'rules.yaml'), JSON.stringify({ issuers: [issuer] }));
     const keys = '--key sso.key --identity-key identity.key';

@@ -17,6 +17,7 @@ import './forms.css';
 interface PartProps extends ControlProps {
   /** The rejection, if it is about this value or a part of it. Its path starts here. */
   rejection?: FieldError;
+  requiredNow?: string[];
 }
 
 function below(rejection: FieldError | undefined, key: string): FieldError | undefined {
@@ -45,7 +46,7 @@ function Group({ field, label, error, children }: PartProps & { children: ReactN
 }
 
 /** An optional object is omitted while it is blank, and none of its members is required then. */
-function Members({ field, required, rejection, value, onChange }: PartProps) {
+function Members({ field, required, requiredNow, rejection, value, onChange }: PartProps) {
   const change = (name: string, member: unknown) => {
     const next = { ...(isObject(value) && value), [name]: member };
     onChange(required || Object.values(next).some((each) => each !== undefined) ? next : undefined);
@@ -55,7 +56,9 @@ function Members({ field, required, rejection, value, onChange }: PartProps) {
       key={member.name}
       field={member}
       label={member.required ? member.label : `${member.label} (optional)`}
-      required={member.required && (required || value !== undefined)}
+      required={
+        (requiredNow?.includes(member.name) ?? member.required) && (required || value !== undefined)
+      }
       rejection={below(rejection, member.name)}
       value={valueAt(value, member.name)}
       onChange={(next) => change(member.name, next)}
@@ -161,12 +164,14 @@ function Part(props: PartProps) {
 interface SchemaFormProps {
   form: FormField;
   value: unknown;
+  /** The members that the browser requires instead of the schema's. The labels stay. */
+  requiredNow?: string[];
   /** Appears at its field, which takes the focus. */
   rejection?: FieldError;
   onChange: (value: unknown) => void;
 }
 
-export function SchemaForm({ form, value, rejection, onChange }: SchemaFormProps) {
+export function SchemaForm({ form, value, rejection, requiredNow, onChange }: SchemaFormProps) {
   const ref = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (rejection)
@@ -179,6 +184,7 @@ export function SchemaForm({ form, value, rejection, onChange }: SchemaFormProps
         field={form}
         label={form.label}
         required
+        requiredNow={requiredNow}
         rejection={rejection}
         value={value}
         onChange={onChange}

@@ -33,7 +33,7 @@ export function ChoiceControl({ field, label, required, error, value, onChange }
         <option value="">{required ? 'Choose…' : 'Not specified'}</option>
         {choices.map((choice, index) => (
           <option key={index} value={stringifyJson(choice)}>
-            {plainText(choice)}
+            {field.choiceLabels[index] ?? plainText(choice)}
           </option>
         ))}
       </Select>

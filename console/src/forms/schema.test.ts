@@ -113,3 +113,24 @@ test('an anchor, and a required member that may be null, are entered as JSON', (
     'C string',
   ]);
 });
+
+test('alternatives are labelled choices, or an optional field', () => {
+  const oneOf = [{ const: 'hw', title: 'Hardware' }, { const: 2 }];
+  const properties = {
+    kind: { oneOf, default: 'gone' },
+    narrowed: { oneOf, enum: [2, 'hw'], default: 2 },
+    note: { anyOf: [{ type: 'string' }, { type: 'null' }] },
+    mixed: { anyOf: [{ type: 'string' }, { const: 1 }] },
+  };
+  expect(formOf({ properties }).fields).toMatchObject([
+    {
+      kind: 'choice',
+      choices: ['hw', 2],
+      choiceLabels: ['Hardware', undefined],
+      default: undefined,
+    },
+    { choiceLabels: [undefined, 'Hardware'], default: 2 },
+    { kind: 'string' },
+    { kind: 'json' },
+  ]);
+});

@@ -1,7 +1,7 @@
 /** Derives a form from a JSON Schema. The cluster remains the judge of the value. */
 
 import { capitalize, sentence } from '../lib/format';
-import { isObject, valueAt, valueAtPointer } from '../lib/json';
+import { isObject, stringifyJson, valueAt, valueAtPointer } from '../lib/json';
 import { isNumeric, numberText, readNumber } from '../lib/numbers';
 
 type Scalar = 'string' | 'number' | 'integer' | 'boolean' | 'date' | 'date-time';
@@ -13,6 +13,8 @@ export interface FormField {
   required: boolean;
   kind: Scalar | 'choice' | 'list' | 'object' | 'json';
   choices: unknown[];
+  /** By the index of the choice; missing if the choice is shown as it is. */
+  choiceLabels: (string | undefined)[];
   /** The members of an object. */
   fields: FormField[];
   /** Each element of a list. */
@@ -37,6 +39,29 @@ function resolve(root: unknown, schema: unknown): Record<string, unknown> {
   const isPointer = /^#(\/|$)/.test(asString(schema.$ref) ?? '');
   const target = isPointer && valueAtPointer(root, String(schema.$ref));
   return isObject(target) ? { ...target, ...schema } : schema;
+}
+
+function alternativesOf(schema: Record<string, unknown>): unknown[] {
+  const alternatives = schema.anyOf ?? schema.oneOf;
+  return Array.isArray(alternatives) ? alternatives : [];
+}
+
+/** Rewrites alternatives that are labelled constants, or that only add null to one schema. */
+function simplify(root: unknown, schema: Record<string, unknown>): Record<string, unknown> {
+  const all = alternativesOf(schema).map((each) => resolve(root, each));
+  const others = all.filter(({ type }) => type !== 'null');
+  if (schema.type !== 'boolean' && others.length > 0 && others.every((each) => 'const' in each))
+    return { enum: others.map((each) => each.const), ...schema, anyOf: others };
+  return others.length === 1 && all.length === 2
+    ? { ...others[0], ...schema, nullable: true }
+    : schema;
+}
+
+function labelsOf(schema: Record<string, unknown>, choices: unknown[]): FormField['choiceLabels'] {
+  const titles = new Map(
+    alternativesOf(schema).map((each) => [valueAt(each, 'const'), valueAt(each, 'title')]),
+  );
+  return choices.map((choice) => asString(titles.get(choice)));
 }
 
 function choicesOf(schema: Record<string, unknown>): unknown[] {
@@ -64,7 +89,7 @@ function kindOf(schema: Record<string, unknown>, required: boolean): FormField['
 export function formOf(root: unknown): FormField {
   let count = 0;
   const fieldOf = (name: string, given: unknown, required: boolean, outer: unknown[]) => {
-    const schema = resolve(root, given);
+    const schema = simplify(root, resolve(root, given));
     const choices = choicesOf(schema);
     const isConfirmation = choices.length === 1 && typeof choices[0] === 'boolean';
     const field: FormField = {
@@ -74,6 +99,7 @@ export function formOf(root: unknown): FormField {
       required,
       kind: kindOf(schema, required),
       choices,
+      choiceLabels: labelsOf(schema, choices),
       fields: [],
       default: isConfirmation ? undefined : (valueAt(schema, 'default') ?? undefined),
       minimum: asNumber(schema.minimum),
@@ -81,6 +107,12 @@ export function formOf(root: unknown): FormField {
       isMultiline: (asNumber(schema.maxLength) ?? 0) > LINE_LENGTH_MAX,
       isList: schema.type === 'array',
     };
+    // The list would look blank, and still send its default.
+    if (
+      field.kind === 'choice' &&
+      !choices.some((each) => stringifyJson(each) === stringifyJson(field.default ?? null))
+    )
+      field.default = undefined;
     const isPastLimit = ++count > FIELDS_MAX;
     if (field.kind !== 'list' && field.kind !== 'object') return field;
     const content = field.kind === 'list' ? schema.items : schema.properties;

@@ -1,18 +1,21 @@
-/** The inbox: a person's open human tasks, without the operator's navigation. */
+/** The inbox: a person's open human tasks and requests, without the operator's navigation. */
 
+import { lazy, Suspense } from 'react';
 import { Link, useSearchParams } from 'react-router-dom';
 import { api } from '../api/client';
 import { usePages } from '../api/pages';
-import { inboxLink } from '../shell/links';
+import { inboxLink, requestsLink } from '../shell/links';
 import { allowsSomewhere, hasOnlyInbox } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Account, Outage } from '../shell/Shell';
-import { Button, Empty, Icon, Loaded } from '../ui';
+import { Button, Empty, Icon, Loaded, Loading } from '../ui';
 import { Heading, LIST_KEY, TaskStatus } from './parts';
 import { TaskPage } from './TaskPage';
 import './inbox.css';
 
 const POLL_MS = 5000;
+
+const Requests = lazy(() => import('./Requests'));
 
 function TaskList({ workflow }: { workflow?: string }) {
   const list = usePages(
@@ -71,7 +74,7 @@ function TaskList({ workflow }: { workflow?: string }) {
   );
 }
 
-function Content() {
+function Tasks() {
   const { name, permissions } = useSession();
   const [params] = useSearchParams();
   const [workflow, namespace, task] = ['workflow', 'namespace', 'task'].map(
@@ -88,6 +91,29 @@ function Content() {
     );
   if (!namespace || !task) return <TaskList key={workflow} workflow={workflow} />;
   return <TaskPage key={task} path={{ namespace, taskId: task }} back={inboxLink({ workflow })} />;
+}
+
+function Content() {
+  const { permissions } = useSession();
+  const [params] = useSearchParams();
+  const mayWork = allowsSomewhere(permissions, 'work');
+  const mayRequest = allowsSomewhere(permissions, 'request');
+  const isRequests = params.has('view') || (mayRequest && !mayWork && !params.has('task'));
+  return (
+    <>
+      {mayWork && mayRequest && (
+        <nav className="inbox-views" aria-label="Inbox">
+          <Link to={inboxLink()} aria-current={isRequests ? undefined : 'page'}>
+            Tasks
+          </Link>
+          <Link to={requestsLink('requests')} aria-current={isRequests ? 'page' : undefined}>
+            Requests
+          </Link>
+        </nav>
+      )}
+      <Suspense fallback={<Loading />}>{isRequests ? <Requests /> : <Tasks />}</Suspense>
+    </>
+  );
 }
 
 export function InboxPage() {

@@ -2,9 +2,11 @@
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
 import { Link, useNavigate } from 'react-router-dom';
 import { api, type Schemas } from '../api/client';
 import { queryClient } from '../api/queries';
+import { useFormDraft } from '../forms/drafts';
 import { defaultOf, fieldErrorOf, formOf } from '../forms/schema';
 import { SchemaForm } from '../forms/SchemaForm';
 import { useRequestId } from '../forms/useRequestId';
@@ -27,9 +29,6 @@ type TaskProps = TaskPageProps & { task: Schemas['HumanTask'] };
 const DONE = { Approve: 'Approved', Reject: 'Rejected', Complete: 'Completed' };
 type Decision = keyof typeof DONE;
 
-/** By user and task, the entries that outlast a visit to the list or an expired session. */
-const drafts = new Map<string, unknown>();
-
 const dropList = () => queryClient.removeQueries({ queryKey: ['api', LIST_KEY] });
 
 /** Approve and Reject take the place of a boolean `approved`. */
@@ -39,6 +38,22 @@ function decisionFormOf(schema: unknown) {
   const form = { ...whole, fields: whole.fields.filter((field) => field !== approved) };
   const decisions: Decision[] = approved ? ['Approve', 'Reject'] : ['Complete'];
   return { form: (schema ?? null) === null ? undefined : form, decisions };
+}
+
+/** A required list or group starts as an empty value, which a rejection can omit. */
+function isBlank(value: unknown): boolean {
+  return (
+    value === undefined || (typeof value === 'object' && Object.values(value ?? {}).every(isBlank))
+  );
+}
+
+function dataOf(decision: Decision, value: unknown, requiredToReject?: string[]): unknown {
+  if (decision === 'Complete') return value;
+  const approved = decision === 'Approve';
+  const members = Object.entries(isObject(value) ? value : {}).filter(
+    ([name, member]) => approved || (requiredToReject?.includes(name) ?? true) || !isBlank(member),
+  );
+  return { ...Object.fromEntries(members), approved };
 }
 
 function Closed({ outcome, back }: { outcome: Outcome; back: string }) {
@@ -62,17 +77,14 @@ function Task({ task, path, back }: TaskProps) {
   const element = useRef<HTMLFormElement>(null);
   const { sendOnce } = useRequestId();
   const [{ form, decisions }] = useState(() => decisionFormOf(task.form));
-  const draftKey = `${task.id} ${name}`;
-  const [value, setValue] = useState(() => drafts.get(draftKey) ?? (form && defaultOf(form)));
+  const [value, setValue, discardDraft] = useFormDraft(task.id, () => form && defaultOf(form));
+  const [requiredNow, setRequiredNow] = useState<string[]>();
   const [claimedBy, setClaimedBy] = useState(task.claimedBy);
   const change = useMutation({
     mutationFn(action: Decision | 'claim' | 'release') {
       if (action === 'claim' || action === 'release')
         return api.post(`/v1/namespaces/{namespace}/tasks/{taskId}/${action}`, { path });
-      const data =
-        action === 'Complete'
-          ? value
-          : { ...(isObject(value) && value), approved: action === 'Approve' };
+      const data = dataOf(action, value, task.requiredToReject);
       return sendOnce(data, (requestId) =>
         api.post('/v1/namespaces/{namespace}/tasks/{taskId}/complete', {
           path,
@@ -84,13 +96,14 @@ function Task({ task, path, back }: TaskProps) {
     onSuccess({ state, actor }, action) {
       if (action === 'claim' || action === 'release')
         return setClaimedBy(state === 'claimed' ? actor : undefined);
-      drafts.delete(draftKey);
+      discardDraft();
       toast(`${DONE[action]}: ${task.title}`);
     },
     onError: (error) => setClaimedBy(outcomeOf(error, name)?.claimedBy ?? claimedBy),
     onSettled: dropList,
   });
   const decide = (decision: Decision) => {
+    flushSync(() => setRequiredNow(decision === 'Reject' ? task.requiredToReject : undefined));
     if (element.current?.reportValidity())
       change.mutate(decision, { onSuccess: () => navigate(back, { replace: true }) });
   };
@@ -136,14 +149,18 @@ function Task({ task, path, back }: TaskProps) {
         aria-label="Your decision"
         onSubmit={(event) => event.preventDefault()}
       >
-        {form?.kind === 'object' && form.description && <p className="wrap">{form.description}</p>}
+        {form?.kind === 'object' && form.description && (
+          <p>
+            <Shown value={form.description} />
+          </p>
+        )}
         {form && (form.kind !== 'object' || form.fields.length > 0) && (
           <SchemaForm
             form={form}
             value={value}
+            requiredNow={requiredNow}
             rejection={rejection}
             onChange={(next) => {
-              drafts.set(draftKey, next);
               setValue(next);
               if (rejection) change.reset();
             }}

@@ -22,3 +22,14 @@ test('data is shown as text, including false, zero and keys that are data', () =
   const texts = renderToStaticMarkup(<Shown value={value} />).split(/(?:<[^>]*>)+/);
   expect(texts.join('|')).toBe('|Order id|&lt;b&gt;|Paid|No|SKU-1|0|1152921504606846976|None|–|');
 });
+
+test.each([
+  ['https://a.example/b_(c)', ['https://a.example/b_(c)']],
+  ['See (http://a.example/1), or https://b.example.', ['http://a.example/1', 'https://b.example']],
+  ['javascript:alert(1) data:text/html,a //a.example', []],
+  ['https://bank.example@other.example', []],
+])('the links in %s', (value, links) => {
+  expect(renderToStaticMarkup(<Shown value={value} />).match(/(?<=href=")[^"]*/g) ?? []).toEqual(
+    links,
+  );
+});

@@ -1,4 +1,4 @@
-/** What the list and the page of a task have in common. */
+/** What the pages of the inbox have in common. */
 
 import { useEffect, useRef } from 'react';
 import type { Schemas } from '../api/client';
@@ -15,6 +15,10 @@ const SOON_MS = 86_400_000;
 const DUE = { dateStyle: 'medium', timeStyle: 'short' } as const;
 const localDates = new Intl.DateTimeFormat(undefined, DUE);
 const utcDates = new Intl.DateTimeFormat(undefined, { ...DUE, timeStyle: 'long', timeZone: 'UTC' });
+
+export function useDates(): Intl.DateTimeFormat {
+  return useStore(timeStyle) === 'utc' ? utcDates : localDates;
+}
 
 /** Takes the focus, so that a keyboard or a screen reader continues at the top of the new view. */
 export function Heading({ children }: { children: string }) {
@@ -34,7 +38,7 @@ export function TaskStatus({
 }: Pick<Schemas['HumanTask'], 'dueAt' | 'claimedBy'>) {
   const { name } = useSession();
   const now = useNow();
-  const dates = useStore(timeStyle) === 'utc' ? utcDates : localDates;
+  const dates = useDates();
   const due = dueAt ? Date.parse(dueAt) : undefined;
   return (
     <span className="row muted small">

@@ -68,10 +68,12 @@ export function Login() {
         >
           Log in
         </Button>
-        <p className="muted small">
-          <code>pawl dev</code> prints a token. For a cluster, create a credential with{' '}
-          <code className="nowrap">pawl auth create</code>.
-        </p>
+        {providers.length === 0 && (
+          <p className="muted small">
+            <code>pawl dev</code> prints a token. For a cluster, create a credential with{' '}
+            <code className="nowrap">pawl auth create</code>.
+          </p>
+        )}
       </form>
     </main>
   );

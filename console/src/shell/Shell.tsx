@@ -3,6 +3,7 @@ import { Fragment, Suspense, useEffect, useSyncExternalStore } from 'react';
 import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router-dom';
 import { api } from '../api/client';
 import { isOutage, queryClient } from '../api/queries';
+import { discardDrafts } from '../forms/drafts';
 import { capitalize } from '../lib/format';
 import { useStore, writePreference } from '../lib/store';
 import { Button, Icon, Loading, toast, type IconName, TimeStyleMenu } from '../ui';
@@ -18,6 +19,7 @@ const NAVIGATION: Record<string, [page: string, label: string, icon: IconName][]
     ['', 'Overview', 'overview'],
     ['workflows', 'Workflows', 'workflow'],
     ['incidents', 'Incidents', 'alert'],
+    ['tasks', 'Human tasks', 'inbox'],
     ['batches', 'Batches', 'layers'],
     ['schedules', 'Schedules', 'clock'],
     ['workers', 'Workers', 'worker'],
@@ -97,7 +99,10 @@ export function Account() {
   const isDark = useStore(theme) === 'dark';
   const logout = useMutation({
     mutationFn: () => api.delete('/v1/login', {}),
-    onSuccess: () => location.assign('/v1/sso/logout'),
+    onSuccess() {
+      discardDrafts();
+      location.assign('/v1/sso/logout');
+    },
     onError: (error) => toast(`You are still logged in. ${error.message}`, 'danger'),
   });
   return (

@@ -13,6 +13,11 @@ export function inboxLink(query: Partial<Record<'workflow' | 'namespace' | 'task
   return urlOf('/inbox', { query });
 }
 
+/** The view `new` lists the request forms; `namespace` and `form` open one of them. */
+export function requestsLink(view: 'requests' | 'new', query: Query = {}): string {
+  return urlOf('/inbox', { query: { view, ...query } });
+}
+
 export function searchLink(namespace: string, query: string): string {
   return pageLink(namespace, 'workflows', { q: query || undefined });
 }

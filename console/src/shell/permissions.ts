@@ -1,4 +1,5 @@
-export type Verb = 'read' | 'start' | 'signal' | 'control' | 'deploy' | 'work' | 'admin';
+export type Verb =
+  'read' | 'start' | 'signal' | 'control' | 'deploy' | 'work' | 'request' | 'admin';
 
 function parse(permission: string): { namespace: string; verb: string } {
   const [, namespace = '', verb = ''] = /^(?:(.*?)\/)?([a-z]+)(?::.*)?$/s.exec(permission) ?? [];
@@ -25,7 +26,7 @@ export function allowsSomewhere(permissions: readonly string[], verb: Verb): boo
 /** Whether the inbox is the only page that works with these permissions. */
 export function hasOnlyInbox(permissions: readonly string[]): boolean {
   const may = (verb: Verb) => allowsSomewhere(permissions, verb);
-  return may('work') && !may('read') && !may('deploy');
+  return (may('work') || may('request')) && !may('read') && !may('deploy');
 }
 
 /** Returns the namespaces that the permissions name without a wildcard. */

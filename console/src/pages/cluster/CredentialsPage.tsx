@@ -34,6 +34,7 @@ const PERMISSIONS = {
   control: 'Repair, pause and cancel workflows',
   deploy: 'Deploy definitions',
   work: 'Complete human tasks in the inbox',
+  request: 'Submit requests, and follow only those',
   admin: 'Everything, in all namespaces',
 };
 

@@ -33,7 +33,7 @@ function stateOf({ state, last }: Span): [Tone, string] {
 }
 
 export function HumanTask({ span }: { span: Span }) {
-  const { opened, last } = span;
+  const { opened, reassigned, last } = span;
   const [tone, state] = stateOf(span);
   const shown = valueAt(opened?.value, 'show');
   return (
@@ -44,7 +44,13 @@ export function HumanTask({ span }: { span: Span }) {
           {taskName(opened?.task ?? '')}, <Time value={(last ?? opened)?.time} />
         </span>
       </div>
-      <Candidates args={opened?.value} />
+      <Candidates args={Object.assign({}, opened?.value, reassigned?.value)} />
+      {reassigned && (
+        <p className="muted wrap">
+          Reassigned by {reassigned.actor}
+          {reassigned.detail && `: ${reassigned.detail}`}
+        </p>
+      )}
       {shown !== undefined && (
         <>
           <h3>Shown</h3>

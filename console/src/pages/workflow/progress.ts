@@ -78,6 +78,8 @@ export interface Span {
   dispatched?: number;
   /** The event that opened the step as a human task. */
   opened?: HistoryEvent;
+  /** The latest event that changed its candidates. */
+  reassigned?: HistoryEvent;
   /** Missing while the span is open. */
   end?: number;
 }
@@ -146,6 +148,7 @@ class SpanList {
     ];
     const key = event.step ?? event.task;
     const known = this.open.get(key);
+    if (known && event.event === 'human-task-reassigned') known.span.reassigned = event;
     if (opens) {
       const isByRequest = this.lastRequest?.time === event.time;
       if (known) this.abandon(known, isByRequest ? event : undefined);

@@ -1,0 +1,102 @@
+/** The form of a new request. */
+
+import { useMutation } from '@tanstack/react-query';
+import { useMemo } from 'react';
+import { useNavigate } from 'react-router-dom';
+import { api, ApiError, newRequestId, type Schemas } from '../api/client';
+import { queryClient, refresh, useApi } from '../api/queries';
+import { useFormDraft } from '../forms/drafts';
+import { defaultsOf, fieldErrorOf, formOf } from '../forms/schema';
+import { SchemaForm } from '../forms/SchemaForm';
+import { valueAt } from '../lib/json';
+import { requestsLink } from '../shell/links';
+import { Button, ErrorState, Loaded, toast } from '../ui';
+import { Heading } from './parts';
+import { Shown } from './Shown';
+
+const ALREADY_SUBMITTED =
+  'Your earlier attempt was submitted, without these changes. Submit again only for a second request.';
+
+const isConflict = (error: unknown) => error instanceof ApiError && error.code === 'CONFLICT';
+
+function RequestForm({ offer }: { offer: Schemas['RequestForm'] }) {
+  const { namespace, definition, title, summary } = offer;
+  const navigate = useNavigate();
+  const form = useMemo(() => formOf(offer.form), [offer.form]);
+  // The ID stays with the entries, so neither a second click nor a reload submits them twice.
+  const [draft, setDraft, discardDraft] = useFormDraft<{ requestId: string; value: unknown }>(
+    `${namespace}/${definition}`,
+    () => ({ requestId: newRequestId(), value: defaultsOf(form.fields) }),
+  );
+  const submit = useMutation({
+    mutationFn() {
+      setDraft(draft);
+      // A draft can have fields that a newer form has dropped.
+      const input = Object.fromEntries(
+        form.fields.map(({ name }) => [name, valueAt(draft.value, name)]),
+      );
+      return api.post('/v1/namespaces/{namespace}/requests', {
+        path: { namespace },
+        body: { definition, input },
+        requestId: draft.requestId,
+      });
+    },
+    onSuccess() {
+      discardDraft();
+      queryClient.removeQueries({ queryKey: ['api', 'requests'], type: 'inactive' });
+      toast(`Submitted: ${title}`);
+    },
+    onError(error) {
+      if (isConflict(error)) setDraft({ ...draft, requestId: newRequestId() });
+      void refresh();
+    },
+  });
+  const rejection = useMemo(() => fieldErrorOf(form, submit.error), [form, submit.error]);
+  let problem: Error | string | null = submit.error;
+  if (rejection) problem = 'Nothing was submitted. Correct the marked field.';
+  else if (isConflict(problem)) problem = ALREADY_SUBMITTED;
+  return (
+    <>
+      <Heading>{title}</Heading>
+      {summary && (
+        <p>
+          <Shown value={summary} />
+        </p>
+      )}
+      {/* A request cannot be taken back, so Enter in a field does not submit it. */}
+      <form
+        className="card card-body stack"
+        aria-label="Your request"
+        onSubmit={(event) => event.preventDefault()}
+      >
+        {form.fields.length > 0 && (
+          <SchemaForm
+            form={form}
+            value={draft.value}
+            rejection={rejection}
+            onChange={(value) => {
+              setDraft({ ...draft, value });
+              if (rejection) submit.reset();
+            }}
+          />
+        )}
+        {problem && <ErrorState error={problem} />}
+        <Button
+          variant="primary"
+          busy={submit.isPending || submit.isSuccess}
+          onClick={({ currentTarget }) => {
+            const onSuccess = () => navigate(requestsLink('requests'), { replace: true });
+            if (currentTarget.form?.reportValidity()) submit.mutate(undefined, { onSuccess });
+          }}
+        >
+          Submit
+        </Button>
+      </form>
+    </>
+  );
+}
+
+export function RequestPage({ path }: { path: { namespace: string; name: string } }) {
+  const query = useApi('/v1/namespaces/{namespace}/request-forms/{name}', { path });
+  return <Loaded query={query}>{(offer) => <RequestForm offer={offer} />}</Loaded>;
+}

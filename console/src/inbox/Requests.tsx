@@ -1,0 +1,167 @@
+/** A person's own requests, and the forms from which to submit another. */
+
+import { Link, useSearchParams } from 'react-router-dom';
+import { api, type Schemas } from '../api/client';
+import { usePages } from '../api/pages';
+import { requestsLink } from '../shell/links';
+import { allowsSomewhere } from '../shell/permissions';
+import { useSession } from '../shell/session';
+import { Badge, Button, Empty, Icon, Loaded, type Tone } from '../ui';
+import { Heading, useDates } from './parts';
+import { RequestPage } from './RequestPage';
+import { Shown } from './Shown';
+
+type Request = Schemas['SubmittedRequest'];
+
+const POLL_MS = 5000;
+
+/** A completed request may have been rejected, so only its outcome can be good news. */
+const STATUSES: Record<Request['status'], [Tone, string]> = {
+  running: ['accent', 'In progress'],
+  completed: ['neutral', 'Finished'],
+  failed: ['danger', 'Failed'],
+  cancelled: ['warning', 'Cancelled'],
+};
+
+function Item({ request: { id, title, status, submittedAt, outcome } }: { request: Request }) {
+  const dates = useDates();
+  const [tone, label] = STATUSES[status];
+  return (
+    <li>
+      <strong className="wrap">{title}</strong>
+      <div className="row muted small">
+        <Badge dot tone={tone}>
+          {label}
+        </Badge>
+        <time dateTime={submittedAt}>Submitted {dates.format(Date.parse(submittedAt))}</time>
+      </div>
+      {outcome !== undefined && <Shown value={outcome} />}
+      {status === 'failed' && (
+        <p className="muted small wrap">
+          It could not be processed. Give an administrator this reference: {id}
+        </p>
+      )}
+    </li>
+  );
+}
+
+function RequestList() {
+  const list = usePages(
+    ['requests'],
+    async (query, signal) => {
+      const { requests, next } = await api.get('/v1/namespaces/{namespace}/requests', {
+        path: { namespace: '-' },
+        query,
+        signal,
+      });
+      return { rows: requests, next };
+    },
+    POLL_MS,
+  );
+  return (
+    <>
+      <div className="row inbox-status">
+        <Heading>Your requests</Heading>
+        <Link className="button primary" to={requestsLink('new')}>
+          New request
+        </Link>
+      </div>
+      <Loaded query={list}>
+        {(requests) =>
+          requests.length === 0 ? (
+            <div className="card">
+              <Empty icon="inbox" title="You have no requests">
+                After you submit one, its status and outcome appear here.
+              </Empty>
+            </div>
+          ) : (
+            <ul className="card inbox-list inbox-requests" aria-label="Requests">
+              {requests.map((request) => (
+                <Item key={request.id} request={request} />
+              ))}
+            </ul>
+          )
+        }
+      </Loaded>
+      {list.hasMore && (
+        <Button busy={list.isLoadingMore} onClick={list.loadMore}>
+          Show more
+        </Button>
+      )}
+    </>
+  );
+}
+
+function FormList() {
+  const list = usePages(['request-forms'], async (query, signal) => {
+    const { forms, next } = await api.get('/v1/namespaces/{namespace}/request-forms', {
+      path: { namespace: '-' },
+      query,
+      signal,
+    });
+    return { rows: forms, next };
+  });
+  const hasSeveralNamespaces = new Set(list.data?.map((form) => form.namespace)).size > 1;
+  return (
+    <>
+      <Heading>New request</Heading>
+      <Loaded query={list}>
+        {(forms) =>
+          forms.length === 0 ? (
+            <div className="card">
+              <Empty icon="file" title="No forms are offered to you yet" />
+            </div>
+          ) : (
+            <ul className="card inbox-list" aria-label="Forms">
+              {forms.map(({ namespace, definition, title, summary }) => (
+                <li key={`${namespace}/${definition}`}>
+                  <Link to={requestsLink('new', { namespace, form: definition })}>
+                    <span className="grow">
+                      <strong className="wrap">{title}</strong>{' '}
+                      {hasSeveralNamespaces && <Badge>{namespace}</Badge>}
+                      <span className="row muted small wrap">{summary}</span>
+                    </span>
+                    <Icon name="right" />
+                  </Link>
+                </li>
+              ))}
+            </ul>
+          )
+        }
+      </Loaded>
+      {list.hasMore && (
+        <Button busy={list.isLoadingMore} onClick={list.loadMore}>
+          Show more
+        </Button>
+      )}
+    </>
+  );
+}
+
+export default function Requests() {
+  const { name, permissions } = useSession();
+  const [params] = useSearchParams();
+  const [namespace, form] = [params.get('namespace'), params.get('form')];
+  if (!allowsSomewhere(permissions, 'request'))
+    return (
+      <>
+        <Heading>Your requests</Heading>
+        <Empty icon="key" title="You cannot submit requests">
+          Ask an administrator to give “{name}” the request permission.
+        </Empty>
+      </>
+    );
+  if (params.get('view') !== 'new') return <RequestList />;
+  return (
+    <>
+      <Link className="inbox-back" to={requestsLink('requests')}>
+        <Icon name="left" /> Your requests
+      </Link>
+      {namespace && form ? (
+        <RequestPage key={`${namespace}/${form}`} path={{ namespace, name: form }} />
+      ) : (
+        <FormList />
+      )}
+    </>
+  );
+}
