@@ -37,7 +37,7 @@
     X(DECIDED, TASK, 161, &schema_task_act, TIMED, WORK)         /* {id, ..} */                    \
     X(DECIDED, CALLBACK, 200, &schema_finish, TIMED, CALLBACK)   /* FINISH by a token */           \
     X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)           /* the quota */                   \
-    X(DECIDED, SUBMIT, 210, &schema_start, RANDOM, REQUEST)      /* {id, namespace} */             \
+    X(DECIDED, SUBMIT, 210, &schema_start, TIMED, REQUEST)       /* {id, namespace} */             \
     X(DECIDED, OPEN_TASK, 211, &schema_task_act, TIMED, CONTROL) /* TASK, by an operator */        \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \

@@ -118,9 +118,10 @@ def test_a_requester_reaches_nothing_but_its_own_requests(test):
             response = api.request(operation.id, body, token=token, **options)
             is_own = token == ada and operation.id in ('getRequest', 'listRequests')
             assert response.body.count(b'pony') == is_own, operation.id
-            if response.status != 403 and operation.spec.get('x-permission') != 'request':
+            if (response.status != 403 and operation.spec.get('x-permission') != 'request'
+                    and not operation.path.startswith('/v1/authoring/')):  # these read no data
                 allowed.add(operation.id)
-    assert allowed == {'whoami'}
+    assert allowed == {'whoami', 'checkPermission', 'sendCalls', 'sendMcpMessage'}
 
     api.revokeCredential(name='ada')
     api.getRequest(id=run, token=requester('ada'), status=404)

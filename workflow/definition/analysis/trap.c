@@ -322,9 +322,9 @@ static enum pawl_error idle_find(struct compile *compile)
 
 /* ---- Options outside metadata.pawl. ---- */
 
-static const char *const document_options[] = {"attributes", "defaults", "limits", "onFault",
-                                               "priority",   "record",   "runBy",  "schedule",
-                                               "steps",      "tool",     NULL};
+static const char *const document_options[] = {"attributes", "defaults", "limits",  "onFault",
+                                               "priority",   "record",   "request", "runBy",
+                                               "schedule",   "steps",    "tool",    NULL};
 static const char *const task_option_names[] = {
     "atMostOnce",  "callback", "collect", "compensate", "compensateOn",
     "concurrency", "failFast", "gather",  "keep",       "onFault",
