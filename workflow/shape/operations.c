@@ -114,7 +114,7 @@ const struct shape *shape_of_native(struct shapes *shapes, struct bytes name,
         {KIND_NUMBER, " ceil fabs floor fromdateiso8601 length mktime now round tonumber trunc "
                       "utf8bytelength "},
         {KIND_STRING, " ascii_downcase ascii_upcase implode join ltrim rtrim strftime tojson "
-                      "tostring trim type "},
+                      "tostring trim type add_days add_months add_workdays at_time casefold "},
         {KIND_ARRAY, " explode flatten gmtime keys keys_unsorted localtime strptime "},
         {KIND_OBJECT, " from_entries "},
     };

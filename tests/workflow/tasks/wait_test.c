@@ -106,6 +106,27 @@ static void test_local_times(void **state)
                         "9,\"09:00+0200\",\"20:30 -0330\",\"UTC\"]");
 }
 
+static void test_calendar_functions_need_cluster_version_12(void **state)
+{
+#define SET(text) D("{ a: { set: '${ " text " }' } }")
+    static const char *const sources[] = {
+        SET("add_days(1)"),
+        SET("add_days(1; .z)"),
+        SET("add_months(1)"),
+        SET("add_months(1; .z)"),
+        SET("add_workdays(1)"),
+        SET("add_workdays(1; .z)"),
+        SET("add_workdays(1; []; .z)"),
+        SET("at_time(.t; .z)"),
+        SET("casefold"),
+    };
+    (void)state;
+    driven.level = 11;
+    for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++)
+        assert_int_equal(driver_try_deploy(sources[i]), PAWL_E_VERSION);
+    driver_deploy(SET("def add_days(n): . + n; add_days(1)"));
+}
+
 static void zones_change(const char *berlin, const char *tokyo)
 {
     static struct zone_name names[2];
@@ -133,6 +154,14 @@ static void assert_forks_need_the_same_data(const char *source)
     world_know_zones(&driven, false);
     assert_int_equal(fork_at("last", "missing"), PAWL_E_CONFLICT);
     assert_non_null(strstr(driven.decision.diag.text, "time zone 'Europe/Berlin'"));
+}
+
+static void test_a_fork_rejects_changed_zone_data_of_a_calendar_function(void **state)
+{
+    (void)state;
+    assert_forks_need_the_same_data(
+        D(WORK("first") ", { local: { set: '${ 0 | at_time(\"04:00\"; "
+                        "\"Europe/Berlin\") | .[11:13] }' } }, " WORK("last")));
 }
 
 static void test_a_fork_rejects_changed_zone_data(void **state)
@@ -173,6 +202,8 @@ int main(void)
         TEST(test_local_times),
         TEST(test_a_fork_rejects_changed_zone_data),
         TEST(test_a_heavy_expression_has_zones_and_records_them),
+        TEST(test_calendar_functions_need_cluster_version_12),
+        TEST(test_a_fork_rejects_changed_zone_data_of_a_calendar_function),
         TEST(test_a_fork_rejects_a_zone_that_was_unknown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

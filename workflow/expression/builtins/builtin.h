@@ -45,6 +45,10 @@ const struct builtin *builtin_find_internal(struct bytes name, uint32_t arity);
 #undef MACRO
 #undef FUNCTION
 
+struct zone;
+/* Looks up the argument of a builtin that names a time zone, and records its use. */
+bool date_zone_of(struct work *work, struct datum name, struct zone *zone_out);
+
 /* Append a datum as a format has it. */
 bool format_append(struct text *text, enum format format, struct datum datum);
 

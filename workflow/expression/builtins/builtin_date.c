@@ -39,7 +39,7 @@ static bool seconds_of(struct work *work, struct datum number, const char *who, 
 
 static const struct zone utc = {.has_summer = false};
 
-static bool zone_of(struct work *work, struct datum name, struct zone *zone_out)
+bool date_zone_of(struct work *work, struct datum name, struct zone *zone_out)
 {
     enum { ZONE_UNITS = 24 }; /* for the search, and for three conversions */
     if (name.kind != DATUM_STRING)
@@ -77,7 +77,7 @@ bool date_localtime_in(struct work *work, struct datum input, const struct datum
                        struct datum *output_out)
 {
     struct zone zone;
-    return zone_of(work, arguments[0], &zone) &&
+    return date_zone_of(work, arguments[0], &zone) &&
            break_down(work, input, &zone, "localtime/1", output_out);
 }
 
@@ -133,7 +133,7 @@ bool date_mktime_in(struct work *work, struct datum input, const struct datum *a
 {
     struct civil civil;
     struct zone zone;
-    if (!zone_of(work, arguments[0], &zone) || !civil_of(work, input, "mktime", &civil))
+    if (!date_zone_of(work, arguments[0], &zone) || !civil_of(work, input, "mktime", &civil))
         return false;
     *output_out = datum_integer(zone_utc_s(&zone, civil_seconds(&civil)));
     return true;
@@ -171,7 +171,7 @@ bool date_strftime_in(struct work *work, struct datum input, const struct datum 
                       struct datum *output_out)
 {
     struct zone zone;
-    return zone_of(work, arguments[1], &zone) &&
+    return date_zone_of(work, arguments[1], &zone) &&
            format_in(work, input, arguments[0], &zone, "strftime/2", output_out);
 }
 

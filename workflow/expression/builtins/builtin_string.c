@@ -3,6 +3,7 @@
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/operate.h"
+#include "workflow/regex/character.h"
 
 static bool map_ascii(struct work *work, struct datum input, uint8_t first, uint8_t last,
                       struct datum *output_out)
@@ -74,6 +75,28 @@ bool string_rtrim(struct work *work, struct datum input, const struct datum *arg
 {
     (void)arguments;
     return trim(work, input, false, true, output_out);
+}
+
+bool string_casefold(struct work *work, struct datum input, const struct datum *arguments,
+                     struct datum *output_out)
+{
+    enum { SHARP_S = 0xdf, CAPITAL_SHARP_S = 0x1e9e };
+    struct text text = {.work = work};
+    (void)arguments;
+    if (input.kind != DATUM_STRING)
+        return work_fail(work, "casefold input must be a string");
+    if (!work_charge_elements(work, input.size))
+        return false;
+    for (struct bytes rest = datum_bytes(input); rest.size > 0;) {
+        uint32_t rune;
+        const size_t size = text_rune(rest, &rune);
+        if (rune == SHARP_S || rune == CAPITAL_SHARP_S)
+            text_append(&text, BYTES_LITERAL("ss"));
+        else
+            text_append_rune(&text, character_fold(rune));
+        rest = bytes_of(rest.data + size, rest.size - size);
+    }
+    return text_take(&text, output_out);
 }
 
 bool string_explode(struct work *work, struct datum input, const struct datum *arguments,

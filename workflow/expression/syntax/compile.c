@@ -251,7 +251,9 @@ static void need_level(struct compiler *compiler, uint32_t level)
 
 static bool zone_note(struct compiler *compiler, const struct node *call, native_function native)
 {
-    if (native != date_localtime_in && native != date_mktime_in && native != date_strftime_in)
+    if (native != date_localtime_in && native != date_mktime_in && native != date_strftime_in &&
+        native != calendar_add_days && native != calendar_add_months &&
+        native != calendar_add_workdays && native != calendar_at_time)
         return true;
     struct zone_argument *zone = ARENA_NEW(compiler->arena, struct zone_argument);
     if (zone == NULL) {
