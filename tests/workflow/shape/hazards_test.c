@@ -369,6 +369,41 @@ static void test_gathers(void **state)
     ROWS_CHECK(rows);
 }
 
+#define REMIND(deadline, more)                                                                     \
+    TASK("k",                                                                                      \
+         "fork: { compete: true, branches: [" TASK("l", HEAR ", timeout: { after: " deadline " }") \
+             DO("r", TASK("w", "wait: P3D") TASK("m", "call: m" more)) "] }")
+
+static void test_reminders(void **state)
+{
+    static const struct example rows[] = {
+        {REMIND("P7D", ""), "it cancels 'l'", "expect: { status: completed, took: P3D }"},
+        {REMIND("P7D", ", then: exit"), NULL, "expect: { took: P3D }"},
+        {REMIND("P7D", ", then: w"), NULL, "expect: { error: timeout, took: P7D }"},
+        {REMIND("P1D", ", then: w"), "'r' comes too late",
+         "expect: { error: timeout, path: [l, w, l] }"},
+        {RACE(TASK("l", HEAR)), NULL, "expect: { took: PT5S }"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+#define BOOK       TASK("b", "call: b" PAWL("compensate: { call: c }"))
+#define UNDO(more) "do: [" TASK("u", "call: pawl.compensate" more) "]"
+
+static void test_compensation_scopes(void **state)
+{
+    static const struct example rows[] = {
+        {BOOK TRY_(CALL("a"), UNDO("")), "'u' compensates nothing", DOWN("compensations: []")},
+        {TRY_(BOOK CALL("a"), UNDO("")), NULL, DOWN("compensations: [c]")},
+        {DO("g", BOOK TRY_(CALL("a"), UNDO(", with: { scope: g }"))), NULL,
+         DOWN("compensations: [c]")},
+        {BOOK TRY_(CHILD, UNDO("")), NULL, NULL},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -381,6 +416,8 @@ int main(void)
         cmocka_unit_test(test_strings_ordered_against_numbers),
         cmocka_unit_test(test_decisions),
         cmocka_unit_test(test_gathers),
+        cmocka_unit_test(test_compensation_scopes),
+        cmocka_unit_test(test_reminders),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -100,6 +100,28 @@ static enum pawl_error child_name_check(struct compile *compile, const struct ta
     return PAWL_OK;
 }
 
+/* Warns if a compensation covers nothing, although an earlier task declares one. */
+static enum pawl_error compensation_scope_check(struct compile *compile, const struct task *task)
+{
+    const struct task *scope = compile->tasks[task->scope], *missed = NULL;
+    for (uint32_t i = 1; i <= scope->last; i++) {
+        const struct task *other = compile->tasks[i];
+        if (i >= scope->index && (other->compensation != NULL || other->awaits_child))
+            return PAWL_OK;
+        if (other->compensation != NULL)
+            missed = other;
+    }
+    if (missed == NULL)
+        return PAWL_OK;
+    TRY(compile_warn(compile, task->name,
+                     "'%.*s' compensates nothing: it covers only '%.*s', and '%.*s' is outside; "
+                     "move it below '%.*s', or give it a wider scope",
+                     TEXT_OF(task->name), TEXT_OF(scope->name), TEXT_OF(missed->name),
+                     TEXT_OF(scope->name)));
+    compile_mark_code(compile, "empty-compensation-scope");
+    return PAWL_OK;
+}
+
 /* ---- replies ---- */
 
 /* Finds the tasks that can run after a gather and before the next `listen`. */
@@ -166,6 +188,8 @@ enum pawl_error routing_check(struct compile *compile)
             TRY(decision_check(compile, task));
         if (task->kind == &task_subflow)
             TRY(child_name_check(compile, task));
+        if (task->kind == &task_compensate && task->has_scope)
+            TRY(compensation_scope_check(compile, task));
     }
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];

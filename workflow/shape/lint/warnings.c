@@ -6,6 +6,7 @@
 #include "workflow/shape/lint/conditions.h"
 #include "workflow/shape/lint/exports.h"
 #include "workflow/shape/lint/remedy.h"
+#include "workflow/shape/lint/reminders.h"
 #include "workflow/shape/lint/retries.h"
 #include "workflow/shape/lint/routing.h"
 #include "workflow/shape/walk.h"
@@ -250,6 +251,7 @@ static enum pawl_error complexity_warn(struct compile *compile)
 static enum pawl_error warnings_add(struct compile *compile, struct arena *arena)
 {
     TRY(routing_check(compile));
+    TRY(reminders_check(compile));
     TRY(retries_check(compile, arena)); /* before the inference can fill the arena */
     struct linter linter = {.compile = compile,
                             .flow = data_flow_solve(compile->definition, arena),
