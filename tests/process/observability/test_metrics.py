@@ -14,6 +14,7 @@ import urllib.parse
 import pytest
 import yaml
 
+from alerts import certificate_options, hooks_start, outbox_start, serve_start
 from bridge import Bridge, kafka_start
 from cluster import ROOT, Cluster, listens, wait_until
 from contract import Api
@@ -153,13 +154,16 @@ def case_unused_definitions_do_not_use_up_the_labels(test):
 
 
 class Prometheus:
-    def __init__(self, test, jobs):
+    def __init__(self, test, jobs, served=()):
+        """`served` lists the machines of another cluster, which run pawl serve."""
+        groups = {job: [{'targets': targets}] for job, targets in jobs.items()}
+        groups['pawl'].append({'targets': list(served), 'labels': {'cluster': 'served'}})
         self.address = test.unused_address()
         configuration = test.write('prometheus.yaml', yaml.safe_dump({
             'global': {'scrape_interval': '500ms', 'evaluation_interval': '1s'},
             'rule_files': [RULES],
-            'scrape_configs': [{'job_name': job, 'static_configs': [{'targets': targets}]}
-                               for job, targets in jobs.items()]}))
+            'scrape_configs': [{'job_name': job, 'static_configs': targets}
+                               for job, targets in groups.items()]}))
         test.spawn('prometheus', [
             os.path.join(ROOT, 'build', 'tools', 'prometheus'), f'--config.file={configuration}',
             f'--storage.tsdb.path={test.path("tsdb")}', f'--web.listen-address={self.address}',
@@ -247,7 +251,7 @@ def case_an_uncounted_queue_is_not_reported_as_empty(test):
 def panel_queries(prometheus, variables):
     """Yields the title of each panel with its queries, as Grafana would send them."""
     paths = glob.glob(os.path.join(ROOT, 'packaging', 'grafana', '*.json'))
-    assert len(paths) == 4
+    assert len(paths) == 5
     for dashboard in map(json.loads, map(read, paths)):
         values = {'__rate_interval': '10s', '__range': '1h'}
 
@@ -292,6 +296,14 @@ def check_alerts_of_losses(test, cluster, gateway, prometheus):
     wait_until('an alert for the standby', lambda: 'PawlStandbyLagging' in prometheus.alerts())
 
 
+def check_the_metrics_of_all_alerts_exist(prometheus):
+    wait_until('the parts of pawl serve', lambda: prometheus.now(
+        'count(pawl_raft_has_leader{part="node"} or pawl_service_info{cluster="served"}) >= 3'))
+    for name in {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}:
+        wait_until(f'{name} to be scraped',
+                   lambda n=name: n in prometheus.ask('label/__name__/values'))
+
+
 @pytest.mark.slow
 def case_dashboards_and_alerts_in_prometheus(test):
     cluster = test.watched(3, worker_lease='10m').form()
@@ -302,16 +314,19 @@ def case_dashboards_and_alerts_in_prometheus(test):
     sso = Sso(test, [{'url': Provider(test).start().url, 'audience': 'pawl', 'name': '${ .sub }',
                       'rules': [{'can': ['shop/read']}]}]).start()
     test.spawn('http', test.words('connect', 'http', '--listen', monitor := test.unused_address()))
+    hooks, (_, sql) = hooks_start(test, *certificate_options(test, 80)), outbox_start(test)
     since = time.time()
     prometheus = Prometheus(test, {
         'pawl-sso': [sso.address], 'pawl-connect': [monitor], 'pawl-kafka': [bridge.address],
         'pawl': [node.http for node in cluster.nodes], 'pawl-gateway': [gateway.address],
-        'pawl-stats': [stats.address], 'pawl-traces': [traces.address]})
+        'pawl-hooks': [hooks.monitor], 'pawl-sql': [sql.address],
+        'pawl-stats': [stats.address], 'pawl-traces': [traces.address]}, [serve_start(test)])
     for name, text in (('order', ORDER), ('stuck', STUCK)):
         test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
     for command in ('quota set open=100000', 'limit pause ship', 'wf start stuck',
                     'event publish ping'):
         test.pawl_ok(*command.split(), namespace='shop')
+    test.pawl_ok('auth', 'create', 'ci', '--can', 'read', '--ttl', '30d', '--out', test.path('ci'))
     test.spawn('worker', test.words('run', '--type', 'pay', '--', 'grep', 'true', namespace='shop'))
     stop = threading.Event()
     loader = threading.Thread(target=load, args=(gateway, stop), daemon=True)
@@ -345,15 +360,11 @@ def case_dashboards_and_alerts_in_prometheus(test):
         wait_until('readiness', lambda a=address: get(a, '/readyz') == (200, 'ok\n'))
     for text in (*(get(address, '/metrics')[1] for address in readers), leader.metrics()):
         subprocess.run([PROMTOOL, 'check', 'metrics'], input=text, text=True, check=True)
-    wait_until('the connector to be scraped', lambda: prometheus.now('pawl_connect_ready'))
-    used = {name for rule in rules() for name in re.findall(r'\bpawl_\w+', rule['expr'])}
-    # Other cases check these, with their programs running.
-    used = {name for name in used
-            if not name.startswith(('pawl_backup_', 'pawl_hooks_', 'pawl_sql_'))}
-    assert used - set(prometheus.ask('label/__name__/values')) == set()
+    check_the_metrics_of_all_alerts_exist(prometheus)
 
     for node in cluster.running():
         node.kill()
-    wait_until('the alert for the cluster', lambda: 'PawlAllNodesDown' in prometheus.alerts())
+    wait_until('the alert for the cluster',
+               lambda: prometheus.now('ALERTS{alertname="PawlAllNodesDown", cluster=""}'))
     assert {rule['health'] for group in prometheus.ask('rules')['groups']
             for rule in group['rules']} == {'ok'}

@@ -5,6 +5,7 @@ import re
 import subprocess
 from pathlib import Path
 
+from alerts import check_alert, parse
 from cluster import DEADLINE_S, ROOT, Node, Outcome, Test
 
 DEFINITION = """
@@ -114,6 +115,8 @@ def case_the_script_of_the_manual_reports_only_a_stored_backup(test: Test) -> No
     shell(test, upload)
     alerts = Path(ROOT, 'packaging/prometheus/alerts.yaml').read_text()
     assert reported() == set(re.findall(r'pawl_backup_\w+', alerts))
+    text = ''.join(path.read_text() for path in metrics.glob('*.prom'))
+    check_alert(test, 'PawlBackupMissed', parse(text, 24 * 3600), parse(text, 26 * 3600))
     [stored] = bucket.glob('*.age')
     assert 'runs: 1' in shell(test, f'BACKUP={stored.name}\n{verify}').out
     assert 'age --decrypt' in shell(test, f'pawl backup verify {stored}', 1).err

@@ -1,0 +1,170 @@
+"""P21: from a real event to the firing rule."""
+import datetime
+import json
+import os
+import re
+import signal
+import time
+from pathlib import Path
+
+import pytest
+import yaml
+
+from alerts import (
+    RULES,
+    certificate_options,
+    check_alert,
+    hooks_start,
+    outbox_start,
+    scrape,
+    scrape_when,
+    serve_start,
+)
+from cluster import ROOT, Test, wait_until
+from gateway import Gateway
+from traces import get
+
+DAY_S = 86400
+HEAD = '''# Alert rules
+
+`scripts/generate` writes this page from `packaging/prometheus/alerts.yaml`. An alert fires once its
+condition has held for the given time. Each name links to the remedy.
+
+| Alert | Severity | For | Summary | Condition |
+|---|---|---|---|---|
+'''
+
+
+@pytest.mark.quick
+def test_the_table_of_alerts_is_current() -> None:
+    page, text = Path(ROOT, 'docs/reference/alerts.md'), HEAD
+    for group in yaml.safe_load(RULES.read_text())['groups']:
+        for rule in group['rules']:
+            notes = rule['annotations']
+            summary = re.sub(r'{{ \$(?:labels\.)?(\w+).*?}}', r'`\1`', notes['summary'])
+            condition = ' '.join(rule['expr'].split()).replace('|', r'\|')
+            text += (f'| [{rule["alert"]}]({notes["runbook"].replace("docs", "..", 1)}) | '
+                     f'{rule["labels"]["severity"]} | {rule.get("for", "")} | {summary} | '
+                     f'`{condition}` |\n')
+    if os.environ.get('PAWL_REWRITE'):
+        page.write_text(text)
+    assert page.read_text() == text, 'run scripts/generate'
+
+
+def deploy(test: Test, name: str, task: object, when: object, **options: str) -> None:
+    test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({
+        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0',
+                     'metadata': {'pawl': {'schedule': options}}},
+        'schedule': when, 'do': [{'only': task}]}))
+
+
+def counter(family: str, definition: str, event: str) -> str:
+    return f'pawl_{family}_total{{namespace="default",definition="{definition}",event="{event}"}}'
+
+
+def case_one_failed_nightly_job_raises_an_alert(test: Test) -> None:
+    [node] = test.watched(1).form().nodes
+    deploy(test, 'nightly', {'set': {'x': '${ 1 / . }'}}, {'every': 'P1D'})
+    faulted = counter('definition_workflows', 'nightly', 'faulted')
+    before = scrape_when(node.http, faulted, 0)
+    test.pawl_ok('schedule', 'trigger', 'nightly')
+    after = scrape_when(node.http, faulted)
+    check_alert(test, 'PawlWorkflowsFailing', {}, after, definition='nightly')
+    check_alert(test, 'PawlWorkflowsFailing', before, after | {'pawl_uptime_seconds': DAY_S},
+                definition='nightly')
+
+
+def case_every_start_that_an_outage_omits_is_counted(test: Test) -> None:
+    [node] = test.watched(1).form().nodes
+    for name in ('tick', 'paused'):
+        deploy(test, name, {'set': {'x': 1}}, {'every': 'PT1S'}, catchUp='PT1S')
+    test.pawl_ok('schedule', 'pause', 'paused')
+
+    def origin_s() -> float:
+        """Is constant if each second adds one to either count."""
+        schedules = test.pawl_ok('-o', 'json', 'schedule', 'ls').json['schedules']
+        [tick] = (each for each in schedules if each['definition'] == 'tick')
+        return float(datetime.datetime.fromisoformat(tick['nextAt']).timestamp()
+                     - tick['started'] - tick['missed'])
+    first_s = origin_s()
+    node.kill()
+    time.sleep(4)  # the outage
+    node.start()
+    wait_until('the log line', lambda: 'scheduled starts were missed' in node.log())
+    wait_until('the metrics', node.metrics)
+    after = scrape_when(node.http, counter('schedule_omitted', 'tick', 'missed'), 2)
+    assert origin_s() == pytest.approx(first_s, abs=0.01)
+    check_alert(test, 'PawlScheduleMissed', {}, after, definition='tick')
+
+
+def case_a_run_that_blocks_its_schedule_raises_an_alert(test: Test) -> None:
+    [node] = test.watched(1).form().nodes
+    deploy(test, 'stuck', {'call': 'unserved'}, {'every': 'PT1S'}, overlap='skip', catchUp='PT1H')
+    after = scrape_when(node.http, counter('schedule_omitted', 'stuck', 'skipped'))
+    assert after[counter('schedule_omitted', 'stuck', 'missed')] == 0
+    wait_until('the log line', lambda: 'scheduled starts were skipped' in node.log())
+    check_alert(test, 'PawlScheduleBlocked', {}, after, definition='stuck')
+
+
+def case_one_lost_webhook_raises_an_alert(test: Test) -> None:
+    test.cluster(1).form()
+    hooks = hooks_start(test)
+    for alert, secret, body, status in (('Failing', 'wrong', '{}', 401),
+                                        ('Oversized', 'right', ' ' * 2000, 413),
+                                        ('Rejected', 'right', '[]', 422)):
+        before = scrape(hooks.monitor)
+        assert hooks.post('/paid', body, {'Authorization': f'Bearer {secret}'}) == status
+        check_alert(test, f'PawlWebhooks{alert}', before, scrape(hooks.monitor), path='/paid')
+
+
+def case_an_outbox_without_progress_raises_an_alert(test: Test) -> None:
+    test.cluster(1).form()
+    server, service = outbox_start(test)
+    before = scrape_when(service.address, 'pawl_sql_outbox_up{resource="sql.shop"}')
+    server.query('insert into pawl_outbox (topic, payload, created_at) '
+                 "values ('paid', '{}', now() - interval '6 minutes')")
+    scrape_when(service.address, 'pawl_sql_outbox_retries_total{resource="sql.shop"}')
+    after = scrape_when(service.address, 'pawl_sql_outbox_oldest_seconds{resource="sql.shop"}')
+    check_alert(test, 'PawlOutboxStalled', before, after, resource='sql.shop')
+
+
+def case_an_expiring_certificate_raises_an_alert(test: Test) -> None:
+    test.cluster(1).form()
+    options, monitor = certificate_options(test, 15), test.unused_address()
+    gateway = Gateway(test, *options, '--monitor', monitor).start()
+    hooks = hooks_start(test, *options)
+    before = {address: scrape(address) for address in (monitor, hooks.monitor)}
+    for days_left, line in ((13, 'certificate expires in'), (-1, 'certificate has expired')):
+        certificate_options(test, days_left)
+        wait_until(line, lambda t=line: t in gateway.log() and t in hooks.log())
+        for address, valid in before.items():
+            check_alert(test, 'PawlCertificateExpiring', valid, scrape(address))
+
+
+def case_an_expiring_credential_raises_an_alert(test: Test) -> None:
+    [node] = test.watched(1).form().nodes
+    test.pawl_ok('cluster', 'token', 'create', '--ttl', '30d')
+    for name, ttl in (('build', '1h'), ('yearly', '365d'), ('billing', '30d')):
+        test.pawl_ok('auth', 'create', name, '--can', 'read', '--ttl', ttl, '--out', test.path(name))
+    scrape_when(node.http, 'pawl_credential_lifetime_seconds{name="billing"}', 30 * DAY_S)
+    check_alert(test, 'PawlCredentialExpiring', scrape(node.http, 23 * DAY_S),
+                scrape(node.http, 25 * DAY_S), name='billing')
+    test.pawl_ok('auth', 'delete', 'billing')
+    wait_until('the series to end', lambda: 'billing' not in node.metrics())
+
+
+def case_pawl_serve_reports_a_hung_part_and_a_missed_backup(test: Test) -> None:
+    address, backup = serve_start(test), 'pawl_backup_success_timestamp_seconds'
+    scrape_when(address, backup, -DAY_S)
+    check_alert(test, 'PawlBackupMissed', scrape(address, DAY_S), scrape(address, 2 * DAY_S))
+
+    gateway = 'pawl_part_up{part="gateway"}'
+    before = scrape_when(address, gateway)
+    [pid] = (part['pid'] for part in json.loads(get(address, '/parts')[1])
+             if part['name'] == 'gateway')
+    os.kill(pid, signal.SIGSTOP)
+    after = wait_until('the gateway to hang',
+                       lambda: (found := scrape(address))[gateway] == 0 and found)
+    os.kill(pid, signal.SIGKILL)
+    check_alert(test, 'PawlPartDown', before, {gateway: after[gateway]}, part='gateway')
+    scrape_when(address, 'pawl_part_restarts_total{part="gateway"}')
