@@ -11,6 +11,12 @@
 enum { MESSAGE_BYTES = 1024 };
 
 static bool uses_json;
+static const char *own_part;
+
+void log_use_part(const char *name)
+{
+    own_part = name;
+}
 
 void log_use_json(bool is_json)
 {
@@ -95,6 +101,31 @@ void log_digits(struct log *log, const char *key, const char *digits)
     put(log, digits);
 }
 
+static void record_open(struct log *log)
+{
+    const char *part = log->part != NULL ? log->part : own_part;
+    put(log, uses_json ? "{" : "");
+    if (part == NULL)
+        return;
+    put(log, uses_json ? "\"part\":\"" : "part=");
+    put(log, part);
+    put(log, uses_json ? "\"," : " ");
+}
+
+void log_forward(struct log *log, const char *line)
+{
+    const struct bytes text = bytes_string(line);
+    if (bytes_have_prefix(text, bytes_string(uses_json ? "{\"time\":" : "time=")) &&
+        (!uses_json || line[text.size - 1] == '}')) {
+        record_open(log);
+        put(log, line + uses_json);
+        put(log, "\n");
+    } else if (text.size > 0) {
+        log_begin(log, bytes_have_prefix(text, BYTES_LITERAL("error")) ? "error" : "info", line);
+        log_end(log);
+    }
+}
+
 void log_begin(struct log *log, const char *level, const char *message)
 {
     const struct timespec now = clock_timespec(clock_wall_ms());
@@ -103,7 +134,8 @@ void log_begin(struct log *log, const char *level, const char *message)
         log->second = now.tv_sec;
         (void)strftime(log->date, sizeof log->date, "%Y-%m-%dT%H:%M:%S.", &civil);
     }
-    put(log, uses_json ? "{\"time\":\"" : "time=");
+    record_open(log);
+    put(log, uses_json ? "\"time\":\"" : "time=");
     put(log, log->date);
     digits_put(log, (uint64_t)now.tv_nsec / 1000000, 3);
     put(log, uses_json ? "Z\"" : "Z");
@@ -129,12 +161,16 @@ void log_message(struct log *log, const char *level, const char *format, ...)
 
 void log_flush(struct log *log)
 {
+    if (own_part != NULL) /* a long write to a pipe is not atomic */
+        flockfile(stderr);
     for (size_t done = 0; !log->lines.is_failed && done < log->lines.size;) {
         const ssize_t count = write(STDERR_FILENO, log->lines.data + done, log->lines.size - done);
         if (count < 0 && errno != EINTR)
             break;
         done += count > 0 ? (size_t)count : 0;
     }
+    if (own_part != NULL)
+        funlockfile(stderr);
     buffer_reset(&log->lines);
 }
 

@@ -11,6 +11,8 @@
 /* Selects the format of the whole process. Call this before any thread is started. */
 void log_use_json(bool is_json);
 bool log_is_json(void);
+/* Starts each record with the field `part`. Call this before any thread is started. */
+void log_use_part(const char *name);
 
 /* Writes one record immediately. Any thread may call it. */
 void log_print(const char *level, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -22,6 +24,7 @@ void log_failure(enum pawl_error error, const char *message, const char *hint);
 
 /* Collects the records of one thread until log_flush. It starts zeroed. */
 struct log {
+    const char *part; /* NULL: that of log_use_part */
     struct buffer lines;
     time_t second; /* that `date` shows */
     char date[24];
@@ -38,6 +41,9 @@ void log_end(struct log *log);
 
 void log_message(struct log *log, const char *level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* Adds a line that another program has written. A line that is no record becomes a message. */
+void log_forward(struct log *log, const char *line);
 
 void log_flush(struct log *log);
 /* Flushes the records, and frees the buffer. */

@@ -21,4 +21,14 @@ void prometheus_sample_text(struct buffer *out, const char *name, const char *co
 void prometheus_single(struct buffer *out, const char *name, const char *type, const char *help,
                        const char *const *labels, double value);
 
+/* Combines the pages of several processes, so that each family appears once. Starts zeroed. */
+struct prometheus_merge {
+    struct buffer families;
+};
+/* Adds a label, whose value needs no escaping, to each sample. Families must start with HELP. */
+void prometheus_merge_add(struct prometheus_merge *merge, struct bytes page, const char *label,
+                          const char *value);
+/* Appends the result, and frees the merge. */
+void prometheus_merge_finish(struct prometheus_merge *merge, struct buffer *out);
+
 #endif

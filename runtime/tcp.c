@@ -54,8 +54,9 @@ int tcp_connect(struct addrinfo *addresses_take, uint32_t timeout_ms, int *fd_ou
     return failure;
 }
 
-enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
-                         struct tcp_listener *listener_out, struct pawl_diag *diag)
+static enum pawl_error socket_bind(const char *address, const struct addrinfo *resolved,
+                                   bool must_listen, struct tcp_listener *listener_out,
+                                   struct pawl_diag *diag)
 {
     const int on = 1;
     struct sockaddr_storage bound;
@@ -63,7 +64,8 @@ enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
     char port[8];
     const int fd = socket(resolved->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
-        bind(fd, resolved->ai_addr, resolved->ai_addrlen) != 0 || listen(fd, SOMAXCONN) != 0 ||
+        bind(fd, resolved->ai_addr, resolved->ai_addrlen) != 0 ||
+        (must_listen && listen(fd, SOMAXCONN) != 0) ||
         getsockname(fd, (struct sockaddr *)&bound, &size) != 0 ||
         getnameinfo((struct sockaddr *)&bound, size, NULL, 0, port, sizeof port, NI_NUMERICSERV)) {
         (void)diag_fail(diag, PAWL_E_IO, "cannot listen on %s: %s", address, strerror(errno));
@@ -75,6 +77,24 @@ enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
     snprintf(listener_out->address, sizeof listener_out->address, "%.*s:%s",
              (int)(strrchr(address, ':') - address), address, port);
     return PAWL_OK;
+}
+
+enum pawl_error tcp_bind(const char *address, const struct addrinfo *resolved,
+                         struct tcp_listener *listener_out, struct pawl_diag *diag)
+{
+    return socket_bind(address, resolved, true, listener_out, diag);
+}
+
+enum pawl_error tcp_reserve(const char *address, struct tcp_listener *reserved_out,
+                            struct pawl_diag *diag)
+{
+    struct addrinfo *addresses = NULL;
+    TRY(tcp_resolve(address, &addresses, diag));
+    assert(addresses != NULL);
+    const enum pawl_error error =
+        socket_bind(address, tcp_prefer_ipv4(addresses), false, reserved_out, diag);
+    freeaddrinfo(addresses);
+    return error;
 }
 
 enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_out,

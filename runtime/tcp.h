@@ -23,6 +23,11 @@ int tcp_connect(struct addrinfo *addresses_take, uint32_t timeout_ms, int *fd_ou
 MUST_USE enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_out,
                                     struct pawl_diag *diag);
 
+/* Binds without listening. While the socket is open, the kernel assigns the port to no other
+ * socket, but a child process can listen on it. */
+MUST_USE enum pawl_error tcp_reserve(const char *address, struct tcp_listener *reserved_out,
+                                     struct pawl_diag *diag);
+
 /* The two steps of tcp_listen, for a program that checks the resolved address between them.
  * tcp_lookup returns 0, TCP_MALFORMED or an error of getaddrinfo. */
 enum { TCP_MALFORMED = 1 };

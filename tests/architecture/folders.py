@@ -23,7 +23,7 @@ ORDER = {
     "node/replica": "base membership io sessions consensus maintenance requests remote admin .",
     "node": "storage rivals daemon offline .",
     "client": "core lib worker .",
-    "programs/cli": "workflow definition types admin .",
+    "programs/cli": "workflow definition types admin serve .",
     "programs/connect": "call route http openapi mail model mcp .",
     "programs/kafka": "formats config records registry .",
     "programs/sql": "database steps copy outbox .",

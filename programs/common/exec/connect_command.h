@@ -19,6 +19,7 @@
              OPT(MCP_STDIO, "Also run MCP servers over stdio: a definition can run any command"),  \
              OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
              OPT(LISTEN, "Address for metrics and health checks (default: none)"),                 \
+             OPT(CHECK, "Check the settings and exit, without connecting"),                        \
              GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \
      .words_setting = "types",                                                                     \
      .details = "Each option can also be set in the environment: PAWL_CONNECT_ALLOW for --allow,\n"\

@@ -38,6 +38,7 @@
              OPT(SSO, "Address of the single sign-on service; see pawl sso"),                      \
              OPT(SSO_KEY, "File with the key of the single sign-on service"),                      \
              OPT(ACCESS_LOG, "Requests to log (default: all)"),                                    \
+             OPT(CHECK, "Check the settings and exit, without connecting"),                        \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "The gateway takes only the addresses and the cluster key from the connection.\n"  \
                 "Each request acts with its own bearer token; see pawl auth token. --timeout\n"    \

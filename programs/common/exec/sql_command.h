@@ -14,6 +14,7 @@
              OPT(LISTEN, "Address for /metrics, /livez and /readyz, or none "                      \
                          "(default: " SQL_ADDRESS ")"),                                            \
              OPT(CONCURRENCY, "Maximum number of concurrent steps (default: 64)"),                 \
+             OPT(CHECK, "Check the settings and exit, without connecting"),                        \
              GRACE_OPTION, LOG_FORMAT_OPTION),                                                     \
      .words_setting = "types",                                                                     \
      .details = "A resource file that serves sql.stock:\n"                                         \

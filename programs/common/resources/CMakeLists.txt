@@ -1,2 +1,2 @@
 pawl_room(resources
-  ROOMS shell definition proto)
+  ROOMS shell definition runtime proto)

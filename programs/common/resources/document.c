@@ -5,6 +5,7 @@
 
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
+#include "runtime/file.h"
 
 static enum pawl_error text_parse(struct document *document, struct bytes text)
 {
@@ -16,11 +17,33 @@ static enum pawl_error text_parse(struct document *document, struct bytes text)
     return error == PAWL_OK && document->root.data == NULL ? PAWL_E_NO_MEMORY : error;
 }
 
+static enum pawl_error excerpt_read(struct document *document, const char *path)
+{
+    struct buffer file = {0};
+    const enum pawl_error error = file_read_regular(path, "excerpt", &file, document->diag);
+    const struct bytes excerpt = arena_copy(document->arena, buffer_bytes(&file));
+    buffer_done(&file);
+    TRY(error);
+    if (excerpt.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    const struct bytes places = value_map_binary(excerpt, BYTES_LITERAL("places"));
+    document->root = member_of(excerpt, "value");
+    document->path =
+        arena_string(document->arena, value_map_string(excerpt, BYTES_LITERAL("path")));
+    document->places.place = (void *)arena_string(document->arena, places); /* for its alignment */
+    document->places.count = places.size / sizeof(struct yaml_place);
+    if (document->path == NULL || document->places.place == NULL)
+        return PAWL_E_NO_MEMORY;
+    return value_check(document->root, NULL, document->diag);
+}
+
 enum pawl_error document_read(const char *path, struct arena *arena, struct document *document_out,
                               struct pawl_diag *diag)
 {
     struct buffer text = {0};
     *document_out = (struct document){.path = path, .arena = arena, .diag = diag};
+    if (bytes_have_prefix(bytes_string(path), BYTES_LITERAL(EXCERPT_PREFIX)))
+        return excerpt_read(document_out, path + strlen(EXCERPT_PREFIX));
     enum pawl_error error = text_read(path, TEXT_BYTES_MAX, &text, diag);
     if (error == PAWL_OK)
         error = text_parse(document_out, bytes_of(text.data, text.size - 1));

@@ -7,6 +7,16 @@
 
 #define NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
+/* Loop over a map or a list, and over nothing for any other node. The caller declares `item`. */
+#define EACH_PAIR(item, map)                                                                       \
+    for (struct node_pairs item##_rest = node_pairs_of(map); node_pair_next(&item##_rest, &(item));)
+#define EACH_ELEMENT(item, list)                                                                   \
+    for (struct node_elements item##_rest = node_elements_of(list);                                \
+         node_element_next(&item##_rest, &(item));)
+
+/* Before the path of a file that excerpt_write has filled. */
+#define EXCERPT_PREFIX "pawl-excerpt:"
+
 struct document {
     const char *path;
     struct bytes root; /* every node is a part of this value */

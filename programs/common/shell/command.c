@@ -125,6 +125,8 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_CONTINUE_CALLER] = {"continue-caller", 0, KIND_FLAG, 0, NULL},
     [OPTION_KEY] = {"key", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_RETENTION] = {"retention", 0, KIND_DURATION, 0, "DURATION"},
+    [OPTION_SECRET] = {"secret", 0, KIND_TEXT, 0, "FILE"},
+    [OPTION_FORMATION] = {"formation", 0, KIND_TEXT, 0, "FILE"},
     [OPTION_CHECK] = {"check", 0, KIND_FLAG, 0, NULL},
 };
 
