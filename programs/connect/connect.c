@@ -256,6 +256,16 @@ static enum pawl_error http_configure(struct service *service)
     return http_settings_read(&service->resources.document, &service->http);
 }
 
+static enum exit_code check_finish(struct service *service, const struct arguments *arguments)
+{
+    struct pawl_diag diag = {0};
+    const enum pawl_error error =
+        reach_read(arguments->values[OPTION_ALLOW], &service->connector.reach, &diag);
+    reach_done(&service->connector.reach);
+    return error == PAWL_OK ? sql_start(arguments, &service->resources, false)
+                            : error_print(arguments, error, diag.text, NULL);
+}
+
 static enum exit_code service_run(struct service *service, const struct arguments *arguments)
 {
     struct connector *connector = &service->connector;
@@ -289,6 +299,8 @@ static enum exit_code service_run(struct service *service, const struct argument
         (void)error_print(arguments, error, diag.text, NULL);
         return EXIT_USAGE;
     }
+    if (arguments->values[OPTION_CHECK] != NULL)
+        return check_finish(service, arguments);
     const enum exit_code delegated =
         sql_start(arguments, &service->resources, service->types[0] != NULL);
     if (delegated != EXIT_OK)

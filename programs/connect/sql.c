@@ -63,6 +63,8 @@ static enum exit_code sql_become(const struct arguments *arguments)
     for (size_t i = 0; i < arguments->word_count && count + 1 < WORDS_MAX; i++)
         if (is_sql(arguments->words[i]))
             words[count++] = arguments->words[i];
+    if (arguments->values[OPTION_CHECK] != NULL)
+        (void)setenv("PAWL_SQL_CHECK", "true", 1);
     (void)unsetenv("PAWL_SQL_TYPES");
     (void)setenv("PAWL_SQL_LISTEN", "none", 0);
     shared_status_export();

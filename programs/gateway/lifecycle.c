@@ -289,6 +289,12 @@ enum pawl_error gateway_serve(struct config *config, const struct arguments *arg
     gateway->config = config;
     gateway->loop.fd = process->signals.fd = -1;
     process->shutdown = (struct timer){.fired = shutdown_advance, .user = process};
+    if (arguments->values[OPTION_CHECK] != NULL) {
+        const enum pawl_error loaded = secrets_load(gateway, diag);
+        tls_release(gateway->tls);
+        free(process);
+        return loaded;
+    }
     descriptors_raise(config, &gateway->log);
     const enum pawl_error error = process_open(process, diag);
     if (error == PAWL_OK) {

@@ -145,11 +145,16 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     TRY(document_require(document, entry, "a rule", "path"));
     TRY(path_read(document, member_of(entry, "path"), &path));
     struct endpoint *endpoint = config_endpoint(config, path);
+    if (endpoint != NULL && endpoint->namespace_name != config->namespace_name)
+        return document_fail(document, member_of(entry, "path"),
+                             "the namespace %s already has the path %s", endpoint->namespace_name,
+                             path);
     if (endpoint != NULL) {
         TRY(later_rule_check(document, entry, endpoint));
     } else {
         endpoint = &config->endpoints[config->endpoint_count++];
         endpoint->path = path;
+        endpoint->namespace_name = config->namespace_name;
         TRY(document_require(document, entry, "the first rule of a path", "verify"));
         TRY(verify_read(document, member_of(entry, "verify"), endpoint));
         TRY(size_read(document, entry, &endpoint->body_bytes_max));
@@ -169,33 +174,56 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     return PAWL_OK;
 }
 
+static enum pawl_error section_read(const struct document *document, struct bytes section,
+                                    struct config *config)
+{
+    const struct bytes callbacks = member_of(section, "callbacks"),
+                       rules = member_of(section, "in");
+    bool has_callbacks = false;
+    struct bytes rule;
+    TRY(document_keys(document, section, "the file", NAMES("in", "callbacks", "namespace")));
+    TRY(document_member(document, section, "namespace", &config->namespace_name));
+    if (callbacks.size > 0 && !value_boolean(callbacks, &has_callbacks))
+        return document_fail(document, callbacks, "'callbacks' must be true or false");
+    if (rules.size > 0 && value_kind_of(rules) != VALUE_ARRAY)
+        return document_fail(document, rules, "'in' must be a list of rules: - path: ...");
+    EACH_ELEMENT (rule, rules)
+        TRY(in_read(document, rule, config));
+    if (has_callbacks && config->callbacks == NULL) { /* a token identifies its namespace */
+        config->callbacks = &config->endpoints[config->endpoint_count++];
+        config->callbacks->path = CALLBACKS_PATH;
+        config->callbacks->namespace_name = config->namespace_name;
+        config->callbacks->body_bytes_max = BODY_BYTES_DEFAULT;
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error config_read(const char *path, struct config *config_out, struct pawl_diag *diag)
 {
     struct config *config = config_out;
     struct document document;
-    bool has_callbacks = false;
+    struct node_pair pair;
     *config = (struct config){.arena = {.limit = HEAVY_ARENA_MAX}};
     TRY(document_read(path, &config->arena, &document, diag));
-    const struct bytes root = document.root, callbacks = member_of(root, "callbacks");
-    struct bytes node = member_of(root, "in");
-    struct node_elements rules = node_elements_of(node);
-    TRY(document_keys(&document, root, "the file", NAMES("in", "callbacks", "namespace")));
-    TRY(document_member(&document, root, "namespace", &config->namespace_name));
-    if (callbacks.size > 0 && !value_boolean(callbacks, &has_callbacks))
-        return document_fail(&document, callbacks, "'callbacks' must be true or false");
-    if (node.size > 0 && value_kind_of(node) != VALUE_ARRAY)
-        return document_fail(&document, node, "'in' must be a list of rules: - path: ...");
-    config->endpoints = arena_array(&config->arena, rules.left + 1, sizeof *config->endpoints);
+    /* pawl serve passes the webhooks of all namespaces, as pawl.yaml has them. */
+    const bool is_excerpt = bytes_have_prefix(bytes_string(path), BYTES_LITERAL(EXCERPT_PREFIX));
+    const struct bytes namespaces = member_of(document.root, "namespaces");
+    struct bytes section = document.root;
+    size_t count = node_elements_of(member_of(section, "in")).left + 1;
+    EACH_PAIR (pair, namespaces)
+        count += node_elements_of(member_of(member_of(pair.value, "webhooks"), "in")).left;
+    config->endpoints = arena_array(&config->arena, count, sizeof *config->endpoints);
     if (config->endpoints == NULL)
         return PAWL_E_NO_MEMORY;
-    while (node_element_next(&rules, &node))
-        TRY(in_read(&document, node, config));
-    if (has_callbacks) {
-        config->callbacks = &config->endpoints[config->endpoint_count++];
-        config->callbacks->path = CALLBACKS_PATH;
-        config->callbacks->body_bytes_max = BODY_BYTES_DEFAULT;
+    if (!is_excerpt)
+        TRY(section_read(&document, section, config));
+    EACH_PAIR (pair, namespaces) {
+        section = member_of(pair.value, "webhooks");
+        TRY(document_text(&document, pair.key_node, "namespace", &config->namespace_name));
+        TRY(section_read(&document, section, config));
     }
     return config->endpoint_count > 0
                ? PAWL_OK
-               : document_fail(&document, root, "the file needs 'in' or 'callbacks: true'");
+               : document_fail(&document, section, "%s needs 'in' or 'callbacks: true'",
+                               is_excerpt ? "'webhooks'" : "the file");
 }

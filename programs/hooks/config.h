@@ -15,6 +15,8 @@ enum { SECRETS_MAX = 2 };
 /* A path of `in`, or that of all callbacks, which has no rules. */
 struct endpoint {
     const char *path;
+    const char *namespace_name; /* NULL: that of the server's handle */
+    struct pawl *pawl;          /* for that namespace; set before the server starts */
     struct scheme scheme;
     size_t body_bytes_max;
     const char *challenge; /* the query parameter that is echoed; NULL: none */

@@ -38,7 +38,7 @@ static enum pawl_error endpoint_check(const struct program *program,
                                       const struct endpoint *endpoint, struct bytes whoami,
                                       struct pawl_diag *diag)
 {
-    const char *namespace_name = pawl_namespace(program->server.pawl), *secrets[SECRETS_MAX];
+    const char *namespace_name = pawl_namespace(endpoint->pawl), *secrets[SECRETS_MAX];
     struct arena arena = {.limit = HEAVY_ARENA_MAX};
     struct pawl_diag cause = {0};
     if (endpoint == program->config.callbacks)
@@ -165,6 +165,32 @@ static enum pawl_error listener_open(struct server *server, const struct argumen
     return error;
 }
 
+/* The endpoints of a namespace are adjacent, and share a handle. */
+static enum pawl_error handles_open(struct program *program, struct pawl_options options,
+                                    struct pawl_diag *diag)
+{
+    struct endpoint *first = program->config.endpoints;
+    for (struct endpoint *at = first; at < first + program->config.endpoint_count; at++) {
+        options.namespace_name = at->namespace_name;
+        if (at->namespace_name == program->config.namespace_name)
+            at->pawl = program->server.pawl;
+        else if (at > first && at->namespace_name == at[-1].namespace_name)
+            at->pawl = at[-1].pawl;
+        else
+            TRY(pawl_open(&options, &at->pawl, diag));
+    }
+    return PAWL_OK;
+}
+
+static void handles_close(struct program *program)
+{
+    const struct endpoint *endpoints = program->config.endpoints;
+    for (size_t i = 0; i < program->config.endpoint_count; i++)
+        if (endpoints[i].namespace_name != program->config.namespace_name &&
+            (i == 0 || endpoints[i].namespace_name != endpoints[i - 1].namespace_name))
+            pawl_close(endpoints[i].pawl);
+}
+
 static enum pawl_error program_open(struct program *program, const struct arguments *arguments,
                                     struct pawl_diag *diag)
 {
@@ -185,6 +211,7 @@ static enum pawl_error program_open(struct program *program, const struct argume
     TRY(certificate_update(program, diag));
     TRY(listener_open(server, arguments, diag));
     TRY(skeleton_connect(arguments, &options, &server->pawl, diag));
+    TRY(handles_open(program, options, diag));
     TRY(monitor_open(&program->monitor, monitor != NULL ? monitor : HOOKS_MONITOR_ADDRESS, diag));
     TRY(server_open(server, diag));
     log_print("info", "listening on %s://%s for the namespace %s; monitoring on %s",
@@ -255,6 +282,7 @@ int main(int argc, char **argv)
     monitor_close(&program.monitor);
     server_close(&program.server);
     pawl_close(program.server.pawl);
+    handles_close(&program);
     arena_done(&program.config.arena);
     return (int)code;
 }

@@ -274,7 +274,8 @@ static enum MHD_Result request_answer(struct server *server, struct connection *
         (void)MHD_get_connection_values(handle, MHD_HEADER_KIND, header_add, &post);
         reply = connection->endpoint == server->config->callbacks
                     ? callback_answer(server->pawl, path + sizeof CALLBACKS_PATH, &post, &diag)
-                    : webhook_answer(server->pawl, connection->endpoint, &post, &content, &diag);
+                    : webhook_answer(connection->endpoint->pawl, connection->endpoint, &post,
+                                     &content, &diag);
     }
     reply_note(connection->endpoint, reply, diag.text);
     return reply_queue(handle, reply, &content);

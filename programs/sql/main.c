@@ -131,6 +131,10 @@ static enum exit_code serve(const struct arguments *given)
     enum pawl_error error = service_begin(&arguments, "PAWL_SQL", &diag);
     if (error == PAWL_OK)
         error = databases_read(&arguments, &diag);
+    if (error == PAWL_OK && arguments.values[OPTION_CHECK] != NULL) {
+        parts_close();
+        return EXIT_OK;
+    }
     if (error == PAWL_OK)
         error = parts_open(&arguments, &diag);
     const uint32_t concurrency = option_number(&arguments, OPTION_CONCURRENCY);
