@@ -113,7 +113,7 @@ static bool source_complete(const struct arguments *arguments, const char *path,
     struct arena arena = {.limit = 0};
     struct document document;
     *error_out =
-        document_read(arguments, bytes_of(source->data, source->size - 1), &arena, &document);
+        source_read(arguments, bytes_of(source->data, source->size - 1), &arena, &document);
     const bool is_wrong = *error_out == PAWL_OK && document.definition == NULL &&
                           (document.is_completed || document.findings.wanted_count > 0 ||
                            document.findings.has_lint_only_error);

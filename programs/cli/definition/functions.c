@@ -138,8 +138,8 @@ static bool wanted_get(const struct arguments *arguments, struct findings *findi
     return true;
 }
 
-enum pawl_error document_read(const struct arguments *arguments, struct bytes source,
-                              struct arena *arena, struct document *document_out)
+enum pawl_error source_read(const struct arguments *arguments, struct bytes source,
+                            struct arena *arena, struct document *document_out)
 {
     struct library library = {.count = 0};
     struct buffer map = {.limit = 0};

@@ -15,8 +15,8 @@ struct document {
 };
 
 /* Read a text, with the functions that it calls. Findings lie in the arena. PAWL_E_NO_MEMORY. */
-MUST_USE enum pawl_error document_read(const struct arguments *arguments, struct bytes source,
-                                       struct arena *arena, struct document *document_out);
+MUST_USE enum pawl_error source_read(const struct arguments *arguments, struct bytes source,
+                                     struct arena *arena, struct document *document_out);
 /* The text with what has come into it, if anything has; a NUL behind it. */
 MUST_USE enum pawl_error document_write(const struct document *document, struct buffer *source);
 

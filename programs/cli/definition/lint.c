@@ -54,8 +54,7 @@ static void file_lint(const struct arguments *arguments, const char *path, struc
     enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, &source, diag);
     *document_out = (struct document){.definition = NULL};
     if (error == PAWL_OK)
-        error =
-            document_read(arguments, bytes_of(source.data, source.size - 1), arena, document_out);
+        error = source_read(arguments, bytes_of(source.data, source.size - 1), arena, document_out);
     if (error == PAWL_E_NO_MEMORY)
         (void)diag_fail(diag, error, "not enough memory to check this file");
     if (error != PAWL_OK)

@@ -126,8 +126,8 @@ static bool definition_open(struct trial *trial, struct bytes named, struct repo
     struct document document = {.definition = NULL};
     enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, source, &diag);
     if (error == PAWL_OK)
-        error = document_read(trial->arguments, bytes_of(source->data, source->size - 1),
-                              &trial->arena, &document);
+        error = source_read(trial->arguments, bytes_of(source->data, source->size - 1),
+                            &trial->arena, &document);
     if (error == PAWL_OK && document.definition != NULL)
         error = document_write(&document, source);
     if (error != PAWL_OK)

@@ -83,7 +83,7 @@ void watched_file_read(struct project *project, struct watched_file *file)
     buffer_reset(&file->source);
     failure.error = text_read(file->path, DEFINITION_BYTES_MAX, &file->source, &failure.diag);
     if (failure.error == PAWL_OK)
-        failure.error = document_read(project->arguments, source_of(file), &arena, &document);
+        failure.error = source_read(project->arguments, source_of(file), &arena, &document);
     if (failure.error == PAWL_OK)
         failure.error = document_accept(project, file, &document, &failure.diag);
     if (failure.error != PAWL_OK)

@@ -190,7 +190,7 @@ static enum pawl_error subject_edit(const struct arguments *arguments, struct su
         }
     if (subject->text.size == 0)
         return PAWL_OK;
-    TRY(document_read(arguments, text_unmarked(buffer_bytes(&subject->text)), arena, &document));
+    TRY(source_read(arguments, text_unmarked(buffer_bytes(&subject->text)), arena, &document));
     definition_free(document.definition);
     for (size_t i = 0; i < document.findings.count; i++)
         if (document.findings.finding[i].error != PAWL_OK)
