@@ -33,11 +33,15 @@ endforeach()
 file(CONFIGURE OUTPUT dev_demo_definitions.c CONTENT
   "const char *const dev_demo_definitions[] = {\n@demo_texts@0};\n" @ONLY)
 
+example_embed(text ../packaging/pawl.schema.json)
+file(CONFIGURE OUTPUT serve_schema.c CONTENT "const char *const serve_schema = @text@;\n" @ONLY)
+
 pawl_room(cli
-  FOLDERS code workflow definition types admin starter .
-  ROOMS admin authoring exec shell client trial shape tasks definition schema expression proto
+  FOLDERS code workflow definition types admin serve starter .
+  ROOMS admin authoring exec resources shell client trial shape tasks definition schema expression
+    proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c
-    ${CMAKE_CURRENT_BINARY_DIR}/starter_files.c
+    ${CMAKE_CURRENT_BINARY_DIR}/starter_files.c ${CMAKE_CURRENT_BINARY_DIR}/serve_schema.c
   LIBRARIES Threads::Threads PkgConfig::ZSTD)
 set_source_files_properties(version.c starter/init.c PROPERTIES COMPILE_DEFINITIONS
   PAWL_VERSION="${PROJECT_VERSION}")

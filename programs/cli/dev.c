@@ -11,23 +11,22 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "programs/cli/admin/pawld.h"
 #include "programs/cli/commands.h"
-#include "programs/cli/dev_child.h"
 #include "programs/cli/dev_demo.h"
 #include "programs/cli/dev_gateway.h"
+#include "programs/cli/serve/load.h"
 #include "programs/common/shell/context_files.h"
 #include "programs/common/shell/session.h"
-#include "programs/common/shell/sibling.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/join_token.h"
 #include "proto/value/value.h"
+#include "runtime/file.h"
 #include "runtime/variables.h"
 
-enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5, AGAIN_MS = 1000 };
+enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5 };
 
 static const char credential_name[] = "developer";
 static const char definition[] =
@@ -41,8 +40,9 @@ struct dev {
     char context[CONTEXT_NAME_BYTES]; /* "": there is none */
     bool is_in_use;                   /* ... and commands take it by themselves */
     pthread_mutex_t mutex;            /* over what has to be ended: what is above, and the nodes */
-    pid_t nodes[MEMBERS_MAX];         /* 0: it does not run */
-    pid_t connector;                  /* 0: it does not run */
+    struct child nodes[MEMBERS_MAX], connector;
+    struct machine machine; /* the parts of FILE; without one, it has no plan */
+    struct file_version file_version;
     struct dev_gateway gateway;
     struct pawl *pawl;
     struct pawl_worker *worker;
@@ -62,7 +62,7 @@ static const char *pid_path(const struct dev *dev, uint32_t number, char out[DEV
     return out;
 }
 
-static _Noreturn void node_become(const struct dev *dev, uint32_t number)
+static enum pawl_error node_launch(struct dev *dev, uint32_t number)
 {
     char data[DEV_PATH_BYTES + 16], log[DEV_PATH_BYTES + 32], name[16], peer[32], client[32];
     snprintf(data, sizeof data, "%s/n%u", dev->place.directory, number + 1);
@@ -80,43 +80,31 @@ static _Noreturn void node_become(const struct dev *dev, uint32_t number)
                            (char[]){"--client"},
                            client,
                            NULL};
-    dev_child_log(log);
-    pawld_become(words);
+    return child_start(&dev->nodes[number], &(struct launch){.words = words, .log_path = log},
+                       &dev->diag);
 }
 
 /* It may reach this machine: what is tried out mostly runs there. */
-static _Noreturn void connector_child(const struct dev *dev, uint32_t unused)
+static enum pawl_error connector_start(struct dev *dev)
 {
     char connection[sizeof dev->place.connection], log[DEV_PATH_BYTES + 32];
-    (void)unused;
     strcpy(connection, dev->place.connection);
     snprintf(log, sizeof log, "%s/connect.log", dev->place.directory);
     char *const words[] = {(char[]){"pawl-connect"}, (char[]){"connect"}, (char[]){"http"},
                            (char[]){"openapi"},      (char[]){"--allow"}, (char[]){"private"},
                            (char[]){"--connection"}, connection,          NULL};
-    dev_child_log(log);
-    sibling_become(words);
-    _exit(PAWLD_NOT_INSTALLED);
-}
-
-static enum pawl_error child_start(struct dev *dev, uint32_t number,
-                                   void (*become)(const struct dev *dev, uint32_t number),
-                                   pid_t *child_out)
-{
-    TRY(dev_child_fork(child_out, &dev->diag));
-    if (*child_out == 0)
-        become(dev, number);
-    return PAWL_OK;
+    return child_start(&dev->connector, &(struct launch){.words = words, .log_path = log},
+                       &dev->diag);
 }
 
 /* nK.pid lets a user kill a node to see what happens. The cluster works without it. */
 static enum pawl_error node_start(struct dev *dev, uint32_t number)
 {
     char path[DEV_PATH_BYTES + 32];
-    TRY(child_start(dev, number, node_become, &dev->nodes[number]));
+    TRY(node_launch(dev, number));
     FILE *file = fopen(pid_path(dev, number, path), "we");
     if (file != NULL) {
-        fprintf(file, "%ld\n", (long)dev->nodes[number]);
+        fprintf(file, "%ld\n", (long)dev->nodes[number].pid);
         fclose(file);
     }
     return PAWL_OK;
@@ -157,15 +145,12 @@ static bool is_listening(const char *path)
 /* While it begins. */
 static enum pawl_error node_look(struct dev *dev, uint32_t number)
 {
-    int status = 0;
     pthread_mutex_lock(&dev->mutex);
-    const bool has_ended = waitpid(dev->nodes[number], &status, WNOHANG) == dev->nodes[number];
-    if (has_ended)
-        dev->nodes[number] = 0;
+    const bool has_ended = child_has_exited(&dev->nodes[number]);
     pthread_mutex_unlock(&dev->mutex);
     if (!has_ended)
         return PAWL_OK;
-    return WIFEXITED(status) && WEXITSTATUS(status) == PAWLD_NOT_INSTALLED
+    return child_exit_code(&dev->nodes[number]) == PAWLD_NOT_INSTALLED
                ? diag_fail(&dev->diag, PAWL_E_NOT_FOUND, "%s", pawld_missing)
                : node_failed(dev, number, "exited");
 }
@@ -406,18 +391,13 @@ static void dev_end(struct dev *dev)
     if (dev->context[0] != '\0' &&
         context_remove(dev->context, dev->place.connection, &dev->diag) != PAWL_OK)
         fprintf(stderr, "cannot remove the context %s: %s\n", dev->context, dev->diag.text);
+    machine_kill(&dev->machine);
+    child_kill(&dev->connector);
     for (uint32_t i = 0; i < dev->place.node_count; i++)
-        if (dev->nodes[i] > 0)
-            (void)kill(dev->nodes[i], SIGKILL);
-    if (dev->connector > 0)
-        (void)kill(dev->connector, SIGKILL);
-    for (uint32_t i = 0; i < dev->place.node_count; i++)
-        if (dev->nodes[i] > 0) {
+        if (dev->nodes[i].started_ms != 0) {
             (void)unlink(pid_path(dev, i, path));
-            (void)waitpid(dev->nodes[i], NULL, 0);
+            child_kill(&dev->nodes[i]);
         }
-    if (dev->connector > 0)
-        (void)waitpid(dev->connector, NULL, 0);
     dev_gateway_kill(&dev->gateway);
     dev_place_close(&dev->place);
 }
@@ -494,45 +474,60 @@ static void ready_print(const struct dev *dev)
 }
 
 /* Killed or stopped it was on purpose, to see what happens; an error has a reason. */
-static enum pawl_error node_ended(struct dev *dev, uint32_t number, int status)
+static enum pawl_error node_keep(struct dev *dev, uint32_t number)
 {
-    dev->nodes[number] = 0;
-    if (WIFEXITED(status) && WEXITSTATUS(status) != 0)
+    struct child *node = &dev->nodes[number];
+    if (child_has_exited(node) && child_exit_code(node) > 0)
         return node_failed(dev, number, "exited");
+    if (!child_is_due(node))
+        return PAWL_OK;
     fprintf(stderr, "n%u exited and is being restarted\n", number + 1);
     return node_start(dev, number);
 }
 
-static enum pawl_error ended_start(struct dev *dev)
+/* A file that lists the default namespace configures that namespace's connector itself. */
+static enum pawl_error connector_keep(struct dev *dev)
 {
-    enum pawl_error error = PAWL_OK;
-    int status;
-    pthread_mutex_lock(&dev->mutex);
-    for (uint32_t i = 0; i < dev->place.node_count && error == PAWL_OK; i++)
-        if (waitpid(dev->nodes[i], &status, WNOHANG) == dev->nodes[i])
-            error = node_ended(dev, i, status);
-    if (dev->connector > 0 && waitpid(dev->connector, &status, WNOHANG) == dev->connector) {
-        dev->connector = 0;
-        if (error == PAWL_OK && !(WIFEXITED(status) && WEXITSTATUS(status) == PAWLD_NOT_INSTALLED))
-            error = child_start(dev, 0, connector_child, &dev->connector);
-    }
-    if (error == PAWL_OK)
-        error = dev_gateway_keep(&dev->gateway, &dev->diag);
-    pthread_mutex_unlock(&dev->mutex);
-    return error;
+    const struct plan *plan = dev->machine.plan;
+    (void)child_has_exited(&dev->connector);
+    if (plan != NULL && member_of(config_get(&plan->config, "namespaces"), "default").size > 0)
+        child_kill(&dev->connector);
+    else if (child_is_due(&dev->connector) &&
+             child_exit_code(&dev->connector) != PAWLD_NOT_INSTALLED)
+        return connector_start(dev);
+    return PAWL_OK;
 }
 
-/* Who has ended keeps its number until it is looked at. */
+static enum pawl_error file_open(struct dev *dev)
+{
+    dev->machine.file = dev->arguments->words[0];
+    dev->machine.data = dev->place.directory;
+    dev->machine.dev_line = &dev->place.line;
+    (void)file_has_changed(dev->machine.file, &dev->file_version);
+    return machine_open(&dev->machine, &dev->diag);
+}
+
+static enum pawl_error children_keep(struct dev *dev)
+{
+    for (uint32_t i = 0; i < dev->place.node_count; i++)
+        TRY(node_keep(dev, i));
+    TRY(connector_keep(dev));
+    TRY(dev_gateway_keep(&dev->gateway, &dev->diag));
+    if (dev->machine.plan == NULL)
+        return PAWL_OK;
+    if (file_has_changed(dev->machine.file, &dev->file_version))
+        machine_reload(&dev->machine);
+    return machine_tick(&dev->machine, &dev->diag);
+}
+
 static enum pawl_error nodes_keep(struct dev *dev)
 {
-    siginfo_t ended;
-    enum pawl_error error = PAWL_OK;
-    while (error == PAWL_OK) {
-        (void)waitid(P_ALL, 0, &ended, WEXITED | WNOWAIT);
-        pause_ms(AGAIN_MS);
-        error = ended_start(dev);
+    for (;; pause_ms(MACHINE_TICK_MS)) {
+        pthread_mutex_lock(&dev->mutex);
+        const enum pawl_error error = children_keep(dev);
+        pthread_mutex_unlock(&dev->mutex);
+        TRY(error);
     }
-    return error;
 }
 
 static enum pawl_error node_count_read(const struct arguments *arguments, uint32_t *count_out,
@@ -568,12 +563,14 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
     TRY(signals_take(dev));
     TRY(nodes_begin(dev, node_count));
     TRY(cluster_begin(dev));
+    if (dev->arguments->word_count > 0)
+        TRY(file_open(dev));
     TRY(sample_begin(dev));
     if (dev->arguments->values[OPTION_DEMO] != NULL)
         TRY(dev_demo_start(dev->place.connection, &dev->diag));
     pthread_mutex_lock(&dev->mutex);
     context_begin(dev);
-    enum pawl_error error = child_start(dev, 0, connector_child, &dev->connector);
+    enum pawl_error error = connector_keep(dev);
     if (error == PAWL_OK)
         error = dev_gateway_start(&dev->gateway, &dev->place, dev->pawl,
                                   dev->arguments->values[OPTION_LISTEN], &dev->diag);
@@ -585,7 +582,10 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
 
 enum exit_code dev_run(const struct arguments *arguments)
 {
-    struct dev dev = {.arguments = arguments, .mutex = PTHREAD_MUTEX_INITIALIZER, .place.lock = -1};
+    static struct dev dev; /* other threads use it until the process exits */
+    dev.arguments = arguments;
+    dev.place.lock = -1;
+    (void)pthread_mutex_init(&dev.mutex, NULL);
     uint32_t node_count = 0;
     enum pawl_error error = node_count_read(arguments, &node_count, &dev.diag);
     if (error != PAWL_OK) {

@@ -2,17 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "programs/cli/admin/pawld.h"
-#include "programs/cli/dev_child.h"
 #include "programs/common/admin/ticket.h"
 #include "programs/common/exec/gateway_command.h"
-#include "programs/common/shell/sibling.h"
 #include "proto/text/json.h"
 #include "runtime/clock.h"
 
@@ -59,7 +55,8 @@ static void key_text_derive(const struct dev_place *place, const char *label,
     (void)sodium_bin2hex(text_out, KEY_HEX_BYTES, key, sizeof key);
 }
 
-static void http_exec(const struct dev_gateway *gateway, char *listen)
+static enum pawl_error http_exec(struct dev_gateway *gateway, char *listen, struct launch launch,
+                                 struct pawl_diag *diag)
 {
     char connection[PATH_BYTES], key[PATH_BYTES], stats[192], stats_key[PATH_BYTES];
     snprintf(stats, sizeof stats, "--stats=%s", gateway->stats.address);
@@ -75,10 +72,12 @@ static void http_exec(const struct dev_gateway *gateway, char *listen)
                            (char[]){"--stats-key"},
                            path_of(gateway, "stats-key", stats_key),
                            NULL};
-    sibling_become(words);
+    launch.words = words;
+    return child_start(&gateway->http.child, &launch, diag);
 }
 
-static void stats_exec(const struct dev_gateway *gateway, char *listen)
+static enum pawl_error stats_exec(struct dev_gateway *gateway, char *listen, struct launch launch,
+                                  struct pawl_diag *diag)
 {
     char connection[PATH_BYTES], key[PATH_BYTES], data[PATH_BYTES];
     char *const words[] = {(char[]){"pawl-stats"},
@@ -92,13 +91,15 @@ static void stats_exec(const struct dev_gateway *gateway, char *listen)
                            (char[]){"--data"},
                            path_of(gateway, "stats", data),
                            NULL};
-    sibling_become(words);
+    launch.words = words;
+    return child_start(&gateway->stats.child, &launch, diag);
 }
 
 struct server_program {
     const char *file, *title, *log;
     const char *address_member; /* of the line that it prints once it listens */
-    void (*exec)(const struct dev_gateway *gateway, char *listen);
+    enum pawl_error (*exec)(struct dev_gateway *gateway, char *listen, struct launch launch,
+                            struct pawl_diag *diag);
 };
 
 static const struct server_program http_program = {"pawl-gateway", "gateway", "gateway.log", "url",
@@ -122,10 +123,8 @@ static enum pawl_error failure_explain(const struct dev_gateway *gateway, struct
                                        const struct server_program *program, struct pawl_diag *diag)
 {
     char path[PATH_BYTES], line[2048] = "", detail[sizeof diag->text];
-    int status = 0;
-    (void)waitpid(server->pid, &status, 0);
-    server->pid = 0;
-    if (WIFEXITED(status) && WEXITSTATUS(status) == PAWLD_NOT_INSTALLED)
+    child_wait(&server->child);
+    if (child_exit_code(&server->child) == PAWLD_NOT_INSTALLED)
         return diag_fail(diag, PAWL_E_NOT_FOUND, "%s was not found", program->file);
     FILE *log = fopen(path_of(gateway, program->log, path), "r");
     while (log != NULL && fgets(line, sizeof line, log) != NULL)
@@ -137,7 +136,7 @@ static enum pawl_error failure_explain(const struct dev_gateway *gateway, struct
                      detail[0] != '\0' ? detail : line);
 }
 
-static enum pawl_error server_run(const struct dev_gateway *gateway, struct dev_server *server,
+static enum pawl_error server_run(struct dev_gateway *gateway, struct dev_server *server,
                                   const struct server_program *program, const char *address,
                                   struct pawl_diag *diag)
 {
@@ -146,13 +145,9 @@ static enum pawl_error server_run(const struct dev_gateway *gateway, struct dev_
     snprintf(listen, sizeof listen, "--listen=%s", address);
     if (pipe2(output, O_CLOEXEC) != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));
-    const enum pawl_error error = dev_child_fork(&server->pid, diag);
-    if (error == PAWL_OK && server->pid == 0) {
-        dev_child_log(path_of(gateway, program->log, log));
-        if (dup2(output[1], STDOUT_FILENO) >= 0)
-            program->exec(gateway, listen);
-        _exit(PAWLD_NOT_INSTALLED);
-    }
+    const struct launch launch = {.log_path = path_of(gateway, program->log, log),
+                                  .output_fd = output[1]};
+    const enum pawl_error error = program->exec(gateway, listen, launch, diag);
     close(output[1]);
     const bool has_line = read(output[0], line, sizeof line - 1) > 0;
     close(output[0]);
@@ -219,13 +214,14 @@ enum pawl_error dev_gateway_start(struct dev_gateway *gateway, const struct dev_
     return error;
 }
 
-static enum pawl_error server_keep(const struct dev_gateway *gateway, struct dev_server *server,
+static enum pawl_error server_keep(struct dev_gateway *gateway, struct dev_server *server,
                                    const struct server_program *program, struct pawl_diag *diag)
 {
     const char *scheme_end = strstr(server->address, "://");
-    if (server->pid <= 0 || waitpid(server->pid, NULL, WNOHANG) != server->pid)
+    server->has_exited |= child_has_exited(&server->child);
+    if (!server->has_exited || !child_is_due(&server->child))
         return PAWL_OK;
-    server->pid = 0;
+    server->has_exited = false;
     fprintf(stderr, "the %s exited and is being restarted\n", program->title);
     return server_run(gateway, server, program,
                       scheme_end != NULL ? scheme_end + 3 : server->address, diag);
@@ -238,18 +234,10 @@ enum pawl_error dev_gateway_keep(struct dev_gateway *gateway, struct pawl_diag *
     return server_keep(gateway, &gateway->http, &http_program, diag);
 }
 
-static void server_kill(const struct dev_server *server)
-{
-    if (server->pid <= 0)
-        return;
-    (void)kill(server->pid, SIGKILL);
-    (void)waitpid(server->pid, NULL, 0);
-}
-
 void dev_gateway_kill(struct dev_gateway *gateway)
 {
-    server_kill(&gateway->http);
-    server_kill(&gateway->stats);
+    child_kill(&gateway->http.child);
+    child_kill(&gateway->stats.child);
 }
 
 void dev_gateway_explain(const struct dev_gateway *gateway)

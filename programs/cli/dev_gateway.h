@@ -2,13 +2,13 @@
 #ifndef PAWL_CLI_DEV_GATEWAY_H
 #define PAWL_CLI_DEV_GATEWAY_H
 
-#include <sys/types.h>
-
 #include "client/pawl.h"
 #include "programs/cli/dev_place.h"
+#include "programs/cli/serve/child.h"
 
 struct dev_server {
-    pid_t pid;
+    struct child child;
+    bool has_exited;
     char address[160]; /* as the program printed it; "" if it is not installed */
 };
 

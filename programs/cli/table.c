@@ -3,6 +3,7 @@
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/commands.h"
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/serve/commands.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/exec/gateway_command.h"
@@ -56,6 +57,8 @@ const struct noun nouns[] = {
     {"worker", "List and drain workers", "workers"},
     {"limit", "Set rate, concurrency limits", "workers"},
 
+    {"serve", "Run all parts of pawl.yaml", "cluster"},
+    {"secret", "Create, rotate the secret", "cluster"},
     {"cluster", "Create, resize, inspect", "cluster"},
     {"node", "Drain, defragment a node", "cluster"},
     {"gateway", "Serve HTTP and the console", "cluster"},

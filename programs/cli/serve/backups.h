@@ -1,0 +1,28 @@
+/* The schedule of backups. The directory is the only state: a machine makes a backup when the
+ * newest one there is too old. So machines that share a directory replace each other, and machines
+ * that do not each have a complete series. */
+#ifndef PAWL_CLI_SERVE_BACKUPS_H
+#define PAWL_CLI_SERVE_BACKUPS_H
+
+#include "programs/cli/serve/status.h"
+
+struct backups {
+    pthread_mutex_t mutex;
+    struct backup_settings {
+        char directory[4096]; /* "": there are no backups */
+        char cluster[40];     /* its ID; the files of other clusters are left alone */
+        uint64_t every_s, keep, rank;
+    } settings;
+    _Atomic uint64_t newest_s;   /* 0: none */
+    _Atomic uint64_t scanned_ms; /* when the last complete scan started */
+};
+
+/* Starts a thread that lists the directory and deletes old backups, so that a stalled file system
+ * does not stall the supervisor. `backups` must live until the process exits. */
+MUST_USE enum pawl_error backups_open(struct backups *backups, struct pawl_diag *diag);
+void backups_configure(struct backups *backups, const struct backup_settings *settings);
+/* `finished_ms` is when this machine's previous attempt ended. */
+bool backups_are_due(const struct backups *backups, uint64_t finished_ms);
+char *backups_next_path(const struct backups *backups, struct arena *arena);
+
+#endif

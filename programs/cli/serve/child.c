@@ -1,0 +1,231 @@
+#include "programs/cli/serve/child.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "programs/cli/admin/pawld.h"
+#include "programs/common/shell/session.h"
+#include "programs/common/shell/sibling.h"
+#include "runtime/clock.h"
+#include "runtime/log.h"
+
+enum {
+    DELAY_MS_MIN = 1000,
+    DELAY_MS_MAX = 16000,
+    RELAY_BYTES = 64 << 10,
+    BATCH_MS = 2,
+    FLUSH_MS = 2000
+};
+
+/* ---- the log ---- */
+
+struct relay {
+    int fd;
+    char name[PART_NAME_BYTES], text[RELAY_BYTES + 1];
+};
+
+static atomic_uint relay_count;
+
+static void *relay_run(void *self)
+{
+    struct relay *relay = self;
+    struct log log = {.part = relay->name};
+    size_t size = 0;
+    for (ssize_t count = 1; count > 0;) {
+        count = read(relay->fd, relay->text + size, RELAY_BYTES - size);
+        size += count > 0 ? (size_t)count : 0;
+        if (size > 0 &&
+            (count <= 0 || (size == RELAY_BYTES && memchr(relay->text, '\n', size) == NULL)))
+            relay->text[size++] = '\n';
+        char *line = relay->text;
+        for (char *end; (end = memchr(line, '\n', size)) != NULL; line = end + 1) {
+            *end = '\0';
+            size -= (size_t)(end + 1 - line);
+            log_forward(&log, line);
+        }
+        memmove(relay->text, line, size);
+        log_flush(&log);
+        if (count < RELAY_BYTES / 2) /* so that a busy gateway does not wake it for each request */
+            pause_ms(BATCH_MS);
+    }
+    log_done(&log);
+    close(relay->fd);
+    free(relay);
+    relay_count--;
+    return NULL;
+}
+
+/* Returns the descriptor to write to, or -1. */
+static int relay_open(const char *name)
+{
+    pthread_t thread;
+    int ends[2];
+    struct relay *relay = malloc(sizeof *relay);
+    if (relay != NULL && pipe2(ends, O_CLOEXEC) == 0) {
+        relay->fd = ends[0];
+        snprintf(relay->name, sizeof relay->name, "%s", name);
+        relay_count++;
+        if ((errno = pthread_create(&thread, NULL, relay_run, relay)) == 0) {
+            (void)pthread_detach(thread);
+            return ends[1];
+        }
+        relay_count--;
+        close(ends[0]);
+        close(ends[1]);
+    }
+    free(relay);
+    return -1;
+}
+
+void child_logs_flush(void)
+{
+    for (unsigned waited_ms = 0; relay_count > 0 && waited_ms < FLUSH_MS; waited_ms += BATCH_MS)
+        pause_ms(BATCH_MS);
+}
+
+/* ---- in the new process ---- */
+
+static bool attachment_open(struct bytes content, int target)
+{
+    const int fd = memfd_create("pawl", MFD_CLOEXEC);
+    return fd >= 0 && write(fd, content.data, content.size) == (ssize_t)content.size &&
+           fchmod(fd, 0400) == 0 && dup2(fd, target) >= 0 && fcntl(target, F_SETFD, 0) == 0;
+}
+
+/* No sandbox applies to a descriptor that is already open. */
+static bool descriptors_withhold(void)
+{
+    DIR *directory = opendir("/proc/self/fd");
+    if (directory == NULL)
+        return false;
+    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+        const int fd = (int)strtol(entry->d_name, NULL, 10);
+        if (fd > STDERR_FILENO)
+            (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
+    }
+    return closedir(directory) == 0;
+}
+
+static bool descriptors_arrange(const struct launch *launch, int log)
+{
+    const int input =
+        launch->input_fd > 0 ? launch->input_fd : open("/dev/null", O_RDWR | O_CLOEXEC);
+    if (input < 0 || dup2(input, STDIN_FILENO) < 0 || dup2(log, STDERR_FILENO) < 0 ||
+        dup2(launch->output_fd > 0 ? launch->output_fd : log, STDOUT_FILENO) < 0 ||
+        (launch->sandbox != NULL && !descriptors_withhold()))
+        return false;
+    for (size_t i = 0; i < launch->attachment_count; i++)
+        if (!attachment_open(launch->attachments[i], ATTACHMENT_FD_FIRST + (int)i))
+            return false;
+    return true;
+}
+
+static _Noreturn void child_become(const struct launch *launch, int log, pid_t parent)
+{
+    char program[SIBLING_PATH_BYTES];
+    sigset_t none;
+    sibling_find(launch->words[0], program);
+    (void)setpgid(0, 0);
+    if (!descriptors_arrange(launch, log) ||
+        (launch->directory != NULL && chdir(launch->directory) != 0) ||
+        (launch->sandbox != NULL && !sandbox_enter(launch->sandbox, program)) ||
+        prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
+        dprintf(STDERR_FILENO, "cannot start %s: %s\n", launch->words[0], strerror(errno));
+        _exit(EXIT_FAILED);
+    }
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    if (launch->environment != NULL)
+        environ = launch->environment;
+    sibling_become(launch->words);
+    _exit(PAWLD_NOT_INSTALLED);
+}
+
+/* ---- in the supervisor ---- */
+
+enum pawl_error child_start(struct child *child, const struct launch *launch,
+                            struct pawl_diag *diag)
+{
+    const int log = launch->log_path != NULL
+                        ? open(launch->log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666)
+                    : launch->log_name != NULL ? relay_open(launch->log_name)
+                                               : fcntl(launch->output_fd, F_DUPFD_CLOEXEC, 0);
+    const pid_t parent = getpid(), pid = log >= 0 ? fork() : -1;
+    if (pid == 0)
+        child_become(launch, log, parent);
+    const int failure = errno;
+    if (log >= 0)
+        close(log);
+    child->started_ms = clock_monotonic_ms();
+    child->due_ms = child->started_ms + DELAY_MS_MIN;
+    if (pid < 0)
+        return diag_fail(diag, PAWL_E_IO, "cannot start %s: %s", launch->words[0],
+                         strerror(failure));
+    child->pid = pid;
+    child->kill_ms = 0;
+    return PAWL_OK;
+}
+
+bool child_has_exited(struct child *child)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (child->pid == 0)
+        return false;
+    if (child->kill_ms != 0 && now_ms >= child->kill_ms)
+        (void)kill(child->pid, SIGKILL);
+    if (waitpid(child->pid, &child->status, WNOHANG) != child->pid)
+        return false;
+    child->pid = 0;
+    const bool is_failing = child_exit_code(child) > 0 && now_ms - child->started_ms < DELAY_MS_MAX;
+    if (child->kill_ms != 0)
+        child->delay_ms = 0;
+    else if (!is_failing || child->delay_ms == 0)
+        child->delay_ms = DELAY_MS_MIN;
+    else if (child->delay_ms < DELAY_MS_MAX)
+        child->delay_ms *= 2;
+    child->due_ms = now_ms + child->delay_ms;
+    return child->kill_ms == 0;
+}
+
+bool child_is_due(const struct child *child)
+{
+    return child->pid == 0 && clock_monotonic_ms() >= child->due_ms;
+}
+
+int child_exit_code(const struct child *child)
+{
+    return WIFEXITED(child->status) ? WEXITSTATUS(child->status) : -1;
+}
+
+void child_stop(struct child *child, uint64_t grace_ms)
+{
+    if (child->pid == 0 || child->kill_ms != 0)
+        return;
+    child->kill_ms = clock_monotonic_ms() + grace_ms;
+    (void)kill(child->pid, SIGTERM);
+}
+
+void child_wait(struct child *child)
+{
+    if (child->pid != 0)
+        (void)waitpid(child->pid, &child->status, 0);
+    child->pid = 0;
+}
+
+void child_kill(struct child *child)
+{
+    if (child->pid != 0)
+        (void)kill(child->pid, SIGKILL);
+    child_wait(child);
+}

@@ -1,0 +1,10 @@
+/* The commands that take a pawl.yaml. */
+#ifndef PAWL_CLI_SERVE_COMMANDS_H
+#define PAWL_CLI_SERVE_COMMANDS_H
+
+#include "programs/common/shell/command.h"
+
+enum exit_code secret_run(const struct arguments *arguments);
+enum exit_code serve_run(const struct arguments *arguments);
+
+#endif

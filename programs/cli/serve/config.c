@@ -1,0 +1,328 @@
+#include "programs/cli/serve/config.h"
+
+#include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
+#include "runtime/log.h"
+#include "runtime/tcp.h"
+#include "workflow/definition/clauses/limit.h"
+#include "workflow/schema/schema.h"
+#include "workflow/time/duration.h"
+
+enum { RETENTION_MS_MIN = 10000, SCHEMA_FUEL = 10000000 };
+
+extern const char *const serve_schema;
+
+/* ---- values ---- */
+
+char *config_text(struct config *config, struct bytes node)
+{
+    struct texts list = {0};
+    struct bytes text, element;
+    int64_t number;
+    if (value_string(node, &text))
+        return texts_format(&config->arena, "%.*s", (int)text.size, (const char *)text.data);
+    if (value_integer(node, &number))
+        return texts_format(&config->arena, "%lld", (long long)number);
+    EACH_ELEMENT (element, node)
+        texts_append(&config->arena, &list, config_text(config, element));
+    return texts_join(&config->arena, &list);
+}
+
+char *config_path(struct config *config, struct bytes node)
+{
+    char *path = config_text(config, node);
+    return path[0] == '/' ? path : texts_format(&config->arena, "%s/%s", config->directory, path);
+}
+
+uint64_t config_duration_ms(struct bytes node)
+{
+    struct bytes text;
+    int64_t us = 0;
+    const bool is_valid = value_string(node, &text) && duration_parse(text, &us) == NULL;
+    return is_valid && (uint64_t)us <= DURATION_US_MAX ? (uint64_t)us / 1000 : 0;
+}
+
+static char *address_format(struct config *config, const char *host, unsigned port)
+{
+    return texts_format(&config->arena, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host,
+                        port);
+}
+
+char *config_address(struct config *config, const char *host, enum port port)
+{
+    return address_format(config, host, config->ports[port]);
+}
+
+static bool is_loopback(const char *host)
+{
+    return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0;
+}
+
+const char *config_listen_host(struct config *config, const struct config_node *node)
+{
+    const char *given = config->is_dev ? "" : config_text(config, config_get(config, "listen"));
+    if (given[0] != '\0')
+        return strcmp(given, "host") == 0 ? node->host : given;
+    if (is_loopback(node->host))
+        return node->host;
+    return strchr(node->host, ':') != NULL ? "::" : "0.0.0.0";
+}
+
+/* ---- mistakes ---- */
+
+void config_reject(struct config *config, struct bytes node, const char *text)
+{
+    const struct document *document = &config->document;
+    const struct yaml_place *place = yaml_place_at(
+        &document->places, node.size > 0 ? (size_t)(node.data - document->root.data) : 0);
+    struct mistake *at = config->mistakes, *end = at + config->mistake_count;
+    for (; at < end && at->line <= place->line; at++)
+        if (at->line == place->line && at->column == place->column)
+            return;
+    if (config->mistake_count == MISTAKES_MAX)
+        return;
+    memmove(at + 1, at, (size_t)(end - at) * sizeof *at);
+    *at = (struct mistake){place->line, place->column, text};
+    config->mistake_count++;
+}
+
+enum pawl_error config_report(const struct config *config, bool is_log, struct pawl_diag *diag)
+{
+    const size_t count = config->mistake_count;
+    for (const struct mistake *at = config->mistakes; at < config->mistakes + count; at++)
+        (is_log ? log_print : log_plain)("error", "%s:%u:%u: %s", config->document.path, at->line,
+                                         at->column, at->text);
+    return count == 0 ? PAWL_OK
+                      : diag_fail(diag, PAWL_E_INVALID, "%s has %zu mistake%s",
+                                  config->document.path, count, count > 1 ? "s" : "");
+}
+
+/* ---- the schema ---- */
+
+static bool is_word(struct bytes node, const char *word)
+{
+    struct bytes text;
+    return value_string(node, &text) && bytes_equal(text, bytes_string(word));
+}
+
+/* Applies only the keywords that concern the node itself, so that each mistake has its own line. */
+static bool node_fits(struct bytes schema, struct bytes node)
+{
+    struct arena arena = {0};
+    uint64_t fuel = SCHEMA_FUEL;
+    struct bytes text = {0};
+    bool fits = !value_string(node, &text) || memchr(text.data, 0, text.size) == NULL;
+    for (const char *const *key = NAMES("type", "enum", "pattern", "minimum", "maximum",
+                                        "minLength", "maxLength", "minProperties", "uniqueItems");
+         fits && *key != NULL; key++) {
+        struct buffer one = {0};
+        if (member_of(schema, *key).size == 0)
+            continue;
+        pack_map(&one, 1);
+        pack_text(&one, *key);
+        pack_value(&one, member_of(schema, *key));
+        memory_require(!one.is_failed);
+        fits = schema_hold(buffer_bytes(&one), node,
+                           &(struct schema_means){.arena = &arena, .fuel = &fuel},
+                           &(struct pawl_diag){0}) == PAWL_OK;
+        buffer_done(&one);
+    }
+    arena_done(&arena);
+    const struct bytes format = member_of(schema, "format");
+    if (is_word(format, "pawl-duration") ||
+        (is_word(format, "pawl-period") && text.data != NULL && !is_word(node, "forever")))
+        return fits && config_duration_ms(node) > 0;
+    return fits;
+}
+
+static void key_reject(struct config *config, struct bytes properties, const struct node_pair *pair,
+                       const char *what)
+{
+    struct suggestion suggestion;
+    struct node_pair known;
+    const char *list = "; expected one of:", *separator = "";
+    suggestion_begin(&suggestion);
+    EACH_PAIR (known, properties) {
+        suggestion_offer(&suggestion, pair->key, known.key);
+        list = texts_format(&config->arena, "%s%s %.*s", list, separator, TEXT_OF(known.key));
+        separator = ",";
+    }
+    REJECT(config, pair->key_node, "unknown key '%.*s' in %s%s", TEXT_OF(pair->key), what,
+           suggestion.text[0] != '\0' ? suggestion.text : list);
+}
+
+static void node_check(struct config *config, struct bytes definitions, struct bytes schema,
+                       struct bytes node, const char *what)
+{
+    const char *reference = strrchr(config_text(config, member_of(schema, "$ref")), '/');
+    struct node_pair pair;
+    struct bytes element;
+    if (reference != NULL)
+        schema = member_of(definitions, reference + 1);
+    if (schema.size == 0 || config->mistake_count == MISTAKES_MAX)
+        return;
+    if (!node_fits(schema, node)) {
+        const char *title = config_text(config, member_of(schema, "title"));
+        const char *type = is_word(member_of(schema, "type"), "array") ? "a list" : "a map, or {}";
+        REJECT(config, node, "%s must be %s", what, title[0] != '\0' ? title : type);
+        return;
+    }
+    const struct bytes properties = member_of(schema, "properties");
+    EACH_ELEMENT (element, node)
+        node_check(config, definitions, member_of(schema, "items"), element,
+                   texts_format(&config->arena, "each entry of %s", what));
+    EACH_PAIR (pair, node) {
+        const char *name = texts_format(&config->arena, "'%.*s'", TEXT_OF(pair.key));
+        struct bytes inner = member_of(schema, "additionalProperties");
+        node_check(config, definitions, member_of(schema, "propertyNames"), pair.key_node, name);
+        if (properties.size > 0 && !value_map_get(properties, pair.key, &inner))
+            key_reject(config, properties, &pair, what);
+        else
+            node_check(config, definitions, inner, pair.value, name);
+    }
+    const char *missing = "";
+    EACH_ELEMENT (element, member_of(schema, "required"))
+        if (member_of(node, config_text(config, element)).size == 0)
+            missing =
+                texts_format(&config->arena, "%s and '%s'", missing, config_text(config, element));
+    if (value_kind_of(node) == VALUE_MAP && missing[0] != '\0')
+        REJECT(config, node, "%s needs%s", what, missing + strlen(" and"));
+}
+
+/* ---- rules that a schema cannot express ---- */
+
+static void ports_read(struct config *config, struct bytes schema)
+{
+    const char *const *names = NAMES("client", "peer", "monitor", "http", "webhooks");
+    const struct bytes ports = config_get(config, "ports");
+    for (size_t i = 0; i < PORT_COUNT; i++) {
+        int64_t port = 0;
+        if (!value_integer(member_of(ports, names[i]), &port))
+            (void)value_integer(
+                member_of(member_of(member_of(schema, "properties"), names[i]), "default"), &port);
+        config->ports[i] = (unsigned)port;
+        for (size_t k = 0; k < i; k++)
+            if (config->ports[k] == port)
+                REJECT(config, node_key(ports, names[i]), "'%s' and '%s' have the same port",
+                       names[k], names[i]);
+    }
+}
+
+static void nodes_read(struct config *config)
+{
+    const struct bytes nodes = config_get(config, "nodes");
+    const uint32_t count = node_elements_of(nodes).left;
+    struct bytes entry;
+    if (nodes.size > 0 && (count % 2 == 0 || count > MEMBERS_MAX))
+        REJECT(config, nodes, "'nodes' must list 1, 3, 5, 7 or 9 machines, not %u", count);
+    EACH_ELEMENT (entry, nodes) {
+        const bool is_map = value_kind_of(entry) == VALUE_MAP;
+        const struct config_node node = {
+            config_text(config, is_map ? member_of(entry, "name") : entry),
+            config_text(config, is_map ? member_of(entry, "host") : entry)};
+        for (size_t i = 0; i < config->node_count; i++)
+            if (strcmp(config->nodes[i].name, node.name) == 0 ||
+                strcasecmp(config->nodes[i].host, node.host) == 0)
+                REJECT(config, entry, "an earlier node has the same name or host");
+        if (config->node_count < MEMBERS_MAX)
+            config->nodes[config->node_count++] = node;
+    }
+    if (config->node_count == 0 || config->is_dev) {
+        config->nodes[0] = (struct config_node){"n1", "127.0.0.1"};
+        config->node_count = 1;
+    }
+    if (!is_loopback(config_listen_host(config, config->nodes)) &&
+        config_get(config, "tls").size == 0)
+        REJECT(config, node_key(config->document.root, nodes.size > 0 ? "nodes" : "listen"),
+               "HTTP beyond loopback needs 'tls: { certificate: FILE, key: FILE }', or 'tls: none' "
+               "behind a proxy that terminates TLS");
+}
+
+static void rules_check(struct config *config, struct bytes settings)
+{
+    const struct bytes retention = member_of(settings, "retention");
+    const struct bytes keep =
+        value_kind_of(retention) == VALUE_MAP ? member_of(retention, "keep") : retention;
+    const struct bytes failed = member_of(retention, "failed"),
+                       quota = member_of(settings, "quota");
+    const uint64_t keep_ms = config_duration_ms(keep), failed_ms = config_duration_ms(failed);
+    struct node_pair pair;
+    if (keep_ms > 0 && keep_ms < RETENTION_MS_MIN)
+        REJECT(config, keep, "the retention must be at least 10s");
+    if (failed_ms > 0 && (failed_ms < keep_ms || is_word(keep, "forever")))
+        REJECT(config, failed, "'failed' cannot be shorter than 'keep'");
+    if (member_of(quota, "burst").size > 0 && member_of(quota, "starts").size == 0)
+        REJECT(config, member_of(quota, "burst"), "'burst' requires 'starts'");
+    EACH_PAIR (pair, member_of(settings, "limits")) {
+        struct pawl_diag diag = {0};
+        struct limit limit;
+        if (limit_read(pair.value, RELEASE_LEVEL, &config->arena, &limit, &diag) != PAWL_OK)
+            REJECT(config, pair.value, "%s", diag.text);
+    }
+}
+
+enum pawl_error config_load(struct config *config, const char *path, bool is_dev,
+                            struct pawl_diag *diag)
+{
+    struct arena *arena = &config->arena;
+    struct buffer value = {0};
+    struct node_pair pair;
+    char directory[PATH_MAX];
+    *config = (struct config){.arena = {.limit = HEAVY_ARENA_MAX}, .is_dev = is_dev};
+    if (realpath(dirname(texts_format(arena, "%s", path)), directory) == NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "cannot read %s: %s", path, strerror(errno));
+    config->directory = texts_format(arena, "%s", directory);
+    path = texts_format(arena, "%s/%s", directory, basename(texts_format(arena, "%s", path)));
+    TRY(document_read(path, arena, &config->document, diag));
+    if (value_kind_of(config->document.root) != VALUE_MAP)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "%s:1:1: the file is empty or not a map; for one local node, write {}",
+                         path);
+    TRY(json_read(bytes_string(serve_schema), NULL, &value, diag));
+    const struct bytes schema = buffer_bytes(&value);
+    node_check(config, member_of(schema, "$defs"), schema, config->document.root, "the file");
+    ports_read(config, member_of(member_of(schema, "properties"), "ports"));
+    buffer_done(&value);
+    nodes_read(config);
+    EACH_PAIR (pair, config_get(config, "namespaces"))
+        rules_check(config, pair.value);
+    return PAWL_OK;
+}
+
+static bool is_local(struct config *config, const char *host)
+{
+    struct tcp_listener reserved;
+    if (tcp_reserve(address_format(config, host, 0), &reserved, &(struct pawl_diag){0}) != PAWL_OK)
+        return false;
+    close(reserved.fd);
+    return true;
+}
+
+enum pawl_error config_find_self(struct config *config, const char *name,
+                                 const struct config_node **node_out, struct pawl_diag *diag)
+{
+    size_t count = 0;
+    for (const struct config_node *at = config->nodes; at < config->nodes + config->node_count;
+         at++)
+        if (name != NULL ? strcmp(at->name, name) == 0 : is_local(config, at->host)) {
+            *node_out = at;
+            count++;
+        }
+    if (count == 1)
+        return PAWL_OK;
+    if (name != NULL)
+        return diag_fail(diag, PAWL_E_INVALID, "%s has no node named %s", config->document.path,
+                         name);
+    /* The name server may be down, so a service manager should retry. */
+    return diag_fail(diag, PAWL_E_NOT_FOUND,
+                     "%zu of the hosts in 'nodes' have an address of this machine; select one with "
+                     "--name or PAWL_SERVE_NAME",
+                     count);
+}

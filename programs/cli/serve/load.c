@@ -1,0 +1,172 @@
+#include "programs/cli/serve/load.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "client/lib/access.h"
+#include "programs/cli/serve/check.h"
+#include "runtime/log.h"
+
+/* The parts have other working directories. */
+static const char *path_choose(struct config *config, const char *given, const char *usual)
+{
+    char current[PATH_MAX];
+    if (given == NULL)
+        return texts_format(&config->arena, "%s/%s", config->directory, usual);
+    if (given[0] == '/' || getcwd(current, sizeof current) == NULL)
+        return given;
+    return texts_format(&config->arena, "%s/%s", current, given);
+}
+
+/* The lock lasts until the process exits. */
+static enum pawl_error data_lock(struct plan *plan, struct pawl_diag *diag)
+{
+    const char *parts = texts_format(&plan->config.arena, "%s/parts", plan->data);
+    if (strlen(plan->data) + strlen("/pawl.sock") >= SOCKET_PATH_BYTES)
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "%s is too long for the path of a socket; choose another directory with --data DIR",
+            plan->data);
+    if ((mkdir(plan->data, 0700) != 0 && errno != EEXIST) ||
+        (mkdir(parts, 0700) != 0 && errno != EEXIST))
+        return diag_fail(diag, PAWL_E_IO, "cannot create %s: %s", parts, strerror(errno));
+    const int fd = open(parts, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0)
+        return PAWL_OK;
+    return errno == EWOULDBLOCK
+               ? diag_fail(diag, PAWL_E_LOCKED, "another pawl serve is running in %s", plan->data)
+               : diag_fail(diag, PAWL_E_IO, "cannot lock %s: %s", parts, strerror(errno));
+}
+
+/* Nothing shows in advance whether the parts could listen on other addresses. */
+static enum pawl_error addresses_compare(struct plan *plan, struct plan *old,
+                                         struct pawl_diag *diag)
+{
+    if (memcmp(plan->config.ports, old->config.ports, sizeof old->config.ports) != 0 ||
+        strcmp(plan->self->host, old->self->host) != 0 ||
+        strcmp(config_listen_host(&plan->config, plan->self),
+               config_listen_host(&old->config, old->self)) != 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a change of 'ports', 'listen' or this node's host needs a restart");
+    return PAWL_OK;
+}
+
+static enum pawl_error identity_load(const struct machine *machine, struct plan *plan,
+                                     struct pawl_diag *diag)
+{
+    struct plan *old = machine->plan;
+    if (old == NULL)
+        TRY(data_lock(plan, diag));
+    if (machine->dev_line != NULL)
+        return PAWL_OK;
+    TRY(secret_load(&plan->config, machine->secret_path != NULL ? plan->secret.path : NULL,
+                    plan->data, &plan->secret, diag));
+    TRY(config_find_self(&plan->config, old != NULL ? old->self->name : machine->name, &plan->self,
+                         diag));
+    return old != NULL ? addresses_compare(plan, old, diag) : PAWL_OK;
+}
+
+static void plan_complete(const struct machine *machine, struct plan *plan)
+{
+    struct config *config = &plan->config;
+    const size_t own = (size_t)(plan->self - config->nodes);
+    struct texts nodes = {0};
+    for (size_t i = 0; i < config->node_count; i++)
+        texts_append(&config->arena, &nodes,
+                     config_address(config, config->nodes[(own + i) % config->node_count].host,
+                                    PORT_CLIENT));
+    snprintf(plan->line.nodes, sizeof plan->line.nodes, "%s", texts_join(&config->arena, &nodes));
+    (void)crypto_scalarmult_base(plan->line.cluster, plan->secret.cluster);
+    if (machine->dev_line != NULL)
+        plan->line = *machine->dev_line;
+    sodium_memzero(plan->line.secret, KEY_BYTES);
+    plan_make(plan);
+}
+
+/* The file is read once, and checked with a blank secret before anything is created. */
+static enum pawl_error plan_read(const struct machine *machine, struct plan *plan, bool is_log,
+                                 struct pawl_diag *diag)
+{
+    struct config *config = &plan->config;
+    if (sodium_init() < 0)
+        return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
+    TRY(config_load(config, machine->file, machine->dev_line != NULL, diag));
+    plan->data = path_choose(config, machine->data, "pawl-data");
+    plan->secret.path = path_choose(config, machine->secret_path, "pawl.secret");
+    plan->secret.founder = plan->stats_address = plan->sso_address = "127.0.0.1:1";
+    plan->self = config->nodes;
+    plan_complete(machine, plan);
+    TRY(plan_check(plan, diag));
+    return config_report(config, is_log, diag);
+}
+
+static enum pawl_error plan_load(struct machine *machine, bool is_check, struct pawl_diag *diag)
+{
+    struct plan *plan = calloc(1, sizeof *plan);
+    if (plan == NULL)
+        return PAWL_E_NO_MEMORY;
+    enum pawl_error error =
+        plan_read(machine, plan, machine->plan != NULL && machine->dev_line == NULL, diag);
+    if (error == PAWL_OK && !is_check)
+        error = identity_load(machine, plan, diag);
+    if (error == PAWL_OK && !is_check) {
+        plan->stats_address = machine->stats_port.address;
+        plan->sso_address = machine->sso_port.address;
+        plan_complete(machine, plan);
+        error = machine_adopt(machine, plan, diag);
+    }
+    if (error != PAWL_OK || is_check)
+        plan_free(plan);
+    return error;
+}
+
+enum pawl_error machine_check(struct machine *machine, struct pawl_diag *diag)
+{
+    return plan_load(machine, true, diag);
+}
+
+static void isolation_report(const struct machine *machine)
+{
+    bool has_scripts = false;
+    for (size_t i = 0; i < machine->plan->spec_count; i++)
+        has_scripts |= machine->plan->specs[i].role == ROLE_SCRIPTS;
+    if (machine->sandbox_problem != NULL && machine->dev_line == NULL)
+        log_print("warn", "%s", machine->sandbox_problem);
+    if (machine->sandbox_problem != NULL || !has_scripts)
+        return;
+    if (!sandbox_confines_signals())
+        log_print("warn", "before Linux 6.12, a script can send signals to the other parts");
+    if (geteuid() == 0)
+        log_print("warn", "scripts can read root's files in /etc; run pawl as another user");
+}
+
+enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
+{
+    machine->sandbox_problem = sandbox_problem();
+    machine->status.is_quiet = machine->dev_line != NULL;
+    TRY(tcp_reserve("127.0.0.1:0", &machine->stats_port, diag));
+    TRY(tcp_reserve("127.0.0.1:0", &machine->sso_port, diag));
+    TRY(plan_load(machine, false, diag));
+    isolation_report(machine);
+    TRY(backups_open(&machine->backups, diag));
+    return status_open(&machine->status, diag);
+}
+
+void machine_reload(struct machine *machine)
+{
+    struct pawl_diag diag = {0};
+    machine->status.is_reload_rejected = plan_load(machine, false, &diag) != PAWL_OK;
+    if (machine->status.is_reload_rejected) {
+        log_print("error", "the reload changed nothing: %s", diag.text);
+        return;
+    }
+    isolation_report(machine);
+    log_print("info", "reloaded %s", machine->file);
+}

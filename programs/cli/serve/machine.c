@@ -1,0 +1,448 @@
+#include "programs/cli/serve/machine.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "programs/common/admin/credentials.h"
+#include "programs/common/resources/excerpt.h"
+#include "programs/common/shell/command.h"
+#include "runtime/clock.h"
+#include "runtime/file.h"
+#include "runtime/log.h"
+
+enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPECTION_MS = 1000 };
+
+#define EACH_PART(part, machine)                                                                   \
+    for (struct part *part = (machine)->parts; (part) < (machine)->parts + 2 * PARTS_MAX; (part)++)
+
+/* ---- fingerprints ---- */
+
+static uint64_t digest_add(uint64_t digest, struct bytes bytes)
+{
+    const uint64_t key[2] = {digest};
+    (void)crypto_shorthash((uint8_t *)&digest, bytes.data, bytes.size, (const uint8_t *)key);
+    return digest;
+}
+
+static uint64_t digest_texts(uint64_t digest, const struct texts *texts)
+{
+    for (size_t i = 0; i < texts->count; i++)
+        digest = digest_add(digest, bytes_string(texts->at[i]));
+    return digest;
+}
+
+static uint64_t digest_file(uint64_t digest, const char *path)
+{
+    struct file_version version = {0};
+    (void)file_has_changed(path, &version);
+    return digest_add(digest, bytes_of(&version.inode, sizeof version.inode));
+}
+
+static uint64_t part_fingerprint(const struct machine *machine, const struct part *part)
+{
+    const struct spec *spec = part->spec;
+    uint64_t digest = digest_texts(digest_texts(0, &spec->words), &spec->environment);
+    digest = digest_add(digest, bytes_of(part->key, KEY_BYTES));
+    digest = digest_add(digest, bytes_string(machine->plan->line.nodes));
+    for (size_t i = 0; i < spec->attachment_count; i++)
+        digest = digest_add(digest, i == 0 && spec->section.size > 0
+                                        ? excerpt_value(spec->attachments[i])
+                                        : spec->attachments[i]);
+    if (spec->role == ROLE_SCRIPTS) /* a new secret may lie in a directory that scripts can read */
+        digest = digest_texts(digest, spec->sandbox.hidden);
+    if (machine->sandbox_problem != NULL)
+        return digest;
+    /* A sandbox does not cover the replacement of a file, so the part needs a new one. */
+    for (size_t i = 0; i < spec->sandbox.readable.count; i++)
+        digest = digest_file(digest, spec->sandbox.readable.at[i]);
+    if (!path_is_within("/etc/resolv.conf", "/run/systemd/resolve"))
+        digest = digest_file(digest, "/etc/resolv.conf");
+    return digest_file(digest, "/etc/hosts");
+}
+
+/* ---- credentials ---- */
+
+static void key_renew(struct machine *machine, struct part *part)
+{
+    part->has_access = part->spec->permissions.count == 0;
+    if (part->spec->role == ROLE_SSO) {
+        secret_derive(&machine->plan->secret, "issuer", part->key);
+    } else if (!part->has_access) {
+        randombytes_buf(part->key, KEY_BYTES);
+        snprintf(part->credential, sizeof part->credential, CREDENTIAL_PREFIX "%.40s.%08x@%.64s",
+                 part->spec->name, randombytes_random(), machine->plan->self->name);
+        char *slash = strchr(part->credential, '/');
+        if (slash != NULL)
+            *slash = '.';
+    }
+    machine->inspection_ms = 0;
+}
+
+static enum pawl_error credential_ensure(struct machine *machine, struct part *part,
+                                         struct provision *provision)
+{
+    uint8_t public_key[KEY_BYTES];
+    if (texts_contain(&provision->names, part->credential)) {
+        part->has_access = true;
+        return PAWL_OK;
+    }
+    if (part->has_access) {
+        log_print("warn", "the credential of %s was revoked; it gets a new key", part->name);
+        key_renew(machine, part);
+    }
+    const char *can = texts_join(&provision->arena, &part->spec->permissions);
+    const struct pawl_credential credential = {
+        .size = sizeof credential,
+        .name = part->credential,
+        .key = public_key,
+        .can = can,
+        .kind = strstr(can, "serve:") != NULL ? PAWL_CREDENTIAL_WORKER : PAWL_CREDENTIAL_SERVICE};
+    (void)crypto_scalarmult_base(public_key, part->key);
+    TRY(pawl_credential_create(provision->admin, &credential, NULL, &provision->diag));
+    part->has_access = true;
+    return PAWL_OK;
+}
+
+/* A part that is draining still needs its previous credential. */
+static bool is_stale(struct machine *machine, const char *name)
+{
+    const char *owner = strchr(name, '@');
+    EACH_PART (part, machine)
+        if (strcmp(part->credential, name) == 0 ||
+            (part->child.pid != 0 && strcmp(part->running_credential, name) == 0))
+            return false;
+    return owner != NULL && strcmp(owner + 1, machine->plan->self->name) == 0;
+}
+
+static enum pawl_error cluster_identify(struct machine *machine, struct provision *provision)
+{
+    struct pawl_answer *answer = NULL;
+    struct connection_line line;
+    struct bytes status;
+    enum pawl_error error = pawl_status(provision->admin, &answer, &provision->diag);
+    if (error == PAWL_OK) {
+        status.data = pawl_answer_msgpack(answer, &status.size);
+        error = credential_locate_cluster(status, &line, NULL);
+    }
+    if (error == PAWL_OK)
+        snprintf(machine->cluster, sizeof machine->cluster, "%s",
+                 pawl_answer_text(answer, "cluster"));
+    pawl_answer_free(answer);
+    return error == PAWL_OK ? PAWL_OK
+                            : diag_fail(&provision->diag, PAWL_E_NOT_BOOTSTRAPPED,
+                                        "the node has not joined yet");
+}
+
+static enum pawl_error cluster_update(struct machine *machine, struct provision *provision)
+{
+    TRY(pawl_open(&provision->options, &provision->admin, &provision->diag));
+    TRY(cluster_identify(machine, provision));
+    TRY(provision_list(provision));
+    if (!machine->is_shared_stored && machine->dev_line == NULL)
+        TRY(provision_shared(provision));
+    machine->is_shared_stored = true;
+    if (!machine->are_rules_stored) {
+        TRY(provision_rules(provision, &machine->rejection));
+        if (machine->rejection.text[0] != '\0')
+            log_print("error", "the cluster rejected a rule: %s", machine->rejection.text);
+    }
+    machine->are_rules_stored = true;
+    EACH_PART (part, machine)
+        if (part->spec != NULL && part->credential[0] != '\0')
+            TRY(credential_ensure(machine, part, provision));
+        else
+            part->has_access = true;
+    for (size_t i = 0; i < provision->names.count; i++)
+        if (is_stale(machine, provision->names.at[i]))
+            TRY(provision_revoke(provision, provision->names.at[i]));
+    return PAWL_OK;
+}
+
+static void cluster_provision(struct machine *machine)
+{
+    struct provision provision = {
+        .plan = machine->plan,
+        .arena = {.limit = HEAVY_ARENA_MAX},
+        .options = {.size = sizeof provision.options, .name = "pawl serve", .timeout_ms = CALL_MS}};
+    provision.options.connection =
+        texts_format(&provision.arena, "%s/%s", machine->plan->data,
+                     machine->dev_line != NULL ? "connection" : "pawl.sock");
+    const enum pawl_error error = cluster_update(machine, &provision);
+    if (error == PAWL_OK)
+        provision.diag.text[0] = '\0';
+    else if (error != PAWL_E_NOT_BOOTSTRAPPED &&
+             strcmp(provision.diag.text, machine->obstacle.text) != 0)
+        log_print("warn", "cannot update credentials and rules yet: %s", provision.diag.text);
+    machine->obstacle = provision.diag;
+    machine->provision_ms = clock_monotonic_ms() + (error == PAWL_OK ? AUDIT_MS : RETRY_MS);
+    pawl_close(provision.admin);
+    arena_done(&provision.arena);
+}
+
+/* ---- processes ---- */
+
+static const char *part_address(const struct machine *machine, const struct part *part)
+{
+    if (part->spec->role == ROLE_STATS)
+        return machine->stats_port.address;
+    return part->spec->role == ROLE_SSO ? machine->sso_port.address : part->port.address;
+}
+
+static enum pawl_error part_start(struct machine *machine, struct part *part, struct arena *arena)
+{
+    const struct plan *plan = machine->plan;
+    const struct spec *spec = part->spec;
+    struct launch launch = spec_launch(plan, spec);
+    struct texts words = spec->words, environment = spec->environment;
+    struct connection_line line = plan->line;
+    char connection[CONNECTION_LINE_BYTES];
+    if (spec->monitor_option != NULL && part_address(machine, part)[0] == '\0')
+        TRY(tcp_reserve("127.0.0.1:0", &part->port, &part->failure));
+    if (spec->role == ROLE_SCRIPTS && machine->sandbox_problem != NULL)
+        return diag_fail(&part->failure, PAWL_E_FORBIDDEN, "%s", machine->sandbox_problem);
+    if (spec->state != NULL && mkdir(spec->state, 0700) != 0 && errno != EEXIST)
+        return diag_fail(&part->failure, PAWL_E_IO, "cannot create %s: %s", spec->state,
+                         strerror(errno));
+    if (spec->monitor_option != NULL)
+        TEXTS_ADD(arena, &words, "--%s=%s", spec->monitor_option, part_address(machine, part));
+    if (spec->role == ROLE_BACKUP)
+        texts_append(arena, &words, backups_next_path(&machine->backups, arena));
+    memcpy(line.secret, part->key, KEY_BYTES);
+    connection_line_write(&line, connection);
+    if (spec->permissions.count > 0)
+        TEXTS_ADD(arena, &environment, "PAWL_CONNECTION=%s", connection);
+    launch.words = words.at;
+    launch.environment = environment.at;
+    launch.directory = spec->state != NULL ? spec->state : launch.directory;
+    launch.log_name = part->name;
+    launch.log_path =
+        machine->dev_line != NULL ? texts_format(arena, "%s/parts.log", plan->data) : NULL;
+    launch.input_fd = spec->role == ROLE_NODE ? machine->status.health_fd : 0;
+    launch.sandbox = machine->sandbox_problem == NULL ? &spec->sandbox : NULL;
+    part->running = part->wanted = part_fingerprint(machine, part);
+    memcpy(part->running_credential, part->credential, sizeof part->credential);
+    TRY(child_start(&part->child, &launch, &part->failure));
+    struct log log = {.part = part->name};
+    if (machine->dev_line == NULL) {
+        log_begin(&log, "info", "started");
+        log_number(&log, "pid", (uint64_t)part->child.pid);
+        log_end(&log);
+    }
+    log_done(&log);
+    return PAWL_OK;
+}
+
+static void part_stop(const struct machine *machine, struct part *part)
+{
+    child_stop(&part->child,
+               GRACE_MS + config_duration_ms(config_get(&machine->plan->config, "shutdownDelay")));
+}
+
+static void part_reap(struct machine *machine, struct part *part)
+{
+    const bool was_running = part->child.pid != 0, has_exited = child_has_exited(&part->child);
+    const bool is_job = part->spec != NULL && part->spec->role == ROLE_BACKUP;
+    const int code = child_exit_code(&part->child);
+    if (!was_running || part->child.pid != 0)
+        return;
+    part->failure.text[0] = '\0';
+    if (!has_exited || code == EXIT_DENIED)
+        machine->provision_ms = 0;
+    if (!has_exited || (is_job && code == 0))
+        return;
+    part->restarts += !is_job;
+    (void)diag_fail(&part->failure, PAWL_E_INTERNAL,
+                    code >= 0 ? "exited with code %d" : "was killed by signal %d",
+                    code >= 0 ? code : WTERMSIG(part->child.status));
+    if (machine->dev_line != NULL)
+        log_print("error", "%s %s; see %s/parts.log", part->name, part->failure.text,
+                  machine->plan->data);
+    else
+        log_print("error", "%s %s", part->name, part->failure.text);
+}
+
+static void part_keep(struct machine *machine, struct part *part)
+{
+    struct child *child = &part->child;
+    struct arena arena = {0};
+    if (part->spec == NULL) {
+        part_stop(machine, part);
+        if (child->pid == 0 && part->port.address[0] != '\0')
+            close(part->port.fd);
+        if (child->pid == 0)
+            *part = (struct part){0};
+        return;
+    }
+    const bool is_job = part->spec->role == ROLE_BACKUP;
+    if (!part->has_access || (is_job && !machine->are_rules_stored) ||
+        (is_job && !backups_are_due(&machine->backups, child->due_ms - child->delay_ms)))
+        return;
+    if (!is_job && child->pid != 0 && child->kill_ms == 0 && part->running != part->wanted) {
+        log_print("info", "restarting %s, because its settings or files have changed", part->name);
+        part_stop(machine, part);
+    }
+    const bool had_failed = part->failure.text[0] != '\0';
+    if (child_is_due(child) && part_start(machine, part, &arena) != PAWL_OK && !had_failed)
+        log_print("error", "%s: %s", part->name, part->failure.text);
+    arena_done(&arena);
+}
+
+static struct part_status part_describe(const struct machine *machine, const struct part *part)
+{
+    const bool is_job = part->spec->role == ROLE_BACKUP;
+    struct part_status status = {
+        .pid = part->child.pid, .restarts = part->restarts, .started_ms = part->child.started_ms};
+    memcpy(status.name, part->name, sizeof status.name);
+    snprintf(status.address, sizeof status.address, "%.23s", part_address(machine, part));
+    if (status.pid != 0 && part->child.kill_ms != 0) {
+        status.state = PART_STOPPING;
+    } else if (part->failure.text[0] != '\0' && (status.pid == 0 || is_job)) {
+        status.state = is_job ? PART_UNREADY : PART_FAILED;
+        memcpy(status.problem, part->failure.text, sizeof status.problem);
+    } else if (is_job) {
+        status.state = PART_READY;
+    } else if (!part->has_access) {
+        snprintf(status.problem, sizeof status.problem, "waiting for its credential: %.400s",
+                 machine->obstacle.text);
+    }
+    return status;
+}
+
+/* Returns whether the node answers. */
+static bool statuses_update(struct machine *machine)
+{
+    struct part_status statuses[STATUSES_MAX];
+    size_t count = 0;
+    EACH_PART (part, machine)
+        if (part->spec != NULL)
+            statuses[count++] = part_describe(machine, part);
+    if (machine->rejection.text[0] != '\0') {
+        statuses[count] = (struct part_status){.name = "rules", .state = PART_FAILED};
+        memcpy(statuses[count++].problem, machine->rejection.text, sizeof statuses->problem);
+    }
+    status_update(&machine->status, statuses, count);
+    for (size_t i = 0; i < count; i++)
+        if (part_is_hung(&statuses[i]) && kill(statuses[i].pid, SIGKILL) == 0)
+            log_print("error", "killing %s, which has not answered for a minute", statuses[i].name);
+    return machine->dev_line != NULL ||
+           (count > 0 && statuses[0].alive_ms != 0 && statuses[0].silent_probes == 0);
+}
+
+static void parts_inspect(struct machine *machine)
+{
+    const struct plan *plan = machine->plan;
+    const struct bytes backup = config_get(&plan->config, "backup");
+    struct backup_settings settings = {.rank = (uint64_t)(plan->self - plan->config.nodes)};
+    int64_t keep = 0;
+    EACH_PART (part, machine) {
+        if (part->spec == NULL)
+            continue;
+        part->wanted = part_fingerprint(machine, part);
+        if (part->spec->role != ROLE_BACKUP || !value_integer(member_of(backup, "keep"), &keep))
+            continue;
+        snprintf(settings.directory, sizeof settings.directory, "%s",
+                 part->spec->sandbox.writable.at[0]);
+        memcpy(settings.cluster, machine->cluster, sizeof settings.cluster);
+        settings.every_s = (config_duration_ms(member_of(backup, "every")) + 999) / 1000;
+        settings.keep = (uint64_t)keep;
+    }
+    backups_configure(&machine->backups, &settings);
+    machine->status.backup_max_age_s = 2 * settings.every_s;
+    machine->status.backup_time_s = machine->backups.newest_s;
+    machine->inspection_ms = clock_monotonic_ms() + INSPECTION_MS;
+}
+
+enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag)
+{
+    if (clock_monotonic_ms() >= machine->inspection_ms)
+        parts_inspect(machine);
+    EACH_PART (part, machine)
+        if (part->name[0] != '\0') {
+            part_reap(machine, part);
+            part_keep(machine, part);
+        }
+    const bool is_node_up = statuses_update(machine);
+    machine->has_node_answered |= is_node_up;
+    if (!machine->has_node_answered && child_exit_code(&machine->parts[0].child) > 0)
+        return diag_fail(diag, PAWL_E_IO, "the node did not start; its log is above");
+    if (is_node_up && clock_monotonic_ms() >= machine->provision_ms)
+        cluster_provision(machine);
+    return PAWL_OK;
+}
+
+/* The gateway needs statistics and sign-on until it has drained, and all need the node. */
+static unsigned stop_stage(const struct part *part)
+{
+    if (part->spec == NULL)
+        return 0;
+    return part->spec->role == ROLE_NODE
+               ? 2
+               : part->spec->role == ROLE_STATS || part->spec->role == ROLE_SSO;
+}
+
+bool machine_drain(struct machine *machine)
+{
+    bool is_running = false;
+    machine->status.is_stopping = true;
+    EACH_PART (part, machine)
+        part_reap(machine, part);
+    for (unsigned stage = 0; stage <= 2 && !is_running; stage++)
+        EACH_PART (part, machine)
+            if (part->child.pid != 0 && stop_stage(part) == stage) {
+                part_stop(machine, part);
+                is_running = true;
+            }
+    (void)statuses_update(machine);
+    return !is_running;
+}
+
+void machine_kill(struct machine *machine)
+{
+    EACH_PART (part, machine)
+        child_kill(&part->child);
+}
+
+/* ---- plans ---- */
+
+static struct part *part_find(struct machine *machine, const char *name)
+{
+    EACH_PART (part, machine)
+        if (strcmp(part->name, name) == 0)
+            return part;
+    return NULL;
+}
+
+enum pawl_error machine_adopt(struct machine *machine, struct plan *plan, struct pawl_diag *diag)
+{
+    size_t free_count = 0;
+    EACH_PART (part, machine)
+        free_count += part->name[0] == '\0';
+    if (free_count < plan->spec_count)
+        return diag_fail(diag, PAWL_E_BUSY,
+                         "too many parts are still stopping; reload again later");
+    EACH_PART (part, machine)
+        if (part->spec != NULL)
+            part->spec = NULL;
+    plan_free(machine->plan);
+    machine->plan = plan;
+    for (const struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++) {
+        const uint64_t basis =
+            digest_add(digest_texts(0, &spec->permissions), bytes_of(plan->secret.root, KEY_BYTES));
+        struct part *part =
+            part_find(machine, part_find(machine, spec->name) != NULL ? spec->name : "");
+        snprintf(part->name, sizeof part->name, "%s", spec->name);
+        part->spec = spec;
+        if (part->key_basis != basis)
+            key_renew(machine, part);
+        part->key_basis = basis;
+    }
+    machine->are_rules_stored = machine->is_shared_stored = false;
+    machine->rejection.text[0] = '\0';
+    machine->provision_ms = machine->inspection_ms = 0;
+    return PAWL_OK;
+}

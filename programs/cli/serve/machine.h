@@ -1,0 +1,57 @@
+/* Keeps the processes of a machine in line with a plan.
+ *
+ * Each part has a fingerprint of everything that it was started with. A reload only replaces the
+ * plan; a part whose fingerprint then differs is restarted once its credential exists. The private
+ * key of that credential is random and only in memory. */
+#ifndef PAWL_CLI_SERVE_MACHINE_H
+#define PAWL_CLI_SERVE_MACHINE_H
+
+#include "programs/cli/serve/backups.h"
+#include "programs/cli/serve/provision.h"
+#include "runtime/tcp.h"
+
+enum { MACHINE_TICK_MS = 100 };
+
+struct part {
+    char name[PART_NAME_BYTES]; /* "": the slot is free */
+    const struct spec *spec;    /* NULL: a reload has removed it */
+    struct child child;
+    struct tcp_listener port; /* reserved on loopback */
+    uint64_t running, wanted; /* fingerprints */
+    uint64_t key_basis;       /* a digest of the permissions and the secret that `key` is for */
+    uint8_t key[KEY_BYTES];
+    char credential[NAME_BYTES_MAX + 1], running_credential[NAME_BYTES_MAX + 1];
+    bool has_access;
+    uint32_t restarts;
+    struct pawl_diag failure; /* of its last process */
+};
+
+/* Starts zeroed, and must live until the process exits. */
+struct machine {
+    /* Set by the caller. All but the file may be NULL. */
+    const char *file, *data, *secret_path, *name;
+    const struct connection_line *dev_line; /* of the cluster of pawl dev */
+
+    struct plan *plan;
+    const char *sandbox_problem;
+    struct tcp_listener stats_port, sso_port;
+    struct part parts[2 * PARTS_MAX];
+    struct status status;
+    struct backups backups;
+    char cluster[40]; /* its ID, once known */
+    bool has_node_answered, are_rules_stored, is_shared_stored;
+    struct pawl_diag rejection, obstacle; /* of a rule; of the last provisioning */
+    uint64_t provision_ms, inspection_ms; /* when each is due */
+};
+
+/* Replaces the plan, and owns the new one after a success. */
+MUST_USE enum pawl_error machine_adopt(struct machine *machine, struct plan *plan,
+                                       struct pawl_diag *diag);
+/* Call this every MACHINE_TICK_MS. It may wait for the cluster for a few seconds. Fails only if the
+ * node cannot start at all. */
+MUST_USE enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag);
+/* Call this instead of machine_tick to stop gracefully. Returns true once nothing runs. */
+bool machine_drain(struct machine *machine);
+void machine_kill(struct machine *machine);
+
+#endif

@@ -1,0 +1,581 @@
+#include "programs/cli/serve/plan.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <errno.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "programs/common/resources/excerpt.h"
+#include "programs/common/shell/arguments.h"
+#include "proto/messages/rights.h"
+#include "runtime/log.h"
+#include "runtime/parts.h"
+
+/* These use the variables `plan` and `spec`. */
+#define FORMAT(...)    texts_format(&plan->config.arena, __VA_ARGS__)
+#define ADD(list, ...) TEXTS_ADD(&plan->config.arena, &spec->list, __VA_ARGS__)
+#define TEXT(node)     config_text(&plan->config, node)
+#define SETTING(key)   config_get(&plan->config, key)
+
+static const struct program {
+    const char *name, *words[3], *monitor_option;
+} programs[] = {
+    [ROLE_NODE] = {"node", {"pawld"}, "http"},
+    [ROLE_STATS] = {"stats", {"pawl-stats", "stats"}, "listen"},
+    [ROLE_SSO] = {"sso", {"pawl-sso", "sso"}, "listen"},
+    [ROLE_GATEWAY] = {"gateway", {"pawl-gateway", "gateway"}, "monitor"},
+    [ROLE_HOOKS] = {"hooks", {"pawl-hooks", "hooks"}, "monitor"},
+    [ROLE_TRACES] = {"traces", {"pawl-traces", "traces"}, "listen"},
+    [ROLE_BACKUP] = {"backup", {"pawl", "backup", "create"}, NULL},
+    [ROLE_CONNECT] = {"connect", {"pawl-connect", "connect"}, "listen"},
+    [ROLE_SQL] = {"sql", {"pawl-sql", "sql", "serve"}, "listen"},
+    [ROLE_KAFKA] = {"kafka", {"pawl-kafka", "kafka"}, "listen"},
+    [ROLE_SCRIPTS] = {"scripts", {"pawl-connect", "connect"}, "listen"},
+};
+
+/* ---- what any part can get ---- */
+
+static bool matches(const char *text, const char *const *patterns)
+{
+    while (*patterns != NULL && fnmatch(*patterns, text, 0) != 0)
+        patterns++;
+    return *patterns != NULL;
+}
+
+static bool is_off(struct bytes node)
+{
+    bool is_on;
+    return value_boolean(node, &is_on) && !is_on;
+}
+
+static void variables_pass(struct plan *plan, struct spec *spec, const char *const *patterns)
+{
+    for (char **pair = environ; *pair != NULL; pair++)
+        if (matches(*pair, patterns))
+            ADD(environment, "%s", *pair);
+}
+
+static struct spec *spec_add(struct plan *plan, enum role role, const char *space,
+                             struct bytes origin)
+{
+    const struct program *program = &programs[role];
+    struct spec *spec = &plan->specs[plan->spec_count];
+    if (plan->spec_count < PARTS_MAX)
+        plan->spec_count++;
+    else
+        REJECT(&plan->config, SETTING("namespaces"), "a machine runs at most %d parts", PARTS_MAX);
+    buffer_done(&spec->omitted);
+    buffer_done(&spec->lists);
+    *spec =
+        (struct spec){.name = space != NULL ? FORMAT("%s/%s", program->name, space) : program->name,
+                      .role = role,
+                      .origin = origin,
+                      .monitor_option = program->monitor_option,
+                      .sandbox.hidden = &plan->hidden};
+    for (size_t i = 0; i < 3 && program->words[i] != NULL; i++)
+        ADD(words, "%s", program->words[i]);
+    if (space != NULL)
+        ADD(words, "--namespace=%s", space);
+    ADD(environment, "PAWL_LOG_FORMAT=%s", log_is_json() ? "json" : "text");
+    variables_pass(plan, spec,
+                   NAMES("PATH=*", "LANG=*", "LC_*", "TZ=*", "TZDIR=*", "SSL_CERT_FILE=*",
+                         "SSL_CERT_DIR=*", "ASAN_OPTIONS=*", "LSAN_OPTIONS=*", "UBSAN_OPTIONS=*"));
+    if (role == ROLE_SSO || role == ROLE_TRACES || role == ROLE_CONNECT || role == ROLE_KAFKA)
+        variables_pass(
+            plan, spec,
+            NAMES("http_proxy=*", "https_proxy=*", "no_proxy=*", "HTTPS_PROXY=*", "NO_PROXY=*"));
+    return spec;
+}
+
+/* `space` is NULL if `permission` is complete. */
+static void permit(struct plan *plan, struct spec *spec, const char *space, const char *permission)
+{
+    const char *text = space != NULL ? FORMAT("%s/%s", space, permission) : permission;
+    if (!texts_contain(&spec->permissions, text))
+        ADD(permissions, "%s", text);
+    if (spec->permissions.count > RIGHTS_MAX)
+        REJECT(&plan->config, spec->origin, "%s needs more than the %d permissions of a credential",
+               spec->name, RIGHTS_MAX);
+}
+
+static void rules_permit(struct plan *plan, struct spec *spec, const char *space,
+                         struct bytes rules)
+{
+    struct bytes rule;
+    EACH_ELEMENT (rule, rules) {
+        const struct bytes signal = member_of(rule, "signal");
+        if (member_of(rule, "start").size > 0 || member_of(signal, "start").size > 0)
+            permit(plan, spec, space, "start");
+        if (member_of(rule, "start").size == 0)
+            permit(plan, spec, space, "signal");
+    }
+}
+
+/* Returns the path under which the part finds the content. */
+static const char *attach(struct plan *plan, struct spec *spec, struct bytes content)
+{
+    assert(spec->attachment_count < ATTACHMENTS_MAX);
+    spec->attachments[spec->attachment_count] = content;
+    return FORMAT("/proc/self/fd/%zu", ATTACHMENT_FD_FIRST + spec->attachment_count++);
+}
+
+static void key_attach(struct plan *plan, struct spec *spec, const char *option, const char *label)
+{
+    uint8_t key[KEY_BYTES];
+    char text[KEY_TEXT_BYTES];
+    secret_derive(&plan->secret, label, key);
+    key_format(key, text);
+    ADD(words, "--%s=%s", option, attach(plan, spec, bytes_string(FORMAT("%s", text))));
+}
+
+static const char *state_grant(struct plan *plan, struct spec *spec, const char *name)
+{
+    spec->state = FORMAT("%s/parts/%s", plan->data, name);
+    ADD(sandbox.writable, "%s", spec->state);
+    return spec->state;
+}
+
+/* A private path is hidden from every part that does not name it too. */
+static const char *path_grant(struct plan *plan, struct spec *spec, struct bytes node,
+                              bool is_private)
+{
+    char *path = config_path(&plan->config, node);
+    if (access(path, R_OK) != 0)
+        REJECT(&plan->config, node, "cannot read %s: %s", path, strerror(errno));
+    if (path_is_within(path, plan->data) || path_is_within(path, plan->secret.path))
+        REJECT(&plan->config, node, "no part may read the secret or the data directory");
+    ADD(sandbox.readable, "%s", path);
+    if (is_private)
+        texts_append(&plan->config.arena, &plan->hidden, path);
+    return path;
+}
+
+static void paths_grant(struct plan *plan, struct spec *spec, struct bytes settings)
+{
+    struct bytes path;
+    EACH_ELEMENT (path, member_of(settings, "read"))
+        (void)path_grant(plan, spec, path,
+                         spec->role != ROLE_SCRIPTS &&
+                             !path_is_within(config_path(&plan->config, path), "/etc/ssl/certs"));
+}
+
+/* Passes a setting as the option of the same name: readTimeout is --read-timeout. */
+static void option_pass(struct plan *plan, struct spec *spec, struct bytes map, const char *key)
+{
+    const struct bytes node = member_of(map, key);
+    const char *name = "", *value = TEXT(node);
+    struct pawl_diag diag = {0};
+    for (const char *at = key; *at != '\0'; at++)
+        name = FORMAT("%s%s%c", name, isupper((unsigned char)*at) ? "-" : "",
+                      tolower((unsigned char)*at));
+    if (value_map_is_true(map, bytes_string(key)))
+        ADD(words, "--%s", name);
+    if (value[0] == '\0')
+        return;
+    if (matches(key, NAMES("secrets", "tlsClientCa")))
+        value = path_grant(plan, spec, node, strcmp(key, "secrets") == 0);
+    for (const struct option_row *row = option_rows; row < option_rows + OPTION_COUNT; row++)
+        if (strcmp(row->name, name) == 0 && option_value_check(row, value, &diag) != PAWL_OK)
+            REJECT(&plan->config, node, "'%s': %s", key, diag.text);
+    ADD(words, "--%s=%s", name, value);
+}
+
+static void options_pass(struct plan *plan, struct spec *spec, struct bytes map)
+{
+    struct node_pair pair;
+    EACH_PAIR (pair, map) {
+        const char *key = FORMAT("%.*s", TEXT_OF(pair.key));
+        if (!matches(key, NAMES("url", "endpoint", "types", "read")))
+            option_pass(plan, spec, map, key);
+    }
+}
+
+/* ---- sections ---- */
+
+static void node_append(struct buffer *nodes, struct bytes node)
+{
+    buffer_append(nodes, &node, sizeof node);
+}
+
+/* Grants the variables and files that a section names. Templates hold data, not references. */
+static void references_grant(struct plan *plan, struct spec *spec, struct bytes node, bool is_rule)
+{
+    struct node_pair pair;
+    struct bytes element;
+    EACH_ELEMENT (element, node)
+        references_grant(plan, spec, element, true);
+    EACH_PAIR (pair, node) {
+        const char *key = TEXT(pair.key_node);
+        if (is_rule && matches(key, NAMES("start", "signal", "event", "reply", "acknowledge")))
+            continue;
+        references_grant(plan, spec, pair.value, false);
+        if (value_kind_of(pair.value) != VALUE_STRING)
+            continue;
+        const char *value = strcmp(key, "env") == 0 ? getenv(TEXT(pair.value)) : NULL;
+        const bool is_private =
+            matches(key, NAMES("file", "key", "tokenFile", "ssl.key*.location", "*.keytab"));
+        if (value != NULL)
+            ADD(environment, "%s=%s", TEXT(pair.value), value);
+        if ((is_private || matches(key, NAMES("caFile", "certificate", "*.location"))) &&
+            access(config_path(&plan->config, pair.value), R_OK) == 0)
+            (void)path_grant(plan, spec, pair.value, is_private);
+    }
+}
+
+/* Gives the part only these members of a map. */
+static void members_select(struct plan *plan, struct spec *spec, struct bytes map,
+                           const char *const *keys)
+{
+    struct node_pair pair;
+    EACH_PAIR (pair, map)
+        if (!matches(TEXT(pair.key_node), keys))
+            node_append(&spec->omitted, pair.value);
+}
+
+/* The same for members that list rules or resources. */
+static void lists_select(struct plan *plan, struct spec *spec, struct bytes map,
+                         const char *const *keys)
+{
+    members_select(plan, spec, map, keys);
+    for (; *keys != NULL; keys++) {
+        node_append(&spec->lists, member_of(map, *keys));
+        references_grant(plan, spec, member_of(map, *keys), false);
+    }
+}
+
+void spec_write_excerpt(struct plan *plan, struct spec *spec)
+{
+    struct buffer excerpt = {0};
+    excerpt_write(&plan->config.document, spec->section, &spec->omitted, &excerpt);
+    spec->attachments[0] = arena_copy(&plan->config.arena, buffer_bytes(&excerpt));
+    memory_require(!excerpt.is_failed && spec->attachments[0].data != NULL);
+    buffer_done(&excerpt);
+}
+
+static void section_attach(struct plan *plan, struct spec *spec, const char *option,
+                           struct bytes section)
+{
+    assert(spec->attachment_count == 0);
+    spec->section = section;
+    ADD(words, "%s" EXCERPT_PREFIX "%s", option, attach(plan, spec, section));
+    spec_write_excerpt(plan, spec);
+}
+
+/* ---- the parts of a machine ---- */
+
+static const char *listen_address(struct plan *plan, enum port port)
+{
+    return config_address(&plan->config, config_listen_host(&plan->config, plan->self), port);
+}
+
+static void public_port_add(struct plan *plan, struct spec *spec, enum port port)
+{
+    const struct bytes tls = SETTING("tls");
+    ADD(words, "--listen=%s", listen_address(plan, port));
+    if (plan->config.is_dev)
+        return;
+    option_pass(plan, spec, plan->config.document.root, "shutdownDelay");
+    if (value_kind_of(tls) == VALUE_STRING)
+        ADD(words, "--allow-plain-http");
+    if (member_of(tls, "certificate").size == 0 || member_of(tls, "key").size == 0)
+        return;
+    ADD(words, "--tls-cert=%s", path_grant(plan, spec, member_of(tls, "certificate"), false));
+    ADD(words, "--tls-key=%s", path_grant(plan, spec, member_of(tls, "key"), true));
+}
+
+static void node_add(struct plan *plan)
+{
+    struct spec *spec = spec_add(plan, ROLE_NODE, NULL, SETTING("node"));
+    ADD(words, "--data=%s", plan->data);
+    ADD(words, "--name=%s", plan->self->name);
+    ADD(words, "--peer=%s", config_address(&plan->config, plan->self->host, PORT_PEER));
+    ADD(words, "--client=%s", config_address(&plan->config, plan->self->host, PORT_CLIENT));
+    ADD(words, "--listen-peer=%s", listen_address(plan, PORT_PEER));
+    ADD(words, "--listen-client=%s", listen_address(plan, PORT_CLIENT));
+    ADD(words, "--formation=%s",
+        attach(plan, spec, secret_formation(&plan->secret, &plan->config)));
+    options_pass(plan, spec, SETTING("node"));
+    ADD(environment, PARTS_VARIABLE "=%d", STDIN_FILENO);
+    ADD(sandbox.writable, "%s", plan->data);
+    spec->sandbox.is_trusted = true;
+}
+
+static void stats_add(struct plan *plan, struct spec *gateway)
+{
+    struct spec *spec = spec_add(plan, ROLE_STATS, NULL, SETTING("stats"));
+    ADD(words, "--data=%s", state_grant(plan, spec, "stats"));
+    options_pass(plan, spec, SETTING("stats"));
+    permit(plan, spec, "*", "read");
+    key_attach(plan, spec, "key", "statistics key");
+    key_attach(plan, gateway, "stats-key", "statistics key");
+    TEXTS_ADD(&plan->config.arena, &gateway->words, "--stats=%s", plan->stats_address);
+}
+
+static void sso_add(struct plan *plan, struct spec *gateway)
+{
+    struct spec *spec = spec_add(plan, ROLE_SSO, NULL, SETTING("sso"));
+    struct bytes issuer, rule, permission;
+    lists_select(plan, spec, SETTING("sso"), NAMES("issuers"));
+    section_attach(plan, spec, "", SETTING("sso"));
+    EACH_ELEMENT (issuer, member_of(SETTING("sso"), "issuers")) {
+        const char *name = TEXT(member_of(issuer, "name"));
+        const int size = (int)strcspn(name, ":$,*/ ");
+        if (name[0] != '\0' && (size == 0 || name[size] != ':'))
+            REJECT(&plan->config, member_of(issuer, "name"),
+                   "'name' must start with a fixed prefix, as in 'sso:${ .sub }'");
+        permit(plan, spec, NULL, FORMAT("issue:%.*s:*", size, name));
+        EACH_ELEMENT (rule, member_of(issuer, "rules"))
+            EACH_ELEMENT (permission, member_of(rule, "can"))
+                permit(plan, spec, NULL, TEXT(permission));
+    }
+    key_attach(plan, spec, "identity-key", "identity key");
+    key_attach(plan, spec, "key", "sign-on key");
+    key_attach(plan, gateway, "sso-key", "sign-on key");
+    TEXTS_ADD(&plan->config.arena, &gateway->words, "--sso=%s", plan->sso_address);
+}
+
+static void gateway_add(struct plan *plan)
+{
+    struct spec *spec = spec_add(plan, ROLE_GATEWAY, NULL, SETTING("http"));
+    char connection[CONNECTION_LINE_BYTES];
+    connection_line_show(&plan->line, connection);
+    ADD(environment, "PAWL_CONNECTION=%s", connection);
+    public_port_add(plan, spec, PORT_HTTP);
+    options_pass(plan, spec, SETTING("http"));
+    key_attach(plan, spec, "cookie-key", "cookie key");
+    if (!is_off(SETTING("stats")))
+        stats_add(plan, spec);
+    if (SETTING("sso").size > 0)
+        sso_add(plan, spec);
+}
+
+static void traces_add(struct plan *plan)
+{
+    struct spec *spec = spec_add(plan, ROLE_TRACES, NULL, SETTING("traces"));
+    ADD(words, "--data=%s", state_grant(plan, spec, "traces"));
+    ADD(environment, "OTEL_EXPORTER_OTLP_ENDPOINT=%s",
+        TEXT(member_of(SETTING("traces"), "endpoint")));
+    variables_pass(plan, spec, NAMES("OTEL_*"));
+    for (char **pair = environ; *pair != NULL; pair++) {
+        const bool is_key = matches(*pair, NAMES("OTEL_*_CLIENT_KEY=/*"));
+        if (is_key || matches(*pair, NAMES("OTEL_*_CERTIFICATE=/*")))
+            ADD(sandbox.readable, "%s", strchr(*pair, '=') + 1);
+        if (is_key)
+            texts_append(&plan->config.arena, &plan->hidden, strchr(*pair, '=') + 1);
+    }
+    options_pass(plan, spec, SETTING("traces"));
+    permit(plan, spec, "*", "read");
+}
+
+/* A missing directory fails only the backups: a mount that is down must not stop the node. */
+static void backup_add(struct plan *plan)
+{
+    const struct bytes to = member_of(SETTING("backup"), "to");
+    struct spec *spec = spec_add(plan, ROLE_BACKUP, NULL, to);
+    char *path = config_path(&plan->config, to);
+    if (path_is_within(plan->data, path) || path_is_within(plan->secret.path, path) ||
+        path_is_within(plan->config.directory, path))
+        REJECT(&plan->config, to,
+               "'to' must not contain this file, the secret or the data directory");
+    ADD(words, "--connection=%s/pawl.sock", plan->data);
+    ADD(sandbox.writable, "%s", path);
+    texts_append(&plan->config.arena, &plan->hidden, path);
+    spec->sandbox.is_trusted = true;
+}
+
+/* One process serves all namespaces, because they share a port. */
+static void hooks_add(struct plan *plan)
+{
+    struct spec *spec = NULL;
+    struct node_pair pair;
+    EACH_PAIR (pair, SETTING("namespaces"))
+        if (spec == NULL && member_of(pair.value, "webhooks").size > 0)
+            spec = spec_add(plan, ROLE_HOOKS, NULL, member_of(pair.value, "webhooks"));
+    if (spec == NULL)
+        return;
+    members_select(plan, spec, plan->config.document.root, NAMES("namespaces"));
+    EACH_PAIR (pair, SETTING("namespaces")) {
+        const struct bytes webhooks = member_of(pair.value, "webhooks");
+        if (webhooks.size == 0)
+            node_append(&spec->omitted, pair.value);
+        members_select(plan, spec, pair.value, NAMES("webhooks"));
+        lists_select(plan, spec, webhooks, NAMES("in", "callbacks"));
+        rules_permit(plan, spec, TEXT(pair.key_node), member_of(webhooks, "in"));
+        if (value_map_is_true(webhooks, BYTES_LITERAL("callbacks")))
+            permit(plan, spec, TEXT(pair.key_node), "callback");
+    }
+    section_attach(plan, spec, "", plan->config.document.root);
+    public_port_add(plan, spec, PORT_WEBHOOKS);
+    options_pass(plan, spec, SETTING("webhooks"));
+}
+
+/* ---- the parts of a namespace ---- */
+
+static void type_serve(struct plan *plan, struct spec *spec, const char *space, const char *type)
+{
+    ADD(words, "%s", type);
+    permit(plan, spec, space, FORMAT("serve:%s", type));
+}
+
+static bool has_resources(struct bytes settings, const char *kind)
+{
+    return node_pairs_of(member_of(member_of(settings, "resources"), kind)).left > 0;
+}
+
+static void callback_url_pass(struct plan *plan, struct spec *spec, struct bytes settings)
+{
+    const struct bytes callbacks = member_of(member_of(settings, "webhooks"), "callbacks");
+    const struct bytes url = member_of(SETTING("webhooks"), "url");
+    if (callbacks.size == 0 || is_off(callbacks))
+        return;
+    if (plan->config.is_dev)
+        ADD(words, "--callback-url=http://%s", listen_address(plan, PORT_WEBHOOKS));
+    else if (url.size > 0)
+        ADD(words, "--callback-url=%s", TEXT(url));
+    else
+        REJECT(
+            &plan->config, callbacks,
+            "callbacks need their public address; add 'webhooks: { url: URL }' at the top level");
+}
+
+static void connect_add(struct plan *plan, const char *space, struct bytes settings)
+{
+    const struct bytes connect = member_of(settings, "connect"),
+                       types = member_of(connect, "types");
+    const struct bytes resources = member_of(settings, "resources");
+    const bool has_defaults = types.size == 0 && !is_off(connect);
+    struct bytes type;
+    if (!has_defaults && node_elements_of(types).left == 0 && !has_resources(settings, "mail") &&
+        !has_resources(settings, "model"))
+        return;
+    struct spec *spec = spec_add(plan, ROLE_CONNECT, space, connect.size > 0 ? connect : settings);
+    if (has_defaults) {
+        type_serve(plan, spec, space, "http");
+        type_serve(plan, spec, space, "openapi");
+    }
+    EACH_ELEMENT (type, types)
+        type_serve(plan, spec, space, TEXT(type));
+    if (has_resources(settings, "mail"))
+        permit(plan, spec, space, "serve:mail.*");
+    if (has_resources(settings, "model"))
+        permit(plan, spec, space, "serve:model.*");
+    lists_select(plan, spec, resources, NAMES("http", "mail", "model"));
+    if (has_resources(settings, "http") || has_resources(settings, "mail") ||
+        has_resources(settings, "model"))
+        section_attach(plan, spec, "--resources=", resources);
+    options_pass(plan, spec, connect);
+    paths_grant(plan, spec, settings);
+    callback_url_pass(plan, spec, settings);
+    if (plan->config.is_dev) {
+        ADD(words, "--allow=private");
+        variables_pass(plan, spec, NAMES("PAWL_SECRET_*"));
+    }
+}
+
+static void sql_add(struct plan *plan, const char *space, struct bytes settings)
+{
+    const struct bytes resources = member_of(settings, "resources");
+    struct spec *spec = spec_add(plan, ROLE_SQL, space, node_key(resources, "sql"));
+    struct node_pair database;
+    lists_select(plan, spec, resources, NAMES("sql"));
+    section_attach(plan, spec, "--resources=", resources);
+    paths_grant(plan, spec, settings);
+    permit(plan, spec, space, "serve:sql.*");
+    EACH_PAIR (database, member_of(resources, "sql"))
+        rules_permit(plan, spec, space, member_of(database.value, "outbox"));
+}
+
+static void kafka_add(struct plan *plan, const char *space, struct bytes settings)
+{
+    const struct bytes mapping = member_of(settings, "kafka"),
+                       named = member_of(mapping, "namespace");
+    struct spec *spec = spec_add(plan, ROLE_KAFKA, space, node_key(settings, "kafka"));
+    struct node_pair pair;
+    if (named.size > 0 && strcmp(TEXT(named), space) != 0)
+        REJECT(&plan->config, named, "this mapping belongs to the namespace %s; remove 'namespace'",
+               space);
+    node_append(&spec->lists, member_of(mapping, "in"));
+    node_append(&spec->lists, member_of(mapping, "out"));
+    node_append(&spec->omitted, member_of(mapping, "names"));
+    references_grant(plan, spec, mapping, false);
+    section_attach(plan, spec, "", mapping);
+    if (member_of(mapping, "names").size == 0)
+        ADD(words, "--names=standard");
+    option_pass(plan, spec, mapping, "names");
+    paths_grant(plan, spec, settings);
+    permit(plan, spec, space, "read");
+    rules_permit(plan, spec, space, member_of(mapping, "in"));
+    EACH_PAIR (pair, member_of(mapping, "asyncapi")) {
+        (void)path_grant(plan, spec, pair.value, false);
+        permit(plan, spec, space, "serve:asyncapi");
+    }
+}
+
+static void scripts_add(struct plan *plan, const char *space, struct bytes settings)
+{
+    const struct bytes scripts = member_of(settings, "scripts");
+    struct spec *spec = spec_add(plan, ROLE_SCRIPTS, space, scripts);
+    ADD(environment, "HOME=%s", state_grant(plan, spec, FORMAT("scripts-%s", space)));
+    ADD(environment, "TMPDIR=%s", spec->state);
+    spec->sandbox.may_compile = true;
+    type_serve(plan, spec, space, "shell");
+    type_serve(plan, spec, space, "script");
+    options_pass(plan, spec, scripts);
+    paths_grant(plan, spec, scripts);
+    callback_url_pass(plan, spec, settings);
+}
+
+void plan_make(struct plan *plan)
+{
+    const struct config *config = &plan->config;
+    struct node_pair pair;
+    plan->spec_count = 0;
+    plan->hidden = (struct texts){0};
+    for (const char *const *path = NAMES(plan->data, plan->secret.path, config->document.path,
+                                         config->directory, "/etc/pawl");
+         *path != NULL; path++)
+        TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", *path);
+    if (!config->is_dev) {
+        node_add(plan);
+        gateway_add(plan);
+        if (SETTING("traces").size > 0)
+            traces_add(plan);
+        if (member_of(SETTING("backup"), "to").size > 0)
+            backup_add(plan);
+    }
+    hooks_add(plan);
+    EACH_PAIR (pair, SETTING("namespaces")) {
+        const char *space = TEXT(pair.key_node);
+        const struct bytes scripts = member_of(pair.value, "scripts");
+        connect_add(plan, space, pair.value);
+        if (has_resources(pair.value, "sql"))
+            sql_add(plan, space, pair.value);
+        if (member_of(pair.value, "kafka").size > 0)
+            kafka_add(plan, space, pair.value);
+        if (scripts.size > 0 && !is_off(scripts))
+            scripts_add(plan, space, pair.value);
+    }
+}
+
+struct launch spec_launch(const struct plan *plan, const struct spec *spec)
+{
+    return (struct launch){.words = spec->words.at,
+                           .environment = spec->environment.at,
+                           .directory = plan->config.directory,
+                           .attachments = spec->attachments,
+                           .attachment_count = spec->attachment_count};
+}
+
+void plan_free(struct plan *plan)
+{
+    if (plan == NULL)
+        return;
+    for (size_t i = 0; i <= plan->spec_count; i++) {
+        buffer_done(&plan->specs[i].omitted);
+        buffer_done(&plan->specs[i].lists);
+    }
+    arena_done(&plan->config.arena);
+    free(plan);
+}

@@ -1,0 +1,63 @@
+/* The parts that a pawl.yaml asks for, each with its command line, permissions and sandbox. */
+#ifndef PAWL_CLI_SERVE_PLAN_H
+#define PAWL_CLI_SERVE_PLAN_H
+
+#include "client/lib/connection_line.h"
+#include "programs/cli/serve/child.h"
+#include "programs/cli/serve/secret.h"
+
+enum { PARTS_MAX = 128 };
+
+enum role {
+    ROLE_NODE,
+    ROLE_STATS,
+    ROLE_SSO,
+    ROLE_GATEWAY,
+    ROLE_HOOKS,
+    ROLE_TRACES,
+    ROLE_BACKUP,
+    ROLE_CONNECT,
+    ROLE_SQL,
+    ROLE_KAFKA,
+    ROLE_SCRIPTS
+};
+
+struct spec {
+    const char *name;
+    enum role role;
+    struct bytes origin; /* the node at which a mistake without a position is reported */
+    struct texts words, environment;
+    const char *monitor_option; /* takes the address of /readyz; NULL: it has none */
+    const char *state;          /* its own directory; may be NULL */
+    struct texts permissions;   /* none: it has no credential */
+    struct sandbox sandbox;
+    struct bytes attachments[ATTACHMENTS_MAX];
+    size_t attachment_count;
+    struct bytes section;  /* may be empty; its excerpt is the first attachment */
+    struct buffer omitted; /* as for excerpt_write */
+    struct buffer lists;   /* a struct bytes for each map or list of independent entries */
+};
+
+struct plan {
+    /* Set by the caller. */
+    struct config config;
+    struct secret secret;
+    const struct config_node *self;
+    const char *data, *stats_address, *sso_address;
+    struct connection_line line; /* without a private key */
+
+    struct spec specs[PARTS_MAX + 1]; /* the last one takes any excess */
+    size_t spec_count;
+    struct texts hidden;
+};
+
+/* Replaces the specs. Also accepts a config with mistakes, and may record more. */
+void plan_make(struct plan *plan);
+/* Frees a plan on the heap, with its config. Accepts NULL. */
+void plan_free(struct plan *plan);
+/* Rewrites the first attachment, after a change to `omitted`. */
+void spec_write_excerpt(struct plan *plan, struct spec *spec);
+/* Returns a launch without a log or a sandbox. */
+struct launch spec_launch(const struct plan *plan, const struct spec *spec);
+
+#endif

@@ -1,0 +1,262 @@
+#include "programs/cli/serve/sandbox.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/audit.h>
+#include <linux/capability.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "programs/common/resources/document.h"
+#include "programs/common/shell/sibling.h"
+
+/* The kernel's interface, which is newer than the headers of the oldest supported system. These
+ * calls have the same numbers on every architecture. */
+enum {
+    CALL_IO_URING_SETUP = 425,
+    CALL_CREATE_RULESET = 444,
+    CALL_ADD_RULE = 445,
+    CALL_RESTRICT_SELF = 446,
+    CALL_FCHMODAT2 = 452,
+    CALL_SETXATTRAT = 463,
+    CALL_X32_FIRST = 0x40000000,
+};
+enum {
+    FS_EXECUTE = 1 << 0,
+    FS_WRITE_FILE = 1 << 1,
+    FS_READ_FILE = 1 << 2,
+    FS_READ_DIR = 1 << 3,
+    FS_VERSION_1 = (1 << 13) - 1,
+    FS_REFER = 1 << 13,    /* version 2 */
+    FS_TRUNCATE = 1 << 14, /* version 3 */
+    FS_READ = FS_EXECUTE | FS_READ_FILE | FS_READ_DIR,
+    FS_OF_FILES = FS_EXECUTE | FS_WRITE_FILE | FS_READ_FILE | FS_TRUNCATE,
+};
+enum { QUERY_VERSION = 1, RULE_PATH_BENEATH = 1, SCOPE_SIGNAL = 1 << 1 /* version 6 */ };
+
+#if defined(__x86_64__)
+#define ARCHITECTURE AUDIT_ARCH_X86_64
+#elif defined(__aarch64__)
+#define ARCHITECTURE AUDIT_ARCH_AARCH64
+#else
+#define ARCHITECTURE 0 /* the filter kills the probe, so there is no sandbox */
+#endif
+
+/* ---- files ---- */
+
+struct ruleset {
+    int fd;
+    struct texts hidden; /* resolved */
+    bool is_failed;
+};
+
+static long landlock_version(void)
+{
+    return syscall(CALL_CREATE_RULESET, NULL, 0, QUERY_VERSION);
+}
+
+static bool is_below(const char *path, const char *directory)
+{
+    const size_t size = strcmp(directory, "/") == 0 ? 0 : strlen(directory);
+    return strncmp(path, directory, size) == 0 && path[size] == '/' && path[size + 1] != '\0';
+}
+
+bool path_is_within(const char *path, const char *directory)
+{
+    char inner[PATH_MAX], outer[PATH_MAX];
+    return realpath(path, inner) != NULL && realpath(directory, outer) != NULL &&
+           (strcmp(inner, outer) == 0 || is_below(inner, outer));
+}
+
+static void rule_add(struct ruleset *ruleset, const char *path, uint64_t access, int flags)
+{
+    struct __attribute__((packed)) {
+        uint64_t access;
+        int32_t fd;
+    } rule = {access, open(path, O_PATH | O_CLOEXEC | flags)};
+    struct stat file;
+    if (rule.fd < 0)
+        return;
+    if (fstat(rule.fd, &file) == 0 && !S_ISLNK(file.st_mode)) {
+        rule.access = S_ISDIR(file.st_mode) ? access : access & FS_OF_FILES;
+        ruleset->is_failed |= syscall(CALL_ADD_RULE, ruleset->fd, RULE_PATH_BENEATH, &rule, 0) != 0;
+    }
+    close(rule.fd);
+}
+
+/* Landlock has no exceptions, so a directory with a hidden path is allowed entry by entry. */
+static void tree_allow(struct ruleset *ruleset, const char *path)
+{
+    char inner[PATH_MAX];
+    bool has_hidden = false;
+    for (size_t i = 0; i < ruleset->hidden.count; i++)
+        has_hidden |= is_below(ruleset->hidden.at[i], path);
+    if (!has_hidden)
+        rule_add(ruleset, path, FS_READ, O_NOFOLLOW);
+    DIR *directory = has_hidden ? opendir(path) : NULL;
+    if (directory == NULL)
+        return;
+    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
+        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
+            snprintf(inner, sizeof inner, "%s/%s", path[1] != '\0' ? path : "", entry->d_name) <
+                PATH_MAX &&
+            !texts_contain(&ruleset->hidden, inner))
+            tree_allow(ruleset, inner);
+    closedir(directory);
+}
+
+static void read_allow(struct ruleset *ruleset, const char *path)
+{
+    char resolved[PATH_MAX];
+    if (path != NULL && realpath(path, resolved) != NULL)
+        tree_allow(ruleset, resolved);
+}
+
+static void system_allow(struct ruleset *ruleset, struct arena *arena)
+{
+    char programs[SIBLING_PATH_BYTES];
+    const char *const *at;
+    for (at = NAMES("/usr", "/bin", "/sbin", "/lib", "/lib64", "/etc", "/proc", "/sys",
+                    "/etc/resolv.conf", "/run/systemd/resolve", "/dev/random", "/dev/urandom",
+                    "/dev/zero");
+         *at != NULL; at++)
+        read_allow(ruleset, *at);
+    for (at = NAMES("SSL_CERT_FILE", "SSL_CERT_DIR", "TZDIR"); *at != NULL; at++)
+        read_allow(ruleset, getenv(*at));
+    sibling_find(".", programs);
+    for (at = NAMES("lib", "share/pawl", "share/pawl/console", "share/pawl/manual"); *at != NULL;
+         at++)
+        read_allow(ruleset, texts_format(arena, "%s/../%s", programs, *at));
+}
+
+static bool files_restrict(const struct sandbox *sandbox, const char *program)
+{
+    const long version = landlock_version();
+    const uint64_t all =
+        FS_VERSION_1 | (version >= 2 ? FS_REFER : 0) | (version >= 3 ? FS_TRUNCATE : 0);
+    const uint64_t attributes[] = {all, 0, sandbox_confines_signals() ? SCOPE_SIGNAL : 0};
+    struct ruleset ruleset = {
+        .fd = (int)syscall(CALL_CREATE_RULESET, attributes, sizeof attributes, 0)};
+    struct arena arena = {0};
+    char resolved[PATH_MAX];
+    if (ruleset.fd < 0)
+        return false;
+    for (size_t i = 0; i < sandbox->hidden->count; i++)
+        if (realpath(sandbox->hidden->at[i], resolved) != NULL)
+            TEXTS_ADD(&arena, &ruleset.hidden, "%s", resolved);
+    system_allow(&ruleset, &arena);
+    read_allow(&ruleset, program);
+    rule_add(&ruleset, "/dev/null", all, 0);
+    for (size_t i = 0; i < sandbox->readable.count; i++)
+        read_allow(&ruleset, sandbox->readable.at[i]);
+    for (size_t i = 0; i < sandbox->writable.count; i++)
+        rule_add(&ruleset, sandbox->writable.at[i], all, 0);
+    arena_done(&arena);
+    return !ruleset.is_failed && syscall(CALL_RESTRICT_SELF, ruleset.fd, 0) == 0;
+}
+
+/* ---- system calls ---- */
+
+#define LOAD(field)               BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define SKIP_UNLESS(value, count) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
+#define ALLOW                     BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
+#define DENY                      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
+#define DENY_CALL(number)         SKIP_UNLESS(number, 1), DENY
+/* Denies a call whose argument, under the mask, has the value. */
+#define DENY_WHERE(number, index, mask, value)                                                     \
+    SKIP_UNLESS(number, 5), LOAD(args[index]), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask),          \
+        SKIP_UNLESS(value, 1), DENY, LOAD(nr)
+/* Before version 3, Landlock lets a file be truncated by opening it without write access. */
+#define DENY_TRUNCATION(number, index)                                                             \
+    DENY_WHERE(number, index, O_ACCMODE | O_TRUNC, O_TRUNC),                                       \
+        DENY_WHERE(number, index, O_ACCMODE, O_ACCMODE)
+
+static bool calls_restrict(void)
+{
+    enum { CALL_OPENAT2 = 437 };
+    struct sock_filter filter[] = {
+        LOAD(arch),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL),
+        LOAD(nr),
+        BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, CALL_X32_FIRST, 0, 1),
+        DENY,
+        DENY_WHERE(SYS_socket, 0, UINT32_MAX, AF_UNIX),
+        DENY_WHERE(SYS_socketpair, 1, SOCK_DGRAM, SOCK_DGRAM), /* it could send to any path */
+        DENY_CALL(CALL_IO_URING_SETUP),                        /* it could create sockets */
+        DENY_CALL(SYS_truncate),
+        DENY_TRUNCATION(SYS_openat, 2),
+        SKIP_UNLESS(CALL_OPENAT2, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+#ifdef SYS_open
+        DENY_TRUNCATION(SYS_open, 1),
+        DENY_CALL(SYS_chmod),
+#endif
+        /* Landlock lets the owner change the mode and the ACL of a file that it cannot open. */
+        DENY_CALL(SYS_fchmodat),
+        DENY_CALL(CALL_FCHMODAT2),
+        DENY_CALL(SYS_setxattr),
+        DENY_CALL(SYS_lsetxattr),
+        DENY_CALL(CALL_SETXATTRAT),
+        /* The limits of other processes. */
+        SKIP_UNLESS(SYS_prlimit64, 3),
+        LOAD(args[0]),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 1, 0),
+        DENY,
+        ALLOW,
+    };
+    const struct sock_fprog program = {sizeof filter / sizeof filter[0], filter};
+    return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+}
+
+/* Keeps two capabilities that cannot bypass Landlock. A hardened unit has none, and no capset. */
+static bool capabilities_drop(void)
+{
+    const uint32_t kept = 1U << CAP_DAC_OVERRIDE | 1U << CAP_NET_BIND_SERVICE;
+    struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+    struct __user_cap_data_struct held[2] = {0};
+    if (syscall(SYS_capget, &header, held) != 0)
+        return false;
+    const struct __user_cap_data_struct fewer[2] = {
+        {held[0].effective & kept, held[0].permitted & kept, held[0].inheritable & kept}};
+    return ((held[0].permitted & ~kept) == 0 && held[1].permitted == 0) ||
+           syscall(SYS_capset, &header, fewer) == 0;
+}
+
+bool sandbox_enter(const struct sandbox *sandbox, const char *program)
+{
+    enum { SET_MDWE = 65, REFUSE_EXEC_GAIN = 1 }; /* from Linux 6.3 */
+    if (!sandbox->may_compile)
+        (void)prctl(SET_MDWE, REFUSE_EXEC_GAIN, 0, 0, 0);
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && capabilities_drop() &&
+           files_restrict(sandbox, program) && (sandbox->is_trusted || calls_restrict());
+}
+
+bool sandbox_confines_signals(void)
+{
+    return landlock_version() >= 6;
+}
+
+/* Tries it in a child, because a filter around this process may answer with a signal. */
+const char *sandbox_problem(void)
+{
+    int status = 0;
+    const pid_t probe = fork();
+    if (probe == 0)
+        _exit(!sandbox_enter(&(struct sandbox){.hidden = &(struct texts){0}}, NULL) ||
+              open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC) >= 0);
+    if (probe > 0 && waitpid(probe, &status, 0) == probe && status == 0)
+        return NULL;
+    return "cannot isolate the parts, so no scripts are run; this needs Linux 5.13, and permission "
+           "to use Landlock and seccomp";
+}
