@@ -15,6 +15,7 @@
 
 #include "programs/cli/admin/pawld.h"
 #include "programs/cli/commands.h"
+#include "programs/cli/dev_banner.h"
 #include "programs/cli/dev_demo.h"
 #include "programs/cli/dev_gateway.h"
 #include "programs/cli/serve/load.h"
@@ -44,6 +45,7 @@ struct dev {
     struct machine machine; /* the parts of FILE; without one, it has no plan */
     struct file_version file_version;
     struct dev_gateway gateway;
+    struct watch *watch;
     struct pawl *pawl;
     struct pawl_worker *worker;
     struct pawl_diag diag;
@@ -434,45 +436,6 @@ static enum pawl_error signals_take(struct dev *dev)
 
 /* ---- while it runs ---- */
 
-static void explain(const struct dev *dev)
-{
-    char by[CONTEXT_NAME_BYTES + 8] = "";
-    if (dev->context[0] != '\0' && !dev->is_in_use)
-        snprintf(by, sizeof by, " -c %s", dev->context);
-    printf("a %u-node cluster is running; press Ctrl-C to stop it. In another terminal:\n\n",
-           dev->place.node_count);
-    if (dev->context[0] == '\0')
-        printf("  export PAWL_CONNECTION=%s\n", dev->place.connection);
-    printf("  pawl%s wf start sample -i '{\"name\":\"Ada\"}' --wait\n"
-           "  pawl%s cluster status\n\n",
-           by, by);
-    dev_gateway_explain(&dev->gateway);
-    if (dev->arguments->values[OPTION_DEMO] != NULL)
-        printf("the demo is running in the namespace " DEV_DEMO_NAMESPACE "\n");
-    printf("%s %s\n",
-           dev->place.is_kept
-               ? "data and logs are kept in"
-               : "the data is deleted at exit (keep it with --data DIR); logs are in",
-           dev->place.directory);
-}
-
-static void ready_print(const struct dev *dev)
-{
-    struct buffer value = {0};
-    if (!wants_json(dev->arguments)) {
-        explain(dev);
-    } else {
-        pack_map(&value, 3 + DEV_GATEWAY_MEMBERS);
-        pack_pair_string(&value, "connection", bytes_string(dev->place.connection));
-        pack_pair_string(&value, "context", bytes_string(dev->context));
-        pack_pair_string(&value, "nodes", bytes_string(dev->place.line.nodes));
-        dev_gateway_pack(&dev->gateway, &value);
-        json_print(buffer_bytes(&value));
-        buffer_done(&value);
-    }
-    (void)fflush(stdout);
-}
-
 /* Killed or stopped it was on purpose, to see what happens; an error has a reason. */
 static enum pawl_error node_keep(struct dev *dev, uint32_t number)
 {
@@ -515,8 +478,10 @@ static enum pawl_error children_keep(struct dev *dev)
     TRY(dev_gateway_keep(&dev->gateway, &dev->diag));
     if (dev->machine.plan == NULL)
         return PAWL_OK;
-    if (file_has_changed(dev->machine.file, &dev->file_version))
+    if (file_has_changed(dev->machine.file, &dev->file_version)) {
         machine_reload(&dev->machine);
+        TRY(watch_set(dev->watch, &dev->machine.plan->config, &dev->diag));
+    }
     return machine_tick(&dev->machine, &dev->diag);
 }
 
@@ -576,7 +541,13 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
                                   dev->arguments->values[OPTION_LISTEN], &dev->diag);
     pthread_mutex_unlock(&dev->mutex);
     TRY(error);
-    ready_print(dev);
+    if (dev->machine.plan != NULL) {
+        dev->watch = watch_new(dev->arguments, dev->place.connection);
+        TRY(dev->watch != NULL ? watch_set(dev->watch, &dev->machine.plan->config, &dev->diag)
+                               : PAWL_E_NO_MEMORY);
+    }
+    dev_banner_print(&(struct dev_banner){dev->arguments, &dev->place, &dev->gateway, dev->context,
+                                          dev->is_in_use, dev->watch});
     return nodes_keep(dev);
 }
 

@@ -67,7 +67,7 @@ JOBS = {job.name: job for job in (
         (*CASE_FOLDERS, 'tests/sdk')),
     _pytest('cases', 'sim', 'not integration and not release', *CASE_FOLDERS,
             needs=('build-console', 'build-manual', 'build-typescript')),
-    _pytest('sdk-cases', 'sim', 'not integration', 'tests/sdk', needs=('sdk-unit',)),
+    _pytest('sdk-cases', 'sim', 'not integration', 'tests/sdk', needs=('sdk-unit', 'pack-sdks')),
     _console('browser', Lane.SERIAL, 'e2e'),
     _ctest('ctest', 'sim', "-LE 'seeds|search|random|sanitized|style' -E ^architecture_"),
     _console('console-unit', Lane.COMPUTING, 'test'),

@@ -4,14 +4,16 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "programs/cli/serve/config.h"
 #include "programs/cli/starter/watched_file.h"
 #include "programs/common/shell/session.h"
+#include "workflow/definition/read/node.h"
 
 enum { INTERVAL_MS = 150, NAMES_SHOWN = 5 };
 
 struct watch {
     pthread_mutex_t mutex;
-    struct buffer roots;
+    struct buffer roots; /* a namespace and a path for each, both with a NUL */
     struct project project;
 };
 
@@ -129,11 +131,20 @@ static enum pawl_error watch_start(struct watch *watch, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
-enum pawl_error watch_set(struct watch *watch, struct bytes roots, struct pawl_diag *diag)
+enum pawl_error watch_set(struct watch *watch, struct config *config, struct pawl_diag *diag)
 {
     pthread_mutex_lock(&watch->mutex);
     buffer_reset(&watch->roots);
-    buffer_append(&watch->roots, roots.data, roots.size);
+    struct node_pairs namespaces = node_pairs_of(config_get(config, "namespaces"));
+    for (struct node_pair pair; node_pair_next(&namespaces, &pair);) {
+        struct node_elements paths = node_elements_of(member_of(pair.value, "definitions"));
+        for (struct bytes node; node_element_next(&paths, &node);) {
+            const char *path = config_path(config, node);
+            buffer_append(&watch->roots, pair.key.data, pair.key.size);
+            buffer_append(&watch->roots, "", 1);
+            buffer_append(&watch->roots, path, strlen(path) + 1);
+        }
+    }
     enum pawl_error error = watch->roots.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
     if (error == PAWL_OK && !watch->project.has_started)
         error = watch_start(watch, diag);
@@ -141,7 +152,7 @@ enum pawl_error watch_set(struct watch *watch, struct bytes roots, struct pawl_d
     return error;
 }
 
-void watch_names_print(struct watch *watch)
+void watch_summary_print(struct watch *watch)
 {
     size_t count = 0;
     pthread_mutex_lock(&watch->mutex);
@@ -153,4 +164,7 @@ void watch_names_print(struct watch *watch)
         fputs("nothing yet", stdout);
     if (count > NAMES_SHOWN)
         printf(" and %zu more", count - NAMES_SHOWN);
+    fputs(watch->roots.size > 0 ? "; every save deploys again"
+                                : "; the file lists no `definitions`",
+          stdout);
 }

@@ -9,18 +9,18 @@
 #define PAWL_CLI_STARTER_WATCH_H
 
 #include "programs/common/shell/command.h"
-#include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
+struct config;
 struct watch;
 
 /* The arguments must outlive the watch, which lasts until the process exits. NULL: no memory. */
 struct watch *watch_new(const struct arguments *arguments, const char *connection);
-/* Replaces the watched files and folders. `roots` is a sequence of NUL-terminated strings, a
- * namespace and then a path for each. The first call deploys before it returns, and starts the
- * thread that watches. */
-MUST_USE enum pawl_error watch_set(struct watch *watch, struct bytes roots, struct pawl_diag *diag);
+/* Watches the `definitions` of the config from now on. The first call deploys them before it
+ * returns, and starts a thread. */
+MUST_USE enum pawl_error watch_set(struct watch *watch, struct config *config,
+                                   struct pawl_diag *diag);
 /* Prints the names of the deployed definitions, without a line break. */
-void watch_names_print(struct watch *watch);
+void watch_summary_print(struct watch *watch);
 
 #endif

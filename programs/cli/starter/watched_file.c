@@ -191,7 +191,7 @@ void watched_file_deploy(const struct project *project, struct watched_file *fil
     pawl_close(pawl);
     if (failure.error == PAWL_OK) {
         file->state = WATCHED_DEPLOYED;
-    } else if (exit_code_of(failure.error) != EXIT_UNAVAILABLE) {
+    } else if (exit_code_of(failure.error) != EXIT_UNAVAILABLE && failure.error != PAWL_E_VERSION) {
         file->state = WATCHED_REJECTED;
         failure_print(file, &failure);
     }

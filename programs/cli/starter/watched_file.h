@@ -39,7 +39,7 @@ struct watched_file *watched_file_new(const char *namespace_name, const char *pa
 /* Frees a file that has left the project's list. */
 void watched_file_remove(struct project *project, struct watched_file *file);
 void watched_file_read(struct project *project, struct watched_file *file);
-/* Leaves the state unchanged while the cluster is unavailable. */
+/* Leaves the state unchanged while the cluster is unavailable, or its version has yet to rise. */
 void watched_file_deploy(const struct project *project, struct watched_file *file);
 
 #endif

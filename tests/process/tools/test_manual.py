@@ -15,6 +15,11 @@ from gateway import Response
 pytestmark = pytest.mark.quick
 
 
+@pytest.fixture(autouse=True, scope='module')
+def packed_sdk():
+    subprocess.run([f'{ROOT}/scripts/pack-sdks', 'python'], check=True)
+
+
 def blocks(page, language):
     text = pathlib.Path(ROOT, page).read_text()
     return re.findall(rf'^```{language}\n(.*?)^```$', text, re.S | re.M)
@@ -57,6 +62,7 @@ def start_dev(test):
 
 def test_the_first_workflow_of_the_readme(test):
     assert blocks('README.md', 'python')[0] == example('hello/worker.py')
+    assert blocks('README.md', 'python')[1] in example('starter/python-code/worker.py')
     start_dev(test)
     banner = pathlib.Path(test.path('dev.log')).read_text()
     test.environment.update(re.findall(r'(PAWL_\w+)=(\S+)', banner),

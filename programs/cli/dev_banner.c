@@ -1,0 +1,66 @@
+#include "programs/cli/dev_banner.h"
+
+#include "programs/cli/dev_demo.h"
+#include "programs/common/shell/context_files.h"
+#include "programs/common/shell/print.h"
+#include "proto/value/value.h"
+
+static void project_explain(const struct dev_banner *dev, const char *by)
+{
+    const struct dev_gateway *gateway = dev->gateway;
+    if (gateway->http.address[0] != '\0')
+        printf("Console:   %s\nWorkers:   export PAWL_URL=%s PAWL_TOKEN=%s\n", gateway->login_url,
+               gateway->http.address, gateway->token);
+    fputs("Deployed:  ", stdout);
+    watch_summary_print(dev->watch);
+    fputs("\nCommands:  ", stdout);
+    if (dev->context[0] == '\0')
+        printf("export PAWL_CONNECTION=%s; ", dev->place->connection);
+    printf("pawl%s wf start NAME -i JSON, pawl%s wf ls, pawl help\n", by, by);
+    printf("Data:      %s %s; press Ctrl-C to stop\n",
+           dev->place->is_kept ? "kept in" : "deleted at exit (see --data), with the logs in",
+           dev->place->directory);
+}
+
+static void explain(const struct dev_banner *dev)
+{
+    char by[CONTEXT_NAME_BYTES + 8] = "";
+    if (dev->context[0] != '\0' && !dev->is_in_use)
+        snprintf(by, sizeof by, " -c %s", dev->context);
+    if (dev->watch != NULL) {
+        project_explain(dev, by);
+        return;
+    }
+    printf("a %u-node cluster is running; press Ctrl-C to stop it. In another terminal:\n\n",
+           dev->place->node_count);
+    if (dev->context[0] == '\0')
+        printf("  export PAWL_CONNECTION=%s\n", dev->place->connection);
+    printf("  pawl%s wf start sample -i '{\"name\":\"Ada\"}' --wait\n"
+           "  pawl%s cluster status\n\n",
+           by, by);
+    dev_gateway_explain(dev->gateway);
+    if (dev->arguments->values[OPTION_DEMO] != NULL)
+        printf("the demo is running in the namespace " DEV_DEMO_NAMESPACE "\n");
+    printf("%s %s\n",
+           dev->place->is_kept
+               ? "data and logs are kept in"
+               : "the data is deleted at exit (keep it with --data DIR); logs are in",
+           dev->place->directory);
+}
+
+void dev_banner_print(const struct dev_banner *dev)
+{
+    struct buffer value = {0};
+    if (!wants_json(dev->arguments)) {
+        explain(dev);
+    } else {
+        pack_map(&value, 3 + DEV_GATEWAY_MEMBERS);
+        pack_pair_string(&value, "connection", bytes_string(dev->place->connection));
+        pack_pair_string(&value, "context", bytes_string(dev->context));
+        pack_pair_string(&value, "nodes", bytes_string(dev->place->line.nodes));
+        dev_gateway_pack(dev->gateway, &value);
+        json_print(buffer_bytes(&value));
+        buffer_done(&value);
+    }
+    (void)fflush(stdout);
+}
