@@ -76,7 +76,7 @@ def test_the_first_workflow_of_the_readme(test):
                                                   '--wait').out
     assert test.pawl('wf', 'start', 'checkout', '--id', 'c', '-i', '{}', '--wait').code == 8
     test.pawl_ok('wf', 'cancel', 'c')
-    wait_until('the compensations', lambda: re.search(r'refund \{.paymentId.*c: release',
+    wait_until('the compensations', lambda: re.search(r'refund \{.paid.: \{.paymentId.*c: release',
                                                       worker.log(), re.S))
 
 
