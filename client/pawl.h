@@ -880,7 +880,7 @@ struct pawl_open_task_change {
 enum pawl_error pawl_open_task_release(struct pawl *pawl,
                                        const struct pawl_open_task_change *change,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
-/* Answer: the same. PAWL_E_CONFLICT: `except` names a new user, or `from` does not have the task. */
+/* Answer: the same. PAWL_E_CONFLICT: `except` names a new user, or `from` is no candidate. */
 enum pawl_error pawl_open_task_reassign(struct pawl *pawl,
                                         const struct pawl_open_task_change *change,
                                         struct pawl_answer **answer_out, struct pawl_diag *diag);

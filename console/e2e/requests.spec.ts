@@ -90,7 +90,7 @@ test('an employee submits requests, and a deputy rejects one', async ({ page, cl
     await expect(requests).toHaveText([/^LaptopIn progress/]);
   });
 
-  await test.step('after a lost answer, only its user gets the draft, and no duplicate', async () => {
+  await test.step('a draft is private, and a lost answer causes no duplicate', async () => {
     await fill('Monitor');
     await page.route(
       '**/supplies/requests',
@@ -121,7 +121,7 @@ test('an employee submits requests, and a deputy rejects one', async ({ page, cl
     expect(JSON.stringify(await cluster.api('GET', tasks))).not.toContain('claimedBy');
     await page.getByLabel('User', { exact: true }).fill('buyer');
     await page.getByLabel('Select all shown rows').check();
-    await expectFits(page, 'operator');
+    await page.screenshot({ path: test.info().outputPath('operator.png') });
     await button(page, 'Reassign').click();
     await page.getByLabel('To users').fill('employee');
     await button(page.getByRole('dialog'), 'Reassign').click();
@@ -131,6 +131,10 @@ test('an employee submits requests, and a deputy rejects one', async ({ page, cl
     await page.getByLabel('To users').fill('stand-in');
     await submit(page, 'Reassign');
     await page.getByLabel('User', { exact: true }).fill('stand-in');
+    await expect(link(page, 'Buy Laptop')).toBeVisible();
+    const content = page.getByRole('main');
+    expect(await content.evaluate((main) => main.scrollWidth - main.clientWidth)).toBe(0);
+    await expectAccessible(page);
     await link(page, 'Buy Laptop').click();
     await expect(why(page)).toContainText('stand-in');
     await page.getByRole('tab', { name: 'Human tasks' }).click();

@@ -8,7 +8,8 @@ const SHOP = '/v1/namespaces/shop';
 const LINK = '/inbox?workflow=sso-refund';
 const REFUND = `
 document:
-  { dsl: '1.0.3', namespace: shop, name: sso-refund, version: '1.0.0', metadata: { pawl: { request: {} } } }
+  { dsl: '1.0.3', namespace: shop, name: sso-refund, version: '1.0.0',
+    metadata: { pawl: { request: {} } } }
 do:
   - approve:
       call: pawl.human

@@ -5,15 +5,16 @@
 #include "proto/text/callback_token.h"
 
 /* Takes only the names, so that a client cannot supply the result of the scan. */
-static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, struct undeploy *out)
+static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, struct command *out)
 {
     struct msg_definition asked;
     TRY(codec_decode(&schema_definition, body, arena, &asked, NULL));
-    *out = (struct undeploy){.namespace_name = asked.namespace_name.size > 0
-                                                   ? asked.namespace_name
-                                                   : BYTES_LITERAL("default"),
-                             .name = asked.name,
-                             .version = asked.version};
+    out->kind = CMD_UNDEPLOY;
+    out->undeploy = (struct undeploy){.namespace_name = asked.namespace_name.size > 0
+                                                            ? asked.namespace_name
+                                                            : BYTES_LITERAL("default"),
+                                      .name = asked.name,
+                                      .version = asked.version};
     return asked.name.size > 0 && asked.version.size > 0 ? PAWL_OK : PAWL_E_INVALID;
 }
 
@@ -96,8 +97,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_DEPLOY;
         return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
     case REQUEST_UNDEPLOY:
-        out->kind = CMD_UNDEPLOY;
-        return undeploy_decode(request->body, arena, &out->undeploy);
+        return undeploy_decode(request->body, arena, out);
     case REQUEST_CONTROL:
     case REQUEST_CONTROL_AT:
         out->kind = CMD_CONTROL;

@@ -127,5 +127,5 @@ def test_a_requester_reaches_nothing_but_its_own_requests(test):
     api.getRequest(id=run, token=requester('ada'), status=404)
     run = api.submitRequest(wish, token=bob)['id']
     api.getRequest(id=run, token=bob)
-    test.pawl_ok('retention', 'set', '1s', namespace='shop')
+    test.pawl_ok('retention', 'set', '10s', namespace='shop')
     wait_until('the request to expire', lambda: not api.listRequests(token=bob)['requests'])

@@ -15,7 +15,7 @@ import { Heading } from './parts';
 import { Shown } from './Shown';
 
 const ALREADY_SUBMITTED =
-  'Your earlier attempt was submitted, without these changes. Submit again only for a second request.';
+  'Your earlier attempt was submitted, without these changes. Submit again for a second request.';
 
 const isConflict = (error: unknown) => error instanceof ApiError && error.code === 'CONFLICT';
 

@@ -1,4 +1,4 @@
-/* pawl task, for operators. Each task changes by itself, so an interrupted command can be repeated. */
+/* pawl task, for operators. Each task changes by itself, so a command can be repeated. */
 #include <string.h>
 
 #include "programs/cli/people/commands.h"
@@ -15,6 +15,30 @@ static void page_print(struct bytes answer)
     table_print(value_map_part(answer, BYTES_LITERAL("tasks")), columns);
 }
 
+static const char *text_of(struct bytes map, const char *key, char text_out[NAME_BYTES_MAX])
+{
+    const struct bytes text = value_map_string(map, bytes_string(key));
+    if (text.size == 0)
+        return NULL;
+    (void)snprintf(text_out, NAME_BYTES_MAX, "%.*s", TEXT_OF(text));
+    return text_out;
+}
+
+/* Skips the pages in which the filter leaves nothing. */
+static enum pawl_error page_read(struct session *session, struct pawl_open_task_list list)
+{
+    char after[NAME_BYTES_MAX];
+    for (;;) {
+        pawl_answer_free(session->answer);
+        TRY(pawl_open_task_list(session->pawl, &list, &session->answer, &session->diag));
+        const struct bytes page = session_value(session);
+        list.after = text_of(page, "next", after);
+        if (list.after == NULL ||
+            node_elements_of(value_map_part(page, BYTES_LITERAL("tasks"))).left > 0)
+            return PAWL_OK;
+    }
+}
+
 enum exit_code people_task_ls(const struct arguments *arguments)
 {
     const struct pawl_open_task_list list = {
@@ -29,9 +53,7 @@ enum exit_code people_task_ls(const struct arguments *arguments)
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
-    code = session_page(&session,
-                        pawl_open_task_list(session.pawl, &list, &session.answer, &session.diag),
-                        page_print);
+    code = session_page(&session, page_read(&session, list), page_print);
     session_close(&session);
     return code;
 }
@@ -76,15 +98,6 @@ static void task_change(struct changing *changing, const char *space, const char
     pawl_close(one.pawl);
 }
 
-static const char *text_of(struct bytes map, const char *key, char text_out[NAME_BYTES_MAX])
-{
-    const struct bytes text = value_map_string(map, bytes_string(key));
-    if (text.size == 0)
-        return NULL;
-    (void)snprintf(text_out, NAME_BYTES_MAX, "%.*s", TEXT_OF(text));
-    return text_out;
-}
-
 static enum pawl_error user_tasks_change(struct changing *changing)
 {
     struct session *session = &changing->session;
@@ -92,8 +105,7 @@ static enum pawl_error user_tasks_change(struct changing *changing)
     char after[NAME_BYTES_MAX], space[NAME_BYTES_MAX], id[NAME_BYTES_MAX];
     do {
         struct bytes task;
-        pawl_answer_free(session->answer);
-        TRY(pawl_open_task_list(session->pawl, &list, &session->answer, &session->diag));
+        TRY(page_read(session, list));
         const struct bytes page = session_value(session);
         struct node_elements tasks = node_elements_of(value_map_part(page, BYTES_LITERAL("tasks")));
         while (!changing->is_stopped && node_element_next(&tasks, &task) &&

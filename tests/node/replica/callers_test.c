@@ -208,6 +208,16 @@ static struct bytes step_key(struct id128 run)
 
 static union body other_body_of(enum request_kind kind, struct id128 run)
 {
+    if (kind == REQUEST_START || kind == REQUEST_SUBMIT)
+        return (union body){.start = {.namespace_name = space, .definition = one}};
+    if (kind == REQUEST_REPORT)
+        return (union body){.report = {.run = run, .step = 1, .outcome = REPORT_COMPLETED}};
+    if (kind == REQUEST_DEPLOY)
+        return (union body){.deploy = {.source = bytes_string(definition)}};
+    if (kind == REQUEST_SCHEDULE)
+        return (union body){.schedule = {space, one, SCHEDULE_PAUSE, 0, 0}};
+    if (kind == REQUEST_LIMIT)
+        return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     if (kind == REQUEST_BATCH)
         return (union body){.batch = pausing};
     if (kind == REQUEST_QUOTA)
@@ -241,20 +251,9 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
 static union body body_of(enum request_kind kind, struct id128 run)
 {
     switch (kind) {
-    case REQUEST_START:
-    case REQUEST_SUBMIT:
-        return (union body){.start = {.namespace_name = space, .definition = one}};
-    case REQUEST_REPORT:
-        return (union body){.report = {.run = run, .step = 1, .outcome = REPORT_COMPLETED}};
-    case REQUEST_DEPLOY:
-        return (union body){.deploy = {.source = bytes_string(definition)}};
     case REQUEST_CONTROL:
     case REQUEST_CONTROL_AT:
         return (union body){.control = {.namespace_name = space, .run = run, .act = CONTROL_PAUSE}};
-    case REQUEST_SCHEDULE:
-        return (union body){.schedule = {space, one, SCHEDULE_PAUSE, 0, 0}};
-    case REQUEST_LIMIT:
-        return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     case REQUEST_RETENTION:
     case REQUEST_RETENTION_SET:
     case REQUEST_RETENTION_SET_FAILED:
@@ -280,6 +279,12 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_WORKERS:
     case REQUEST_WORKER_DRAIN:
         return (union body){.workers = {.namespace_name = space, .worker = one}};
+    case REQUEST_START:
+    case REQUEST_SUBMIT:
+    case REQUEST_REPORT:
+    case REQUEST_DEPLOY:
+    case REQUEST_SCHEDULE:
+    case REQUEST_LIMIT:
     case REQUEST_INCIDENTS:
     case REQUEST_DEFINITION_SHOW:
     case REQUEST_UNDEPLOY:

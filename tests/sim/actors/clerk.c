@@ -1,5 +1,6 @@
 /* The clerk works in rounds. In each, it starts a run with human tasks, reads the inbox, sends two
- * decisions about one task, and ends the task in another way at about the same time. Meanwhile it also claims, releases and reassigns that task. */
+ * decisions about one task, and ends the task in another way at about the same time.
+ * Meanwhile it also claims, releases and reassigns that task. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -52,7 +52,7 @@ static enum pawl_error input_check(struct decide *decide, const struct run *run,
                      (int)detail.size, (const char *)detail.data);
 }
 
-/* Keeps `title` unless the definition computes one. A requester could not correct its expression. */
+/* Keeps `title` unless the definition computes one. A requester cannot correct its errors. */
 static enum pawl_error title_render(struct decide *decide, struct run *run, struct bytes *title)
 {
     const struct place place = {.token = run->tokens, .dot = decide->command->start.input};
