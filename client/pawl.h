@@ -442,7 +442,7 @@ struct pawl_events {
 };
 
 /* What happens in all workflows of the handle's namespace, or of all if it names none, in the order
- * of the log (docs/guides/event-feed.md). The answer is a page; keep `next` once you have dealt
+ * of the log (docs/guides/searching.md). The answer is a page; keep `next` once you have dealt
  * with it:
  *   events       each as in a history, with id (no other event ever has it; as pawl_target.after it
  *                stands for what came after it), namespace, workflowId, run and definition;
@@ -1010,7 +1010,7 @@ enum pawl_error pawl_step_finish(struct pawl *pawl, const struct pawl_step_finis
                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* Remote workers. These calls relay the requests of a worker that has no connection of its own, as
- * pawl gateway does; docs/guides/http-workers.md states the rules that such a worker must follow.
+ * pawl gateway does; docs/reference/http-workers.md states the rules that such a worker must follow.
  * The leader finds its session by the handle's credential and namespace and by the worker ID, a
  * UUID, so any handle can relay any request. Below cluster version 8, they return PAWL_E_VERSION
  * or PAWL_E_UNSUPPORTED. */
