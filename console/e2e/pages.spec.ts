@@ -1,17 +1,22 @@
 import { expect, expectAccessible, test } from './fixtures';
 import { button, DEMO_PAGES, submit, visit } from './support/pages';
 
-test('every page shows the demo, is accessible and fits 768 pixels', async ({ page }) => {
-  await page.setViewportSize({ width: 768, height: 800 });
+test('every page shows the demo, is accessible and fits 768 and 360 pixels', async ({ page }) => {
   await page.goto('/n/shop/audit');
   await expect(page.getByRole('heading', { name: 'Audit log' })).toBeVisible();
   for (const [name, url, text] of DEMO_PAGES) {
     await visit(page, url, text);
     await expectAccessible(page);
-    const overflow = await page
-      .getByRole('main')
-      .evaluate((main) => main.scrollWidth - main.clientWidth);
-    expect(overflow, name).toBe(0);
+    for (const width of [360, 768]) {
+      await page.setViewportSize({ width, height: 800 });
+      const overflows = () =>
+        page
+          .locator('html, main, .topbar')
+          .evaluateAll((all) =>
+            Math.max(...all.map((each) => each.scrollWidth - each.clientWidth)),
+          );
+      await expect.poll(overflows, { message: `${name} at ${width}` }).toBe(0);
+    }
   }
 });
 
@@ -52,4 +57,30 @@ test('schedules, limits, workers and nodes can be controlled', async ({ page }) 
   await follower.click();
   await confirm('Transfer leadership', `to ${name}`);
   await expect(row('Leader').getByRole('button')).toHaveText(name);
+});
+
+test('the parts of every machine are shown', async ({ page }) => {
+  const node = (name: string, up: boolean, parts?: object[]) => ({
+    nodeId: name,
+    name,
+    role: 'follower',
+    up,
+    parts,
+  });
+  const nodes = [
+    node('n1', true, [{ name: 'sql/shop', state: 'ready', restarts: 0 }]),
+    node('n2', true, [{ name: 'sql/shop', state: 'down', restarts: 2 }]),
+    node('n3', false),
+  ];
+  await page.route('**/v1/cluster', (route) =>
+    route.fulfill({ json: { clusterId: 'c', leader: 'n1', problems: [], nodes } }),
+  );
+  await page.goto('/n/shop/nodes');
+  await expect(page.getByRole('table', { name: 'Parts' }).getByRole('cell')).toHaveText([
+    'sql/shop',
+    'Ready',
+    'Down 2 restarts',
+    'Unknown',
+  ]);
+  await expectAccessible(page);
 });

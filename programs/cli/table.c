@@ -3,6 +3,7 @@
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/commands.h"
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/people/commands.h"
 #include "programs/cli/serve/commands.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/connect_command.h"
@@ -34,6 +35,7 @@ const struct command commands[] = {
 };
 
 const struct noun nouns[] = {
+    {"init", "Create a project", "develop"},
     {"dev", "Run a local cluster", "develop"},
     {"def", "Lint, test, deploy", "develop"},
     {"expr", "Evaluate an expression", "develop"},
@@ -44,16 +46,14 @@ const struct noun nouns[] = {
     {"incident", "List, resolve incidents", "workflows"},
     {"schedule", "Pause, trigger, backfill", "workflows"},
     {"task", "Complete human tasks", "workflows"},
+    {"request", "Submit and follow requests", "workflows"},
     {"step", "Finish a detached step", "workflows"},
     {"event", "Publish an event", "workflows"},
     {"events", "Follow history events", "workflows"},
     {"retention", "Set retention periods", "workflows"},
-    {"archive", "Export and delete old runs", "workflows"},
 
     {"run", "Run a program as a worker", "workers"},
     {"connect", "Run built-in connectors", "workers"},
-    {"sql", "Run SQL steps", "workers"},
-    {"hooks", "Receive webhooks, callbacks", "workers"},
     {"worker", "List and drain workers", "workers"},
     {"limit", "Set rate, concurrency limits", "workers"},
 
@@ -61,18 +61,22 @@ const struct noun nouns[] = {
     {"secret", "Create, rotate the secret", "cluster"},
     {"cluster", "Create, resize, inspect", "cluster"},
     {"node", "Drain, defragment a node", "cluster"},
-    {"gateway", "Serve HTTP and the console", "cluster"},
-    {"sso", "Run single sign-on", "cluster"},
-    {"stats", "Compute statistics", "cluster"},
-    {"traces", "Export OpenTelemetry traces", "cluster"},
-    {"kafka", "Connect to Kafka topics", "cluster"},
     {"health", "Check a program's health", "cluster"},
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},
+    {"archive", "Export and delete old runs", "cluster"},
     {"offline", "Recover a stopped node", "cluster"},
     {"auth", "Manage credentials", "cluster"},
     {"audit", "Show the audit log", "cluster"},
     {"quota", "Set namespace quotas", "cluster"},
     {"context", "Save, select connections", "cluster"},
+
+    {"gateway", "Serve HTTP and the console", "parts"},
+    {"sso", "Run single sign-on", "parts"},
+    {"stats", "Compute statistics", "parts"},
+    {"traces", "Export OpenTelemetry traces", "parts"},
+    {"hooks", "Receive webhooks, callbacks", "parts"},
+    {"kafka", "Connect to Kafka topics", "parts"},
+    {"sql", "Run SQL steps", "parts"},
     {0},
 };
