@@ -13,7 +13,7 @@
 enum { PATIENCE_MS = 60000 };
 
 /* Returns the message of the last line, which is a log record. */
-static const char *message_find(struct config *config, struct bytes output)
+static const char *message_find(struct arena *arena, struct bytes output)
 {
     struct buffer record = {0};
     if (output.size == 0)
@@ -24,23 +24,25 @@ static const char *message_find(struct config *config, struct bytes output)
     struct bytes line = bytes_of(start, (size_t)(end - start));
     if (json_read(line, NULL, &record, NULL) == PAWL_OK)
         (void)value_string(member_of(buffer_bytes(&record), "msg"), &line);
-    const char *message =
-        texts_format(&config->arena, "%.*s", (int)line.size, (const char *)line.data);
+    const char *message = texts_format(arena, "%.*s", (int)line.size, (const char *)line.data);
     buffer_done(&record);
     return message;
 }
 
 /* *message_out stays unchanged if the program accepts its settings. */
-static enum pawl_error program_ask(struct plan *plan, const struct spec *spec,
-                                   const char **message_out, struct pawl_diag *diag)
+static enum pawl_error program_ask(const struct plan *plan, const struct spec *spec,
+                                   struct arena *arena, const char **message_out,
+                                   struct pawl_diag *diag)
 {
-    struct arena *arena = &plan->config.arena;
     struct launch launch = spec_launch(plan, spec);
     struct texts words = spec->words;
     struct child child = {0};
     struct buffer output = {0};
     char chunk[1024];
     int ends[2];
+    if (spec->role == ROLE_STATS || spec->role == ROLE_TRACES || spec->role == ROLE_BACKUP ||
+        spec->role == ROLE_SCRIPTS)
+        return PAWL_OK; /* the schema covers all of their settings */
     if (pipe2(ends, O_CLOEXEC) != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));
     TEXTS_ADD(arena, &words, spec->role == ROLE_NODE ? "--check-config" : "--check");
@@ -58,7 +60,7 @@ static enum pawl_error program_ask(struct plan *plan, const struct spec *spec,
     if (child_exit_code(&child) == PAWLD_NOT_INSTALLED)
         *message_out = texts_format(arena, "%s was not found; install it beside pawl", words.at[0]);
     else if (child_exit_code(&child) != 0)
-        *message_out = message_find(&plan->config, buffer_bytes(&output));
+        *message_out = message_find(arena, buffer_bytes(&output));
     buffer_done(&output);
     return error;
 }
@@ -156,7 +158,7 @@ static enum pawl_error spec_check(struct plan *plan, struct spec *spec, struct p
     const uint8_t *previous = NULL;
     for (size_t round = 0; round < MISTAKES_MAX; round++) {
         const char *message = NULL;
-        TRY(program_ask(plan, spec, &message, diag));
+        TRY(program_ask(plan, spec, &config->arena, &message, diag));
         if (message == NULL)
             break;
         const struct bytes node = position_take(&config->document, &message);
@@ -177,8 +179,21 @@ static enum pawl_error spec_check(struct plan *plan, struct spec *spec, struct p
 enum pawl_error plan_check(struct plan *plan, struct pawl_diag *diag)
 {
     for (struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++)
-        if (spec->role != ROLE_STATS && spec->role != ROLE_TRACES && spec->role != ROLE_BACKUP &&
-            spec->role != ROLE_SCRIPTS)
-            TRY(spec_check(plan, spec, diag));
+        TRY(spec_check(plan, spec, diag));
     return PAWL_OK;
+}
+
+/* The check of the gateway covers the certificate, which the webhooks share. */
+bool spec_can_start(const struct plan *plan, const struct spec *spec, struct pawl_diag *why)
+{
+    struct arena arena = {0};
+    const char *message = NULL;
+    enum pawl_error error = PAWL_OK;
+    for (const struct spec *at = plan->specs; at <= spec && error == PAWL_OK; at++)
+        if (at == spec || (spec->role == ROLE_HOOKS && at->role == ROLE_GATEWAY))
+            error = program_ask(plan, at, &arena, &message, why);
+    if (message != NULL)
+        error = diag_fail(why, PAWL_E_INVALID, "%s", message);
+    arena_done(&arena);
+    return error == PAWL_OK;
 }

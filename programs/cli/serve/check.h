@@ -6,5 +6,7 @@
 
 /* Records the mistakes in the plan's config. A plan with mistakes cannot be run afterwards. */
 MUST_USE enum pawl_error plan_check(struct plan *plan, struct pawl_diag *diag);
+/* Returns whether a part could start with the files as they are now. */
+bool spec_can_start(const struct plan *plan, const struct spec *spec, struct pawl_diag *why);
 
 #endif

@@ -67,7 +67,7 @@ static enum pawl_error identity_load(const struct machine *machine, struct plan 
     if (machine->dev_line != NULL)
         return PAWL_OK;
     TRY(secret_load(&plan->config, machine->secret_path != NULL ? plan->secret.path : NULL,
-                    plan->data, &plan->secret, diag));
+                    plan->data, old == NULL, &plan->secret, diag));
     TRY(config_find_self(&plan->config, old != NULL ? old->self->name : machine->name, &plan->self,
                          diag));
     return old != NULL ? addresses_compare(plan, old, diag) : PAWL_OK;
@@ -144,7 +144,8 @@ static void isolation_report(const struct machine *machine)
     if (!sandbox_confines_signals())
         log_print("warn", "before Linux 6.12, a script can send signals to the other parts");
     if (geteuid() == 0)
-        log_print("warn", "scripts can read root's files in /etc; run pawl as another user");
+        log_print("warn",
+                  "scripts run as root, which owns the system's files; run pawl as another user");
 }
 
 enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "programs/cli/serve/check.h"
 #include "programs/common/admin/credentials.h"
 #include "programs/common/resources/excerpt.h"
 #include "programs/common/shell/command.h"
@@ -144,7 +145,7 @@ static enum pawl_error cluster_update(struct machine *machine, struct provision 
     TRY(cluster_identify(machine, provision));
     TRY(provision_list(provision));
     if (!machine->is_shared_stored && machine->dev_line == NULL)
-        TRY(provision_shared(provision));
+        TRY(provision_shared(provision, &machine->rejection));
     machine->is_shared_stored = true;
     if (!machine->are_rules_stored) {
         TRY(provision_rules(provision, &machine->rejection));
@@ -266,6 +267,22 @@ static void part_reap(struct machine *machine, struct part *part)
         log_print("error", "%s %s", part->name, part->failure.text);
 }
 
+/* A certificate may have been replaced before its key. */
+static void part_renew(const struct machine *machine, struct part *part)
+{
+    enum { RECHECK_MS = 3000 };
+    struct pawl_diag why = {0};
+    if (clock_monotonic_ms() < part->recheck_ms)
+        return;
+    if (spec_can_start(machine->plan, part->spec, &why)) {
+        log_print("info", "restarting %s, because its settings or files have changed", part->name);
+        part_stop(machine, part);
+    } else {
+        log_print("error", "%s is not restarted: %s", part->name, why.text);
+        part->recheck_ms = clock_monotonic_ms() + RECHECK_MS;
+    }
+}
+
 static void part_keep(struct machine *machine, struct part *part)
 {
     struct child *child = &part->child;
@@ -282,10 +299,8 @@ static void part_keep(struct machine *machine, struct part *part)
     if (!part->has_access || (is_job && !machine->are_rules_stored) ||
         (is_job && !backups_are_due(&machine->backups, child->due_ms - child->delay_ms)))
         return;
-    if (!is_job && child->pid != 0 && child->kill_ms == 0 && part->running != part->wanted) {
-        log_print("info", "restarting %s, because its settings or files have changed", part->name);
-        part_stop(machine, part);
-    }
+    if (!is_job && child->pid != 0 && child->kill_ms == 0 && part->running != part->wanted)
+        part_renew(machine, part);
     const bool had_failed = part->failure.text[0] != '\0';
     if (child_is_due(child) && part_start(machine, part, &arena) != PAWL_OK && !had_failed)
         log_print("error", "%s: %s", part->name, part->failure.text);

@@ -19,6 +19,7 @@ struct part {
     struct tcp_listener port; /* reserved on loopback */
     uint64_t running, wanted; /* fingerprints */
     uint64_t key_basis;       /* a digest of the permissions and the secret that `key` is for */
+    uint64_t recheck_ms;      /* when to check again whether it can be restarted */
     uint8_t key[KEY_BYTES];
     char credential[NAME_BYTES_MAX + 1], running_credential[NAME_BYTES_MAX + 1];
     bool has_access;

@@ -20,6 +20,19 @@ static struct bytes answer_take(struct provision *provision, struct pawl_answer 
     return value;
 }
 
+/* Returns an error that is worth a retry, and stores any other in `rejection`. */
+static enum pawl_error outcome_note(struct provision *provision, enum pawl_error error,
+                                    struct bytes node, struct pawl_diag *rejection)
+{
+    struct document document = provision->plan->config.document;
+    if (error == PAWL_OK || error == PAWL_E_NOT_BOOTSTRAPPED ||
+        pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN || pawl_error_is_retryable(error))
+        return error;
+    document.diag = rejection;
+    (void)document_fail(&document, node, "%s", provision->diag.text);
+    return PAWL_OK;
+}
+
 /* ---- credentials ---- */
 
 enum pawl_error provision_list(struct provision *provision)
@@ -110,7 +123,7 @@ static enum pawl_error token_replace(struct provision *provision)
                                                    .node_count = names.count});
 }
 
-enum pawl_error provision_shared(struct provision *provision)
+enum pawl_error provision_shared(struct provision *provision, struct pawl_diag *rejection_out)
 {
     static const char join[] = CREDENTIAL_PREFIX "join.";
     const struct plan *plan = provision->plan;
@@ -128,9 +141,12 @@ enum pawl_error provision_shared(struct provision *provision)
         if (plan->specs[i].role == ROLE_SSO)
             permissions = plan->specs[i].permissions;
     secret_derive(&plan->secret, "issuer", key);
-    return shared_replace(provision, "issuer", key, &permissions,
-                          (struct pawl_credential){
-                              .can = texts_join(&provision->arena, &permissions), .groups = "*"});
+    const enum pawl_error error =
+        shared_replace(provision, "issuer", key, &permissions,
+                       (struct pawl_credential){.can = texts_join(&provision->arena, &permissions),
+                                                .groups = "*"});
+    return outcome_note(provision, error, node_key(plan->config.document.root, "sso"),
+                        rejection_out);
 }
 
 /* ---- rules ---- */
@@ -184,18 +200,6 @@ static enum pawl_error retention_apply(struct provision *provision, struct pawl 
             return PAWL_OK;
     }
     return pawl_retention_set(pawl, &wanted, NULL, &provision->diag);
-}
-
-/* Returns an error that is worth a retry, and stores any other in `rejection`. */
-static enum pawl_error outcome_note(struct provision *provision, enum pawl_error error,
-                                    struct bytes node, struct pawl_diag *rejection)
-{
-    struct document document = provision->plan->config.document;
-    if (error == PAWL_OK || error == PAWL_E_NOT_BOOTSTRAPPED || pawl_error_is_retryable(error))
-        return error;
-    document.diag = rejection;
-    (void)document_fail(&document, node, "%s", provision->diag.text);
-    return PAWL_OK;
 }
 
 static enum pawl_error namespace_apply(struct provision *provision, struct pawl *pawl,

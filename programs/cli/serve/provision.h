@@ -21,7 +21,8 @@ struct provision {
 MUST_USE enum pawl_error provision_list(struct provision *provision);
 MUST_USE enum pawl_error provision_revoke(struct provision *provision, const char *name);
 /* Replaces the shared credentials unless they are current or belong to a newer secret. */
-MUST_USE enum pawl_error provision_shared(struct provision *provision);
+MUST_USE enum pawl_error provision_shared(struct provision *provision,
+                                          struct pawl_diag *rejection_out);
 /* Sets the rules that the file names, and no others. A rejected rule does not stop the rest. */
 MUST_USE enum pawl_error provision_rules(struct provision *provision,
                                          struct pawl_diag *rejection_out);

@@ -192,7 +192,7 @@ static const char *path_choose(struct config *config, const char *given)
 }
 
 enum pawl_error secret_load(struct config *config, const char *path, const char *data,
-                            struct secret *secret_out, struct pawl_diag *diag)
+                            bool may_generate, struct secret *secret_out, struct pawl_diag *diag)
 {
     struct secret *secret = secret_out;
     uint8_t stored[KEY_BYTES];
@@ -203,7 +203,7 @@ enum pawl_error secret_load(struct config *config, const char *path, const char 
     const bool is_own = path == NULL && config->node_count == 1 && is_missing(secret->path);
     if (is_own)
         secret->path = texts_format(&config->arena, "%s/parts/pawl.secret", data);
-    if (is_own && !is_member) {
+    if (is_own && !is_member && may_generate) {
         secret_generate(config, secret);
         TRY(secret_write(config, secret, !is_missing(secret->path), diag));
     }

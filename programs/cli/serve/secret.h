@@ -22,7 +22,8 @@ struct secret {
 /* Reads the secret at `path` or, if that is NULL, at its default location. Generates it for a new
  * single node. Returns PAWL_E_INVALID unless it fits the file and the data directory. */
 MUST_USE enum pawl_error secret_load(struct config *config, const char *path, const char *data,
-                                     struct secret *secret_out, struct pawl_diag *diag);
+                                     bool may_generate, struct secret *secret_out,
+                                     struct pawl_diag *diag);
 void secret_derive(const struct secret *secret, const char *label, uint8_t key_out[KEY_BYTES]);
 bool secret_may_found(const struct secret *secret, struct config *config);
 /* Returns the text of the node's formation file. */
