@@ -34,10 +34,8 @@ static bool write_at(int fd, struct bytes bytes, off_t offset)
 
 void parts_publish(int fd, const struct part_health *parts, size_t count)
 {
-    static const char *const states[] = {[HEALTH_DOWN] = "down",
-                                         [HEALTH_NOT_READY] = "not-ready",
-                                         [HEALTH_READY] = "ready",
-                                         [HEALTH_STANDBY] = "standby"};
+    static const char *const states[] = {
+        [HEALTH_DOWN] = "down", [HEALTH_NOT_READY] = "not-ready", [HEALTH_READY] = "ready"};
     struct buffer value = {0};
     pack_array(&value, (uint32_t)count);
     for (size_t i = 0; i < count; i++) {

@@ -11,7 +11,7 @@
 
 #define PARTS_VARIABLE "PAWL_PARTS_FD" /* the number of the descriptor in the node */
 
-enum part_condition { HEALTH_DOWN, HEALTH_NOT_READY, HEALTH_READY, HEALTH_STANDBY };
+enum part_condition { HEALTH_DOWN, HEALTH_NOT_READY, HEALTH_READY };
 
 struct part_health {
     const char *name;

@@ -216,7 +216,7 @@ components:
       required: [name, state, restarts]
       properties:
         name: {type: string}
-        state: {type: string, enum: [ready, not-ready, down, standby]}
+        state: {type: string, enum: [ready, not-ready, down]}
         restarts: {<<: *count, description: Restarts after a failure since `pawl serve` started.}
     Member:
       type: object

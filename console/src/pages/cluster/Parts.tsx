@@ -8,7 +8,6 @@ const STATES: Record<Schemas['Part']['state'], { label: string; tone: Tone }> = 
   ready: { label: 'Ready', tone: 'success' },
   'not-ready': { label: 'Not ready', tone: 'warning' },
   down: { label: 'Down', tone: 'danger' },
-  standby: { label: 'Standby', tone: 'neutral' },
 };
 
 function healthOn(node: ClusterNode, name: string) {
