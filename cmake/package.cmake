@@ -100,7 +100,8 @@ pawl_install_code(node [[
   endif()
   file(INSTALL "${PAWL_PACKAGING_DIR}/completion/pawl.zsh" TYPE FILE RENAME _pawl
        DESTINATION "${pawl_prefix}/share/zsh/${folder}")]])
-install(FILES packaging/pawld.schema.json DESTINATION share/pawl COMPONENT node)
+install(FILES packaging/pawl.schema.json packaging/pawld.schema.json DESTINATION share/pawl
+  COMPONENT node)
 install(DIRECTORY packaging/prometheus packaging/grafana DESTINATION share/pawl COMPONENT node
   PATTERN *_test.yaml EXCLUDE)
 # Other tools build these, so they may be missing. A build tree has links to them.
