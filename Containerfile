@@ -20,7 +20,8 @@ RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-ins
         ca-certificates python3-venv
 WORKDIR /src
 COPY packaging/manual/requirements.txt ./
-RUN python3 -m venv /mkdocs && /mkdocs/bin/pip install --quiet -r requirements.txt
+RUN python3 -m venv /mkdocs && /mkdocs/bin/pip install --quiet \
+        --cert /etc/ssl/certs/ca-certificates.crt --requirement requirements.txt
 COPY . ./
 RUN /mkdocs/bin/mkdocs build
 

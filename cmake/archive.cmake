@@ -6,7 +6,7 @@ set(CMAKE_C_FLAGS_INIT "-isystem ${PAWL_CONDA}/include")
 set(CMAKE_EXE_LINKER_FLAGS_INIT "-pie -pthread -Wl,--as-needed,-z,relro,-z,now")
 set(CMAKE_SHARED_LINKER_FLAGS_INIT "-pthread -Wl,--as-needed,-z,relro,-z,now")
 set(CMAKE_C_STANDARD_LIBRARIES "-ldl -lrt") # part of libc only from glibc 2.34 on
-set(CMAKE_BUILD_RPATH ${PAWL_CONDA}/lib)
+add_link_options(LINKER:-rpath-link,${PAWL_CONDA}/lib)
 set(CMAKE_PREFIX_PATH ${PAWL_CONDA})
 set(CMAKE_FIND_ROOT_PATH ${PAWL_CONDA} ${PAWL_CONDA}/x86_64-conda-linux-gnu/sysroot)
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)

@@ -75,7 +75,8 @@ def test_framing_and_sizes(test):
                     ['Authorization: Bearer other']):
         connection = post(gateway, *headers, body=chunked + b'GET /livez HTTP/1.0\r\n\r\n')
         # libmicrohttpd 1.0 rejects some of these itself, without a problem document.
-        assert read_response(connection).status == 400 and is_closed(connection), headers
+        allowed = (400, 501) if 'gzip' in headers[0] else (400,)  # 1.0.10 follows RFC 9112, 6.1
+        assert read_response(connection).status in allowed and is_closed(connection), headers
     assert read_response(post(gateway, 'Content-Length: -1')).status == 400
     assert len(gateway.get(f'{SHOP}/workflows').json['workflows']) == 1
 

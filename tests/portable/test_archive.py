@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -89,8 +90,10 @@ def check_saga(test: Test, machine: Machine) -> None:
     ('glibc-2.28', '/etc/ssl/certs/ca-certificates.crt')], ids=('debian', 'glibc-pki', 'glibc-ssl'))
 def test_a_saga_a_time_zone_and_an_https_call(test: Test, system: str, authorities: str) -> None:
     machine = Machine(test, system)
-    for program in (machine.tree / 'bin').iterdir():
-        assert run(*machine.words(program.name, '--help'), env=machine.environment)
+    for program in (machine.tree / 'bin').iterdir():  # each loads, and binds all its symbols
+        ended = subprocess.run(machine.words(program.name, '--help'), capture_output=True,
+                               env=machine.environment | {'LD_BIND_NOW': '1'}, check=False)
+        assert ended.returncode in (0, 2), ended
     trusted, unknown = https_server(test, 'trusted'), https_server(test, 'unknown')
     run('install', '-D', test.path('trusted.crt'), machine.root / authorities[1:])
     dev = test.spawn('dev', machine.words('pawl', 'dev', '--listen', '127.0.0.1:0', '-o', 'json'),
