@@ -39,6 +39,7 @@ def _input_type(function: Callable[..., Any]) -> Any:
 class Handler:
     def __init__(self, function: Callable[[Step[Any]], Any], input_type: Any = Any) -> None:
         self.function = function
+        self.has_middleware = True
         annotated = _input_type(function)
         self.input_type = input_type if annotated is Any else annotated
         self.is_async = any(
@@ -164,9 +165,10 @@ class Executor:
         if job.held.begin(job):
             current_step.set(job.step)
             handler = self._handlers[job.step.type]
+            middleware = self._middleware if handler.has_middleware else ()
             report: bytes | None
             try:
-                report = _completed(job, around(self._middleware, job.step, handler.call))
+                report = _completed(job, around(middleware, job.step, handler.call))
             except BaseException as error:
                 report = _failed(job, error)
             job.held.finish(job, report)

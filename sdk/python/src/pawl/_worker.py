@@ -249,6 +249,8 @@ class Worker:
         ))
         for type, handler in self._host.handlers():
             self.step(type)(handler)
+        for type in self._host.code_types:
+            self._handlers[type].has_middleware = False
 
     @property
     def state(self) -> State:

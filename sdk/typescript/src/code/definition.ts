@@ -73,19 +73,25 @@ function fallible(use: Use, { namespace, code }: Target, isNested: boolean): Jso
   const then = isNested ? undefined : 'pawl-next';
   const completed = `$context + {completed: "${name}"}`;
   const exported = { as: `if $context.caught then $context | ${POSITION} else ${completed} end` };
+  // Where a retry of the incident must not repeat the work, it only asks the function again.
+  const askOnly = { try: [ask], catch: { when: 'false' }, metadata: PAUSE };
   if (use.kind === 'child') {
-    // A retry must not start a second child, so it only asks the function again.
     const workflow = { namespace, name: use.workflow, version: use.version };
     return {
       try: [{ [name]: { run: { workflow, await: use.wait } } }],
-      catch: { do: [{ [name]: { try: [ask], catch: { when: 'false' }, metadata: PAUSE } }], then },
+      catch: { do: [{ [name]: askOnly }], then },
       export: exported,
     };
   }
+  const unknown = { [name]: { ...askOnly, if: '$error.status == 408', then: 'exit' } };
   const transient = '.status == 408 or .status == 429 or .status >= 500';
   return {
     try: [{ [name]: call(use) }],
-    catch: { do: [ask], then, retry: retry(use.retries, transient) },
+    catch: {
+      do: use.atMostOnce ? [unknown, ask] : [ask],
+      then,
+      retry: retry(use.retries, transient),
+    },
     metadata: PAUSE,
     export: exported,
   };

@@ -32,6 +32,7 @@ const STATUSES = new Map(
     timeout: 408,
   }),
 );
+const DETAIL_CHARACTERS_MAX = 2048;
 const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?(code[\\/]\w+|json)\.js/;
 /** Read now, before a test can install fake timers. */
 const { setImmediate } = timers;
@@ -73,7 +74,8 @@ export function journal(history: readonly Schemas['HistoryEvent'][]): Entry[] {
 
 export function problemOf(error: StepError | StepFailedError): Problem {
   const { type, title, status = STATUSES.get(type) ?? 500 } = error;
-  const detail = error instanceof StepFailedError ? error.detail : error.message;
+  const text = error instanceof StepFailedError ? error.detail : error.message;
+  const detail = [...text].slice(0, DETAIL_CHARACTERS_MAX).join('');
   return { type, status, ...(title && { title }), detail };
 }
 

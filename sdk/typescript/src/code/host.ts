@@ -68,6 +68,12 @@ export class Host {
     );
   }
 
+  isCodeType(type: string): boolean {
+    return this.#workflows.some(({ name, '~code': { versions } }) =>
+      versions.some((version) => type === `${name}:${version}`),
+    );
+  }
+
   /** Deploys the missing versions, and checks that the others have the same `uses`. */
   async deploy(namespace: string, signal: AbortSignal): Promise<void> {
     for (const workflow of this.#workflows) {
@@ -132,7 +138,11 @@ export class Host {
       return entry;
     } catch (cause) {
       if (cause instanceof StepFailedError) {
-        const detail = `${execution.source}: ${cause.detail || cause.title || cause.type}`;
+        let detail = `${execution.source}: ${cause.detail || cause.title || cause.type}`;
+        const use = workflow['~code'].uses.get(cause.step)?.['~use'];
+        if (use?.kind === 'child' || (use?.atMostOnce && cause.status === 408)) {
+          detail += '; retry does not repeat it: skip it with a result, or fork the run';
+        }
         throw new StepError(detail, { ...problemOf(cause), retryable: false });
       }
       if (!(cause instanceof WorkflowCodeError)) throw cause;

@@ -3,10 +3,12 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 import { brand, type Problem } from '../errors.js';
 import { parse, stringify } from '../json.js';
-import type { Use } from './definition.js';
+import type { Json, Use } from './definition.js';
 
 const STANDARD_TYPE = /^https:\/\/serverlessworkflow\.io\/spec\/1\.0\.0\/errors\//;
 const OWN_TYPE = /^https:\/\/pawl\.dev\/errors\/(?=(outcome-unknown|breaker-open|quota-exceeded)$)/;
+const SURROGATE = /[\ud800-\udfff]/;
+const PLAIN_DEPTH_MAX = 32;
 const KEY = Symbol.for('pawl.activity');
 
 /** A step or a child workflow has failed, after its retries. */
@@ -83,9 +85,32 @@ export function observe(activity: Activity, action: () => PromiseLike<unknown>):
   });
 }
 
+/** Returns a copy, or undefined if JSON could change or reject any part of the value. */
+function plainCopy(value: unknown, depth: number): unknown {
+  if (value === null || typeof value === 'boolean') return value;
+  if (typeof value === 'string') return SURROGATE.test(value) ? undefined : value;
+  if (typeof value === 'number') {
+    return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? value + 0 : undefined; // -0 + 0 is 0
+  }
+  if (typeof value !== 'object' || depth === PLAIN_DEPTH_MAX || 'toJSON' in value) return undefined;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Array.prototype) {
+    const items = (value as unknown[]).map((item) => plainCopy(item, depth + 1));
+    return items.includes(undefined) ? undefined : items;
+  }
+  if (prototype !== Object.prototype) return undefined;
+  const copy: Json = {};
+  for (const key of Object.keys(value)) {
+    const member = plainCopy((value as Json)[key], depth + 1);
+    if (member === undefined || key === '__proto__') return undefined;
+    copy[key] = member;
+  }
+  return copy;
+}
+
 /** Returns a value as JSON data that shares nothing with it. */
 export function copied(value: unknown): unknown {
-  return parse(stringify(value));
+  return plainCopy(value, 0) ?? parse(stringify(value)); // The first is several times faster.
 }
 
 export function milliseconds(duration: number, minimum = 0): number {

@@ -168,7 +168,9 @@ export class Worker {
       if (deployment.signal.aborted) return;
     }
     const handlers = new Map(this.#handlers);
-    for (const [type, each] of handlers) handlers.set(type, withMiddleware(each, this.#middleware));
+    for (const [type, each] of handlers) {
+      if (!this.#host.isCodeType(type)) handlers.set(type, withMiddleware(each, this.#middleware));
+    }
     const runner = (this.#runner = new Runner(options, handlers, this.#options.logger ?? console));
     let requests = 0;
     const stop = (): void => {

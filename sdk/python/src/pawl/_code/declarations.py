@@ -62,7 +62,7 @@ class DeclaredStep(Declaration, Generic[Input, Output]):
         self.handler = arguments
         if self._result_type is Any:
             self._result_type = _hint(arguments, inspect.signature(arguments).return_annotation)
-        return typing.cast(Any, self)  # type: ignore[no-any-return]
+        return typing.cast(Operation[Output], self)  # `_UntypedStep` has the true type.
 
 
 if typing.TYPE_CHECKING:
@@ -70,7 +70,7 @@ if typing.TYPE_CHECKING:
     class _UntypedStep(DeclaredStep[Any, Any]):
         """As a decorator, it takes its types from the handler."""
 
-        @overload  # type: ignore[override]
+        @overload
         def __call__(  # type: ignore[overload-overlap]
             self, handler: Callable[[Step[A]], Coroutine[Any, Any, B]], /
         ) -> DeclaredStep[A, B]: ...
@@ -118,7 +118,7 @@ def step(
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
     declared: DeclaredStep[Any, Any] = DeclaredStep(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
-        timeoutMs=None if timeout is None else milliseconds(timeout), arguments=arguments,
+        **_timeout(timeout), arguments=arguments,
         compensate=other and other._use, atMostOnce=at_most_once or None,
     )
     declared._type, declared._compensation = type, other

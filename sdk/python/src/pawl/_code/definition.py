@@ -43,10 +43,6 @@ def _retry(count: int) -> Json:
     }
 
 
-def _pausing(name: str, task: Json) -> Json:
-    return {"try": [{name: task}], "catch": {"when": "false"}, "metadata": _PAUSE}
-
-
 def _fallible(use: Json, namespace: str, code: str, is_nested: bool) -> Json:
     """Return a step or a child. If the function does not catch its error, `pawl-catch` fails."""
     name = use["name"]
@@ -62,14 +58,17 @@ def _fallible(use: Json, namespace: str, code: str, is_nested: bool) -> Json:
         },
     }
     catch: Json = {"do": [{"pawl-catch": ask}]} | ({} if is_nested else {"then": "pawl-next"})
+    # Where a retry of the incident must not repeat the work, it only asks the function again.
+    ask_only = {"try": [{"pawl-catch": ask}], "catch": {"when": "false"}, "metadata": _PAUSE}
     if use["kind"] == "child":
-        # A retry must not start a second child, so it only asks the function again.
         target = {"namespace": namespace, "name": use["workflow"], "version": use["version"]}
         task = {
             "try": [{name: {"run": {"workflow": target, "await": use["wait"]}}}],
-            "catch": catch | {"do": [{name: _pausing("pawl-catch", ask)}]},
+            "catch": catch | {"do": [{name: ask_only}]},
         }
     else:
+        if "atMostOnce" in use:
+            catch["do"].insert(0, {name: ask_only | {"if": "$error.status == 408", "then": "exit"}})
         if "retries" in use:
             transient = ".status == 408 or .status == 429 or .status >= 500"
             catch["retry"] = {"when": transient} | _retry(use["retries"])

@@ -11,7 +11,7 @@ from typing import Any
 
 from pawl._code.context import Context
 from pawl._code.declarations import WorkflowFunction
-from pawl._code.definition import Json
+from pawl._code.definition import Json, given
 from pawl._code.operations import (
     Operation,
     StepFailed,
@@ -29,6 +29,7 @@ _FOREIGN = ("a workflow function can await only its operations; use ctx.all, ctx
             "ctx.sleep instead of asyncio, and do I/O in a step")
 _STATUSES = {"configuration": 400, "validation": 400, "expression": 400, "authentication": 401,
              "authorization": 403, "timeout": 408}
+_DETAIL_CHARACTERS_MAX = 2048
 _CLOSES_MAX = 100
 # Functions that catch GeneratorExit forever. The collector would resume them inside another run.
 _unclosable: list[object] = []
@@ -44,8 +45,10 @@ def journal(history: Iterable[Mapping[str, Any]]) -> list[Json]:
     ]
 
 
-def status_of(error: StepError | StepFailed) -> int:
-    return error.status or _STATUSES.get(error.type, 500)
+def problem_of(error: StepError | StepFailed) -> Json:
+    status = error.status or _STATUSES.get(error.type, 500)
+    detail = str(error.detail)[:_DETAIL_CHARACTERS_MAX]
+    return given(type=error.type, status=status, title=error.title or None, detail=detail)
 
 
 def _is_library(path: str) -> bool:
@@ -82,8 +85,12 @@ class Execution:
 
         Raises StepFailed if `received` is an error that the function does not catch.
         """
+        result = None
         try:
-            result = self._result(received) if self.sequence else self._start(received)
+            if self.sequence:
+                result = self._result(received)
+            else:
+                self._start(received)
         except (ValueError, TypeError, LookupError, AttributeError) as error:
             subject = f"result of {self.pending.name}" if self.pending else "input"
             raise self._defect(
@@ -188,7 +195,7 @@ class Execution:
         return awaited.name, awaited.arguments
 
     def _failed(self, error: Exception) -> Json:
-        frames = [(f.f_code.co_filename, line) for f, line in traceback.walk_tb(error.__traceback__)]
+        frames = [(f.f_code.co_filename, n) for f, n in traceback.walk_tb(error.__traceback__)]
         own = [source_line(*frame) for frame in frames if not _is_library(frame[0])]
         self.source = own[-1] if own else self.source
         if not isinstance(error, StepError | StepFailed):
@@ -198,8 +205,7 @@ class Execution:
             raise self._defect(message + callers) from error
         self._check_awaited([])
         self.failure = error
-        return {"type": error.type, "status": status_of(error), "title": error.title,
-                "detail": error.detail}
+        return problem_of(error)
 
     def _suspended_at(self) -> str | None:
         source, coroutine = None, self._coroutine

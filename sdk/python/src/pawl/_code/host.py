@@ -29,6 +29,7 @@ class Host:
         if cache_size < 0:
             raise ValueError(f"cache_size must not be negative, but is {cache_size}")
         self.workflows = tuple(workflows)
+        self.code_types = {f"{w.name}:{v}" for w in self.workflows for v in w._versions}
         self._cache_size = cache_size
         self._connect = connect
         self._client = connect()
@@ -42,7 +43,8 @@ class Host:
         steps = {}
         for workflow in self.workflows:
             for version in workflow._versions:
-                yield f"{workflow.name}:{version}", functools.partial(self._serve, workflow, version)
+                serve = functools.partial(self._serve, workflow, version)
+                yield f"{workflow.name}:{version}", serve
             for use in workflow._uses.values():
                 for step in (use, use._compensation) if isinstance(use, DeclaredStep) else ():
                     if step and step.handler:
@@ -100,6 +102,9 @@ class Host:
             return entry
         except StepFailed as error:
             detail = f"{execution.source}: {error.detail or error.title or error.type}"
+            use = workflow._uses[error.step]._use
+            if use["kind"] == "child" or ("atMostOnce" in use and error.status == 408):
+                detail += "; retry does not repeat it: skip it with a result, or fork the run"
             raise StepError(detail, type=error.type, status=error.status, title=error.title,
                             retryable=False) from None
         except WorkflowCodeError as error:

@@ -3,13 +3,13 @@
 import contextlib
 import datetime
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic
 
 from pawl._code.declarations import Declaration, DeclaredChild, WorkflowFunction
 from pawl._code.definition import Json
-from pawl._code.execution import Execution, journal, status_of
+from pawl._code.execution import Execution, journal, problem_of
 from pawl._code.operations import Operation, StepFailed, WorkflowCodeError, copied
 from pawl._errors import StepError
 from pawl._typed import Input, Output, types_of
@@ -37,32 +37,40 @@ class _Driver:
     """Does the cluster's part for one run. `time` is infinite after a wait that never ends."""
 
     def __init__(
-        self, workflow: _Function, mocks: Mapping[str, Callable[[Any], Any]],
+        self, workflow: _Function, version: str, mocks: Mapping[str, Callable[[Any], Any]],
         calls: list[tuple[str, Any]], time: float,
     ) -> None:
-        self.workflow, self.mocks, self.calls, self.time = workflow, mocks, calls, time
+        self.workflow, self.version = workflow, version
+        self.mocks, self.calls, self.time = mocks, calls, time
         self.compensations: list[tuple[str, Any]] = []
+        self._entries: list[Json] = []
 
-    def run(self, input: Any, version: str) -> Any:
-        received = {"value": copied(input), "workflowId": "test", "seed": str(len(self.calls))}
-        entries = []
-        with contextlib.closing(Execution(self.workflow, version)) as execution:
-            while True:
-                try:
-                    entries.append(execution.advance(received | {"time": self.time}, "test"))
-                except StepFailed as error:
-                    raise _Uncaught(error) from None
-                if not (pending := execution.pending):
-                    break
-                received = self._perform(pending)
-                if math.isinf(self.time) or len(entries) > _OPERATIONS_MAX:
+    def run(self, input: Any) -> Any:
+        start = {"value": copied(input), "workflowId": "test", "seed": str(len(self.calls))}
+        with self._replayed() as execution:
+            self._entries.append(self._advance(execution, start))
+            while pending := execution.pending:
+                outcome = self._perform(pending)
+                if math.isinf(self.time) or len(self._entries) > _OPERATIONS_MAX:
                     raise WorkflowCodeError(f"{pending.source}: the run never finishes with these "
                                             f"mocks; it is waiting for {pending.name}")
-        with contextlib.closing(Execution(self.workflow, version)) as second:
-            second.replay(entries)
-        if execution.failure:
-            raise execution.failure
-        return entries[-1]["arguments"]
+                self._entries.append(self._advance(execution, outcome))
+        with self._replayed():
+            if execution.failure:
+                raise execution.failure
+        return self._entries[-1]["arguments"]
+
+    def _advance(self, execution: Execution, outcome: Json) -> Json:
+        try:
+            return execution.advance(outcome | {"time": self.time}, "test")
+        except StepFailed as error:
+            raise _Uncaught(error) from None
+
+    @contextlib.contextmanager
+    def _replayed(self) -> Iterator[Execution]:
+        with contextlib.closing(Execution(self.workflow, self.version)) as execution:
+            execution.replay(self._entries)
+            yield execution
 
     def _perform(self, operation: Operation[Any]) -> Json:
         try:
@@ -70,10 +78,7 @@ class _Driver:
         except (StepError, StepFailed) as error:
             if not operation.use:
                 raise _Uncaught(error) from None
-            return {"completed": operation.name, "error": {
-                "type": error.type, "status": status_of(error), "title": error.title,
-                "detail": error.detail,
-            }}
+            return {"completed": operation.name, "error": problem_of(error)}
 
     def _value(self, operation: Operation[Any]) -> Any:
         match operation.use["kind"] if operation.use else operation.name:
@@ -104,6 +109,9 @@ class _Driver:
         for part in operation.parts:
             self.time = start
             outcomes.append(self._perform(part))
+            if "error" in outcomes[-1] and operation.name == "all":
+                with self._replayed() as execution:
+                    self._advance(execution, outcomes[-1])
             ends.append(self.time)
             if operation.name == "race" and self.time == start:
                 break
@@ -125,9 +133,10 @@ class _Driver:
         if declared._use.get("wait") is False:
             return None
         if isinstance(declared, DeclaredChild) and isinstance(declared._workflow, WorkflowFunction):
-            child = _Driver(declared._workflow, self.mocks, self.calls, self.time)
+            target = declared._workflow
+            child = _Driver(target, target.version, self.mocks, self.calls, self.time)
             try:
-                return child.run(arguments, child.workflow.version)
+                return child.run(arguments)
             finally:
                 self.time = child.time
                 self.compensations += child.compensations
@@ -146,9 +155,9 @@ def run(
     its mock is missing or returns None. Raises the error that would stop or fail the run.
     """
     named = {k.name if isinstance(k, Declaration) else k: mock for k, mock in (mocks or {}).items()}
-    driver = _Driver(workflow, named, [], now.timestamp())
+    driver = _Driver(workflow, version or workflow.version, named, [], now.timestamp())
     try:
-        output = driver.run(input, version or workflow.version)
+        output = driver.run(input)
     except _Uncaught as uncaught:
         raise uncaught.args[0] from None
     elapsed = datetime.timedelta(seconds=round(driver.time - now.timestamp(), 3))
