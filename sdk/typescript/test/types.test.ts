@@ -4,7 +4,9 @@ import ts from 'typescript';
 import { expect, test } from 'vitest';
 
 test('steps and handlers have the documented types', { timeout: 120_000 }, () => {
-  const program = ts.createProgram([fileURLToPath(new URL('handlers.types.ts', import.meta.url))], {
+  const names = ['handlers.types.ts', 'code.types.ts'];
+  const paths = names.map((name) => fileURLToPath(new URL(name, import.meta.url)));
+  const program = ts.createProgram(paths, {
     target: ts.ScriptTarget.ES2022,
     module: ts.ModuleKind.NodeNext,
     lib: ['lib.es2022.d.ts'],

@@ -1,0 +1,95 @@
+"""Runs the interpreters in tests/sdk/code, whose input is a list of instructions."""
+import itertools
+import json
+import os
+import pathlib
+import subprocess
+import sys
+
+import ledger
+from cluster import ROOT, wait_until
+from gateway import Gateway
+
+HERE = pathlib.Path(ROOT, 'tests/sdk/code')
+COMMANDS = {'python': [sys.executable, HERE / 'program.py'],
+            'typescript': ['node', HERE / 'program.mjs']}
+SDK = {'PYTHONPATH': f'{ROOT}/sdk/python/src'}
+API = '/v1/namespaces/default'
+DAY_MS = 86_400_000
+
+
+def offline(language, *words):
+    ended = subprocess.run([*COMMANDS[language], *words], env=os.environ | SDK, text=True,
+                           capture_output=True)
+    assert ended.returncode == 0, ended.stderr
+    return json.loads(ended.stdout)
+
+
+class Programs:
+    """A gateway and workers. Runs use the stored definition, as those of an older SDK would."""
+
+    def __init__(self, test):
+        self.test, self.gateway, self.numbers = test, Gateway(test).start(), itertools.count()
+        self.environment = test.environment | SDK | {
+            'PAWL_URL': self.gateway.url, 'PAWL_TOKEN': self.gateway.token,
+            'PAWL_NAMESPACE': 'default'}
+        self.post('definitions', **json.loads((HERE / 'definition-1.json').read_text()))
+
+    def worker(self, language, cache_size=100, **environment):
+        words = [*COMMANDS[language], 'worker', self.test.path('ledger'), cache_size]
+        return self.test.spawn(f'{language}-{next(self.numbers)}', words,
+                               self.environment | environment)
+
+    def request(self, method, path, body=None):
+        """Return the first answer from a cluster that is available."""
+        headers = {'Idempotency-Key': f'key-{next(self.numbers)}'} if method == 'POST' else {}
+
+        def look():
+            response = self.gateway.request(method, f'{API}/{path}', body, headers=headers)
+            return response.status < 500 and response
+        return wait_until(path, look)
+
+    def get(self, path):
+        return self.request('GET', path).json
+
+    def post(self, path, **body):
+        response = self.request('POST', path, body)
+        assert response.status < 300, response
+        return response.json
+
+    def start(self, name, *instructions):
+        self.post('workflows', definition='program', version='1.0.0', workflowId=name,
+                  input=instructions)
+        return name
+
+    def ending(self, name):
+        """Wait for the result or an incident, and return the answer."""
+        def look():
+            answer = self.get(f'workflows/{name}/result')
+            return ('code' in answer or answer['status'] == 'completed') and answer
+        return wait_until(f'{name} to finish', look, 180)
+
+    def output(self, name):
+        answer = self.ending(name)
+        assert 'output' in answer, answer
+        return answer['output']
+
+    def incident(self, name):
+        answer = self.ending(name)
+        assert answer.get('code') == 'INCIDENT_OPEN', answer
+        return answer['detail']
+
+    def history(self, name):
+        return self.get(f'workflows/{name}/history')['events']
+
+    def wait_event(self, name, kind, task):
+        return wait_until(f'{kind} at {task} of {name}', lambda: [
+            event for event in self.history(name)
+            if event['event'] == kind and event.get('task', '').endswith(task)])[-1]
+
+    def ledger(self):
+        return ledger.read(self.test.path('ledger'))
+
+    def effects(self):
+        """Return the type and input for each idempotency key, in order of the first attempts."""
+        return list({line['key']: [line['type'], line['input']] for line in self.ledger()}.values())

@@ -1,0 +1,273 @@
+"""Workflows as code, in Python and TypeScript, on real clusters."""
+import functools
+import http.server
+import itertools
+import json
+import os
+import pathlib
+import re
+import sys
+import threading
+
+import pytest
+
+from cluster import ROOT, SHIPPED, wait_until
+from code_programs import COMMANDS, DAY_MS, HERE, Programs, offline
+from gateway import token_of
+
+each_language = pytest.mark.parametrize('language', COMMANDS)
+PYTEST = (sys.executable, '-B', '-m', 'pytest', '-p', 'no:cacheprovider', '-o', 'addopts=')
+SOURCE = r'program\.(py|mjs):\d+: '
+VALUES = [2**63 - 1, 0.1, 1e300, 3.0, 'é\u2028😀', '${ . }', {'received': {'time': 1}, '1': None}]
+TOUR = [  # instructions with their results
+    (['book', {'id': VALUES}], {'id': VALUES}),
+    (['commit'], None),
+    (['note', {'id': 'a'}], {'id': 'a!'}),
+    (['try', ['twice', {'fails': True, 'status': 503}]], ['twice', 'validation', 503]),
+    (['try', ['unserved', {}]], ['unserved', 'timeout', 408]),
+    (['all', []], []),
+    (['all', [['book', {'id': 'b'}], ['sleep', 1], ['review', 1], ['nested', []]]],
+     [{'id': 'b'}, None, None, []]),
+    (['try', ['all', [['note', {'fails': True}], ['book', {'fails': True}]]]],
+     ['note', 'validation', 402]),
+    (['try', ['race', [['review'], ['note', {'fails': True}]]]], ['note', 'validation', 402]),
+    (['race', [['sleep', DAY_MS], ['go', DAY_MS]]], [1, False]),
+    (['go'], True),
+    (['go', 1], None),
+    (['try', ['nested', [['book', {'id': 'c'}], ['fail']]]],
+     ['nested', 'https://example.com/no', 409]),
+    (['successor', [['go']]], None),
+    (['compensate'], None),
+    (['audit'], {'approved': True}),
+]
+
+
+@pytest.fixture
+def programs(test):
+    test.cluster(1, worker_lease='60s').form()
+    return Programs(test)
+
+
+@each_language
+def test_the_stored_definition_and_histories_match(language):
+    assert offline(language, 'definition') == json.loads((HERE / 'definition-1.json').read_text())
+    for writer in COMMANDS:
+        assert offline(language, 'replay', HERE / f'history-1-{writer}.json') == [None]
+
+
+@each_language
+def test_every_operation(test, programs, language):
+    programs.worker(language, 0, PAWL_TOKEN=token_of(test, 'own', 'read,deploy,serve:*'))
+    programs.start('tour', *(instruction for instruction, _ in TOUR), ['values'])
+    programs.post('workflows/tour/signals', type='go', data=False)
+    programs.post('workflows/tour/signals', type='go')
+    task = programs.wait_event('tour', 'human-task-opened', '/audit')['detail']
+    decide = ('task', 'complete', task, '--data', '{"approved": true}')
+    assert test.pawl(*decide).code != 0, 'the starter must not decide'
+    token_of(test, 'other', 'admin')
+    test.pawl_ok(*decide, '--connection', test.path('other.pawl'))
+
+    *results, values = programs.output('tour')
+    assert results == [result for _, result in TOUR] and values[:2] == ['tour', '1.0.0']
+    assert [each['output'] for kind, each in programs.effects() if kind == 'release'] == [
+        {'id': 'c'}, {'id': 'b'}]
+    assert sum(line['type'] == 'twice' for line in programs.ledger()) == 2
+    if os.environ.get('PAWL_REWRITE'):
+        events = [json.dumps({key: event.get(key) for key in ('event', 'task', 'type', 'value')})
+                  for event in programs.history('tour')
+                  if event['event'] in ('step-scheduled', 'step-completed')]
+        (HERE / f'history-1-{language}.json').write_text('[[\n' + ',\n'.join(events) + '\n]]\n')
+
+
+@each_language
+def test_retry_resolves_incidents_and_repeats_no_work(test, programs, language):
+    programs.worker(language, 0)
+    fixed, edited = test.path('fixed'), test.path('edited')
+
+    def broken(name):
+        return ['book', {'id': name, 'failsUntil': fixed}]
+    programs.start('one', broken('one'))
+    programs.start('all', ['all', [['book', {'id': 'fine'}], broken('all')]])
+    programs.start('race', ['race', [['go'], broken('race')]])
+    programs.start('defect', ['note', {'id': 'defect'}], ['needs', fixed])
+    programs.start('changed', ['exists', edited], ['note', {'id': 'changed'}], ['go'])
+    programs.wait_event('changed', 'listen-started', '/go')
+    test.write('edited', '')
+    programs.post('workflows/changed/signals', type='go')
+    for name, message in {'one': 'declined', 'all': 'declined', 'race': 'declined',
+                          'defect': '.*o such file',
+                          'changed': r'operation 1 is now note.*true.* has note.*false'}.items():
+        assert re.search(SOURCE + message, programs.incident(name))
+
+    os.rename(edited, fixed)
+    for name, output in {'one': [{'id': 'one'}], 'all': [[{'id': 'fine'}, {'id': 'all'}]],
+                         'race': [[1, {'id': 'race'}]], 'defect': [{'id': 'defect!'}, True],
+                         'changed': [False, {'id': 'changed!'}, True]}.items():
+        programs.post(f'workflows/{name}/retry')
+        assert programs.output(name) == output
+    assert (len(programs.effects()), len(programs.ledger())) == (6, 9)
+
+    programs.start('invalid', ['go'])
+    programs.wait_event('invalid', 'listen-started', '/go')
+    programs.post('workflows/invalid/skip', output='yes')
+    assert re.search(SOURCE + 'the result of go is invalid', programs.incident('invalid'))
+    programs.post('workflows/invalid/set', input={'value': ['yes']})
+    programs.post('workflows/invalid/retry')
+    assert programs.output('invalid') == ['yes']
+
+
+@each_language
+def test_retry_does_not_repeat_an_at_most_once_step(test, programs, language):
+    worker = programs.worker(language)
+    held = ['once', {'holdsUntil': test.path('never')}]
+    programs.start('uncaught', held, ['sleep', 1])
+    programs.start('caught', ['try', held], ['sleep', 1])
+    wait_until('both steps', lambda: len(programs.ledger()) == 2)
+    worker.terminate()
+    worker.wait()
+    programs.worker(language)
+    assert programs.output('caught') == [['once', 'outcome-unknown', 408], None]
+    for action, body in (('retry', {}), ('skip', {'output': 'done'})):
+        assert 'retry does not repeat it' in programs.incident('uncaught')
+        programs.post(f'workflows/uncaught/{action}', **body)
+    assert (programs.output('uncaught'), len(programs.ledger())) == (['done', None], 2)
+
+
+def test_the_connector_serves_a_step_with_a_secret(test, programs):
+    class Echo(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_response(200 if self.headers['X-Key'] == 'sesame' else 403)
+            self.send_header('Content-Type', 'application/json')
+            self.end_headers()
+            self.wfile.write(b'{"open": true}')
+    server = http.server.HTTPServer(('127.0.0.1', 0), Echo)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    test.defer(server.shutdown)
+    os.mkdir(test.path('secrets'))
+    test.write('secrets/key', 'sesame')
+    test.spawn('connect', test.words('connect', 'http', '--allow', 'private', '--secrets',
+                                     test.path('secrets')))
+    programs.worker('python')
+    programs.start('get', ['get', {'url': f'http://127.0.0.1:{server.server_port}/'}])
+    assert programs.output('get') == [{'open': True}]
+    assert 'sesame' not in json.dumps(programs.history('get'))
+
+
+def blocks(page, language):
+    return re.findall(rf'^```{language}\n(.*?)^```$', pathlib.Path(ROOT, page).read_text(),
+                      re.S | re.M)
+
+
+def finished(test, environment, *words):
+    path = f'{test.options.build}/bin:{os.environ["PATH"]}'
+    program = test.spawn('command', words, environment | {'PATH': path})
+    assert program.wait() == 0, program.log()
+    return program.log()
+
+
+def wait_deployed(programs, name):
+    wait_until(name, lambda: 'version' in programs.get(f'definitions/{name}'))
+
+
+@each_language
+def test_the_guide(test, programs, language):
+    page, python = 'docs/guides/code.md', test.path('order.py')
+    test.write('order.py', '\n'.join(blocks(page, 'python')))
+    script = blocks(page, 'ts')[0].replace('<number, string>', '').replace(': number', '')
+    test.write('order.mjs', script.replace('pawl-sdk', f'{ROOT}/sdk/typescript/dist/index.js'))
+    token = token_of(test, 'own', 'read,deploy,serve:order:*,serve:payment.*')
+    words = [sys.executable, python] if language == 'python' else ['node', test.path('order.mjs')]
+    test.spawn('worker', words, programs.environment | {'PAWL_TOKEN': token})
+    wait_deployed(programs, 'order')
+    assert '"paid 20"' in finished(test, test.environment, 'sh', '-ec', blocks(page, 'sh')[0])
+    programs.post('workflows', definition='order', workflowId='open', input=5)
+    programs.wait_event('open', 'listen-started', '/approved')
+    assert '2 passed' in finished(test, programs.environment, *PYTEST, python)
+
+
+def test_the_billing_example(test, programs):
+    folder = pathlib.Path(ROOT, 'examples/billing')
+    assert len((folder / 'billing.py').read_text().splitlines()) <= 45
+    assert '3 passed' in finished(test, programs.environment, *PYTEST, folder)
+    test.spawn('worker', [sys.executable, folder / 'billing.py'], programs.environment)
+    test.spawn('bank', test.words('run', '--type', 'card.charge', '--', 'cat'))
+    wait_deployed(programs, 'billing')
+    finished(test, test.environment, 'sh', '-ec', blocks(folder / 'README.md', 'sh')[1])
+    assert programs.output('ada') == 'cancelled'
+
+
+class Author:
+    """Writes random programs whose outputs and effects do not depend on timing."""
+
+    def __init__(self, random, name):
+        self.random, self.ids = random, (f'{name}/{n}' for n in itertools.count())
+
+    def step(self, **more):
+        return [self.random.choice(['book', 'note']), {'id': next(self.ids), **more}]
+
+    def part(self, is_child):
+        kind = self.random.randrange(5 if is_child else 6)
+        if kind == 5:
+            return ['nested', self.program(2, True) + [['fail']] * self.random.randrange(2)]
+        return ['sleep', self.random.randrange(20)] if kind == 4 else self.step(fails=kind == 3)
+
+    def program(self, length, is_child=False):
+        part = functools.partial(self.part, is_child)
+        choices = [
+            self.step, self.step, lambda: ['compensate'], lambda: ['commit'], lambda: ['review', 1],
+            lambda: ['try', part()],
+            lambda: ['try', ['all', [part() for _ in range(self.random.randrange(5))]]],
+            lambda: ['try', ['race', self.random.sample([part(), ['sleep', DAY_MS]], 2)]],
+        ]
+        return [self.random.choice(choices)() for _ in range(length)]
+
+
+def balance(effects):
+    """Return the bookings that remain. Each release must follow its own booking."""
+    booked = set()
+    for kind, arguments in effects:
+        if kind == 'book' and not arguments.get('fails'):
+            assert arguments['id'] not in booked
+            booked.add(arguments['id'])
+        elif kind == 'release':
+            booked.remove(arguments['output']['id'])
+    return booked
+
+
+@pytest.mark.slow
+@pytest.mark.random
+def test_random_programs_survive_killed_workers_and_leaders(test):
+    cluster = test.cluster(3, worker_lease='5s', **SHIPPED).form()
+    programs, written = Programs(test), {}
+    kinds = [*itertools.product(COMMANDS, (0, 1)), *itertools.product(COMMANDS, (100,))]
+    workers = [programs.worker(*kind) for kind in kinds[:4]]
+    for turn in range(2):
+        gate = test.path(f'gate-{turn}')
+        for name in (f'{turn}-{n}' for n in range(10)):
+            author = Author(test.random, name)
+            written[name] = [*author.program(test.random.randrange(8)),
+                             author.step(holdsUntil=gate), ['go'], *author.program(4)]
+            programs.start(name, *written[name])
+            programs.post(f'workflows/{name}/signals', type='go', data='now')
+        wait_until('a held step', lambda gate=gate: gate in str(programs.ledger()), 180)
+        leader = cluster.leader()
+        for program in (leader, *workers):
+            assert program.is_running(), program.log()
+            program.kill()
+        test.write(f'gate-{turn}', '')
+        workers = [programs.worker(*kind) for kind in (kinds[4:] if turn == 0 else kinds[:4])]
+        leader.start()
+        outputs = [programs.output(name) for name in written]
+
+    test.write('programs.json', json.dumps(list(written.values())))
+    test.write('histories.json', json.dumps([programs.history(name) for name in written]))
+    effects = programs.effects()
+    assert all([line['type'], line['input']] in effects for line in programs.ledger())
+    assert len(programs.ledger()) > len(effects), 'the faults did not interrupt any step'
+    for language in COMMANDS:
+        expected = offline(language, 'memory', test.path('programs.json'))
+        calls = [call for run in expected for call in run['calls'] if call[0] != 'nested']
+        assert outputs == [run['output'] for run in expected]
+        assert sorted(map(json.dumps, effects)) == sorted(map(json.dumps, calls))
+        assert balance(effects) == balance(calls)
+        offline(language, 'replay', test.path('histories.json'))
