@@ -21,7 +21,7 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 STAMPS = CACHE / "pawl" / "clang-tidy"  # shared by all clones, like the compiler cache
 # The analyzer does not know that a failed cmocka assertion ends the case.
 NOT_FOR_TESTS = "--checks=-clang-analyzer-unix.Stream,-clang-analyzer-unix.StdCLibraryFunctions"
-TYPED_TOOLS = r"tests/bench/driver/|tests/runner/(?!test_)"
+TYPED_TOOLS = r"tests/bench/driver/|tests/runner/(?!test_)|sdk/python/tests/code_types"
 
 Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
 TOOLS = {

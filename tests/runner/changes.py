@@ -20,7 +20,7 @@ WHOLE = (
     (r'console/e2e/', ('browser',)),
     (r'console/.*(\.test\.tsx?|/samples\.ts)$', ('console-unit',)),
     (r'console/', ('console-unit', 'browser')),
-    (r'sdk/|tests/sdk/(drivers|definitions)/', ('sdk-unit', 'sdk-cases')),
+    (r'sdk/|tests/sdk/(code|drivers|definitions)/', ('sdk-unit', 'sdk-cases')),
     (rf'{BUILD}/tests/sim/sim$|tests/sim/failing_seeds', ('seeds',)),
     (r'packaging/|tests/conformance/', ('cases',)),
     (r'ctest:architecture_', ('layering',)),
