@@ -1,0 +1,157 @@
+"""Measure workflows as code against Restate and DBOS, and the cost of long and sleeping runs.
+
+Only the function's three steps count. A rival that is not installed is omitted."""
+
+import argparse
+import contextlib
+import json
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from functools import partial
+
+import bench_dbos
+import bench_restate
+from figures import Figures, alternate, median, table
+from gateway_load import measure_load
+from harness import (
+    HTTP_LOAD,
+    NAMESPACE,
+    PAWL,
+    PROGRAMS,
+    ROOT,
+    BenchError,
+    GatewayCluster,
+    background,
+    build,
+    cpu_seconds,
+    documents,
+    gateway_cluster,
+    run,
+    status_number,
+)
+from options import add_json, add_number, add_shared
+
+HERE = ROOT / 'tests' / 'bench' / 'sdk'
+WORKERS: dict[str, list[object]] = {
+    'typescript': ['node', HERE / 'code_worker.mjs'],
+    'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
+}
+RIVALS = {'typescript': ('restate', 3), 'python': ('dbos', 5)}
+GROWTH_MAX = 12
+MEMORY_MB_MAX = 200
+
+
+@contextlib.contextmanager
+def served(
+    language: str, sleepers: int = 0
+) -> Iterator[tuple[GatewayCluster, subprocess.Popen[str]]]:
+    """Starts three nodes, a gateway and a worker, which deploys a newer version of `steps`."""
+    added = {'PAWL_NAMESPACE': NAMESPACE, 'PYTHONPATH': str(ROOT / 'sdk' / 'python' / 'src')}
+    with (
+        gateway_cluster() as setup,
+        background([*WORKERS[language], sleepers], setup.environment | added) as worker,
+    ):
+        while 'sleeper' not in setup.run(PAWL, 'def', 'ls'):
+            if worker.poll() is not None:
+                raise BenchError(f'the {language} worker did not start')
+            time.sleep(0.1)
+        yield setup, worker
+
+
+def measure_rate(options: argparse.Namespace, language: str, concurrency: int) -> Figures:
+    load = [HTTP_LOAD, 'steps', concurrency, 0]
+    with served(language) as (setup, worker):
+        setup.run(*load, 1, options.payload)  # three seconds of warm-up in all, as for the rivals
+        words = [*load, options.seconds, options.payload]
+        return measure_load(setup, words, options.payload, worker=worker.pid)
+
+
+def race(options: argparse.Namespace, languages: list[str], concurrency: int) -> Figures:
+    systems: dict[str, Callable[[], Figures]] = {
+        language: partial(measure_rate, options, language, concurrency) for language in languages
+    }
+    if 'typescript' in languages and bench_restate.is_installed():
+        build('restate_steps')
+        words = ('--concurrency', concurrency, '--payload', options.payload)
+        systems['restate'] = partial(bench_restate.measure, options.seconds, *words)
+    if 'python' in languages and bench_dbos.is_installed():
+        systems['dbos'] = partial(bench_dbos.measure, concurrency, options.seconds, options.payload)
+    results, errors = alternate(f'{concurrency} open, ', options.runs, systems)
+    if errors.keys() & WORKERS.keys():
+        raise BenchError('a run of pawl failed')
+    return {name: median(runs) for name, runs in results.items()}
+
+
+def measure_growth(options: argparse.Namespace, language: str) -> float:
+    """Returns the CPU time of the servers and the worker for a run, relative to a tenth of it."""
+    document = json.loads(documents(options.payload))[0]
+    with served(language) as (setup, worker):
+        pids = [*setup.node_pids, setup.gateway_pid, worker.pid]
+
+        def cost(count: int) -> float:
+            before = sum(map(cpu_seconds, pids))
+            text = json.dumps(document | {'count': count})
+            setup.run(PAWL, '-n', NAMESPACE, 'wf', 'start', 'long', '-i', text, '--wait')
+            return sum(map(cpu_seconds, pids)) - before
+
+        short = max(options.length // 10, 1)
+        cost(short)
+        before, long, after = cost(short), cost(options.length), cost(short)
+        return 2 * long / (before + after)
+
+
+def measure_memory(options: argparse.Namespace, language: str) -> float:
+    """Returns the worker's peak resident size, in MB."""
+    with served(language, options.sleepers) as (setup, worker):
+        setup.run(PROGRAMS / 'starts', 'sleeper', options.sleepers)
+        if worker.stdout is None or not worker.stdout.readline():
+            raise BenchError(f'the {language} worker has exited')
+        return status_number(worker.pid, 'VmHWM') * 1024 / 1e6
+
+
+def describe(options: argparse.Namespace, figures: Figures) -> str:
+    rates = {name: each['steps_per_s'] for name, each in figures['loaded'].items()}
+    rows = [(name, f'{n} steps/s, {options.concurrency} open', '') for name, n in rates.items()]
+    for name, each in figures['single'].items():
+        rows.append((name, f'{each["p50_ms"]:.1f} ms for a workflow, 1 open', ''))
+
+    def add_goal(name: str, text: str, goal: str, is_met: bool) -> None:
+        rows.append((name, text, f'goal: {goal}, {"met" if is_met else "MISSED"}'))
+
+    for name, (rival, goal) in RIVALS.items():
+        if rates.get(rival):
+            ratio = rates[name] / rates[rival]
+            add_goal(name, f'{ratio:.2f} x {rival}', f'at least {goal}', ratio >= goal)
+    for name, ratio in figures['cpu_growth'].items():
+        text = f'{ratio:.1f} x the CPU for 10 x the steps'
+        add_goal(name, text, f'at most {GROWTH_MAX}', ratio <= GROWTH_MAX)
+    for name, size in figures['memory_mb'].items():
+        text = f'{size:.0f} MB with {options.sleepers} sleeping runs'
+        add_goal(name, text, f'under {MEMORY_MB_MAX}', size < MEMORY_MB_MAX)
+    return table(rows)
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument('--language', choices=WORKERS, action='append', dest='languages')
+    add_shared(parser, concurrency=256, seconds=10, payload=200)
+    add_number(parser, 'runs', 3, 'runs that measure rates and latencies', zero=True)
+    add_number(parser, 'length', 5000, 'steps of the long run', zero=True)
+    add_number(parser, 'sleepers', 100_000, 'sleeping runs', zero=True)
+    add_json(parser)
+
+
+def main(options: argparse.Namespace) -> None:
+    build('programs', 'http_load', 'documents', 'starts')
+    languages = options.languages or list(WORKERS)
+    if 'typescript' in languages:
+        run('node', ROOT / 'sdk' / 'typescript' / 'build.js')
+    figures = {
+        'loaded': race(options, languages, options.concurrency),
+        'single': race(options, languages, 1),
+        'cpu_growth': {each: measure_growth(options, each) for each in languages if options.length},
+        'memory_mb': {
+            each: measure_memory(options, each) for each in languages if options.sleepers
+        },
+    }
+    print(json.dumps(figures) if options.json else describe(options, figures))

@@ -1,0 +1,28 @@
+// The TypeScript counterpart of code_worker.py.
+import assert from 'node:assert';
+import process from 'node:process';
+
+import { step, Worker, workflow } from '../../../sdk/typescript/dist/index.js';
+
+const advance = ({ input: { data } }) => ({ data: { ...data, stage: data.stage + 1 } });
+const [a, b, c] = ['a', 'b', 'c'].map((name) => step(`bench.${name}`, {}, advance));
+let sleepers = 0;
+
+const workflows = [
+  workflow('steps', '2.0.0', { uses: [a, b, c] }, async (ctx, document) => {
+    const result = await c(await b(await a(document)));
+    assert.equal(result.data.stage, 3);
+    return result;
+  }),
+  workflow('long', '1.0.0', { uses: [a] }, async (ctx, document) => {
+    for (let i = document.count; i > 0; i--) document = await a(document);
+    return document.data.stage;
+  }),
+  workflow('sleeper', '1.0.0', {}, async (ctx, document) => {
+    if (++sleepers === Number(process.argv[2])) process.stdout.write('\n');
+    await ctx.sleep(86_400_000);
+    return document;
+  }),
+];
+
+await new Worker({ workflows, concurrency: 256 }).run();
