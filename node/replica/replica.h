@@ -70,6 +70,8 @@ struct replica_options {
     struct jobs_port jobs;
     struct init_port init;
     struct defects_port defects;
+    /* Returns the status's `parts`, or no bytes. Never blocks; may be NULL. */
+    struct bytes (*parts_read)(void);
     bool serves_metrics;      /* so it lists the deployed names, whose counters start at zero */
     struct bytes stopped;     /* as an earlier life's status said it; size 0: it has not */
     struct bytes quarantined; /* the same, for the store that it has still */
@@ -241,6 +243,7 @@ struct replica_status {
     uint64_t stuck_count; /* timers that could not be decided, each time they were tried */
     uint64_t decision_count, rejection_count, load_count, flush_count, sync_count;
     uint64_t runs_with_unknown_outcomes;
+    uint64_t starts_missed, starts_skipped; /* by schedules */
     struct memory_figures memory;
 };
 struct replica_status replica_status(const struct replica *replica);

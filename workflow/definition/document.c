@@ -1,6 +1,7 @@
 #include "workflow/definition/document.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/value/code_step.h"
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/repeated_child.h"
@@ -13,6 +14,7 @@
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/clauses/record.h"
+#include "workflow/definition/clauses/request_form.h"
 #include "workflow/definition/clauses/step_schemas.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
@@ -163,6 +165,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"schedule", NULL},
         {"runBy", NULL},
         {"record", NULL},
+        {"request", NULL},
         {"steps", NULL},
         {"tool", NULL},
         {"onCancel", "the command decides: wf cancel compensates, and wf terminate does not"},
@@ -176,6 +179,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
     CHECK(compile, tool_keys_check(compile, pawl));
     if (node_get(pawl, "defaults", &part))
         CHECK(compile, defaults_read(compile, part));
+    if (node_get(pawl, "request", &part))
+        CHECK(compile, compile_request_form(compile, part));
     if (node_get(pawl, "runBy", &part))
         CHECK(compile, runners_check(compile, part));
     if (node_get(pawl, "attributes", &part))
@@ -368,7 +373,8 @@ enum pawl_error compile_document(struct compile *compile)
         CHECK(compile, compile_depth_check(compile));
     if (compile_is_new(compile) && compile->definition->is_safe)
         TRY(repeated_children_reject(compile));
-    if (compile->findings != NULL && compile->findings->error_count == 0) {
+    if (compile->findings != NULL && compile->findings->error_count == 0 &&
+        !code_is_generated(compile->document)) {
         TRY(traps_find(compile));
         TRY(dead_code_find(compile));
         TRY(connector_arguments_check(compile));

@@ -2,6 +2,7 @@ import { useMemo, useState } from 'react';
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../api/client';
 import { useDefinition } from '../api/definitions';
+import { isCode } from '../code/code';
 import { Diagram, type Overlay } from '../diagram/Diagram';
 import { formatDuration, formatNumber, taskName } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
@@ -26,9 +27,14 @@ interface Measure {
   format: (value: number) => string;
 }
 
-/** The mean time of one execution, whether it was queued, at work or waiting. */
-function meanMs({ queueTime, workTime, waitTime }: Task) {
-  const means = [queueTime, workTime, waitTime].flatMap((each) => each?.meanMs ?? []);
+/** The mean time of one execution, with its share of the incidents and compensations. */
+function meanMs({ count, queueTime, workTime, waitTime, incidentTime, compensationTime }: Task) {
+  const means = [
+    ...[queueTime, workTime, waitTime].flatMap((each) => each?.meanMs ?? []),
+    ...[incidentTime, compensationTime].flatMap((each) =>
+      each ? (each.meanMs * each.count) / Math.max(count, each.count) : [],
+    ),
+  ];
   return means.length > 0 ? means.reduce((a, b) => a + b) : undefined;
 }
 
@@ -41,6 +47,12 @@ const MEASURES: Measure[] = [
   { id: 'queue', label: 'Mean queue time', of: (t) => t.queueTime?.meanMs, format: formatDuration },
   { id: 'work', label: 'Mean work time', of: (t) => t.workTime?.meanMs, format: formatDuration },
   { id: 'wait', label: 'Mean wait time', of: (t) => t.waitTime?.meanMs, format: formatDuration },
+  {
+    id: 'incident',
+    label: 'Mean incident time',
+    of: (t) => t.incidentTime?.meanMs,
+    format: formatDuration,
+  },
 ];
 
 function overlayOf(tasks: Task[], measure: Measure): Overlay {
@@ -74,16 +86,30 @@ const times = (durations: Durations | undefined, isPartial = false) =>
 const quiet = (count: number) => (count ? formatNumber(count) : <span className="muted">0</span>);
 
 const taskRows = (tasks: Task[]) =>
-  tasks.map(({ version, task, count, failures, compensations, queueTime, workTime, waitTime }) => ({
-    version,
-    task,
-    count,
-    failures,
-    compensations,
-    ...durationCells('queue', queueTime),
-    ...durationCells('work', workTime),
-    ...durationCells('wait', waitTime),
-  }));
+  tasks.map(
+    ({
+      version,
+      task,
+      count,
+      failures,
+      compensations,
+      queueTime,
+      workTime,
+      waitTime,
+      ...more
+    }) => ({
+      version,
+      task,
+      count,
+      failures,
+      compensations,
+      ...durationCells('queue', queueTime),
+      ...durationCells('work', workTime),
+      ...durationCells('wait', waitTime),
+      ...durationCells('incident', more.incidentTime),
+      ...durationCells('compensation', more.compensationTime),
+    }),
+  );
 
 function Branches({ tasks, ...data }: FigureData & { tasks: Task[] }) {
   const rows = tasks.flatMap(({ task, count: total, branches }) =>
@@ -113,6 +139,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
   const { report, name, version } = props;
   const data = { report, scope: { ...props.scope, version } };
   const definition = useDefinition(data.scope.namespace, name, version);
+  const hasCode = isCode(definition.data?.definition);
   const [measureId, setMeasure] = useSearchParam('heat');
   const [selected, setSelected] = useState<string | null>(null);
   const tasks = useMemo(() => tasksOf(report, version), [report, version]);
@@ -145,31 +172,35 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
       cell: ({ waitTime, count }) => times(waitTime, count > (waitTime?.count ?? 0)),
     },
   ];
+  if (tasks.some(({ incidentTime }) => incidentTime))
+    columns.push({ header: 'Incident', right: true, cell: (task) => times(task.incidentTime) });
   return (
-    <div className="measure-tasks">
-      <Figure
-        {...data}
-        title={`Heat map of ${version}`}
-        rows={() => taskRows(tasks)}
-        controls={
-          <Choice label="Heat" value={measure.id} options={MEASURES} onChange={setMeasure} />
-        }
-        flush
-      >
-        <div className={`measure-diagram heat-${measure.id}`}>
-          <Loaded query={definition}>
-            {({ definition }) => (
-              <Diagram
-                document={definition}
-                overlay={overlay}
-                selected={selected}
-                onSelect={setSelected}
-                label={`Heat map of ${name}`}
-              />
-            )}
-          </Loaded>
-        </div>
-      </Figure>
+    <div className={hasCode ? undefined : 'measure-tasks'}>
+      {!hasCode && (
+        <Figure
+          {...data}
+          title={`Heat map of ${version}`}
+          rows={() => taskRows(tasks)}
+          controls={
+            <Choice label="Heat" value={measure.id} options={MEASURES} onChange={setMeasure} />
+          }
+          flush
+        >
+          <div className={`measure-diagram heat-${measure.id}`}>
+            <Loaded query={definition}>
+              {({ definition }) => (
+                <Diagram
+                  document={definition}
+                  overlay={overlay}
+                  selected={selected}
+                  onSelect={setSelected}
+                  label={`Heat map of ${name}`}
+                />
+              )}
+            </Loaded>
+          </div>
+        </Figure>
+      )}
       <div className="measure-stack">
         <Figure
           {...data}
@@ -190,8 +221,8 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
             empty={<Empty title="No task of this version ran in this period" />}
           />
           <p className="muted small measure-note">
-            Times are medians. Wait is the time for a timer, a retry, an event or a person, and
-            counts once it has ended.
+            Times are medians. Wait is the time for a timer, a retry, an event or a person. A wait
+            or an incident counts once it has ended.
           </p>
         </Figure>
         <Branches {...data} tasks={tasks} />

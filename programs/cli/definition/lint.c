@@ -5,6 +5,7 @@
 
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/definition/functions.h"
+#include "programs/cli/definition/lint_links.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
@@ -15,7 +16,7 @@ static const char *severity(const struct finding *finding)
     return finding->error == PAWL_OK ? "warning" : "error";
 }
 
-static void finding_print(const char *path, const struct finding *finding)
+void finding_print(const char *path, const struct finding *finding)
 {
     const struct pawl_diag *diag = &finding->diag;
     fputs(path, stderr);
@@ -54,8 +55,7 @@ static void file_lint(const struct arguments *arguments, const char *path, struc
     enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, &source, diag);
     *document_out = (struct document){.definition = NULL};
     if (error == PAWL_OK)
-        error =
-            document_read(arguments, bytes_of(source.data, source.size - 1), arena, document_out);
+        error = source_read(arguments, bytes_of(source.data, source.size - 1), arena, document_out);
     if (error == PAWL_E_NO_MEMORY)
         (void)diag_fail(diag, error, "not enough memory to check this file");
     if (error != PAWL_OK)
@@ -116,6 +116,8 @@ enum exit_code lint_run(const struct arguments *arguments)
                 finding_pack(path, &findings.finding[k], &all);
             else
                 finding_print(path, &findings.finding[k]);
+        if (!is_json)
+            lint_links_print(&findings);
         if (document.definition != NULL && !is_json)
             definition_praise(path, document.definition);
         if (fails(arguments, &findings))

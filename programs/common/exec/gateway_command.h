@@ -14,6 +14,7 @@
      .run = (function),                                                                            \
      OPTIONS(OPT(LISTEN, "Address to listen on; port 0 is any free port (default: "                \
                          GATEWAY_ADDRESS ")"),                                                     \
+             OPT(MONITOR, "Serve /metrics only on this address, with /livez and /readyz"),         \
              OPT(TLS_CERT, "Serve HTTPS with this PEM certificate chain"),                         \
              OPT(TLS_KEY, "PEM private key of the certificate"),                                   \
              OPT(TLS_CLIENT_CA, "Also require a client certificate from one of these CAs"),        \
@@ -37,6 +38,7 @@
              OPT(SSO, "Address of the single sign-on service; see pawl sso"),                      \
              OPT(SSO_KEY, "File with the key of the single sign-on service"),                      \
              OPT(ACCESS_LOG, "Requests to log (default: all)"),                                    \
+             OPT(CHECK, "Check the settings and exit, without connecting"),                        \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "The gateway takes only the addresses and the cluster key from the connection.\n"  \
                 "Each request acts with its own bearer token; see pawl auth token. --timeout\n"    \

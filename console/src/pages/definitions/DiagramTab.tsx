@@ -4,6 +4,8 @@ import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { refetchInterval, refresh } from '../../api/queries';
+import { isCode } from '../../code/code';
+import { CodeSteps } from '../../code/CodeSteps';
 import { Diagram } from '../../diagram/Diagram';
 import type { RunCount } from '../../diagram/overlay';
 import { plural, taskName } from '../../lib/format';
@@ -25,7 +27,7 @@ function useRunCounts(namespace: string, q: string) {
   return useQuery({
     queryKey: ['api', 'runs-per-task', namespace, q],
     async queryFn({ signal }) {
-      const runs: Record<string, RunCount> = {};
+      const runs: Record<string, Required<RunCount>> = {};
       let [total, requests] = [0, 0];
       let after: string | undefined;
       do {
@@ -36,10 +38,12 @@ function useRunCounts(namespace: string, q: string) {
           slow: true,
         });
         if (!page.tasks) throw new Error('The leader runs an earlier release. Upgrade all nodes.');
-        for (const { task, open, faulted } of page.tasks) {
-          const sum = (runs[task] ??= { open: 0, faulted: 0 });
+        for (const { task, open, faulted, incidents = 0, compensating = 0 } of page.tasks) {
+          const sum = (runs[task] ??= { open: 0, faulted: 0, incidents: 0, compensating: 0 });
           sum.open += open;
           sum.faulted += faulted;
+          sum.incidents += incidents;
+          sum.compensating += compensating;
         }
         total += page.count;
         requests++;
@@ -84,6 +88,8 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
     `${query} and status in (running, waiting, paused, faulted)`,
   );
   const overlay = useMemo(() => ({ runs: data?.runs }), [data?.runs]);
+  if (isCode(definition.definition))
+    return <CodeSteps document={definition.definition} runs={data?.runs} />;
   return (
     <div className="stack">
       {error ? (

@@ -243,6 +243,7 @@ class Worker:
         self._run: _Run | None = None
         self._start_error: Exception | None = None
         self._is_stop_pending = False
+        self._early_signals = 0
         self._is_deploying = False
         self._host = Host(workflows, cache_size, lambda: Client(
             url, token=token, namespace=namespace, tls=tls, headers=headers, http_client=http_client
@@ -370,13 +371,13 @@ class Worker:
     def _signalled(self) -> None:
         if self._run and self._is_running():
             self._run.stop(hurry=True)
-        else:
-            self.stop()
+        else:  # A handler can already be running before `_start` has stored the run.
+            self._early_signals += 1
 
     def _deploy(self) -> None:
         self._is_deploying = True
         try:
-            while self._is_deploying and not self._is_stop_pending:
+            while self._is_deploying and not (self._is_stop_pending or self._early_signals):
                 try:
                     return self._host.deploy()
                 except Exception as error:
@@ -406,6 +407,9 @@ class Worker:
             self._start_error = error
             raise
         self._start_error = None
+        for _ in range(self._early_signals):
+            self._run.stop(hurry=True)
+        self._early_signals = 0
         if self._is_stop_pending:
             self.stop()
         return self._run
