@@ -145,7 +145,8 @@ def case_an_expiring_credential_raises_an_alert(test: Test) -> None:
     [node] = test.watched(1).form().nodes
     test.pawl_ok('cluster', 'token', 'create', '--ttl', '30d')
     for name, ttl in (('build', '1h'), ('yearly', '365d'), ('billing', '30d')):
-        test.pawl_ok('auth', 'create', name, '--can', 'read', '--ttl', ttl, '--out', test.path(name))
+        test.pawl_ok('auth', 'create', name, '--can', 'read', '--ttl', ttl,
+                     '--out', test.path(name))
     scrape_when(node.http, 'pawl_credential_lifetime_seconds{name="billing"}', 30 * DAY_S)
     check_alert(test, 'PawlCredentialExpiring', scrape(node.http, 23 * DAY_S),
                 scrape(node.http, 25 * DAY_S), name='billing')
