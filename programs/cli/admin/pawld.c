@@ -15,7 +15,7 @@ const char pawld_missing[] = "pawld was not found; install it, or add its direct
 
 /* ---- running it ---- */
 
-void pawld_become(char *const *words)
+static _Noreturn void pawld_become(char *const *words)
 {
     sibling_become(words);
     _exit(PAWLD_NOT_INSTALLED);

@@ -18,9 +18,7 @@ struct pawld_words {
 /* Run it to its end and print what it says. */
 enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_words *words);
 
-/* In a child process: become the one that was installed with this program, or else the first on the
- * path. Ends with PAWLD_NOT_INSTALLED where there is none; what that means, for people. */
-_Noreturn void pawld_become(char *const *words);
+/* The message for PAWLD_NOT_INSTALLED. */
 extern const char pawld_missing[];
 
 #endif

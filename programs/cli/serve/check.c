@@ -16,7 +16,7 @@ enum { PATIENCE_MS = 60000 };
 static const char *message_find(struct arena *arena, struct bytes output)
 {
     struct buffer record = {0};
-    if (output.size == 0)
+    if (output.data == NULL || output.size == 0)
         return "the check of these settings did not finish";
     const uint8_t *end = output.data + output.size - 1,
                   *before = memrchr(output.data, '\n', output.size - 1);

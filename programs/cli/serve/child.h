@@ -40,7 +40,7 @@ MUST_USE enum pawl_error child_start(struct child *child, const struct launch *l
                                      struct pawl_diag *diag);
 /* Returns true once after an exit that child_stop did not ask for. Call it regularly. */
 bool child_has_exited(struct child *child);
-/* Returns whether it is not running and its restart delay, which grows with each failure, is over. */
+/* Returns whether it is not running and its restart delay is over. */
 bool child_is_due(const struct child *child);
 /* Returns the last exit code, or -1 after a signal. */
 int child_exit_code(const struct child *child);

@@ -1,5 +1,6 @@
 #include "programs/cli/serve/machine.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <signal.h>
 #include <sodium.h>
@@ -18,8 +19,9 @@
 
 enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPECTION_MS = 1000 };
 
-#define EACH_PART(part, machine)                                                                   \
-    for (struct part *part = (machine)->parts; (part) < (machine)->parts + 2 * PARTS_MAX; (part)++)
+#define EACH_PART(item, machine)                                                                   \
+    for (struct part * (item) = (machine)->parts; (item) < (machine)->parts + 2 * PARTS_MAX;       \
+         (item)++)
 
 /* ---- fingerprints ---- */
 
@@ -450,6 +452,7 @@ enum pawl_error machine_adopt(struct machine *machine, struct plan *plan, struct
             digest_add(digest_texts(0, &spec->permissions), bytes_of(plan->secret.root, KEY_BYTES));
         struct part *part =
             part_find(machine, part_find(machine, spec->name) != NULL ? spec->name : "");
+        assert(part != NULL);
         snprintf(part->name, sizeof part->name, "%s", spec->name);
         part->spec = spec;
         if (part->key_basis != basis)

@@ -167,7 +167,8 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
 
 /* ---- system calls ---- */
 
-#define LOAD(field)               BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+
 #define SKIP_UNLESS(value, count) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
 #define ALLOW                     BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
 #define DENY                      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)

@@ -1,5 +1,5 @@
 /* A section of a document, with the path and the positions of the original. pawl serve passes one
- * to each part, which thus sees no other section and no later edit, and reports the user's lines. */
+ * to each part, which sees no other section and no later edit, and reports the user's lines. */
 #ifndef PAWL_RESOURCES_EXCERPT_H
 #define PAWL_RESOURCES_EXCERPT_H
 
