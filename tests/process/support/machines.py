@@ -124,4 +124,4 @@ class Machine:
         self.pawl('def', 'deploy', self.test.write(f'{name}.json', text))
 
     def result(self, namespace: str, workflow: str) -> Any:
-        return self.pawl('-n', namespace, 'wf', 'wait', workflow)['output']
+        return self.pawl('-n', namespace, 'wf', 'result', workflow)

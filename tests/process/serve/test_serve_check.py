@@ -1,0 +1,51 @@
+"""pawl serve --check, and the schema for editors."""
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import jsonschema
+import yaml
+
+from cluster import ROOT
+from mail_server import make_certificate
+
+SCHEMA = json.loads(Path(ROOT, 'packaging/pawl.schema.json').read_text())
+REFERENCE = Path(ROOT, 'docs/reference/pawl-yaml.md')
+
+
+def test_every_mistake_has_its_line(test: Any) -> None:
+    text = Path(__file__).with_name('mistakes.yaml').read_text()
+    expected = {number: line.split(' # ')[1]
+                for number, line in enumerate(text.splitlines(), 1) if ' # ' in line}
+    test.environment['TOKEN'] = 'first-0123456789abcdef'
+    outcome = test.pawl('serve', test.write('pawl.yaml', text), '--check')
+    found = re.findall(r'pawl.yaml:(\d+):\d+: (.*)', outcome.err)
+    assert [int(number) for number, _ in found] == list(expected), outcome.err
+    assert [message for number, message in found if expected[int(number)] not in message] == []
+    assert outcome.code == 2
+    assert not jsonschema.Draft202012Validator(SCHEMA).is_valid(yaml.safe_load(text))
+
+
+def test_the_example_of_the_reference(test: Any) -> None:
+    text = re.findall(r'```yaml\n(.*?)```', REFERENCE.read_text(), re.S)[0]
+    jsonschema.validate(yaml.safe_load(text), SCHEMA)
+    make_certificate(Path(test.path('tls.pem')))
+    test.environment['STOCK_URL'] = f'postgresql://{test.unused_address()}/stock'
+    path = test.write('pawl.yaml', '\ufeff' + text.replace('\n', '\r\n'))
+    assert 'is valid' in test.pawl_ok('serve', path, '--check').out
+    assert not Path(test.path('pawl-data')).exists()
+    test.write('tls.key', 'no key')
+    line = text[:text.index('tls:')].count('\n') + 1
+    assert f'pawl.yaml:{line}:' in test.pawl('serve', path, '--check').err
+
+
+def keys_of(schema: Any) -> set[str]:
+    if not isinstance(schema, dict):
+        return set()
+    return set(schema.get('properties', ())).union(*map(keys_of, schema.values()))
+
+
+def test_the_reference_has_every_key() -> None:
+    code = ' '.join(re.findall(r'`([^`\n]+)`', REFERENCE.read_text()))
+    assert keys_of(SCHEMA) - set(re.findall(r'\w+', code)) == set()

@@ -1,0 +1,80 @@
+"""A script step cannot reach what belongs to the supervisor, the node or another part."""
+import ctypes
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from cluster import wait_until
+from confinement import Container
+from machines import Machine, Site, webhook
+
+HERE = Path(__file__).parent
+LANDLOCK_VERSION = ctypes.CDLL(None).syscall(444, None, None, 1)
+needs_landlock = pytest.mark.skipif(LANDLOCK_VERSION < 1, reason='needs Landlock')
+
+
+def reached(machine: Machine, attempts: list[str]) -> Any:
+    machine.deploy('shop', 'look', {'run': {'script': {
+        'language': 'python', 'code': (HERE / 'confined.py').read_text(),
+        'environment': {'ATTEMPTS': json.dumps(attempts)}}}})
+    machine.pawl('-n', 'shop', 'wf', 'start', 'look', '--id', 'look')
+    output = machine.result('shop', 'look')
+    return json.loads(output) if isinstance(output, str) else output
+
+
+def private(machine: Machine) -> list[str]:
+    data, pids = machine.data, machine.pids()
+    secret = data / 'parts/pawl.secret'
+    return [*(f'{action} {secret}' for action in ('read', 'truncate', 'chmod', 'link')),
+            f'read {machine.site.file}', f'read {data}/identity.json', f'list {data}',
+            f'write {data}/parts/new', f'connect {data}/pawl.sock', f'limit {pids["node"]}',
+            f'read /proc/{pids["connect/shop"]}/environ', f'read /proc/{pids["gateway"]}/fd/3',
+            f'read /proc/{pids["node"]}/root{secret}',
+            *([f'signal {pids["node"]}'] if LANDLOCK_VERSION >= 6 else [])]
+
+
+@needs_landlock
+def test_a_script_is_confined(test: Any) -> None:
+    test.environment.update(TOKEN='first-0123456789abcdef', PATH='/usr/bin:/bin')
+    token, prices = test.write('token', 'second-0123456789abcdef'), test.write('prices', '1')
+    site = Site(test, stats=True, namespaces={'shop': {
+        'scripts': {'read': ['.']},
+        'webhooks': {'in': [webhook('/a', 'order', {'env': 'TOKEN'}),
+                            webhook('/b', 'order', {'file': 'token'})]}}})
+    [machine] = site.start()
+    allowed = ['write scratch', f'read {prices}', 'read /etc/passwd', 'variable PATH']
+    attempts = [*allowed, *private(machine), f'read {token}', f'write {prices}', 'variable TOKEN',
+                f'read /proc/{machine.program.pid}/environ', f'list {machine.data}/parts/stats']
+    assert reached(machine, attempts) == allowed
+
+    unconfined = subprocess.check_output([sys.executable, HERE / 'confined.py'], cwd=test.directory,
+                                         env={**test.environment, 'ATTEMPTS': json.dumps(attempts)})
+    assert json.loads(unconfined) == attempts
+
+
+@needs_landlock
+def test_a_script_is_confined_in_a_container(test: Any) -> None:
+    container = Container(test, 'pawl')
+    [machine] = Site(test, namespaces={'shop': {'scripts': True}}).machines
+    os.chmod(machine.site.file, 0o644)
+    machine.data = Path(container.volume)
+    machine.program = container.start('pawl', *machine.words()).program
+    machine.wait_ready()
+    attempts = ['write scratch', 'read /proc/1/environ', *private(machine)]
+    assert reached(machine, attempts) == ['write scratch']
+    assert container.stop() == 0
+
+
+def test_no_scripts_without_isolation(test: Any) -> None:
+    [machine] = Site(test, namespaces={'shop': {'scripts': True}}).machines
+    machine.start(within=[sys.executable, str(HERE / 'without_landlock.py')])
+    machine.expect(200, 'monitor', '/readyz/connect/shop')
+    wait_until('the reason', lambda: 'scripts/shop: cannot isolate the parts'
+               in machine.request('monitor', '/readyz')[1])
+    assert machine.pids()['scripts/shop'] == 0
+    assert 'part=scripts/shop' not in machine.program.log()
