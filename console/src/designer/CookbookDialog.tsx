@@ -1,7 +1,10 @@
 import { useMemo, useState } from 'react';
 import { Diagram } from '../diagram/Diagram';
-import { Button, CodeBlock, Dialog, Field, Select } from '../ui';
+import { sentence } from '../lib/format';
+import { Button, Dialog } from '../ui';
+import { useDesigner } from './context';
 import { cookbook } from './cookbook';
+import { resourceOfType } from './data/resources';
 import { parseSource } from './edit/source';
 
 interface CookbookDialogProps {
@@ -11,11 +14,12 @@ interface CookbookDialogProps {
 }
 
 export function CookbookDialog({ namespace, onChoose, onClose }: CookbookDialogProps) {
-  const [patterns] = useState(() => cookbook(namespace));
+  const mail = useDesigner().stepTypes.find((type) => resourceOfType(type) === 'mail');
+  const patterns = useMemo(() => cookbook(namespace, mail), [namespace, mail]);
   const [name, setName] = useState(patterns[0]?.name);
   const text = patterns.find((pattern) => pattern.name === name)?.text ?? '';
   const document = useMemo(() => parseSource(text).value, [text]);
-  const summary = /^(#.*\n)*/.exec(text)?.[0].replace(/^# */gm, '');
+
   return (
     <Dialog
       title="New from a template"
@@ -28,16 +32,28 @@ export function CookbookDialog({ namespace, onChoose, onClose }: CookbookDialogP
         </Button>
       }
     >
-      <Field label="Template" hint={summary}>
-        <Select value={name} onChange={({ target }) => setName(target.value)}>
-          {patterns.map((pattern) => (
-            <option key={pattern.name}>{pattern.name}</option>
-          ))}
-        </Select>
-      </Field>
       <div className="template-preview">
+        <div className="gallery">
+          {['Business processes', 'Patterns for developers'].map((heading, index) => (
+            <div key={heading} role="group" aria-label={heading}>
+              <h3>{heading}</h3>
+              {patterns
+                .filter(({ isProcess }) => isProcess === (index === 0))
+                .map((pattern) => (
+                  <button
+                    key={pattern.name}
+                    type="button"
+                    aria-pressed={pattern.name === name}
+                    onClick={() => setName(pattern.name)}
+                  >
+                    <strong>{sentence(pattern.name)}</strong>
+                    <span className="small">{pattern.summary}</span>
+                  </button>
+                ))}
+            </div>
+          ))}
+        </div>
         <Diagram key={name} label="Diagram of the template" document={document} />
-        <CodeBlock label="Preview" text={text} />
       </div>
     </Dialog>
   );

@@ -6,6 +6,7 @@ import { useVersions } from '../api/definitions';
 import { refresh } from '../api/queries';
 import { request } from '../api/request';
 import { stringAt } from '../diagram/graph';
+import { plural } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
 import { compareVersions } from '../lib/versions';
 import { StartDialog } from '../pages/definitions/StartDialog';
@@ -18,9 +19,10 @@ import { sourceOf, useDeployed } from './deployed';
 import { applyChanges, isEqual, type Change } from './edit/changes';
 import { encodeLike } from './edit/encoding';
 import { EditError, type Source } from './edit/source';
-import { TYPING_PAUSE_MS } from './useLint';
-import { proposeVersion } from './versions';
+import { TYPING_PAUSE_MS, type Problem } from './useLint';
+import { overwriteWarning, proposeVersion } from './versions';
 
+const PROBLEMS_MAX = 5;
 const VERSION_PATH = ['document', 'version'];
 const VERSION = /^\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/;
 
@@ -29,6 +31,9 @@ interface DeployProps {
   name: string;
   /** The draft with its own line ends. */
   file: string;
+  basedOn?: string;
+  problems: Problem[];
+  onDeployed: (basedOn: string) => void;
   onClose: () => void;
 }
 
@@ -48,7 +53,9 @@ function withVersion(source: Source, version: string): { text?: string; problem?
   }
 }
 
-function Deployed(props: Omit<DeployProps, 'file'> & { version: string; isNew: boolean }) {
+function Deployed(
+  props: Pick<DeployProps, 'namespace' | 'name' | 'onClose'> & { version: string; isNew: boolean },
+) {
   const { namespace, name, version, onClose } = props;
   const [isStarting, setStarting] = useState(false);
   const denial = useDenial('start', namespace);
@@ -81,7 +88,15 @@ function Deployed(props: Omit<DeployProps, 'file'> & { version: string; isNew: b
 }
 
 /** The draft gets the new version only after the cluster has accepted it. */
-export function DeployDialog({ namespace, name, file, onClose }: DeployProps) {
+export function DeployDialog({
+  namespace,
+  name,
+  file,
+  basedOn,
+  problems,
+  onDeployed,
+  onClose,
+}: DeployProps) {
   const { source, attempt } = useDesigner();
   const own = stringAt(source.value, VERSION_PATH) ?? '';
   const [typed, setTyped] = useState<string>();
@@ -104,6 +119,7 @@ export function DeployDialog({ namespace, name, file, onClose }: DeployProps) {
     onMutate: () => setTyped(version),
     onSuccess(deployment) {
       attempt(() => ({ changes: versionChanges(source, deployment.version) }));
+      onDeployed(`${namespace}/${name}@${deployment.version}`);
       void refresh();
     },
   });
@@ -124,8 +140,9 @@ export function DeployDialog({ namespace, name, file, onClose }: DeployProps) {
     deployed.includes(version) && deploy.variables !== candidate.text
       ? `Version ${version} is already deployed and cannot change.`
       : candidate.problem;
-  const isLoading = versions.isLoading || same.isLoading;
+  const isLoading = !versions.isFetchedAfterMount || same.isLoading;
   const isOlder = highest !== undefined && compareVersions(version, highest) < 0;
+  const warning = isOlder ? undefined : overwriteWarning(`${namespace}/${name}`, highest, basedOn);
   const readError = versions.error ?? base.error;
   const footer = (
     <>
@@ -150,6 +167,20 @@ export function DeployDialog({ namespace, name, file, onClose }: DeployProps) {
     >
       {deploy.error && (
         <ErrorState error={deploy.error} title="The deployment failed. Your draft is unchanged." />
+      )}
+      {warning && (
+        <Notice tone="warning" title={`This may revert changes of ${highest}`}>
+          {warning}
+        </Notice>
+      )}
+      {problems.length > 0 && (
+        <Notice tone="warning" title={`The draft has ${plural(problems.length, 'problem')}`}>
+          {problems.slice(0, PROBLEMS_MAX).map(({ place, message }, index) => (
+            <p key={index}>
+              {place}: {message}
+            </p>
+          ))}
+        </Notice>
       )}
       <Field
         label="Version"

@@ -22,7 +22,7 @@ function DraftRedirect({ name, version }: { name?: string; version?: string }) {
   useEffect(() => {
     if (name !== undefined && !data) return;
     const draft = data
-      ? draftOf(namespace, sourceOf(data))
+      ? draftOf(namespace, sourceOf(data), `${namespace}/${name}@${data.version}`)
       : (listDrafts(namespace)[0] ?? draftOf(namespace, emptyDefinition(namespace)));
     navigate({ search: `draft=${draft.id}` }, { replace: true });
   }, [namespace, name, data, navigate]);

@@ -3,7 +3,8 @@ import { describeSlot } from '../diagram/describe';
 import type { Slot } from '../diagram/graph';
 import { KindIcon } from '../diagram/KindIcon';
 import { NEW_TASK_TYPE } from '../diagram/useDragging';
-import { Dialog, Field, Input } from '../ui';
+import { readPreference, writePreference } from '../lib/store';
+import { Button, Dialog, Field, Input } from '../ui';
 import { WORKERS_GROUP, type Template, type TemplateGroups } from './templates';
 
 interface PaletteProps {
@@ -13,9 +14,11 @@ interface PaletteProps {
   onAdd: (template: Template) => void;
 }
 
-/** The palette is one tab stop, and the arrow keys move within it. */
+/** The tasks are one tab stop, and the arrow keys move among them. */
 export function Palette({ groups, workersNote, onAdd }: PaletteProps) {
-  const all = Object.values(groups).flat();
+  const [showsAll, setShowsAll] = useState(readPreference('designer.advanced') === 'true');
+  const shown = showsAll ? groups : { ...groups, Advanced: [] };
+  const all = Object.values(shown).flat();
   const [focused, setFocused] = useState<string>();
   const tabStop = all.find(({ id }) => id === focused) ?? all[0];
   const onKeyDown = (event: KeyboardEvent, template: Template) => {
@@ -30,9 +33,24 @@ export function Palette({ groups, workersNote, onAdd }: PaletteProps) {
   };
   return (
     <div className="palette" role="toolbar" aria-label="Palette" aria-orientation="vertical">
-      {Object.entries(groups).map(([group, templates]) => (
+      {Object.entries(shown).map(([group, templates]) => (
         <div key={group} className="palette-group" role="group" aria-label={group}>
-          <span className="palette-title">{group}</span>
+          {group === 'Advanced' ? (
+            <Button
+              small
+              variant="ghost"
+              icon={showsAll ? 'down' : 'right'}
+              aria-expanded={showsAll}
+              onClick={() => {
+                setShowsAll(!showsAll);
+                writePreference('designer.advanced', String(!showsAll));
+              }}
+            >
+              Advanced
+            </Button>
+          ) : (
+            <span className="palette-title">{group}</span>
+          )}
           {templates.map((template) => (
             // Older versions of Firefox cannot drag a <button>.
             <div

@@ -24,7 +24,7 @@ export function Problems({ lint, onShow }: { lint: Lint; onShow: (offset: number
         <span className="truncate">{summary}</span>
       </div>
       <ul>
-        {lint.problems.map(({ severity, message, line, from }, index) => (
+        {lint.problems.map(({ severity, message, place, from }, index) => (
           <li key={index}>
             <button
               type="button"
@@ -32,8 +32,8 @@ export function Problems({ lint, onShow }: { lint: Lint; onShow: (offset: number
               onClick={() => onShow(from)}
             >
               <span className="problem-severity">{capitalize(severity)}</span>
+              <strong className="nowrap">{place}</strong>
               <span className="grow wrap">{message}</span>
-              {line !== undefined && <span className="muted nowrap">Line {line}</span>}
             </button>
           </li>
         ))}

@@ -25,6 +25,7 @@ interface ToolbarProps {
   lint: Lint;
   isTesting: boolean;
   onToggleTest: () => void;
+  onDeployed: (basedOn: string) => void;
 }
 
 export function Toolbar({
@@ -35,6 +36,7 @@ export function Toolbar({
   lint,
   isTesting,
   onToggleTest,
+  onDeployed,
 }: ToolbarProps) {
   const { source, good } = snapshot;
   const name = stringAt(good.value, ['document', 'name']) || 'untitled';
@@ -133,6 +135,9 @@ export function Toolbar({
           namespace={namespace}
           name={name}
           file={draft.file}
+          basedOn={draft.basedOn}
+          problems={lint.problems}
+          onDeployed={onDeployed}
           onClose={() => setDialog(undefined)}
         />
       )}

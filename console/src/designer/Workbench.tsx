@@ -4,14 +4,21 @@ import { useApi } from '../api/queries';
 import { Diagram } from '../diagram/Diagram';
 import { stringAt, type Slot } from '../diagram/graph';
 import type { Editing } from '../diagram/useDragging';
-import { useStore } from '../lib/store';
+import { readPreference, useStore, writePreference } from '../lib/store';
 import { useNamespace } from '../shell/session';
 import { Button, Notice, Tabs } from '../ui';
 import { DesignerContext, type Designer } from './context';
 import { useStepTypes } from './deployed';
-import { addTask, connect, type Action } from './edit/actions';
-import { addApproval, moveWithExits, removeWithExits, slotAfter } from './edit/approval';
+import { addTask, type Action } from './edit/actions';
+import {
+  connectWithExits,
+  moveWithExits,
+  openSlot,
+  removeWithExits,
+  slotAfter,
+} from './edit/approval';
 import { withEscalation } from './edit/escalation';
+import { addApproval } from './edit/intents';
 import { EditError } from './edit/source';
 import type { Editor } from './editor';
 import { Inspector } from './inspector/Inspector';
@@ -58,7 +65,10 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
   const namespace = /^[a-z\d][a-z\d-]{0,62}$/i.test(named) ? named : pageNamespace;
   const [tab, setTab] = useState<(typeof TABS)[number]['id']>('inspector');
   const [isTesting, setTesting] = useState(false);
-  const [textSize, setTextSize] = useState<'hidden' | 'normal' | 'expanded'>('normal');
+  const [textSize, setTextSize] = useState<'hidden' | 'normal' | 'expanded'>(
+    readPreference('designer.text') === 'hidden' ? 'hidden' : 'normal',
+  );
+  useEffect(() => void writePreference('designer.text', textSize), [textSize]);
   const isTextExpanded = textSize === 'expanded';
   const [adding, setAdding] = useState<Slot>();
   const [declined, setDeclined] = useState<{ message: string; text: string }>();
@@ -101,9 +111,14 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
   };
   const groups = useMemo(() => templateGroups(namespace, stepTypes), [namespace, stepTypes]);
   const add = ({ id, name, body }: Template, slot: Slot) =>
-    attempt(() => (id === APPROVAL.id ? addApproval : addTask)(graph, slot, name, body));
+    attempt(() =>
+      id === APPROVAL.id
+        ? addApproval(good.value, openSlot(slot), name, body)
+        : addTask(graph, openSlot(slot), name, body),
+    );
   const editing: Editing = {
     onAdd: setAdding,
+    isOpen: (slot) => openSlot(slot) === slot,
     onDrop(id, slot) {
       const template = Object.values(groups)
         .flat()
@@ -112,7 +127,8 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     },
     onMove: (moved, slot) => attempt(() => moveWithExits(good.value, moved, slot)),
     onRemove: (removed) => attempt(() => removeWithExits(good.value, removed)),
-    onConnect: (from, caseIndex, to) => attempt(() => connect(from, caseIndex, to)),
+    onConnect: (from, caseIndex, to) =>
+      attempt(() => connectWithExits(good.value, from, caseIndex, to)),
   };
   const overlay = useMemo(() => ({ ...run.overlay, marks: lint.marks }), [run.overlay, lint.marks]);
   const mountEditor = useCallback(
@@ -135,6 +151,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
           editor={editor}
           snapshot={snapshot}
           draft={draft}
+          onDeployed={(basedOn) => save({ basedOn })}
           namespace={namespace}
           lint={lint}
           isTesting={isTesting}
@@ -201,7 +218,13 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
           </div>
           {graph.tasks.size === 0 && !source.error && <Welcome namespace={draft.namespace} />}
           {isTesting && <TestOutcome run={run} />}
-          <Problems lint={lint} onShow={editor.goTo} />
+          <Problems
+            lint={lint}
+            onShow={(offset) => {
+              editor.goTo(offset);
+              setTab('inspector');
+            }}
+          />
         </div>
         <div className="designer-panel">
           <Tabs label="Panels" tabs={TABS} value={tab} onChange={showTab}>

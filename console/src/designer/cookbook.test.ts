@@ -10,7 +10,13 @@ test('every definition of the cookbook is a template in the current namespace', 
   );
   const patterns = cookbook('007');
   expect(definitions).toContain('fan-out.yaml');
-  expect(patterns.map(({ name }) => `${name}.yaml`).sort()).toEqual(definitions.sort());
+  expect(patterns[0]?.isProcess).toBe(true);
+  expect(
+    patterns
+      .filter(({ isProcess }) => !isProcess)
+      .map(({ name }) => `${name}.yaml`)
+      .sort(),
+  ).toEqual(definitions.sort());
   for (const { text } of patterns) {
     expect(stringAt(parseSource(text).value, ['document', 'namespace'])).toBe('007');
     expect(text).not.toMatch(/namespace: patterns/);

@@ -14,6 +14,8 @@ export interface Draft {
   /** The text as it is downloaded, with its own line ends. */
   file: string;
   setup: TestSetup;
+  /** The deployed version that it was opened from or last deployed as: `namespace/name@version`. */
+  basedOn?: string;
   changedAt: number;
 }
 
@@ -33,6 +35,7 @@ export function readDraft(id: string): Draft | undefined {
       namespace: stringAt(stored, ['namespace']) ?? '',
       file: stored.file,
       setup: { ...EMPTY_SETUP, ...(isObject(stored.setup) && stored.setup) },
+      basedOn: stringAt(stored, ['basedOn']),
       changedAt: Number(stored.changedAt) || 0,
     };
   } catch {
@@ -76,7 +79,7 @@ export function listDrafts(namespace: string): Draft[] {
 }
 
 /** Returns the draft that has exactly this text, and creates it if there is none. */
-export function draftOf(namespace: string, file: string): Draft {
+export function draftOf(namespace: string, file: string, basedOn?: string): Draft {
   const existing = listDrafts(namespace).find((draft) => draft.file === file);
   const draft = {
     id: newRequestId(),
@@ -84,6 +87,7 @@ export function draftOf(namespace: string, file: string): Draft {
     file,
     setup: EMPTY_SETUP,
     ...existing,
+    ...(basedOn && { basedOn }),
     changedAt: Date.now(),
   };
   writeDraft(draft);

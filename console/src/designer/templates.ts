@@ -1,7 +1,10 @@
 // The tasks that the palette offers, as they are first inserted.
-import type { Kind, Members, Task } from '../diagram/graph';
+import { stringAt, valueAt, type Kind, type Members, type Task } from '../diagram/graph';
 import { capitalize } from '../lib/format';
+import { dateOf, momentFrom, momentText } from './data/moments';
 import { resourceOf, resourceOfType, type Resource } from './data/resources';
+import { FIELD_TYPES, objectSchema } from './data/schemas';
+import { isApproval, isOutcome } from './edit/waiting';
 
 export interface Template {
   id: string;
@@ -21,6 +24,29 @@ function template(label: string, kind: Kind, name: string, hint: string, body: M
 
 export type TemplateGroups = Record<string, Template[]>;
 
+export const REQUEST = ['document', 'metadata', 'pawl', 'request'];
+export const EXAMPLE_GROUP = 'example-group';
+
+/** The values with which new tasks start and that cannot stay: by key, with their names. */
+const PLACEHOLDERS: [key: RegExp, value: RegExp, name: string][] = [
+  [/^groups$/, /^example-group$/, 'group'],
+  [/^to$/, /^recipient@example\.com$/, 'recipient'],
+  [/^subject$/, /^Subject($|\$)/, 'subject'],
+  [/^text$/, /^Text($|\$)/, 'text'],
+  [/^(endpoint|uri)$/, /^https:\/\/example\.com\/|\/example-path/, 'URL'],
+  [/^authority$/, /^https:\/\/login\.example\.com$/, 'authority'],
+  [/^sql$/, /^select 1$/, 'statement'],
+  [/^content$/, /^Question$/, 'message'],
+  [/^call$/, /^step\.type$/, 'step type'],
+  [/^type$/, /^event\.type$/, 'event type'],
+  [/^command$/, /^echo hello$/, 'command'],
+  [/^name$/, /^example-workflow$/, 'definition'],
+  [/^(enum|title)$/, /^Option 1$/, 'option'],
+];
+
+export const placeholderOf = (key: string, text: string) =>
+  PLACEHOLDERS.find(([keys, value]) => keys.test(key) && value.test(text))?.[2];
+
 export const NOT_THE_STARTER = ['${ $workflow.startedBy }'];
 
 export const APPROVAL = template(
@@ -32,13 +58,14 @@ export const APPROVAL = template(
     call: 'pawl.human',
     with: {
       title: 'Approve this request',
-      groups: ['approvers'],
+      groups: [EXAMPLE_GROUP],
       except: NOT_THE_STARTER,
       form: {
         type: 'object',
         required: ['approved'],
         properties: { approved: { type: 'boolean' } },
       },
+      requiredToReject: [],
     },
     timeout: { after: 'P2D' },
   },
@@ -65,7 +92,40 @@ const RESOURCES: Record<Resource, Template> = {
 function resourceTemplate(resource: Resource, stepTypes: readonly string[]): Template {
   const call = stepTypes.find((type) => resourceOfType(type) === resource) ?? `${resource}.main`;
   const role = resource === 'mail' ? resource : undefined;
-  return { ...RESOURCES[resource], role, body: { call, ...RESOURCES[resource].body } };
+  const hint = `${RESOURCES[resource].hint} with ${call}`;
+  return { ...RESOURCES[resource], role, hint, body: { call, ...RESOURCES[resource].body } };
+}
+
+export function reminderMail(title: string, stepTypes: readonly string[]): Members {
+  const { call, with: example } = resourceTemplate('mail', stepTypes).body;
+  // From the second reminder on, `.` is the receipt of the one before.
+  const subject = /\$\{(?! \$(workflow|context|item))/.test(title)
+    ? 'Reminder'
+    : `Reminder: ${title}`;
+  return {
+    call,
+    with: { ...(example as Members), subject, text: 'We are waiting for your answer.' },
+  };
+}
+
+/** The calls that can undo a task, by kind. Each starts with the task's own server. */
+export function undoCalls(body: Members, stepTypes: readonly string[]): Record<string, Members> {
+  const types = [stringAt(body, ['call']) ?? '', ...stepTypes];
+  const endpoint = valueAt(body, ['with', 'endpoint']);
+  const origin = /^https?:\/\/[\w.:-]+(?=\/|$)/.exec(
+    stringAt(endpoint, ['uri']) ?? stringAt(endpoint, []) ?? '',
+  )?.[0];
+  const uri = `${origin ?? 'https://example.com'}/example-path`;
+  const authentication = origin && valueAt(endpoint, ['authentication']);
+  return {
+    http: {
+      call: 'http',
+      with: { method: 'delete', endpoint: authentication ? { uri, authentication } : uri },
+    },
+    mail: resourceTemplate('mail', types).body,
+    sql: resourceTemplate('sql', types).body,
+    step: { call: 'step.type' },
+  };
 }
 
 export function tomorrow(): string {
@@ -73,31 +133,41 @@ export function tomorrow(): string {
 }
 
 /** Returns the heading of a task's form. */
-export function labelOf({ kind, body }: Task): string {
+export function labelOf(task: Task): string {
+  const { kind, body } = task;
   const resource = resourceOf(body);
   if (resource) return RESOURCES[resource].label;
   if (body.call === 'http') return 'HTTP';
-  if (body.call === 'pawl.human') return 'Human task';
+  if (body.call === 'pawl.human') return isApproval(task) ? 'Approval' : 'Form';
+  if (isOutcome(task)) return 'Outcome';
+  if (dateOf(task)) return 'Date';
   return kind === 'do' ? 'Group' : kind === 'for' ? 'For each' : capitalize(kind);
 }
 
 const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroups => ({
-  Actions: [
-    template('Call', 'call', 'step', 'Dispatch a step to a worker', { call: 'step.type' }),
+  People: [
+    { ...APPROVAL, role: 'human' },
+    {
+      ...template('Form', 'call', 'form', 'Ask a person to do something or to enter data', {
+        call: 'pawl.human',
+        with: { title: 'Complete this task', groups: [EXAMPLE_GROUP] },
+        timeout: { after: 'P7D' },
+      }),
+      role: 'human',
+    },
+    resourceTemplate('mail', stepTypes),
+  ],
+  Systems: [
     template('HTTP', 'call', 'request', 'Send an HTTP request', {
       call: 'http',
       with: { method: 'get', endpoint: 'https://example.com/' },
     }),
-    { ...APPROVAL, role: 'human' },
-    resourceTemplate('mail', stepTypes),
     resourceTemplate('sql', stepTypes),
-    template('Shell', 'run', 'command', 'Run a shell command', {
-      run: { shell: { command: 'echo hello' } },
+    template('Call', 'call', 'step', 'Dispatch a step to a worker', { call: 'step.type' }),
+    template('Listen', 'listen', 'event', 'Wait for an event or a signal', {
+      listen: { to: { one: { with: { type: 'event.type' } } } },
+      timeout: { after: 'P1D' },
     }),
-    template('Workflow', 'run', 'child', 'Run a child workflow', {
-      run: { workflow: { namespace, name: 'child', version: 'latest' } },
-    }),
-    template('Set', 'set', 'value', 'Build a value from expressions', { set: { value: '${ . }' } }),
   ],
   Flow: [
     template('Switch', 'switch', 'choice', 'Choose the next task by conditions', {
@@ -111,12 +181,29 @@ const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroup
     template('Group', 'do', 'group', 'Run a list of tasks as one task', { do: [] }),
     template('Wait', 'wait', 'pause', 'Wait for a duration', { wait: 'PT1M' }),
     template('Wait until', 'wait', 'until', 'Wait until a date and time', { wait: tomorrow() }),
+    template('Outcome', 'set', 'outcome', 'End the run with a result', {
+      set: { outcome: 'Done' },
+      then: 'end',
+    }),
+  ],
+  Data: [
+    template('Set', 'set', 'value', 'Build a value from expressions', { set: { value: '${ . }' } }),
+    template('Date', 'set', 'date', 'Calculate a date in days, working days or months', {
+      set: { date: momentText(momentFrom('now'), 'day') },
+      output: { schema: { document: objectSchema({ date: FIELD_TYPES.Date }) } },
+    }),
+  ],
+  Advanced: [
+    template('Shell', 'run', 'command', 'Run a shell command', {
+      run: { shell: { command: 'echo hello' } },
+    }),
+    template('Workflow', 'run', 'child', 'Run a child workflow', {
+      run: { workflow: { namespace, name: 'example-workflow', version: 'latest' } },
+    }),
     template('Attributes', 'call', 'mark', 'Change the search attributes of the run', {
       call: 'pawl.attributes',
       with: { stage: 'started' },
     }),
-  ],
-  Errors: [
     template('Try', 'try', 'attempt', 'Retry tasks or handle their errors', { try: [], catch: {} }),
     template('Raise', 'raise', 'fail', 'Fail with an error', {
       raise: { error: { type: `${STANDARD_ERRORS}runtime`, status: 500 } },
@@ -126,12 +213,6 @@ const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroup
     }),
     template('Commit', 'call', 'commit', 'Discard the compensations of final work', {
       call: 'pawl.commit',
-    }),
-  ],
-  Events: [
-    template('Listen', 'listen', 'event', 'Wait for an event or a signal', {
-      listen: { to: { one: { with: { type: 'event.type' } } } },
-      timeout: { after: 'P1D' },
     }),
     template('Reply', 'call', 'reply', 'Answer the last signal', { call: 'pawl.reply' }),
     template('Emit', 'emit', 'publish', 'Publish an event', {
@@ -171,13 +252,18 @@ export const WORKERS_GROUP = 'Live workers';
 export function templateGroups(namespace: string, stepTypes: readonly string[]): TemplateGroups {
   const resources = stepTypes.flatMap((type) => {
     const resource = resourceOfType(type);
-    return resource
+    // The first mail server and the first database are Mail and SQL.
+    const isOffered =
+      resource !== 'model' && type === stepTypes.find((each) => resourceOfType(each) === resource);
+    return resource && !isOffered
       ? { ...resourceTemplate(resource, [type]), id: `step:${type}`, label: type }
       : [];
   });
+  const { Advanced = [], ...common } = builtIn(namespace, stepTypes);
   return {
-    ...builtIn(namespace, stepTypes),
+    ...common,
     ...(resources.length > 0 && { Resources: resources }),
     [WORKERS_GROUP]: stepTemplates(stepTypes),
+    Advanced,
   };
 }

@@ -8,13 +8,18 @@ import { capitalize } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
 import { isEqual } from './edit/changes';
 import { taskAt, tokenAt, type Range } from './edit/positions';
-import { nodeAt, type Source } from './edit/source';
+import { entryAt, nodeAt, type Source } from './edit/source';
+import { exitOf, waitingOf } from './edit/waiting';
 import type { Editor } from './editor';
+import { plainMessage, review } from './review';
 
 export const TYPING_PAUSE_MS = 250;
 
 export interface Problem extends Mark, Range {
-  line?: number;
+  /** The name of its task. Only a text that cannot be read has a line instead. */
+  place: string;
+  /** The message for a reader of the YAML. */
+  detail: string;
   task?: string;
 }
 
@@ -32,14 +37,37 @@ async function lint(source: Source, signal: AbortSignal) {
   const graph = buildGraph(source.value);
   const problems = findings.map(({ severity, message, line, column }): Problem => {
     const range = tokenAt(text, line, column);
+    const found = taskAt(source, graph, range.from);
+    const waiting = waitingOf(found);
+    // The wrappers of a task have no cards.
+    const task =
+      waiting && found && (found.lists.length > 0 || found.kind === 'wait') && !exitOf(found)
+        ? waiting.task
+        : found;
+    const place = source.error ? `Line ${line ?? 1}` : (task?.name ?? 'Workflow');
+    const detail = capitalize(message);
     return {
       severity,
-      message: capitalize(message),
-      line,
+      message: plainMessage(message, task),
+      detail,
+      place,
       ...range,
-      task: taskAt(source, graph, range.from)?.pointer,
+      task: task?.pointer,
     };
   });
+  for (const { task, message } of review(source.value)) {
+    const [from = 0, to = 0] = entryAt(source, task?.path ?? ['input'])?.key.range ?? [];
+    const place = task?.name ?? 'Start form';
+    problems.push({
+      severity: 'warning',
+      message,
+      detail: message,
+      place,
+      from,
+      to,
+      task: task?.pointer,
+    });
+  }
   // A new process has no task yet, which the canvas explains.
   const blank = isEqual(valueAt(source.value, ['do']), []) ? nodeAt(source, ['do']) : undefined;
   return { text, problems: problems.filter(({ from }) => from !== blank?.range[0]) };
@@ -59,7 +87,12 @@ export function useLint({ view }: Editor, source: Source): Lint {
   const isCurrent = data?.text === source.text;
   useEffect(() => {
     if (isCurrent && data.text === view.state.doc.toString())
-      view.dispatch(setDiagnostics(view.state, data.problems));
+      view.dispatch(
+        setDiagnostics(
+          view.state,
+          data.problems.map((each) => ({ ...each, message: each.detail })),
+        ),
+      );
   }, [view, data, isCurrent]);
   const marks = useMemo(() => {
     const byTask: Lint['marks'] = {};

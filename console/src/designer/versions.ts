@@ -16,3 +16,16 @@ export function proposeVersion(own: string, deployed: readonly string[]): string
   const [major, minor = '0'] = (deployed[0] ?? own).split('.');
   return `${major}.${BigInt(minor) + 1n}.0`;
 }
+
+/** Explains why deploying a draft may revert the changes of the highest version, if it may. */
+export function overwriteWarning(
+  definition: string,
+  highest?: string,
+  basedOn?: string,
+): string | undefined {
+  if (highest === undefined || basedOn === `${definition}@${highest}`) return undefined;
+  const origin = basedOn?.startsWith(`${definition}@`)
+    ? `This draft is based on ${basedOn.slice(definition.length + 1)}, but the newer version ${highest} is deployed.`
+    : `Version ${highest} is deployed, and this draft may not be based on it.`;
+  return `${origin} To keep its changes, open it from Definitions and repeat yours there.`;
+}

@@ -1,13 +1,9 @@
 // The short texts that the diagram shows for tasks, lists and slots.
+import { dateOf } from '../designer/data/moments';
+import { exitOf, waitingOf } from '../designer/edit/waiting';
 import { stringAt, valueAt, type Slot, type Task, type TaskList } from './graph';
 import { isObject } from '../lib/json';
-
-function durationText(value: unknown): string {
-  if (!isObject(value)) return typeof value === 'string' ? value : '';
-  return Object.entries(value)
-    .map(([unit, amount]) => `${String(amount)} ${unit}`)
-    .join(' ');
-}
+import { conditionWords, pathWords, textWords, timeWords } from './words';
 
 function runText({ body }: Task): string {
   const program = ['shell', 'script', 'container'].find((key) => valueAt(body, ['run', key]));
@@ -22,15 +18,16 @@ function listenText({ body }: Task): string {
   const filters = ['one', 'any', 'all'].flatMap((key) => valueAt(body, ['listen', 'to', key]));
   const types = filters.flatMap((filter) => stringAt(filter, ['with', 'type']) ?? []);
   const gathers = valueAt(body, ['metadata', 'pawl', 'gather']) !== undefined;
-  return `${gathers ? 'gather' : 'listen'} ${types.join(', ')}`;
+  return `${gathers ? 'gather' : 'wait for'} ${types.join(', ')}`;
 }
 
 function tryText({ body }: Task): string {
   const retry = valueAt(body, ['catch', 'retry']);
   const count = valueAt(retry, ['limit', 'attempt', 'count']);
-  if (retry === undefined) return 'try';
-  if (typeof retry === 'string') return `try, retry ${retry}`;
-  return typeof count === 'number' ? `try, retry ${count}×` : 'try, retry';
+  const isDeadline = stringAt(body, ['catch', 'errors', 'with', 'type'])?.endsWith('timeout');
+  if (retry === undefined) return isDeadline ? 'until the deadline' : 'handle errors';
+  if (typeof retry === 'string') return `retry: ${retry}`;
+  return typeof count === 'number' ? `retry ${count}×` : 'retry';
 }
 
 /** Distinguishes the calls that involve people. */
@@ -48,31 +45,54 @@ export function lastSegment(uri: string): string {
   return uri.slice(uri.lastIndexOf('/') + 1);
 }
 
-export function describeTask(task: Task): string {
+function setText(task: Task): string {
+  const { set } = task.body;
+
+  if (dateOf(task)) return timeWords(valueAt(set, ['date']), task);
+  const fields = isObject(set) ? Object.keys(set).join(', ') : String(set);
+  return stringAt(set, ['outcome']) ?? `set ${fields}`;
+}
+
+function groupText(task: Task): string {
+  const [waiting, exit, condition] = [waitingOf(task), exitOf(task), stringAt(task.body, ['if'])];
+  if (waiting && exit)
+    return exit === 'overdue'
+      ? timeWords(
+          valueAt((waiting.escalation?.second ?? waiting.task).body, ['timeout', 'after']),
+          task,
+        )
+      : `at ${waiting.task.name}`;
+  if (waiting) return `every ${timeWords(waiting.reminders?.interval.body.wait, task)}`;
+  return condition === undefined ? 'in order' : `if ${conditionWords(condition, task)}`;
+}
+
+function taskText(task: Task): string {
   const { body } = task;
   const text = (...path: string[]) => stringAt(body, path) ?? '';
   switch (task.kind) {
     case 'call':
       if (roleOf(task) === 'human') return `ask ${namesText(task, 'users', 'groups')}`;
       if (roleOf(task) === 'mail' && namesText(task, 'to'))
-        return `${text('call')} to ${namesText(task, 'to')}`;
+        return `mail to ${namesText(task, 'to')}`;
       if (body.call !== 'http') return text('call');
       return [
         text('with', 'method').toUpperCase(),
-        text('with', 'endpoint') || text('with', 'endpoint', 'uri'),
+        (text('with', 'endpoint') || text('with', 'endpoint', 'uri')).replace(/^https?:\/\//, ''),
       ].join(' ');
     case 'set':
-      return `set ${isObject(body.set) ? Object.keys(body.set).join(', ') : text('set')}`;
+      return setText(task);
     case 'wait':
-      return `wait ${durationText(body.wait)}`;
+      return `wait ${timeWords(body.wait, task, 'until ')}`;
     case 'raise':
-      return `raise ${lastSegment(text('raise', 'error') || text('raise', 'error', 'type'))}`;
+      return `fail with ${lastSegment(text('raise', 'error') || text('raise', 'error', 'type'))}`;
     case 'emit':
-      return `emit ${text('emit', 'event', 'with', 'type')}`;
+      return `publish ${text('emit', 'event', 'with', 'type')}`;
     case 'for':
-      return `for each ${text('for', 'each') || 'item'} in ${text('for', 'in') || 'a list'}`;
+      return `for each ${text('for', 'each') || 'item'} in ${pathWords(text('for', 'in'), task) || 'a list'}`;
     case 'fork':
-      return valueAt(body, ['fork', 'compete']) === true ? 'fork, first wins' : 'fork';
+      return valueAt(body, ['fork', 'compete']) === true
+        ? 'the first to finish wins'
+        : 'in parallel';
     case 'run':
       return runText(task);
     case 'listen':
@@ -82,10 +102,19 @@ export function describeTask(task: Task): string {
     case 'unknown':
       return 'unknown kind of task';
     case 'compensate':
+      return 'undo what was done';
     case 'switch':
+      return 'choose a path';
     case 'do':
-      return task.kind;
+      return groupText(task);
   }
+}
+
+export const describeTask = (task: Task) => textWords(taskText(task), task);
+
+export function describeUndo(task: Task): string {
+  const body = valueAt(task.body, ['metadata', 'pawl', 'compensate']);
+  return isObject(body) ? describeTask({ ...task, kind: 'call', body }) : '';
 }
 
 export function compensationOf(task: Task): string | undefined {

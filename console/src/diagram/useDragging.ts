@@ -8,6 +8,8 @@ const INTERNAL_TYPE = 'application/x-pawl-diagram';
 
 /** The callbacks that make a diagram editable. */
 export interface Editing {
+  /** Reports whether a task can be added there. */
+  isOpen: (slot: Slot) => boolean;
   onAdd: (slot: Slot) => void;
   onDrop: (data: string, slot: Slot) => void;
   onMove: (task: Task, slot: Slot) => void;

@@ -1,22 +1,14 @@
-import { sentence } from '../../lib/format';
+import type { Task } from '../../diagram/graph';
+import { textParts } from '../../diagram/words';
 
-const PICKED = /\$\{ (\$(?:workflow\.input|context)\.[\w.]+)(?: \| (?:@uri|tostring))? \}/;
-
-const labelOf = (path: string) =>
-  path
-    .replace(/^\$(workflow\.input|context)\./, '')
-    .split('.')
-    .map(sentence)
-    .join(' › ');
-
-/** Covers an input that does not have the focus, and shows its picked fields by name. */
-export function Chips({ text }: { text: string }) {
-  const parts = text.split(PICKED);
+/** Covers a control that does not have the focus, and shows its picked fields by name. */
+export function Chips({ text, task }: { text: string; task?: Task }) {
+  const parts = textParts(text, task);
   if (parts.length === 1) return null;
   return (
     <div className="chips" aria-hidden="true">
       {parts.map((part, index) =>
-        index % 2 ? <mark key={index}>{labelOf(part)}</mark> : <span key={index}>{part}</span>,
+        index % 2 ? <mark key={index}>{part}</mark> : <span key={index}>{part}</span>,
       )}
     </div>
   );

@@ -1,14 +1,18 @@
 import { valueAt, type Task } from '../../diagram/graph';
+import { pathWords } from '../../diagram/words';
 import { displayValue, stringifyJson, tryParseJson } from '../../lib/json';
 import { isNumeric } from '../../lib/numbers';
+import { Checkbox } from '../../ui';
 import { useDesigner } from '../context';
 import type { DataField } from '../data/available';
 import {
+  canIgnoreCase,
   comparisonsFor,
   conditionText,
   hasValue,
   isDate,
   isOrdering,
+  isPartial,
   isPath,
   parseCondition,
   type Clause,
@@ -39,6 +43,16 @@ interface ClauseProps {
   toAction: (...clause: Clause[]) => Action;
 }
 
+const isFreeText = (field?: DataField) =>
+  field?.type === 'string' && !field.choices && !isDate(field.format);
+
+/** A choice is equal to an option or not, as a yes-or-no field is. */
+const comparisonsOf = (field?: DataField) =>
+  comparisonsFor(
+    field?.choices && field.type !== 'number' ? 'boolean' : field?.type,
+    field?.format,
+  );
+
 function firstValue(field: DataField | undefined): string {
   if (field?.choices) return stringifyJson(field.choices[0]);
   return { number: '0', boolean: 'true' }[field?.type ?? ''] ?? '""';
@@ -47,7 +61,8 @@ function firstValue(field: DataField | undefined): string {
 function newClause(field: DataField): Clause {
   return {
     field: field.path,
-    comparison: comparisonsFor(field.type)[0] ?? 'is',
+    comparison: comparisonsOf(field)[0] ?? 'is',
+    ignoresCase: isFreeText(field),
     value: firstValue(field),
   };
 }
@@ -63,9 +78,9 @@ function operandOf(text: string, type: string | undefined, format?: string): str
 
 function Operand({ place, clause, toAction, field }: ClauseProps & { field?: DataField }) {
   const literal = tryParseJson(clause.value).value;
-  const isPartial = ['contains', 'starts with'].includes(clause.comparison);
-  const format = isPartial ? undefined : field?.format;
-  const type = isPartial ? 'string' : (field?.type ?? (isNumeric(literal) ? 'number' : undefined));
+  const isPart = isPartial(clause.comparison);
+  const format = isPart ? undefined : field?.format;
+  const type = isPart ? 'string' : (field?.type ?? (isNumeric(literal) ? 'number' : undefined));
   const choices = type === 'boolean' ? [true, false] : field?.choices;
   if (choices) {
     const label = (choice: unknown) =>
@@ -74,7 +89,10 @@ function Operand({ place, clause, toAction, field }: ClauseProps & { field?: Dat
       <ChoiceField
         label="Value"
         value={clause.value}
-        options={choices.map((choice) => [stringifyJson(choice), label(choice)])}
+        options={choices.map((choice, at) => [
+          stringifyJson(choice),
+          field?.choiceLabels?.[at] ?? label(choice),
+        ])}
         toAction={(value) => toAction({ ...clause, value })}
       />
     );
@@ -84,6 +102,7 @@ function Operand({ place, clause, toAction, field }: ClauseProps & { field?: Dat
     <TextField
       label="Value"
       value={isPath(clause.value) ? `\${ ${clause.value} }` : text}
+      placeholder={{ date: '2030-12-31', 'date-time': '2030-12-31 09:00' }[format ?? '']}
       toReading={type === 'number' ? numberReading : type ? undefined : literalReading}
       toAction={(typed) => toAction({ ...clause, value: operandOf(typed.trim(), type, format) })}
       picking={{ place, types: type ? [type] : undefined, replaces: true }}
@@ -97,7 +116,7 @@ function ClauseRow(props: ClauseProps) {
   const { data, isPending } = useFields(task, place);
   const field = data?.fields.find(({ path }) => path === clause.field);
   const replace = (next: DataField) =>
-    next.type === field?.type && next.format === field?.format && !next.choices
+    next.type === field?.type && next.format === field?.format && !next.choices && !field?.choices
       ? { ...clause, field: next.path }
       : newClause(next);
   return (
@@ -109,23 +128,34 @@ function ClauseRow(props: ClauseProps) {
         title={clause.field}
         onPick={(next) => attempt(() => withField(next, toAction(replace(next))))}
       >
-        <span className="truncate">{field?.label ?? clause.field}</span>
+        <span className="truncate">{field?.label ?? pathWords(clause.field, task)}</span>
         <span className="truncate muted small">{field?.group}</span>
       </FieldPicker>
       <RemoveButton what="the comparison" changes={() => toAction().changes} />
       <ChoiceField
         label="Comparison"
         value={clause.comparison}
-        options={comparisonsFor(field?.type, field?.format).map((each) => [each, each])}
+        options={comparisonsOf(field).map((each) => [each, each])}
         toAction={(chosen) =>
           toAction({
             ...clause,
             comparison: chosen as Comparison,
             value: clause.value || firstValue(field),
+            ...(!field?.type && { ignoresCase: isPartial(chosen as Comparison) }),
           })
         }
       />
       {hasValue(clause.comparison) && <Operand {...props} field={field} />}
+      {canIgnoreCase(clause.comparison) &&
+        (isFreeText(field) || isPartial(clause.comparison) || clause.ignoresCase) && (
+          <Checkbox
+            label="Ignore upper and lower case"
+            checked={Boolean(clause.ignoresCase)}
+            onChange={({ target }) =>
+              attempt(() => toAction({ ...clause, ignoresCase: target.checked }))
+            }
+          />
+        )}
       {/^"-?\d[\d., ]*"$/.test(clause.value) && !isDate(field?.format) && !field?.choices && (
         <div className="field-hint">
           This value is a text. To compare amounts, make the field a number and enter the value

@@ -1,15 +1,17 @@
 // A JSON Schema as a list of fields.
+import type { ReactNode } from 'react';
 import { stringAt, valueAt, type Members, type Path } from '../../diagram/graph';
 import { sentence } from '../../lib/format';
 import { isObject } from '../../lib/json';
 import { Checkbox } from '../../ui';
 import { useDesigner } from '../context';
+import { renameChoice } from '../data/declarations';
 import { memberName } from '../data/literals';
 import { FIELD_TYPES, fieldTypeOf, requiredOf, retyped, setRequired } from '../data/schemas';
 import { clearValue, setValue, type Action } from '../edit/actions';
 import { applyToValue, isEqual, type Change } from '../edit/changes';
 import { EditError } from '../edit/source';
-import { ChoiceField, TextField, type ValueFieldProps } from '../inspector/fields';
+import { ChoiceField, TextField, ValueField, type ValueFieldProps } from '../inspector/fields';
 import { Builder, RemoveButton } from './Builder';
 import { ListField } from './collections';
 
@@ -20,6 +22,8 @@ interface ListProps {
   isForm?: boolean;
   /** A field that the list omits. */
   hidden?: string;
+  /** Further controls of a field, and the changes that remove what they have written. */
+  options?: { render: (name: string) => ReactNode; clear: (name: string) => Change[] };
   /** Adds what the schema around the list needs when a field comes or goes. */
   complete?: (changes: Change[]) => Change[];
 }
@@ -31,13 +35,65 @@ function requireNew(name: string, schema: unknown): string {
   return name;
 }
 
+/** Options whose label a person sees, and whose code the run gets. */
+function CodedOptions({ schema }: { schema: Path }) {
+  const { source, graph } = useDesigner();
+  const path = [...schema, 'oneOf'];
+  const codes = [valueAt(source.value, path)].flat().map((each) => stringAt(each, ['const']) ?? '');
+  const recode = (index: number, code: string): Action => {
+    if (code === '' || codes.includes(code))
+      throw new EditError('Enter a code that no option has.');
+    const { changes } = setValue([...path, index, 'const'], code);
+    return { changes: [...changes, ...renameChoice(graph, schema, codes[index], code)] };
+  };
+  const add = (title: string): Action => {
+    const value = { const: memberName(title, (code) => codes.includes(code)), title };
+    return { changes: title ? [{ op: 'insert', path, index: codes.length, value }] : [] };
+  };
+  return (
+    <>
+      {codes.map((code, index) => (
+        <div key={index} className="builder-row pair">
+          <TextField
+            label={`Code ${index + 1}`}
+            value={code}
+            isCode
+            toAction={(text) => recode(index, text.trim())}
+          />
+          <ValueField
+            label={`Option ${index + 1}`}
+            base={path}
+            path={[index, 'title']}
+            isRequired
+          />
+          {codes.length > 1 && (
+            <RemoveButton
+              what={`option ${index + 1}`}
+              changes={() => [{ op: 'remove', path: [...path, index] }]}
+            />
+          )}
+        </div>
+      ))}
+      <div className="builder-row">
+        <TextField
+          label="New option"
+          placeholder="Add an option"
+          value=""
+          toAction={(text) => add(text.trim())}
+        />
+      </div>
+    </>
+  );
+}
+
 function FieldRow({
   at,
   isForm,
   name,
+  options,
   complete = (changes) => changes,
 }: ListProps & { name: string }) {
-  const { source, attempt } = useDesigner();
+  const { source, graph, attempt } = useDesigner();
   const path = [...at, 'properties', name];
   const [parent, schema] = [valueAt(source.value, at), valueAt(source.value, path)];
   const label = isForm ? (stringAt(schema, ['title']) ?? sentence(name)) : name;
@@ -71,18 +127,29 @@ function FieldRow({
         />
         <RemoveButton
           what={label}
-          changes={() =>
-            complete([
+          changes={() => [
+            ...(options?.clear(name) ?? []),
+            ...complete([
               ...setRequired(source.value, at, name, false),
               ...clearValue(source.value, path, at.length),
-            ])
-          }
+            ]),
+          ]}
         />
       </div>
       <div className="builder-nested field">
-        {type === 'Choice' && <ListField label="Options" base={path} path={['enum']} isRequired />}
+        {type === 'Choice' && (
+          <ListField
+            label="Options"
+            base={path}
+            path={['enum']}
+            isRequired
+            onEntry={(old, value) => renameChoice(graph, path, old, value)}
+          />
+        )}
+        {type === 'Choice with codes' && <CodedOptions schema={path} />}
         {type === 'Group' && <FieldList at={path} isForm={isForm} />}
         {type === 'List of groups' && <FieldList at={[...path, 'items']} isForm={isForm} />}
+        {options?.render(name)}
       </div>
     </div>
   );
@@ -123,7 +190,8 @@ function FieldList(props: ListProps) {
   );
 }
 
-interface SchemaFieldProps extends ValueFieldProps, Pick<ListProps, 'isForm' | 'hidden'> {
+interface SchemaFieldProps
+  extends ValueFieldProps, Pick<ListProps, 'isForm' | 'hidden' | 'options'> {
   /** The schema without any field, and the path in it of the object that gets the fields. */
   frame?: [schema: Members, path: Path];
 }
@@ -131,6 +199,7 @@ interface SchemaFieldProps extends ValueFieldProps, Pick<ListProps, 'isForm' | '
 export function SchemaField({
   isForm,
   hidden,
+  options,
   frame = [{ type: 'object' }, []],
   ...props
 }: SchemaFieldProps) {
@@ -151,7 +220,7 @@ export function SchemaField({
   };
   return (
     <Builder text={props} canShow={!exists || isPlain}>
-      <FieldList at={at} isForm={isForm} hidden={hidden} complete={complete} />
+      <FieldList at={at} isForm={isForm} hidden={hidden} options={options} complete={complete} />
     </Builder>
   );
 }

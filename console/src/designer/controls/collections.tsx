@@ -90,7 +90,12 @@ export function MapField({ entries = 'literal', ...props }: CollectionProps) {
   );
 }
 
-export function ListField({ entries = 'text', placeholder = 'Add', ...props }: CollectionProps) {
+interface ListProps extends CollectionProps {
+  /** Returns the further changes that an entry needs. `old` is undefined if it is new. */
+  onEntry?: (old: unknown, value: unknown) => Change[];
+}
+
+export function ListField({ entries = 'text', placeholder = 'Add', onEntry, ...props }: ListProps) {
   const { label, base, path, place, isRequired } = props;
   const { source } = useDesigner();
   const at = [...base, ...path];
@@ -105,10 +110,10 @@ export function ListField({ entries = 'text', placeholder = 'Add', ...props }: C
   const write = (index: number, text: string): Action => {
     if (text === '') return { changes: index < items.length ? remove(index) : [] };
     const value = isText ? text : parseLiteral(text);
-    if (items.length === 0) return setValue(at, [value]);
-    return index < items.length
-      ? setValue([...at, index], value)
-      : { changes: [{ op: 'insert', path: at, index, value }] };
+    let change: Change = { op: 'insert', path: at, index, value };
+    if (items.length === 0) change = { op: 'set', path: at, value: [value] };
+    if (index < items.length) change = { op: 'set', path: [...at, index], value };
+    return { changes: [change, ...(onEntry?.(items[index], value) ?? [])] };
   };
   return (
     <Builder

@@ -1,9 +1,10 @@
 // Lists the fields that an expression can read, from inferred shapes and the data of a test run.
 import { stringAt, valueAt, type Members } from '../../diagram/graph';
+import { RUN_FIELDS } from '../../diagram/words';
 import { sentence } from '../../lib/format';
 import { isObject, valueAtPointer } from '../../lib/json';
 import type { Change } from '../edit/changes';
-import { escalationOf } from '../edit/escalation';
+import { shownName, waitingOf } from '../edit/waiting';
 import type { Sample } from '../inspector/sample';
 import { childPath } from './literals';
 import type { KeptResult } from './results';
@@ -19,6 +20,7 @@ export interface DataField {
   type?: string;
   format?: string;
   choices?: unknown[];
+  choiceLabels?: (string | undefined)[];
   isOptional?: boolean;
   example?: unknown;
   /** The definition needs these before the path can be read. */
@@ -33,6 +35,8 @@ export interface Scope {
   results: KeptResult[];
   /** `.` is the task's own result or error, which no other path reads. */
   isOwnData: boolean;
+  /** `.` is a mail receipt or an answer that `$context` has, which would only lengthen the list. */
+  hidesData?: boolean;
 }
 
 const DEPTH_MAX = 6;
@@ -94,11 +98,30 @@ function fieldsIn(root: unknown, shape: unknown, whole: DataField): DataField[] 
   return [...fields.slice(1), ...fields.slice(0, 1)];
 }
 
+/** Names the fields of a decision or an event without the envelope around them. */
+function asAnswer(field: DataField): DataField {
+  const names: Record<string, string> = {
+    By: 'Decided by',
+    At: 'Decided at',
+    Value: 'Whole form',
+    'Item 1': 'Whole event',
+  };
+  const label = names[field.label] ?? field.label.replace(/^(Value|Item 1) › /, '');
+  return { ...field, label, format: field.label === 'At' ? 'date-time' : field.format };
+}
+
 /**
  * Prefers the paths that stay right when a task is inserted: `.` is offered only if it is neither
  * the workflow's input nor a result that `$context` can keep.
  */
-export function availableFields({ shapes, root, sample, results, isOwnData }: Scope): DataField[] {
+export function availableFields({
+  shapes,
+  root,
+  sample,
+  results,
+  isOwnData,
+  hidesData,
+}: Scope): DataField[] {
   const seen = (...path: string[]) => valueAt(sample?.variables, path);
   const group = (title: string, path: string, shape: unknown, rest: Partial<DataField>) =>
     fieldsIn(root, shape, {
@@ -124,31 +147,34 @@ export function availableFields({ shapes, root, sample, results, isOwnData }: Sc
   );
   const dot = stringAt(shapes['.'], ['$ref']);
   const stable = [shapes['$workflow.input'], ...kept.map(({ key }) => saved(key))];
-  const hasDot = isOwnData || !stable.some((shape) => stringAt(shape, ['$ref']) === dot);
+  const hasDot =
+    isOwnData || (!hidesData && !stable.some((shape) => stringAt(shape, ['$ref']) === dot));
   const variables = Object.keys(shapes).filter((name) => /^\$(?!(context|input)$)\w+$/.test(name));
   const current = hasDot ? group('Current data', '.', shapes['.'], { example: sample?.input }) : [];
-  const ofRun = (label: string, name: string) =>
-    group(
-      'This run',
-      `$workflow.${name}`,
-      { type: 'string' },
-      { label, name, example: seen('workflow', name) },
-    );
+  const ofRun = Object.entries(RUN_FIELDS).flatMap(([path, label]) => {
+    const keys = path.slice(1).split('.');
+    const shape = { type: 'string', format: path.endsWith('iso8601') ? 'date-time' : undefined };
+    return group('This run', path, shape, { label, name: keys[1], example: seen(...keys) });
+  });
   return [
     ...(isOwnData ? current : []),
     ...variables.flatMap((path) => {
       const name = path.slice(1);
-      return group(sentence(name), path, shapes[path], { name, example: seen(name) });
+      return group(name === 'output' ? 'Result of this task' : sentence(name), path, shapes[path], {
+        name,
+        example: seen(name),
+      });
     }),
     ...group('Start form', '$workflow.input', shapes['$workflow.input'], {
       example: seen('workflow', 'input'),
     }),
     ...kept.flatMap(({ task, key, changes }) =>
-      fromContext(`Result of ${(escalationOf(task)?.first ?? task).name}`, key, changes),
+      fromContext(`Result of ${shownName(task)}`, key, changes).flatMap((field) =>
+        waitingOf(task) ? asAnswer(field) : field,
+      ),
     ),
     ...others.flatMap((key) => fromContext(`Saved as ${key}`, key)),
     ...(isOwnData ? [] : current),
-    ...ofRun('Workflow ID', 'workflowId'),
-    ...ofRun('Started by', 'startedBy'),
+    ...ofRun,
   ];
 }

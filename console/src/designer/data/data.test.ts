@@ -7,9 +7,11 @@ import { parseSource } from '../edit/source';
 import { afterRename, DEFAULT_MOCK, EMPTY_SETUP, scenarioOf } from '../testing/setup';
 import { availableFields } from './available';
 import {
+  canIgnoreCase,
   COMPARISONS,
   conditionText,
   hasValue,
+  isTemporal,
   parseCondition,
   type Comparison,
 } from './conditions';
@@ -47,8 +49,13 @@ test('the builder reads every condition that it writes', () => {
       field: path,
       comparison: fc.constantFrom(...comparisons),
       value: fc.oneof(literal, path),
+      folds: fc.boolean(),
     })
-    .map((each) => ({ ...each, value: hasValue(each.comparison) ? each.value : '' }));
+    .map(({ folds, ...each }) => ({
+      ...each,
+      ...(folds && canIgnoreCase(each.comparison) && { ignoresCase: true }),
+      value: hasValue(each.comparison) ? each.value : '',
+    }));
   fc.assert(
     fc.property(
       fc.constantFrom('and', 'or'),
@@ -71,16 +78,62 @@ test.each([
   expect(parseCondition(expression)).toBeUndefined();
 });
 
-test.each([
-  ['b', ['is', 'is at least', 'is at most', 'contains', 'starts with', 'is not empty']],
-  ['cb', ['is not', 'is greater than', 'is at least', 'contains', 'is not empty']],
-  [null, ['is not', 'is less than', 'is at most', 'is empty']],
-])('the engine compares %j with "b"', (a, expected) => {
-  const programs = comparisons.map((comparison) =>
-    conditionText({ join: 'and', clauses: [{ field: '.a', comparison, value: '"b"' }] }),
+function trueOf(kinds: Comparison[], a: unknown, b: string, ignoresCase = false): Comparison[] {
+  const programs = kinds.map((comparison) =>
+    conditionText({
+      join: 'and',
+      clauses: [{ field: '.a', comparison, value: JSON.stringify(b), ignoresCase }],
+    }),
   );
   const truths = evaluate(programs, { a }) as boolean[];
-  expect(comparisons.filter((_, index) => truths[index])).toEqual(expected);
+  expect(truths).toHaveLength(kinds.length);
+  return kinds.filter((_, index) => truths[index]);
+}
+
+const NEGATIONS = ['does not contain', 'does not start with', 'does not end with'];
+
+test.each([
+  [
+    'b',
+    ['is', 'is at least', 'is at most', 'contains', 'starts with', 'ends with', 'is not empty'],
+  ],
+  [
+    'cb',
+    [
+      'is not',
+      'is greater than',
+      'is at least',
+      'contains',
+      'does not start with',
+      'ends with',
+      'is not empty',
+    ],
+  ],
+  [null, ['is not', 'is less than', 'is at most', ...NEGATIONS, 'is empty']],
+])('the engine compares %j with "b"', (a, expected) => {
+  expect(
+    trueOf(
+      comparisons.filter((each) => !isTemporal(each)),
+      a,
+      'b',
+    ),
+  ).toEqual(expected);
+});
+
+test.each([
+  ['BESCHÄDIGT', true, ['is', 'contains', 'starts with', 'ends with']],
+  ['BESCHÄDIGT', false, ['is not', ...NEGATIONS]],
+  [null, true, ['is not', ...NEGATIONS]],
+])('%j is compared with "Beschädigt", ignoring case: %s', (a, ignoresCase, expected) => {
+  expect(trueOf(comparisons.filter(canIgnoreCase), a, 'Beschädigt', ignoresCase)).toEqual(expected);
+});
+
+test.each([
+  ['2030-01-01T10:00:00+02:00', ['is before', 'is on or before', 'is not the same as']],
+  ['2030-01-01T09:00:00Z', ['is on or before', 'is on or after', 'is the same as']],
+  [null, []],
+])('%j is compared with 09:00 UTC as a time', (a, expected) => {
+  expect(trueOf(comparisons.filter(isTemporal), a, '2030-01-01T09:00:00.000Z')).toEqual(expected);
 });
 
 test('the path of each field reads its example', () => {

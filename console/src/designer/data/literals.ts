@@ -112,11 +112,6 @@ export function memberName(label: string, isTaken: (name: string) => boolean): s
   return name;
 }
 
-/** Returns the jq for a field as a timestamp. A date means 00:00 UTC. */
-export function timestampOfField({ path, format }: { path: string; format?: string }): string {
-  return format === 'date' ? `${path} + "T00:00:00Z"` : path;
-}
-
 /** Appends a member or an index to a jq path. */
 export function childPath(path: string, key: string | number): string {
   if (typeof key === 'number' || !/^[a-z_]\w*$/i.test(key))

@@ -2,8 +2,10 @@
 import { contains, stringAt, valueAt, type Graph, type Task } from '../../diagram/graph';
 import { stringifyJson } from '../../lib/json';
 import type { Change } from '../edit/changes';
-import { escalationOf } from '../edit/escalation';
+import { isOutcome, waitingOf } from '../edit/waiting';
+import { keepAs, keptKey } from './kept';
 import { memberName } from './literals';
+import { resourceOf } from './resources';
 
 export interface KeptResult {
   task: Task;
@@ -15,11 +17,6 @@ export interface KeptResult {
 
 const RESULTS_MAX = 20;
 
-export const keepAs = (key: string) => ({ as: `$context + { ${key}: . }` });
-
-export const keptKey = ({ body }: Task) =>
-  /^\$context \+ \{ (\w+): \. \}$/.exec(stringAt(body, ['export', 'as']) ?? '')?.[1];
-
 const exportsOf = (graph: Graph) =>
   [...graph.tasks.values()].flatMap(({ body }) => valueAt(body, ['export', 'as']) ?? []);
 
@@ -29,12 +26,12 @@ export function freeKey(graph: Graph, name: string, taken: readonly string[] = [
   return memberName(name, (key) => words.has(key));
 }
 
-/** An approval with an escalation has one result, whoever decided. */
+/** A task with an escalation, a deadline or reminders has one result, which its wrapper keeps. */
 function hasResult(task: Task): boolean {
-  const escalation = escalationOf(task);
-  if (escalation) return !keptKey(escalation.first);
-  if (escalationOf(task.list.owner)) return false;
-  if (task.kind === 'call') return !/^pawl\.(?!human$)/.test(stringAt(task.body, ['call']) ?? '');
+  const waiting = waitingOf(task);
+  if (waiting) return task === waiting.outer && !waiting.key;
+  if (isOutcome(task) || resourceOf(task.body) === 'mail') return false;
+  if (task.kind === 'call') return !/^pawl\./.test(stringAt(task.body, ['call']) ?? '');
   return ['run', 'set', 'listen'].includes(task.kind);
 }
 

@@ -13,6 +13,7 @@ export const FIELD_TYPES: Record<string, Members> = {
   Date: { type: 'string', format: 'date' },
   'Date and time': { type: 'string', format: 'date-time' },
   Choice: { type: 'string', enum: ['Option 1'] },
+  'Choice with codes': { type: 'string', oneOf: [{ const: 'option1', title: 'Option 1' }] },
   Group: { type: 'object' },
   'List of texts': { type: 'array', items: { type: 'string' } },
   'List of groups': { type: 'array', items: { type: 'object' } },
@@ -24,6 +25,11 @@ export function fieldTypeOf(schema: unknown): string {
     formOf(each).isMultiline,
     ...[['type'], ['format'], ['items', 'type']].map((path) => valueAt(each, path)),
   ];
+  const coded = valueAt(schema, ['oneOf']);
+  if (Array.isArray(coded))
+    return coded.every((each) => typeof valueAt(each, ['const']) === 'string')
+      ? 'Choice with codes'
+      : 'Other';
   const choices = valueAt(schema, ['enum']);
   if (Array.isArray(choices))
     return choices.every((each) => typeof each === 'string') ? 'Choice' : 'Other';

@@ -1,16 +1,20 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
-import { buildGraph, valueAt, type Members, type Task } from '../../diagram/graph';
+import { buildGraph, lineage, valueAt, type Members, type Task } from '../../diagram/graph';
+import { formOf } from '../../forms/schema';
 import { useDebounced } from '../../lib/hooks';
 import { stringifyJson } from '../../lib/json';
 import { useDesigner } from '../context';
 import { applyToValue, type Change } from '../edit/changes';
 import { parseSource } from '../edit/source';
+import { waitingOf } from '../edit/waiting';
 import { findSample, type Place } from '../inspector/sample';
 import { inputText, START_FORM, type TestSetup } from '../testing/setup';
 import { TYPING_PAUSE_MS } from '../useLint';
 import { availableFields, type DataField } from './available';
 import { isBoundary, PASS, withTaskAt, type Boundary } from './boundaries';
+import { declarationOf } from './declarations';
+import { resourceOf } from './resources';
 import { resultsBefore } from './results';
 
 const TEXT = { type: 'string' };
@@ -49,6 +53,13 @@ async function inferScope(document: unknown, task: Task, place: Place, signal: A
   return { root, shapes: scopes[place] };
 }
 
+function followsReceipt(task: Task): boolean {
+  const above = lineage(task).find(({ list, index }) => index > 0 && list.role !== 'branches');
+  const before = above?.list.tasks[above.index - 1];
+  if (!before || task.body.input || valueAt(before.body, ['output', 'as'])) return false;
+  return resourceOf(before.body) === 'mail' || waitingOf(before)?.key !== undefined;
+}
+
 async function findFields(
   original: unknown,
   owner: Task | undefined,
@@ -75,13 +86,22 @@ async function findFields(
   const form = valueAt(document, START_FORM);
   const input = parseSource(inputText(document, setup)).value;
   const { root, shapes } = scope ?? { root: form, shapes: { '$workflow.input': form } };
+  // A shape does not list the options of a `oneOf`.
+  const keeping = buildGraph(copy);
+  const withCodes = (field: DataField): DataField => {
+    const path = declarationOf(keeping, task, field.path);
+    if (!path || !valueAt(copy, [...path, 'oneOf'])) return field;
+    const { choices, choiceLabels } = formOf(valueAt(copy, path));
+    return choices.length > 0 ? { ...field, choices, choiceLabels } : field;
+  };
   const fields = availableFields({
     root,
     shapes: where === 'item-end' ? { ...shapes, $error: ITEM_ERROR } : shapes,
     sample: sample ?? { input: undefined, variables: { workflow: { input } } },
     results,
     isOwnData: ['error', 'output', 'export', 'item-end'].includes(where),
-  });
+    hidesData: followsReceipt(task),
+  }).map(withCodes);
   if (!scope)
     return {
       fields,

@@ -54,8 +54,6 @@ function directivesTo({ list, name }: Task): Directive[] {
 const redirect = (directives: Directive[], value: string) =>
   directives.map(({ path }): Change => ({ op: 'set', path, value }));
 
-export const redirectJumps = (from: Task, to: string) => redirect(directivesTo(from), to);
-
 export const setValue = (path: Path, value: unknown): Action => ({
   changes: [{ op: 'set', path, value }],
 });
@@ -110,7 +108,7 @@ export function removeTask(task: Task): Action {
 }
 
 /** Returns `path` after the items of `list` from `index` on have moved by `step`. */
-function shifted(path: Path, list: Path, index: number, step: number): Path {
+export function shifted(path: Path, list: Path, index: number, step: number): Path {
   const position = path[list.length];
   const isInside = list.every((key, depth) => key === path[depth]);
   if (!isInside || typeof position !== 'number' || position < index) return path;
@@ -218,17 +216,32 @@ export function connect(from: Task, caseIndex: number | undefined, to: Task | 'e
 export function addRetries(graph: Graph, task: Task): Action {
   const name = uniqueName(`${task.name}WithRetries`, graph.tasks.values());
   // `if` also skips the task's `then`, so the two move together.
-  return wrapInTry(task, name, { retry: DEFAULT_RETRY }, 'then' in task.body ? ['if', 'then'] : []);
+  return wrap(
+    task,
+    name,
+    { try: [], catch: { retry: DEFAULT_RETRY } },
+    ['try'],
+    'then' in task.body ? ['if', 'then'] : [],
+  );
 }
 
-/** Puts a task into a new `try`, which takes over its place in the flow and its members `keys`. */
-export function wrapInTry(task: Task, name: string, handler: Members, keys: string[]): Action {
+/**
+ * Puts a task at the start of the list `within` of a new task, which takes over its place in the
+ * flow and its members `keys`.
+ */
+export function wrap(
+  task: Task,
+  name: string,
+  wrapper: Members,
+  within: Path,
+  keys: string[],
+): Action {
   const { list, index, body } = task;
   const moved = keys.filter((key) => key in body);
   const outer = Object.fromEntries(
     moved.map((key) => [key, key === 'then' && body.then === task.name ? name : body[key]]),
   );
-  const inner = [...list.path, index, name, 'try'];
+  const inner = [...list.path, index, name, ...within];
   return {
     changes: [
       ...redirect(directivesTo(task), name),
@@ -237,11 +250,39 @@ export function wrapInTry(task: Task, name: string, handler: Members, keys: stri
         op: 'insert',
         path: list.path,
         index,
-        value: { [name]: { try: [], catch: handler, ...outer } },
+        value: { [name]: { ...wrapper, ...outer } },
       },
       { op: 'move', path: [...list.path, index + 1], to: inner, index: 0 },
     ],
     select: pointerOf([...inner, 0, task.name]),
+  };
+}
+
+/** Replaces a `try` or a `fork` with its first task, which takes over its other members. */
+export function unwrap(wrapper: Task): Action {
+  const { list, index, body } = wrapper;
+  const first = wrapper.lists[0]?.tasks[0] as Task;
+  const outer = Object.keys(body).filter((key) => !['try', 'catch', 'fork'].includes(key));
+  if (
+    outer.some((key) => key in first.body) ||
+    list.tasks.some((task) => task !== wrapper && task.name === first.name)
+  ) {
+    throw new EditError(
+      `"${first.name}" cannot replace "${wrapper.name}". Move it out of that task instead.`,
+    );
+  }
+  return {
+    changes: [
+      ...redirect(directivesTo(wrapper), first.name),
+      ...outer.map((key): Change => ({
+        op: 'set',
+        path: [...first.path, key],
+        value: key === 'then' && body.then === wrapper.name ? first.name : body[key],
+      })),
+      { op: 'move', path: first.path.slice(0, -1), to: list.path, index },
+      { op: 'remove', path: [...list.path, index + 1] },
+    ],
+    select: pointerOf([...list.path, index, first.name]),
   };
 }
 

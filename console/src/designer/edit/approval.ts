@@ -1,98 +1,175 @@
-// An approval is a human task and, below it, a switch with the cases Approved and Rejected.
+// A task is moved, copied and deleted together with its deadline, its reminders and its exits.
+import { buildGraph, contains, pointerOf, type Slot, type Task } from '../../diagram/graph';
+import { parseJson, stringifyJson } from '../../lib/json';
+import { keptKey } from '../data/kept';
+import { freeKey } from '../data/results';
 import {
-  buildGraph,
-  DIRECTIVES,
-  lineage,
-  type Graph,
-  type Members,
-  type Slot,
-  type Task,
-} from '../../diagram/graph';
-import { freeKey, keepAs } from '../data/results';
-import { addTask, moveTask, removeTask, uniqueName, type Action } from './actions';
-import { applyToValue } from './changes';
-import { escalationOf, removeEscalation } from './escalation';
+  connect,
+  moveTask,
+  removeTask,
+  renameTask,
+  shifted,
+  uniqueName,
+  wrap,
+  type Action,
+} from './actions';
+import { applyToValue, type Change } from './changes';
+import { removeEscalation } from './escalation';
+import { removeReminders, setEnding } from './intents';
 import { EditError } from './source';
+import { exitOf, isOutcome, waitingOf } from './waiting';
 
-export function addApproval(graph: Graph, slot: Slot, base: string, body: Members): Action {
-  const { list, index } = slot;
-  const name = uniqueName(base, graph.tasks.values());
-  const key = freeKey(graph, name);
-  const ask = { ...body, export: keepAs(key) };
-  // Rejecting one item of a loop must not drop the others.
-  const rejected = list.owner?.kind === 'for' ? 'exit' : 'end';
-  const decision = {
-    [uniqueName('decision', graph.tasks.values())]: {
-      switch: [
-        { Approved: { when: `$context.${key}.value.approved == true`, then: 'continue' } },
-        { Rejected: { then: rejected } },
-      ],
-    },
-  };
-  if (list.role === 'branches')
-    return addTask(graph, slot, 'branch', { do: [{ [name]: ask }, decision] });
-  const { changes, select } = addTask(graph, slot, name, ask);
-  return {
-    changes: [...changes, { op: 'insert', path: list.path, index: index + 1, value: decision }],
-    select,
-  };
-}
+const rowOf = (task: Task): [Task, ...Task[]] => waitingOf(task)?.row ?? [task];
 
-/** Returns the switch with the exits of the approval that `task` is a part of. */
-export function exitsOf(task: Task): Task | undefined {
-  const wrapper = lineage(task).find(escalationOf);
-  if (!wrapper && task.body.call !== 'pawl.human') return undefined;
-  const { list, index } = wrapper ?? task;
-  const next = list.tasks[index + 1];
-  return next?.cases.map(({ name }) => name).join() === 'Approved,Rejected' ? next : undefined;
-}
-
-/** Returns the slot below a task, which for an approval is below its exits. */
-export function slotAfter(task: Task): Slot {
-  const { list, index } = exitsOf(task) ?? task;
-  return { list, index: index + 1 };
-}
-
-/** Returns the first and the last task of what moves as one: an approval, or any single task. */
+/** Returns the first and the last task of what moves as one. */
 export function extentOf(task: Task): [Task, Task] {
-  const exits =
-    task.list.role === 'catch' && escalationOf(task.list.owner) ? undefined : exitsOf(task);
-  return exits ? [exits.list.tasks[exits.index - 1] as Task, exits] : [task, task];
+  const row = rowOf(task);
+  return [row[0], row.at(-1) as Task];
 }
 
-const graphAfter = (document: unknown, { changes }: Action) =>
-  buildGraph(changes.reduce(applyToValue, document));
-
-/** Without its approval, the switch would reject every run. */
-export function removeWithExits(document: unknown, task: Task): Action {
-  const escalation = escalationOf(task.list.owner);
-  if (escalation?.second === task) return removeEscalation(escalation);
-  const [first, last] = extentOf(task);
-  const action = removeTask(last);
-  if (first === last) return action;
-  const rest = removeTask(graphAfter(document, action).tasks.get(first.pointer) as Task);
-  return { ...rest, changes: [...action.changes, ...rest.changes] };
-}
-
-export function moveWithExits(document: unknown, task: Task, slot: Slot): Action {
-  const [first, last] = extentOf(task);
-  if (first === last) return moveTask(task, slot);
-  if (slot.list.role === 'branches')
-    throw new EditError('Put the approval into a group to make it a branch.');
-  // A jump cannot leave its list, and "continue" in its place would approve what was rejected.
+/** Returns the nearest slot in which a task does not break up generated control flow. */
+export function openSlot(slot: Slot, isUpwards = false): Slot {
+  const { list, index } = slot;
+  const around = waitingOf(list.owner);
+  const isWrapper = !exitOf(list.owner) && list.role !== 'foreach';
+  if (around && isWrapper && list.owner !== around.reminders?.remind) return slotAfter(around.task);
+  const before = list.role === 'branches' ? undefined : list.tasks[index - 1];
+  if (!before) return slot;
   if (
-    slot.list.pointer !== last.list.pointer &&
-    last.cases.some(({ then }) => !DIRECTIVES.includes(then))
+    exitOf(list.owner) &&
+    (isOutcome(before) || (before.kind === 'compensate' && before.body.then === 'end'))
   )
-    throw new EditError('An exit of this approval goes to a task of its list. Change that first.');
-  const action = moveTask(first, slot);
-  const { tasks } = graphAfter(document, action);
-  const exits = [...tasks.values()].find(
-    ({ name, cases }) => name === last.name && cases[0]?.when === last.cases[0]?.when,
+    return openSlot({ list, index: index - 1 });
+  const [first, last] = extentOf(before);
+  return before === last ? slot : { list, index: isUpwards ? first.index : last.index + 1 };
+}
+
+/** Returns the slot for the next task: below a task and its exits, or in a selected exit. */
+export function slotAfter(task: Task): Slot {
+  const [inner] = task.lists;
+  if (inner && exitOf(task)) return openSlot({ list: inner, index: inner.tasks.length });
+  const [, { list, index }] = extentOf(task);
+  return openSlot({ list, index: index + 1 });
+}
+
+const tasksAfter = (document: unknown, changes: Change[]) =>
+  buildGraph(changes.reduce(applyToValue, document)).tasks;
+
+/** Deleting a generated part turns off the option that it stands for. */
+export function removeWithExits(document: unknown, task: Task): Action {
+  const waiting = waitingOf(task);
+  if (!waiting || task === waiting.decision) return removeTask(task);
+  const { escalation, reminders, row } = waiting;
+  if (escalation?.second === task) return removeEscalation(escalation);
+  if (Object.values(reminders ?? {}).includes(task)) return removeReminders(document, waiting);
+  if (task !== waiting.task && task !== escalation?.wrapper)
+    return setEnding(document, waiting, exitOf(task) ?? 'overdue', '');
+  return row.reduceRight<Action>(
+    ({ changes }, { pointer }) => {
+      const next = removeTask(tasksAfter(document, changes).get(pointer) as Task);
+      return { ...next, changes: [...changes, ...next.changes] };
+    },
+    { changes: [] },
   );
-  const { list, index } = tasks.get(action.select ?? '') as Task;
-  const rest = moveTask(exits as Task, { list, index: index + 1 });
-  const changes = [...action.changes, ...rest.changes];
-  const moved = graphAfter(document, { changes }).tasks.get(rest.select ?? '');
-  return { changes, select: moved?.list.tasks[moved.index - 1]?.pointer };
+}
+
+/** A jump cannot leave its list, and "continue" in its place would approve what was rejected. */
+function requireNoJumps(row: Task[]): void {
+  const targets = row.flatMap(({ body, cases }) => [body, ...cases].map(({ then }) => then));
+  if (targets.some((then) => typeof then === 'string' && !['continue', 'end'].includes(then)))
+    throw new EditError(
+      'An exit of this task leads to a place in its list. Change that exit first.',
+    );
+}
+
+export function moveWithExits(document: unknown, task: Task, wanted: Slot): Action {
+  const row = rowOf(task);
+  const [first] = row;
+  const isSameList = wanted.list.pointer === first.list.pointer;
+  const slot = openSlot(wanted, isSameList && wanted.index < first.index);
+  if (row.length === 1) return moveTask(first, slot);
+  if (row.some((part) => contains(part, slot.list)))
+    throw new EditError('A task cannot be moved into its own exit.');
+  if (slot.list.role === 'branches')
+    throw new EditError('Put the task into a group to make it a branch.');
+  if (slot.list.pointer !== first.list.pointer) requireNoJumps(row);
+  // The last part moves first, and each of the others to the place above it.
+  const changes: Change[] = [];
+  let paths = row.map(({ path }) => path);
+  let target: Slot & { pointer?: string } = slot;
+  for (let path = paths.pop(); path; path = paths.pop()) {
+    const action = moveTask(tasksAfter(document, changes).get(pointerOf(path)) as Task, target);
+    const move = action.changes.find((change) => change.op === 'move');
+    if (move) paths = paths.map((each) => shifted(each, move.to, move.index, 1));
+    changes.push(...action.changes);
+    target = tasksAfter(document, changes).get(action.select ?? '') as Task;
+  }
+  return { changes, select: target.pointer };
+}
+
+/** A transition leads to the wrapper of a task. From an exit, it is the ending of that exit. */
+export function connectWithExits(
+  document: unknown,
+  from: Task,
+  caseIndex: number | undefined,
+  to: Task | 'end',
+): Action {
+  const [waiting, exit] = [waitingOf(from), exitOf(from)];
+  const target = to === 'end' ? to : rowOf(to)[0];
+  if (!waiting || from === waiting.decision) return connect(from, caseIndex, target);
+  const action = connect(waiting.outer, undefined, target);
+  if (exit) return setEnding(document, waiting, exit, target === 'end' ? target : target.name);
+  if (waiting.row.length > 1)
+    throw new EditError('That would skip the exits of this task. Add a Switch below them instead.');
+  return { ...action, select: waiting.task.pointer };
+}
+
+/** Puts a task and its exits into a new group, which can have a condition. */
+export function groupWithExits(document: unknown, task: Task): Action {
+  const [first, ...exits] = rowOf(task);
+  requireNoJumps(rowOf(task));
+  const { list, index } = first;
+  const name = uniqueName('group', buildGraph(document).tasks.values());
+  const group = [...list.path, index, name];
+  const moves = exits.map((_, at): Change => ({
+    op: 'move',
+    path: [...list.path, index + 1],
+    to: [...group, 'do'],
+    index: at + 1,
+  }));
+  return {
+    changes: [...wrap(first, name, { do: [] }, ['do'], []).changes, ...moves],
+    select: pointerOf(group),
+  };
+}
+
+/** Inserts a copy below the original. The copy has its own names, and reads its own results. */
+export function duplicateWithExits(document: unknown, task: Task): Action {
+  const graph = buildGraph(document);
+  let copy: unknown = { do: rowOf(task).map(({ name, body }) => ({ [name]: body })) };
+  const copied = () => [...buildGraph(copy).tasks.values()];
+  copied().forEach((_, position) => {
+    const each = copied()[position] as Task;
+    const name = uniqueName(each.name.replace(/(?<=\D)\d$/, ''), [
+      ...graph.tasks.values(),
+      ...copied(),
+    ]);
+    copy = renameTask(each, name).changes.reduce(applyToValue, copy);
+  });
+  const keys = () => copied().flatMap((each) => keptKey(each) ?? []);
+  for (const key of new Set(keys())) {
+    const uses = new RegExp(`(?<=\\$context(\\.| \\+ \\{ ))${key}\\b`, 'g');
+    copy = parseJson(stringifyJson(copy).replace(uses, freeKey(graph, key, keys())));
+  }
+  const [, { list, index }] = extentOf(task);
+  const changes = buildGraph(copy).root.tasks.map(({ name, body }, offset): Change => ({
+    op: 'insert',
+    path: list.path,
+    index: index + 1 + offset,
+    value: { [name]: body },
+  }));
+  const outer = tasksAfter(document, changes).get(
+    pointerOf([...list.path, index + 1, copied()[0]?.name ?? '']),
+  );
+  return { changes, select: (waitingOf(outer)?.task ?? outer)?.pointer };
 }

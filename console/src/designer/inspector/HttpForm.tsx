@@ -1,5 +1,5 @@
 // The fields of `call: http`.
-import { stringAt, valueAt, type Members, type Path, type Task } from '../../diagram/graph';
+import { stringAt, valueAt, type Members, type Path } from '../../diagram/graph';
 import { isObject } from '../../lib/json';
 import { useDesigner } from '../context';
 import { MapField } from '../controls/collections';
@@ -7,7 +7,7 @@ import type { DataField } from '../data/available';
 import { setValue, uniqueName, type Action } from '../edit/actions';
 import { applyToValue, type Change } from '../edit/changes';
 import { EditError } from '../edit/source';
-import { ChoiceField, TextField, ValueField } from './fields';
+import { ChoiceField, TextField, ValueField, type CallProps } from './fields';
 
 const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head'];
 const SECRETS = ['use', 'secrets'];
@@ -137,7 +137,7 @@ function Authentication({ endpoint }: { endpoint: Path }) {
 /** A field at the start supplies the address; any other is data, which must not alter the URL. */
 const inUrl = ({ path }: DataField, before: string) => (before === '' ? path : `${path} | @uri`);
 
-export function HttpForm({ task: { path, body } }: { task: Task }) {
+export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
   const { value } = useDesigner().source;
   const base = [...path, 'with'];
   const method =
@@ -150,7 +150,7 @@ export function HttpForm({ task: { path, body } }: { task: Task }) {
     type: 'string',
     changes: [],
   }));
-  const map = { base, place: 'task', picking: { extra } } as const;
+  const map = { base, place, picking: { extra } } as const;
   return (
     <>
       <ChoiceField
@@ -165,7 +165,7 @@ export function HttpForm({ task: { path, body } }: { task: Task }) {
         path={isObject(valueAt(body, ['with', 'endpoint'])) ? ['endpoint', 'uri'] : ['endpoint']}
         type="url"
         isRequired
-        place="task"
+        place={place}
         picking={{ toExpression: inUrl, types: ['string', 'number', 'boolean'] }}
       />
       <MapField {...map} label="Query" path={['query']} entries="text" />

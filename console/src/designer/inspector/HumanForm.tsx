@@ -1,22 +1,37 @@
 // The fields of `call: pawl.human`, with its escalation and its exits.
 import { valueAt, type Task } from '../../diagram/graph';
-import { Checkbox } from '../../ui';
+import { Button, Checkbox } from '../../ui';
 import { useDesigner } from '../context';
 import { ListField, MapField } from '../controls/collections';
 import { SchemaField } from '../controls/SchemaField';
-import { exitsOf } from '../edit/approval';
+import { clearValue, setValue } from '../edit/actions';
 import { isEqual } from '../edit/changes';
-import { addEscalation, escalationOf, removeEscalation } from '../edit/escalation';
-import { NOT_THE_STARTER } from '../templates';
+import { addEscalation, removeEscalation } from '../edit/escalation';
+import { replaceDecision } from '../edit/intents';
+import { escalationOf, isApproval, waitingOf, type Waiting } from '../edit/waiting';
+import { EXAMPLE_GROUP, NOT_THE_STARTER } from '../templates';
 import { AS_TEXT, FlagField, ValueField } from './fields';
 import { ThenField, TimeoutField } from './policies';
+import { FieldOptions } from './requests';
+import { EndingField, ReminderFields } from './WaitingFields';
 
 function Candidates({ task }: { task: Task }) {
-  const names = { base: [...task.path, 'with'], place: 'task' } as const;
+  const { source } = useDesigner();
+  const base = [...task.path, 'with'];
+  const names = { base, place: 'task' } as const;
+  const hasExample = isEqual(valueAt(task.body, ['with', 'groups']), [EXAMPLE_GROUP]);
+  const dropExample = () =>
+    hasExample ? clearValue(source.value, [...base, 'groups'], base.length) : [];
   return (
     <div className="field-pair">
       <ListField {...names} label="Groups" path={['groups']} placeholder="Add a group" />
-      <ListField {...names} label="Users" path={['users']} placeholder="Add a user" />
+      <ListField
+        {...names}
+        label="Users"
+        path={['users']}
+        placeholder="Add a user"
+        onEntry={dropExample}
+      />
     </div>
   );
 }
@@ -24,15 +39,14 @@ function Candidates({ task }: { task: Task }) {
 function Deadline({ task }: { task: Task }) {
   const { graph, attempt } = useDesigner();
   const escalation = escalationOf(task.list.owner);
-  const fails = 'Without a decision by then, the task fails.';
-  if (escalation?.second === task)
-    return <TimeoutField label="Deadline" base={task.path} hint={fails} />;
+
+  if (escalation?.second === task) return <TimeoutField label="Deadline" base={task.path} />;
   return (
     <>
       <TimeoutField
         label="Deadline"
         base={task.path}
-        hint={!escalation && fails}
+
         isRequired={Boolean(escalation)}
       />
       <Checkbox
@@ -46,7 +60,7 @@ function Deadline({ task }: { task: Task }) {
       {escalation && (
         <div className="switch-case stack" role="group" aria-label="Escalation">
           <Candidates task={escalation.second} />
-          <TimeoutField label="Final deadline" base={escalation.second.path} hint={fails} />
+          <TimeoutField label="Final deadline" base={escalation.second.path} />
         </div>
       )}
     </>
@@ -55,10 +69,23 @@ function Deadline({ task }: { task: Task }) {
 
 export function HumanForm({ task }: { task: Task }) {
   const base = [...task.path, 'with'];
-  const exits = exitsOf(task);
+  const { source, attempt } = useDesigner();
+  const waiting = waitingOf(task) as Waiting;
+  const exits = waiting.decision;
+  const toReject = [valueAt(task.body, ['with', 'requiredToReject'])].flat();
+  const clear = (name: string) => [
+    ...['defaults', 'choices'].flatMap((key) =>
+      clearValue(source.value, [...base, key, name], base.length),
+    ),
+    ...(toReject.includes(name)
+      ? setValue(
+          [...base, 'requiredToReject'],
+          toReject.filter((other) => other !== name),
+        ).changes
+      : []),
+  ];
   const except = valueAt(task.body, ['with', 'except']) ?? NOT_THE_STARTER;
-  const hasButtons =
-    valueAt(task.body, ['with', 'form', 'properties', 'approved', 'type']) === 'boolean';
+  const hasButtons = isApproval(task);
   return (
     <>
       <ValueField
@@ -87,13 +114,14 @@ export function HumanForm({ task }: { task: Task }) {
           hint="These users may not decide."
         />
       )}
-      <Deadline task={task} />
+
       <MapField label="Data to show" base={base} path={['show']} place="task" />
       <SchemaField
         label="Form"
         base={base}
         path={['form']}
         isForm
+        options={{ render: (name) => <FieldOptions task={task} name={name} />, clear }}
         hidden={hasButtons ? 'approved' : undefined}
         hint={
           hasButtons
@@ -106,8 +134,15 @@ export function HumanForm({ task }: { task: Task }) {
           {exits.cases.map(({ name, path }) => (
             <ThenField key={name} label={`If ${name.toLowerCase()}`} task={exits} base={path} />
           ))}
+          <Button icon="plus" onClick={() => attempt(() => replaceDecision(source.value, waiting))}>
+            Give Rejected its own tasks
+          </Button>
         </div>
       )}
+      {hasButtons && !exits && <EndingField waiting={waiting} exit="rejected" />}
+      <Deadline task={task} />
+      <EndingField waiting={waiting} exit="overdue" />
+      <ReminderFields waiting={waiting} />
     </>
   );
 }

@@ -9,17 +9,28 @@ import { ListField, MapField } from '../controls/collections';
 import { ConditionField } from '../controls/ConditionField';
 import { SchemaField } from '../controls/SchemaField';
 import { definitionName } from '../data/literals';
-import { keptKey } from '../data/results';
+import { keptKey } from '../data/kept';
 import { renameTask, setValue, type Action } from '../edit/actions';
-import { exitsOf, extentOf, moveWithExits, removeWithExits } from '../edit/approval';
-import { escalationOf } from '../edit/escalation';
+import {
+  duplicateWithExits,
+  extentOf,
+  groupWithExits,
+  moveWithExits,
+  openSlot,
+  removeWithExits,
+} from '../edit/approval';
+
 import { EditError } from '../edit/source';
+import { exitOf, waitingOf } from '../edit/waiting';
 import { labelOf } from '../templates';
 import { START_FORM } from '../testing/setup';
 import { AS_ATTRIBUTE, FlagField, FormContext, Section, TextField, ValueField } from './fields';
 import { HumanForm } from './HumanForm';
-import { KIND_FORMS } from './kinds';
-import { CompensationSection, RetrySection, ThenField, TimeoutField } from './policies';
+import { AdvancedListenFields, KIND_FORMS } from './kinds';
+import { StepRetries, ThenField, TimeoutField } from './policies';
+import { RequestFields } from './requests';
+import { UndoSection } from './UndoSection';
+import { EndingField, ReminderFields } from './WaitingFields';
 
 function RecordField({ label, base }: { label: string; base: Task['path'] }) {
   return (
@@ -65,28 +76,7 @@ function WorkflowForm() {
       </div>
       <ValueField label="Title" base={base} path={['title']} />
       <SchemaField label="Start form" base={[]} path={START_FORM} isForm />
-      <TimeoutField base={[]} />
-      <FlagField
-        label="Safe defaults: retry steps, and stop with an incident"
-        base={base}
-        path={['metadata', 'pawl', 'defaults']}
-        on="safe"
-      />
-      <FlagField
-        label="Compensate all steps if the run fails"
-        base={base}
-        path={['metadata', 'pawl', 'onFault']}
-        on="compensate"
-      />
-      <RecordField label="Record what each step is called with" base={base} />
-      <Section title="Secrets" isUsed={false}>
-        <ListField
-          label="Secret names"
-          base={[]}
-          path={['use', 'secrets']}
-          hint="HTTP tasks can pick these. Only the connector has their values."
-        />
-      </Section>
+      <RequestFields />
       <Section title="Output and search" isUsed={has('output')}>
         <ValueField
           label="Transform the output"
@@ -121,6 +111,29 @@ function WorkflowForm() {
           placeholder="15 minutes"
         />
       </Section>
+      <Section title="Advanced" isUsed={has('timeout')}>
+        <TimeoutField base={[]} />
+        <FlagField
+          label="Safe defaults: retry steps, and stop with an incident"
+          base={base}
+          path={['metadata', 'pawl', 'defaults']}
+          on="safe"
+        />
+        <FlagField
+          label="Undo what was done if the run fails"
+          base={base}
+          path={['metadata', 'pawl', 'onFault']}
+          on="compensate"
+        />
+        <RecordField label="Record what each step is called with" base={base} />
+
+        <ListField
+          label="Secret names"
+          base={[]}
+          path={['use', 'secrets']}
+          hint="HTTP tasks can pick these. Only the connector has their values."
+        />
+      </Section>
     </>
   );
 }
@@ -129,7 +142,10 @@ function WorkflowForm() {
 function MoveField({ task }: { task: Task }) {
   const { source, graph, attempt } = useDesigner();
   const [chosen, choose] = useState('');
-  const lists = graph.lists.filter((list) => list !== task.list && !contains(task, list));
+  const lists = graph.lists.filter(
+    (list) =>
+      list !== task.list && !contains(task, list) && openSlot({ list, index: 0 }).list === list,
+  );
   const list = lists.find(({ pointer }) => pointer === chosen) ?? lists[0];
   if (!list) return null;
   return (
@@ -157,13 +173,15 @@ function MoveField({ task }: { task: Task }) {
 function TaskForm({ task }: { task: Task }) {
   const { source, attempt } = useDesigner();
   const { kind, path: base, body } = task;
-  const [{ list, index }, last] = extentOf(task);
+  const [outer, last] = extentOf(task);
+  const { list, index } = outer;
   const isHuman = roleOf(task) === 'human';
-  const isApproval = exitsOf(task) !== undefined;
+  const hasExits = outer !== last;
+  const waits = isHuman || kind === 'listen';
   const KindForm = isHuman ? HumanForm : KIND_FORMS[kind];
   const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
-  const flags = ['atMostOnce', 'failFast', 'record', 'callback'].map((flag) => [
+  const flags = ['atMostOnce', 'failFast', 'record', 'callback', 'since', 'gather'].map((flag) => [
     'metadata',
     'pawl',
     flag,
@@ -174,7 +192,7 @@ function TaskForm({ task }: { task: Task }) {
     <>
       <div className="form-head">
         <KindIcon kind={kind} role={roleOf(task)} />
-        <h2 className="grow">{isHuman && isApproval ? 'Approval' : labelOf(task)}</h2>
+        <h2 className="grow">{labelOf(task)}</h2>
         <Button
           variant="ghost"
           icon="up"
@@ -193,6 +211,12 @@ function TaskForm({ task }: { task: Task }) {
         />
         <Button
           variant="ghost"
+          icon="copy"
+          aria-label="Copy the task"
+          onClick={() => attempt(() => duplicateWithExits(source.value, task))}
+        />
+        <Button
+          variant="ghost"
           icon="trash"
           aria-label="Delete the task"
           onClick={() => attempt(() => removeWithExits(source.value, task))}
@@ -204,36 +228,44 @@ function TaskForm({ task }: { task: Task }) {
         toAction={(name) => renameTask(task, name.trim())}
       />
       <KindForm task={task} />
-      {!isHuman && (isStep || kind === 'listen' || task.lists.length > 0 || has('timeout')) && (
-        <TimeoutField base={base} />
-      )}
-      {isStep && !isApproval && !escalationOf(list.owner) && <RetrySection task={task} />}
-      {isStep && <CompensationSection task={task} />}
-      <Section title="Flow" isUsed={has('if', 'then')}>
-        {/* A skipped approval would leave through Rejected, so a switch has to go around both. */}
-        {(!isApproval || has('if')) && (
+      {isStep && <UndoSection task={task} />}
+      <Section title="Flow" isUsed={kind === 'do' || 'if' in outer.body || 'then' in outer.body}>
+        {/* A skipped task would leave through an exit, so the condition has to go around both. */}
+        {hasExits && !('if' in outer.body) ? (
+          <Button icon="plus" onClick={() => attempt(() => groupWithExits(source.value, task))}>
+            Put into a group with a condition
+          </Button>
+        ) : (
           <ConditionField
             label="Run only if"
-            task={task}
-            base={base}
+            task={outer}
+            base={outer.path}
             path={['if']}
             place="start"
             placeholder="Always"
           />
         )}
-        {kind !== 'raise' && (!isApproval || has('then')) && (
-          <ThenField label="Next" task={task} base={base} absent="The task below" />
+        {kind !== 'raise' && (!hasExits || 'then' in outer.body) && (
+          <ThenField label="Next" task={outer} base={outer.path} absent="The task below" />
         )}
         <MoveField task={task} />
       </Section>
       <Section
-        title="Data"
+        title="Advanced"
         isUsed={
+          flags.some((path) => valueAt(body, path)) ||
+          (!waits && has('timeout')) ||
+          valueAt(list.owner?.body, ['catch', 'retry']) !== undefined ||
           has('input') ||
           valueAt(body, ['output', 'as']) !== undefined ||
           (has('export') && !keptKey(task))
         }
       >
+        {!waits && (isStep || task.lists.length > 0 || has('timeout')) && (
+          <TimeoutField base={base} />
+        )}
+        {isStep && !hasExits && outer === task && <StepRetries task={task} />}
+        {kind === 'listen' && <AdvancedListenFields task={task} />}
         <ValueField
           label="Transform the input"
           base={base}
@@ -258,28 +290,61 @@ function TaskForm({ task }: { task: Task }) {
           place="export"
           placeholder="$context + { id: .id }"
         />
-      </Section>
-      {isStep && !isHuman && (
-        <Section title="Dispatch" isUsed={flags.some((path) => valueAt(body, path))}>
-          <FlagField
-            label="At most once: never repeat it after a lost worker"
-            base={base}
-            path={['metadata', 'pawl', 'atMostOnce']}
-          />
-          <FlagField
-            label="Fail while the circuit breaker is open"
-            base={base}
-            path={['metadata', 'pawl', 'failFast']}
-          />
-          {(body.call === 'http' || body.call === 'openapi') && (
-            <ValueField
-              label="Wait for a callback; the secret that stands for its URL"
+        {isStep && !isHuman && (
+          <>
+            <FlagField
+              label="At most once: never repeat it after a lost worker"
               base={base}
-              path={['metadata', 'pawl', 'callback', 'secret']}
+              path={['metadata', 'pawl', 'atMostOnce']}
             />
-          )}
-          {kind === 'call' && <RecordField label="Record what it is called with" base={base} />}
-        </Section>
+            <FlagField
+              label="Fail while the circuit breaker is open"
+              base={base}
+              path={['metadata', 'pawl', 'failFast']}
+            />
+            {(body.call === 'http' || body.call === 'openapi') && (
+              <ValueField
+                label="Wait for a callback; the secret that stands for its URL"
+                base={base}
+                path={['metadata', 'pawl', 'callback', 'secret']}
+              />
+            )}
+            {kind === 'call' && <RecordField label="Record what it is called with" base={base} />}
+          </>
+        )}
+      </Section>
+    </>
+  );
+}
+
+/** A generated part is changed through the option that it stands for. */
+function PartForm({ task }: { task: Task }) {
+  const { source, attempt } = useDesigner();
+  const waiting = waitingOf(task);
+  const { decision, escalation } = waiting ?? {};
+  if (!waiting || [waiting.task, decision, escalation?.second].includes(task))
+    return <TaskForm task={task} />;
+  const isReminder = Object.values(waiting.reminders ?? {}).includes(task);
+  return (
+    <>
+      <div className="form-head">
+        <h2 className="grow">Part of {waiting.task.name}</h2>
+        <Button
+          variant="ghost"
+          icon="trash"
+          aria-label="Delete the task"
+          onClick={() => attempt(() => removeWithExits(source.value, task))}
+        />
+      </div>
+      <TextField
+        label="Name"
+        value={task.name}
+        toAction={(name) => renameTask(task, name.trim())}
+      />
+      {isReminder ? (
+        <ReminderFields waiting={waiting} />
+      ) : (
+        <EndingField waiting={waiting} exit={exitOf(task) ?? 'overdue'} />
       )}
     </>
   );
@@ -312,7 +377,7 @@ export function Inspector({ task, onShowError }: InspectorProps) {
         aria-label="Inspector"
         disabled={Boolean(onShowError)}
       >
-        {task ? <TaskForm key={key} task={task} /> : <WorkflowForm />}
+        {task ? <PartForm key={key} task={task} /> : <WorkflowForm />}
       </fieldset>
     </FormContext>
   );

@@ -1,18 +1,12 @@
 import { stringAt, type Task } from '../../diagram/graph';
 import { useStore } from '../../lib/store';
 import { inputTimeOf, readTime, spelledTime, timeStyle } from '../../lib/time';
-import { parseTime, timestampOfField } from '../data/literals';
+import { parseTime } from '../data/literals';
 import { setValue } from '../edit/actions';
 import { EditError } from '../edit/source';
 import { tomorrow } from '../templates';
-import { ChoiceField, TextField, ValueField } from './fields';
-
-const picking = {
-  place: 'task',
-  types: ['string'],
-  replaces: true,
-  toExpression: timestampOfField,
-} as const;
+import { ChoiceField, TextField } from './fields';
+import { PERIOD_EXAMPLES, TimeField, timePicking } from './TimeField';
 
 function timestampOf(text: string): string {
   if (text.startsWith('${')) return text;
@@ -34,7 +28,7 @@ export function WaitForm({ task }: { task: Task }) {
     <>
       <ChoiceField
         label="Wait"
-        value={isComputed ? 'As the data specifies' : isTime ? 'until' : 'for'}
+        value={isComputed ? 'Until a calculated time' : isTime ? 'until' : 'for'}
         options={[
           ['for', 'For a duration'],
           ['until', 'Until a time'],
@@ -48,19 +42,21 @@ export function WaitForm({ task }: { task: Task }) {
           value={inputTimeOf(wait, style)}
           toReading={toReading}
           toAction={(text) => setValue(path, timestampOf(text))}
-          picking={picking}
+          picking={timePicking('time')}
           hint="Enter a time, or pick a field."
         />
       ) : (
-        <ValueField
-          label={isComputed ? 'Time or duration' : 'Duration'}
+        <TimeField
+          label={isComputed ? 'Time' : 'Duration'}
+          use="time"
           base={task.path}
           path={['wait']}
-          type="duration"
-          place="task"
-          picking={picking}
           isRequired
-          hint={isComputed ? 'A picked date means 00:00 UTC.' : 'For example 2 days or 1h30m.'}
+          hint={
+            isComputed
+              ? 'A date without a time means 00:00 UTC.'
+              : `For example ${PERIOD_EXAMPLES}.`
+          }
         />
       )}
     </>

@@ -55,12 +55,21 @@ interface TextPicking extends Picking {
 
 /** For a value that must be a string: a field keeps its type if it is the whole text. */
 export const AS_TEXT = {
-  toExpression: ({ path, type }: DataField, before: string) =>
-    before === '' && type !== 'string' ? `${path} | tostring` : path,
+  toExpression({ path, type, isOptional }: DataField, before: string) {
+    // A missing field would appear as "null".
+    const value = isOptional && (type === 'string' || type === 'number') ? `${path} // ""` : path;
+    return before === '' && type !== 'string' ? `${value} | tostring` : value;
+  },
 };
 
 /** For a search attribute, which cannot be a list or a group. */
 export const AS_ATTRIBUTE = { types: ['string', 'number', 'boolean'] };
+
+/** The form of a call's arguments, which serves a task and its undo. */
+export interface CallProps {
+  task: Task;
+  place?: Place;
+}
 
 export function withField(field: DataField, action: Action): Action {
   return { ...action, changes: [...field.changes, ...action.changes] };
@@ -168,7 +177,12 @@ export function TextField({
         ) : (
           <Input {...control} type={props.inputType} list={suggestions && id} />
         )}
-        {picking && !isMultiline && <Chips text={text} />}
+        {picking && !(props.isCode && isMultiline) && (
+          <Chips
+            task={form.task}
+            text={picking.isExpression && isPath(text) ? `\${ ${text} }` : text}
+          />
+        )}
         {picking && (
           <FieldPicker
             task={form.task}
@@ -208,6 +222,8 @@ export interface ValueFieldProps extends Pick<
   picking?: Omit<TextPicking, 'place'>;
   /** Clearing the field sets an empty string. */
   keepsEmpty?: boolean;
+  /** Replaces a typed text with what it stands for. */
+  expand?: (text: string) => string;
   isRequired?: boolean;
 }
 
@@ -246,6 +262,7 @@ export function ValueField({
   place,
   isRequired,
   keepsEmpty,
+  expand,
   picking,
   ...props
 }: ValueFieldProps) {
@@ -260,7 +277,11 @@ export function ValueField({
     value = type === 'yaml' ? valueText(source, full, old) : renderFlow(old);
   const toAction = (text: string): Action => {
     if (text.trim() !== '')
-      return { changes: [{ op: 'set', path: full, ...parseField(text, type, old) }] };
+      return {
+        changes: [
+          { op: 'set', path: full, ...parseField(expand?.(text.trim()) ?? text, type, old) },
+        ],
+      };
     if (keepsEmpty) return setValue(full, '');
     if (isRequired) throw new EditError('Enter a value.');
     return { changes: clearValue(source.value, full, base.length) };

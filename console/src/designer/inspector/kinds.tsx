@@ -8,14 +8,26 @@ import { ListField, MapField } from '../controls/collections';
 import { ConditionField } from '../controls/ConditionField';
 import { SchemaField } from '../controls/SchemaField';
 import { childPath } from '../data/literals';
+import { dateOf } from '../data/moments';
 import { resourceOf } from '../data/resources';
 import { addCase, clearValue, renameCase, setValue, type Action } from '../edit/actions';
+import { isOutcome, waitingOf, type Waiting } from '../edit/waiting';
 import { STANDARD_ERRORS } from '../templates';
-import { AS_ATTRIBUTE, ChoiceField, FlagField, TextField, ValueField } from './fields';
+import {
+  AS_ATTRIBUTE,
+  ChoiceField,
+  FlagField,
+  TextField,
+  ValueField,
+  type CallProps,
+} from './fields';
 import { HttpForm } from './HttpForm';
-import { RetryFields, ThenField } from './policies';
+import { RetryFields, ThenField, TimeoutField } from './policies';
+import { OutcomeFields } from './requests';
 import { RESOURCE_FORMS } from './resources';
+import { MomentFields } from './TimeField';
 import { WaitForm } from './WaitForm';
+import { EndingField, ReminderFields } from './WaitingFields';
 
 interface FormProps {
   task: Task;
@@ -32,6 +44,7 @@ const ERROR_TYPES = [
   'authorization',
 ].map((word) => STANDARD_ERRORS + word);
 
+const RESOURCE_LABELS = { mail: 'Mail server', sql: 'Database', model: 'Model', step: 'Step type' };
 const RESULT = ['output', 'schema', 'document'];
 const RESULT_HINT = 'Later tasks can pick these. The task fails if the data does not match them.';
 
@@ -41,10 +54,10 @@ function ResultFields({ task }: FormProps) {
   );
 }
 
-function Arguments({ task }: FormProps) {
+export function Arguments({ task, place = 'task' }: CallProps) {
   const resource = resourceOf(task.body);
-  const member = { label: 'Arguments', base: task.path, path: ['with'], place: 'task' } as const;
-  if (task.body.call === 'http') return <HttpForm task={task} />;
+  const member = { label: 'Arguments', base: task.path, path: ['with'], place } as const;
+  if (task.body.call === 'http') return <HttpForm task={task} place={place} />;
   if (task.body.call === 'pawl.attributes')
     return (
       <MapField
@@ -56,12 +69,17 @@ function Arguments({ task }: FormProps) {
       />
     );
   if (!resource)
-    return <MapField {...member} hint="Without arguments, the step gets the current data." />;
+    return (
+      <MapField
+        {...member}
+        hint={place === 'task' && 'Without arguments, the step gets the current data.'}
+      />
+    );
   const Form = RESOURCE_FORMS[resource];
   return (
     <Builder text={member} canShow>
       <div className="stack builder-nested">
-        <Form task={task} />
+        <Form task={task} place={place} />
       </div>
     </Builder>
   );
@@ -86,14 +104,16 @@ function CallForm({ task }: FormProps) {
     );
   return (
     <>
-      <ValueField
-        label="Step type"
-        base={base}
-        path={['call']}
-        isRequired
-        suggestions={known}
-        hint={!known.includes(type) && !isBuiltIn && 'No connected worker serves this type.'}
-      />
+      {type === 'http' && known.includes(type) ? null : (
+        <ValueField
+          label={RESOURCE_LABELS[resourceOf(body) ?? 'step']}
+          base={base}
+          path={['call']}
+          isRequired
+          suggestions={known}
+          hint={!known.includes(type) && !isBuiltIn && 'No connected worker serves this type.'}
+        />
+      )}
       <Arguments task={task} />
       {!isBuiltIn && !resourceOf(body) && <ResultFields task={task} />}
     </>
@@ -386,13 +406,24 @@ const SINCE_OPTIONS = [
 
 const GATHER = ['metadata', 'pawl', 'gather'];
 
-function ListenForm(props: FormProps) {
+function ListenForm({ task }: FormProps) {
+  const waiting = waitingOf(task) as Waiting;
+  return (
+    <>
+      <FilterFields task={task} />
+      <TimeoutField label="Deadline" base={task.path} />
+      <EndingField waiting={waiting} exit="overdue" />
+      <ReminderFields waiting={waiting} />
+    </>
+  );
+}
+
+export function AdvancedListenFields(props: FormProps) {
   const { source } = useDesigner();
   const base = props.task.path;
   const path = [...base, 'metadata', 'pawl', 'since'];
   return (
     <>
-      <FilterFields {...props} />
       <ChoiceField
         label="Accept"
         value={stringAt(source.value, path) ?? ''}
@@ -434,6 +465,18 @@ function EmitForm({ task: { path } }: FormProps) {
   );
 }
 
+function SetForm({ task }: FormProps) {
+  const moment = dateOf(task);
+  if (moment)
+    return <MomentFields label="Date" path={[...task.path, 'set', 'date']} moment={moment} />;
+  return (
+    <>
+      <MapField label="Value" base={task.path} path={['set']} place="task" isRequired />
+      {isOutcome(task) && <OutcomeFields />}
+    </>
+  );
+}
+
 export const KIND_FORMS: Record<Kind, ComponentType<FormProps>> = {
   call: CallForm,
   run: RunForm,
@@ -443,9 +486,7 @@ export const KIND_FORMS: Record<Kind, ComponentType<FormProps>> = {
   for: ForForm,
   listen: ListenForm,
   emit: EmitForm,
-  set: ({ task }) => (
-    <MapField label="Value" base={task.path} path={['set']} place="task" isRequired />
-  ),
+  set: SetForm,
   wait: WaitForm,
   fork: ({ task }) => (
     <FlagField

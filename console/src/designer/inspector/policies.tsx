@@ -1,24 +1,15 @@
-// The forms for flow directives, timeouts, retries and compensation.
+// The forms for flow directives, timeouts and retries.
 import { stringAt, valueAt, type Path, type Task } from '../../diagram/graph';
 import { isObject } from '../../lib/json';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
-import { MapField } from '../controls/collections';
-import type { DataField } from '../data/available';
-import { isDate } from '../data/conditions';
-import { timestampOfField } from '../data/literals';
+
 import { addRetries, clearValue, DEFAULT_RETRY, setValue, type Action } from '../edit/actions';
-import { applyToValue } from '../edit/changes';
-import { ChoiceField, FlagField, Section, ValueField, type ValueFieldProps } from './fields';
+import { exitOf, shownName } from '../edit/waiting';
+import { ChoiceField, ValueField, type ValueFieldProps } from './fields';
+import { TimeField } from './TimeField';
 
 const DURATION_EXAMPLE = '30 seconds, 2 days or 1h30m';
-
-/** A timeout is a duration, so a date becomes the time that is left until then. */
-function timeoutOf(field: DataField): string {
-  if (!isDate(field.format)) return field.path;
-  const left = `(${timestampOfField(field)} | fromdate) - $task.startedAt.epoch.seconds`;
-  return `{ seconds: ([${left}, 1] | max | ceil) }`;
-}
 
 function useNames(kind: 'retries' | 'timeouts'): string[] {
   const named = valueAt(useDesigner().source.value, ['use', kind]);
@@ -34,14 +25,19 @@ interface ThenFieldProps {
   absent?: string;
 }
 
+export function jumpOptions({ list }: Task): [string, string][] {
+  const siblings = list.role === 'branches' ? [] : list.tasks.filter((task) => !exitOf(task));
+  return siblings.map((task) => [task.name, `Go to ${shownName(task)}`]);
+}
+
 export function ThenField({ label, task, base, absent }: ThenFieldProps) {
   const { source } = useDesigner();
   const path = [...base, 'then'];
   const value = stringAt(source.value, path) ?? '';
-  const siblings = task.list.role === 'branches' ? [] : task.list.tasks;
+
   const options: [string, string][] = [
     ['continue', 'Continue'],
-    ...siblings.map(({ name }): [string, string] => [name, `Go to ${name}`]),
+    ...jumpOptions(task),
     ['exit', 'Leave this list'],
     ['end', 'End the workflow'],
   ];
@@ -73,14 +69,16 @@ export function TimeoutField({ base, ...props }: Partial<ValueFieldProps> & { ba
         />
       )}
       {name === undefined && (
-        <ValueField
+        <TimeField
           label="Timeout"
+          use="timeout"
           base={base}
           path={['timeout', 'after']}
-          type="duration"
-          placeholder={DURATION_EXAMPLE}
-          place={base.length > 0 ? 'task' : undefined}
-          picking={{ types: ['string'], replaces: true, toExpression: timeoutOf }}
+          {...(base.length === 0 && {
+            place: undefined,
+            expand: undefined,
+            placeholder: DURATION_EXAMPLE,
+          })}
           {...props}
         />
       )}
@@ -175,70 +173,20 @@ export function RetryFields({ base, absent }: { base: Path; absent: string }) {
 }
 
 /** Only a `try` can retry, so a task gets its retries from one that contains only that task. */
-export function RetrySection({ task }: { task: Task }) {
+export function StepRetries({ task }: { task: Task }) {
   const { graph, attempt } = useDesigner();
   const { owner, role, tasks } = task.list;
   const wrapper = role === 'try' && tasks.length === 1 ? owner : undefined;
   const hasRetries = valueAt(wrapper?.body, ['catch', 'retry']) !== undefined;
-  return (
-    <Section title="Retries" isUsed={hasRetries}>
-      {wrapper && hasRetries ? (
-        <RetryFields base={[...wrapper.path, 'catch']} absent="Default" />
-      ) : (
-        <Button
-          icon="retry"
-          title="Put this task into a try with a retry policy"
-          onClick={() => attempt(() => addRetries(graph, task))}
-        >
-          Add retries
-        </Button>
-      )}
-    </Section>
-  );
-}
-
-export function CompensationSection({ task }: { task: Task }) {
-  const { source, stepTypes, attempt } = useDesigner();
-  const base = [...task.path, 'metadata', 'pawl', 'compensate'];
-  const isUsed = valueAt(source.value, base) !== undefined;
-  const remove = (): Action => {
-    const condition = base.with(-1, 'compensateOn');
-    const hasCondition = valueAt(source.value, condition) !== undefined;
-    const first: Action['changes'] = hasCondition ? [{ op: 'remove', path: condition }] : [];
-    const rest = first.reduce(applyToValue, source.value);
-    return { changes: [...first, ...clearValue(rest, base, task.path.length)] };
-  };
-  return (
-    <Section title="Compensation" isUsed={isUsed}>
-      <ValueField
-        label="Compensating step"
-        base={base}
-        path={['call']}
-        suggestions={stepTypes}
-        isRequired
-        hint={!isUsed && 'The step type that reverses this step.'}
-      />
-      {isUsed && (
-        <>
-          <MapField
-            label="Compensation arguments"
-            base={base}
-            path={['with']}
-            place="compensation"
-          />
-          <FlagField
-            label="Also compensate if the outcome is unknown"
-            base={task.path}
-            path={['metadata', 'pawl', 'compensateOn']}
-            on={['completed', 'unknown']}
-            isOn={(value) => Array.isArray(value) && value.includes('unknown')}
-          />
-          <RetryFields base={base} absent="Default (ten attempts)" />
-          <Button icon="trash" onClick={() => attempt(remove)}>
-            Remove the compensation
-          </Button>
-        </>
-      )}
-    </Section>
+  return wrapper && hasRetries ? (
+    <RetryFields base={[...wrapper.path, 'catch']} absent="Default" />
+  ) : (
+    <Button
+      icon="retry"
+      title="Put this task into a try with a retry policy"
+      onClick={() => attempt(() => addRetries(graph, task))}
+    >
+      Add retries
+    </Button>
   );
 }

@@ -8,12 +8,12 @@ import { RemoveButton } from '../controls/Builder';
 import { ListField } from '../controls/collections';
 import { SchemaField } from '../controls/SchemaField';
 import { SQL_RESULT, type Resource } from '../data/resources';
-import { AS_TEXT, FlagField, ValueField } from './fields';
+import { AS_TEXT, FlagField, ValueField, type CallProps } from './fields';
 
 const listOf = ({ body }: Task, key: string): unknown[] => [valueAt(body, ['with', key])].flat();
 
-function MailForm({ task }: { task: Task }) {
-  const data = { base: [...task.path, 'with'], place: 'task' } as const;
+function MailForm({ task, place = 'task' }: CallProps) {
+  const data = { base: [...task.path, 'with'], place } as const;
   const hasHtml = valueAt(task.body, ['with', 'html']) !== undefined;
   return (
     <>
@@ -41,7 +41,7 @@ function MailForm({ task }: { task: Task }) {
   );
 }
 
-function SqlForm({ task }: { task: Task }) {
+function SqlForm({ task, place = 'task' }: CallProps) {
   const { attempt } = useDesigner();
   const path = [...task.path, 'with', 'statements'];
   const statements = listOf(task, 'statements');
@@ -58,7 +58,7 @@ function SqlForm({ task }: { task: Task }) {
                 label="Parameters"
                 base={[...path, at]}
                 path={['parameters']}
-                place="task"
+                place={place}
                 entries="literal"
                 hint="The values of $1, $2 in PostgreSQL, or of each ? in MariaDB and MySQL."
               />
@@ -93,13 +93,13 @@ function SqlForm({ task }: { task: Task }) {
         label="Business key"
         base={task.path}
         path={['with', 'businessKey']}
-        place="task"
+        place={place}
         entries="literal"
         placeholder="Add a part"
         hint="The kind of work, and then its ID. It identifies the work across runs."
       />
       <FlagField label="Read only" base={task.path} path={['with', 'readOnly']} />
-      {valueAt(task.body, ['output', 'as']) === undefined && (
+      {place === 'task' && valueAt(task.body, ['output', 'as']) === undefined && (
         <SchemaField
           label="Columns of the result"
           base={task.path}
@@ -112,7 +112,7 @@ function SqlForm({ task }: { task: Task }) {
   );
 }
 
-function ModelForm({ task }: { task: Task }) {
+function ModelForm({ task, place = 'task' }: CallProps) {
   const base = [...task.path, 'with'];
   return (
     <>
@@ -125,7 +125,7 @@ function ModelForm({ task }: { task: Task }) {
             base={[...base, 'messages', at]}
             path={isText ? ['content'] : []}
             type={isText ? 'prose' : 'yaml'}
-            place="task"
+            place={place}
             picking={AS_TEXT}
             isRequired
           />
@@ -141,7 +141,7 @@ function ModelForm({ task }: { task: Task }) {
   );
 }
 
-export const RESOURCE_FORMS: Record<Resource, ComponentType<{ task: Task }>> = {
+export const RESOURCE_FORMS: Record<Resource, ComponentType<CallProps>> = {
   mail: MailForm,
   sql: SqlForm,
   model: ModelForm,

@@ -5,7 +5,8 @@ import { lineage, stringAt, valueAt, type Members, type Task } from '../../diagr
 import { isObject, stringifyJson } from '../../lib/json';
 import { applyToValue, type Change } from '../edit/changes';
 import { STANDARD_ERRORS } from '../templates';
-import { scenarioOf, type TestSetup } from '../testing/setup';
+import { scenarioWithEvents } from '../testing/events';
+import type { TestSetup } from '../testing/setup';
 
 /** Where an expression is evaluated: before `input.from`, after it, or on the task's result. */
 export type Place = 'start' | 'task' | 'error' | 'output' | 'export' | 'compensation';
@@ -76,7 +77,7 @@ export async function findSample(
   const copy = instrumented(document, task, place);
   const body = {
     source: stringifyJson(copy),
-    scenario: scenarioOf(copy, setup),
+    scenario: await scenarioWithEvents(copy, setup, signal),
     echoUnmocked: true,
   };
   const { results } = await api.post('/v1/authoring/test', { body, signal });

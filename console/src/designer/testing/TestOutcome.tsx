@@ -72,7 +72,9 @@ export function TestOutcome({ run: { shown, error, isCurrent } }: { run: TestRun
     >
       {error && (
         <ErrorState
-          error={error.message.replace(/^(?:source|scenarios):(\d+):\d+/, 'line $1')}
+          error={error.message
+            .replace(/^(?:source|scenarios):(\d+):\d+/, 'line $1')
+            .replace(/^line 1: /, '')}
           title="The test cannot run"
         />
       )}

@@ -2,21 +2,14 @@ import { stringAt, valueAt } from '../../diagram/graph';
 import { formOf } from '../../forms/schema';
 import { download } from '../../lib/files';
 import { taskName } from '../../lib/format';
-import { Badge, Button, Field, Select, TextArea } from '../../ui';
+import { Badge, Button, Field, Select, TextArea, toast } from '../../ui';
 import { useDesigner } from '../context';
 import { normalize } from '../edit/encoding';
 import { renderLines } from '../edit/render';
 import { pickFile } from '../pickFile';
-import { DataForm, HumanMock, StepMock } from './mocks';
-import {
-  inputText,
-  mockableTypes,
-  mockedTasks,
-  mockOf,
-  scenarioOf,
-  START_FORM,
-  type TestSetup,
-} from './setup';
+import { mockedEvents, scenarioWithEvents } from './events';
+import { DataForm, EventMock, HumanMock, StepMock } from './mocks';
+import { inputText, mockableTypes, mockedTasks, mockOf, START_FORM, type TestSetup } from './setup';
 import type { TestRun } from './useTestRun';
 
 type OnChange = (change: Partial<TestSetup>) => void;
@@ -33,7 +26,7 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
   const listens = [...graph.tasks.values()].some(({ kind }) => kind === 'listen');
   const result = run.isCurrent ? run.shown : undefined;
   const isSavable = result?.status === 'completed' || result?.status === 'failed';
-  const save = () => {
+  const save = async () => {
     if (!result) return;
     const name = stringAt(source.value, ['document', 'name']) ?? 'definition';
     const end =
@@ -44,7 +37,7 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
     const expect = { path: result.path.map(taskName), compensations, ...end };
     const file = {
       definition: `${name}.yaml`,
-      scenarios: { recorded: { ...scenarioOf(source.value, setup), expect } },
+      scenarios: { recorded: { ...(await scenarioWithEvents(source.value, setup)), expect } },
     };
     download(`${name}.test.yaml`, `${renderLines(file).join('\n')}\n`);
   };
@@ -66,19 +59,29 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
         </Field>
       </DataForm>
       {tasks.length > 0 && <h3>Tasks</h3>}
-      {tasks.map(({ key, type, mock, schema }) => {
+      {tasks.map(({ task, key, type, mock, schema }) => {
         const Row = type === 'pawl.human' ? HumanMock : StepMock;
         return (
           <Row
             key={key}
             name={key}
+            toReject={[valueAt(task.body, ['with', 'requiredToReject'])].flat()}
             mock={mock}
             schema={schema}
             onChange={(next) => onChange({ tasks: { ...setup.tasks, [key]: next } })}
           />
         );
       })}
-      {types.length > 0 && <h3>Steps of compensations and functions</h3>}
+      {mockedEvents(source.value, setup).map(({ task: { name, pointer }, mock, schema }) => (
+        <EventMock
+          key={pointer}
+          name={name}
+          mock={mock}
+          schema={schema}
+          onChange={(next) => onChange({ tasks: { ...setup.tasks, [name]: next } })}
+        />
+      ))}
+      {types.length > 0 && <h3>Undo steps and functions</h3>}
       {types.map((type) => (
         <StepMock
           key={type}
@@ -88,20 +91,23 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
         />
       ))}
       {(listens || setup.events !== '') && (
-        <Field label="Events" hint="They are published at these times after the start.">
-          <TextArea
-            className="mono"
-            rows={rowsOf(setup.events)}
-            placeholder={EVENTS_EXAMPLE}
-            value={setup.events}
-            onChange={({ target }) => onChange({ events: target.value })}
-          />
-        </Field>
+        <details open={setup.events !== '' || undefined}>
+          <summary className="muted small">Advanced</summary>
+          <Field label="Events" hint="They are published at these times after the start.">
+            <TextArea
+              className="mono"
+              rows={rowsOf(setup.events)}
+              placeholder={EVENTS_EXAMPLE}
+              value={setup.events}
+              onChange={({ target }) => onChange({ events: target.value })}
+            />
+          </Field>
+        </details>
       )}
       <Button
         icon="download"
         disabledReason={isSavable ? undefined : 'The test run has to finish first.'}
-        onClick={save}
+        onClick={() => void save().catch((error: Error) => toast(error.message, 'danger'))}
       >
         Download as a scenario file
       </Button>

@@ -4,8 +4,10 @@ import { valueAt } from '../../diagram/graph';
 import { formOf, type FormField } from '../../forms/schema';
 import { SchemaForm } from '../../forms/SchemaForm';
 import { isObject, stringifyJson } from '../../lib/json';
-import { Button, Input, Select } from '../../ui';
+import { Button, Field, Input, Select } from '../../ui';
+import { exampleOf } from '../data/schemas';
 import { parseSource } from '../edit/source';
+import { DEFAULT_DELAY } from './events';
 import { OUTCOMES, outputText, type Mock } from './setup';
 
 interface DataFormProps {
@@ -51,6 +53,8 @@ interface MockProps {
   mock: Mock;
   /** The schema of the output. */
   schema?: unknown;
+  /** The fields that a rejection needs. */
+  toReject?: unknown[];
   onChange: (mock: Mock) => void;
 }
 
@@ -132,22 +136,28 @@ export function StepMock(props: MockProps) {
 }
 
 export function HumanMock(props: MockProps) {
-  const { name, mock, schema, onChange } = props;
+  const { toReject = [], name, mock, schema, onChange } = props;
   const form = formOf(schema);
   const fields = form.fields.filter(
     (field) => field.name !== 'approved' || field.kind !== 'boolean',
   );
   const isApproval = fields.length < form.fields.length;
   const { value } = parseSource(outputText(mock, schema));
-  const decision = isApproval && valueAt(value, ['approved']) !== true ? 'reject' : 'succeed';
+  const rejection = mock.thenApproves ? 'rework' : 'reject';
+  const decision = isApproval && valueAt(value, ['approved']) !== true ? rejection : 'succeed';
   const decisions: Record<string, string> = isApproval
-    ? { succeed: 'Approve', reject: 'Reject' }
+    ? { succeed: 'Approve', reject: 'Reject', rework: 'Reject once, then approve' }
     : { succeed: 'Complete' };
   const choose = (chosen: string) => {
     if (chosen === 'hang' || !isApproval)
       return onChange({ ...mock, outcome: chosen as Mock['outcome'] });
-    const output = stringifyJson({ ...(isObject(value) && value), approved: chosen === 'succeed' });
-    onChange({ ...mock, outcome: 'succeed', output });
+    const reasons = fields.filter(({ name }) => chosen !== 'succeed' && toReject.includes(name));
+    const output = stringifyJson({
+      ...Object.fromEntries(reasons.map((field) => [field.name, exampleOf(field)])),
+      ...(isObject(value) && value),
+      approved: chosen === 'succeed',
+    });
+    onChange({ ...mock, outcome: 'succeed', output, thenApproves: chosen === 'rework' });
   };
   return (
     <Row
@@ -158,6 +168,45 @@ export function HumanMock(props: MockProps) {
     >
       {mock.outcome !== 'hang' && (!isApproval || fields.length > 0) && (
         <Output {...props} form={{ ...form, fields }} />
+      )}
+    </Row>
+  );
+}
+
+export function EventMock({ name, mock, schema, onChange }: MockProps) {
+  const label = `Event for ${name}`;
+  const change = (output: string) => onChange({ ...mock, output });
+  return (
+    <Row
+      name={name}
+      outcome={mock.outcome}
+      outcomes={{ succeed: 'Send the event', hang: 'Let the deadline pass' }}
+      onChoose={(next) => onChange({ ...mock, outcome: next as Mock['outcome'] })}
+    >
+      {mock.outcome !== 'hang' && (
+        <div className="stack builder-nested">
+          <Field label="After waiting for">
+            <Input
+              placeholder={DEFAULT_DELAY}
+              value={mock.after ?? ''}
+              onChange={({ target }) => onChange({ ...mock, after: target.value })}
+            />
+          </Field>
+          <DataForm
+            label={label}
+            form={formOf(schema)}
+            text={outputText(mock, schema)}
+            onChange={change}
+          >
+            <Input
+              className="mono"
+              aria-label={label}
+              placeholder="No data"
+              value={mock.output}
+              onChange={({ target }) => change(target.value)}
+            />
+          </DataForm>
+        </div>
       )}
     </Row>
   );

@@ -28,6 +28,10 @@ export interface Mock {
   /** YAML or JSON. If it is empty, the step returns an example of its schema, or its arguments. */
   output: string;
   error: string;
+  /** For an event: the time from the start of its `listen` until it arrives. */
+  after?: string;
+  /** For an approval: the rejection in `output` is followed by an approval. */
+  thenApproves?: boolean;
 }
 
 export interface TestSetup {
@@ -95,11 +99,13 @@ export function mockedTasks(document: unknown, setup: TestSetup): MockedTask[] {
 /** Returns the setup in which a renamed task keeps its mock. The old entry stays, for an undo. */
 export function afterRename(document: unknown, setup: TestSetup, change: Change): TestSetup {
   if (change.op !== 'rename') return setup;
-  const renamed = mockedTasks(document, setup).find(
-    ({ task }) => task.pointer === pointerOf(change.path),
-  );
-  if (!renamed || renamed.mock === DEFAULT_MOCK) return setup;
-  return { ...setup, tasks: { ...setup.tasks, [change.name]: renamed.mock } };
+  const task = buildGraph(document).tasks.get(pointerOf(change.path));
+  const mock =
+    task?.kind === 'listen'
+      ? (valueAt(setup.tasks, [task.name]) as Mock | undefined)
+      : mockedTasks(document, setup).find((each) => each.task.pointer === task?.pointer)?.mock;
+  if (!mock || mock === DEFAULT_MOCK) return setup;
+  return { ...setup, tasks: { ...setup.tasks, [change.name]: mock } };
 }
 
 /** Lists the step types that a definition uses, also through its functions, except in `omitted`. */
@@ -125,7 +131,7 @@ export function mockableTypes(document: unknown, omitted: readonly MockedTask[] 
   return [...types];
 }
 
-function valueOf(text: string, what: string): unknown {
+export function valueOf(text: string, what: string): unknown {
   const { value, error } = parseSource(text);
   if (error) throw new Error(`${what} is not valid YAML or JSON. ${error.message}.`);
   return value;
@@ -145,10 +151,12 @@ export function outputText({ output }: Mock, schema: unknown): string {
   return output.trim() === '' ? exampleText(schema) : output;
 }
 
-function responseOf({ outcome, output, error }: Mock, type: string): unknown {
+function responseOf({ outcome, output, error, thenApproves }: Mock, type: string): unknown {
   const success = {
     output: output.trim() === '' ? '${ . }' : valueOf(output, `The output of ${type}`),
   };
+  if (thenApproves && outcome === 'succeed' && isObject(success.output))
+    return [success, { output: { ...success.output, approved: true }, times: 0 }];
   const failure = { error: error.trim() || DEFAULT_MOCK.error };
   const responses = {
     succeed: success,

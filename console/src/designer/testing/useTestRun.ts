@@ -6,7 +6,8 @@ import type { Overlay } from '../../diagram/overlay';
 import { useDebounced } from '../../lib/hooks';
 import type { Source } from '../edit/source';
 import { TYPING_PAUSE_MS } from '../useLint';
-import { mockedTasks, mockOf, scenarioOf, type TestSetup } from './setup';
+import { scenarioWithEvents } from './events';
+import { mockedTasks, mockOf, type TestSetup } from './setup';
 
 export type TestResult = Schemas['TestResult'];
 
@@ -66,7 +67,7 @@ async function run(
   const test =
     setup.mode === 'file'
       ? { scenarios: setup.file }
-      : { scenario: scenarioOf(value, setup), echoUnmocked: true };
+      : { scenario: await scenarioWithEvents(value, setup, signal), echoUnmocked: true };
   const { results } = await api.post('/v1/authoring/test', {
     body: { source: text, ...test },
     signal,

@@ -1,0 +1,160 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { describeTask } from '../diagram/describe';
+import { buildGraph } from '../diagram/graph';
+import { pawlProgram } from '../diagram/samples';
+import { cookbook } from './cookbook';
+import { renameChoice } from './data/declarations';
+import { momentFrom, momentText, parseMoment } from './data/moments';
+import { parseSource } from './edit/source';
+import { plainMessage, review } from './review';
+import { templateGroups } from './templates';
+import { overwriteWarning } from './versions';
+
+const HEAD = `document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0' }
+input: { schema: { document: { type: object, required: [kind], properties: {
+  at: { type: string, format: date-time }, kind: { enum: [Late, Lost] }, note: { type: string },
+  price: { type: number },
+  lines: { type: array, items: { properties: { kind: { enum: [Late] } } } } } } } }
+`;
+const BOOK = 'book: { call: b, metadata: { pawl: { compensate: { call: c } } } }';
+const ASK = `ask: { call: pawl.human, export: { as: '$context + { ask: . }' },
+  with: { form: { properties: { approved: { type: boolean }, kind: { enum: [Late] } } } } }`;
+const SWITCH = `decision: { switch: [Approved: { when: $context.ask.value.approved == true },
+  Rejected: { then: end }] }`;
+const LISTEN = 'l: { listen: { to: { one: { with: { type: e } } } }, timeout: { after: P7D } }';
+
+const reminded = (count: number) => `r: { fork: { compete: true, branches: [${LISTEN}, b: { do: [
+  w: { wait: '${momentText(momentFrom('now', { count, unit: 'workdays' }), 'time')}' },
+  m: { do: [], then: w }] }] } }`;
+
+const documentOf = (tasks: string) => parseSource(`${HEAD}do: [${tasks}]`).value;
+
+function lint(input: string): string[] {
+  const words = 'def lint - -o json --names standard'.split(' ');
+  const { stdout } = spawnSync(pawlProgram(), words, { input, encoding: 'utf8' });
+  return (JSON.parse(stdout) as { message: string }[]).map(({ message }) => message);
+}
+
+test.each([
+  [`${ASK}, ${SWITCH}`, undefined],
+  [`${BOOK}, ${ASK}, ${SWITCH}`, 'A rejection ends the run without undoing "book"'],
+  [reminded(7), 'comes too late'],
+  [reminded(3), undefined],
+  [reminded(0), 'without a pause'],
+  [
+    `${ASK}, r: { if: $context.ask.value.approved != true, do: [], then: u }, u: {}`,
+    'approval too',
+  ],
+  [
+    `a: { if: '($workflow.input.kind // "" | casefold) == ("x" // "" | casefold)' }`,
+    'no longer a text',
+  ],
+  ['a: { if: $workflow.input.price < 5 }', 'Price may be missing'],
+  ['a: { if: $workflow.input.price > 0 and $workflow.input.price < 5 }', undefined],
+  [ASK, 'continues after a rejection'],
+  [`${BOOK}, ${LISTEN}`, 'At the deadline, the run fails without undoing "book"'],
+  [`${LISTEN}, ${BOOK}`, undefined],
+  ["a: { with: { groups: [approvers], users: ['${ .boss }'] } }", 'example group "approvers"'],
+  ['a: { with: { groups: [approvers] } }', undefined],
+  ["a: { with: { subject: 'Hello {{ name }}' } }", 'double braces'],
+  [BOOK.replace('call: c', () => "with: { endpoint: 'https://a/${ $output.id }' }"), 'not escaped'],
+  [`a: { if: '$workflow.input.at < "2030-01-01T09:00:00Z"' }`, 'At is compared as text'],
+  [`a: { if: '(.note // "" | contains(""))' }`, 'Enter the value'],
+])('the review reports a wrong design, and only that (%#)', (tasks, expected) => {
+  const messages = review(documentOf(tasks)).map(({ message }) => message);
+  expect(messages).toEqual(expected ? [expect.stringContaining(expected)] : []);
+});
+
+test('every new task that addresses something is reported until it is filled in', () => {
+  const labels = Object.values(templateGroups('n', ['model.x']))
+    .flat()
+    .filter(({ body }) => review({ do: [{ task: body }] }).length > 0)
+    .map(({ label }) => label);
+  expect(labels.join(' ')).toBe(
+    'Approval Form Mail HTTP SQL Call Listen model.x Shell Workflow Emit',
+  );
+});
+
+test.each([
+  [LISTEN, 'under Correlation'],
+  [`a: { if: '$workflow.input.kind == "Gone"', wait: PT1S }`, `'Kind is "Gone"'`],
+  [`a: { if: '$workflow.input.kinds == 1', wait: PT1S }`, "start form; pick 'Kind'"],
+  [
+    `s: { switch: [a: { when: 'false', then: end }] }, b: { wait: PT1S }`,
+    'its condition is always',
+  ],
+  [`s: { switch: [a: { when: .note, then: b }, c: { then: b }] }, b: { wait: PT1S }`, 'next task'],
+])("the linter's warning about %s is in words", (tasks, expected) => {
+  const messages = lint(`${HEAD}do: [${tasks}]`)
+    .map((message) => plainMessage(message))
+    .join();
+  expect(messages).toContain(expected);
+  expect(messages).not.toMatch(/[${]|'then'|'when'|schema/);
+});
+
+test.each(cookbook('n').filter(({ isProcess }) => isProcess))(
+  'the template $name lacks only its addresses, and its cards have no code',
+  ({ text }) => {
+    const { value } = parseSource(text);
+    expect(lint(text)).toEqual([]);
+    expect(new Set(review(value).map(({ message }) => message.slice(0, 19)))).toEqual(
+      new Set(['Replace the example']),
+    );
+    for (const task of buildGraph(value).tasks.values())
+      expect(describeTask(task)).not.toMatch(/[${|]|\bPT?\d|^do$/);
+  },
+);
+
+test('a renamed option changes only the conditions on its own field', () => {
+  const when = (kind: string, item: string, answer: string) =>
+    `$workflow.input.kind == "${kind}" or $item.kind != "${item}" or $context.ask.value.kind == "${answer}"`;
+  const graph = buildGraph(
+    documentOf(
+      `${ASK}, f: { for: { in: $workflow.input.lines }, do: [a: { if: '${when('Late', 'Late', 'Late')}' }] }`,
+    ),
+  );
+  const form = ['input', 'schema', 'document'];
+  const objects = [
+    form,
+    [...form, 'properties', 'lines', 'items'],
+    ['do', 0, 'ask', 'with', 'form'],
+  ];
+  expect(
+    objects.flatMap((at) => renameChoice(graph, [...at, 'properties', 'kind'], 'Late', 'New')),
+  ).toMatchObject([
+    { value: when('New', 'Late', 'Late') },
+    { value: when('Late', 'New', 'Late') },
+    { value: when('Late', 'Late', 'New') },
+  ]);
+});
+
+test.each([
+  ['time', '2026-12-31T20:00:00Z'],
+  ['day', '2026-12-31'],
+  ['timeout', { seconds: 3600 }],
+] as const)('a moment is read back and evaluated as a %s', (use, expected) => {
+  const moment = momentFrom('.["start day"]', {
+    count: -1,
+    unit: 'workdays',
+    holidays: ['2027-01-01'],
+    time: '12:00',
+    zone: 'America/Los_Angeles',
+  });
+  const text = momentText(moment, use);
+  expect(parseMoment(text)).toEqual({ ...moment, use });
+  expect(parseMoment(text.replace(/ \}$/, ' | tostring }'))).toBeUndefined();
+  const task = JSON.stringify({
+    startedAt: { epoch: { seconds: Date.UTC(2026, 11, 31, 19) / 1000 } },
+  });
+  const words = ['expr', text.slice(2, -1), '--argjson', 'task', task];
+  const { stdout } = spawnSync(pawlProgram(), words, { input: '{"start day": "2027-01-04"}' });
+  expect(JSON.parse(String(stdout))).toEqual(expected);
+});
+
+test('only a draft of the highest version, or of a new definition, deploys without a warning', () => {
+  expect(overwriteWarning('n/d')).toBeUndefined();
+  expect(overwriteWarning('n/d', '1.1.0', 'n/d@1.1.0')).toBeUndefined();
+  expect(overwriteWarning('n/d', '1.1.0', 'n/d@1.0.0')).toContain('based on 1.0.0');
+  expect(overwriteWarning('n/d', '1.1.0', 'n/e@1.1.0')).toContain('may not be based');
+});

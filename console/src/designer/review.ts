@@ -1,0 +1,190 @@
+// The problems that only the designer can know, and the linter's findings in the designer's words.
+import { compensationOf } from '../diagram/describe';
+import { buildGraph, lineage, stringAt, valueAt, type Graph, type Task } from '../diagram/graph';
+import { conditionWords, pathWords } from '../diagram/words';
+import { formOf } from '../forms/schema';
+import { capitalize } from '../lib/format';
+import { isObject } from '../lib/json';
+import { isOrdering, isPath } from './data/conditions';
+import { conditionsOf, declarationOf } from './data/declarations';
+import { parseMoment } from './data/moments';
+import { requiredOf } from './data/schemas';
+import { isApproval, shownName, waitingOf } from './edit/waiting';
+import { placeholderOf, REQUEST } from './templates';
+
+export interface Remark {
+  /** Absent for the workflow itself. */
+  task?: Task;
+  message: string;
+}
+
+/** Lists the strings in a value with the nearest key, but not those of the tasks inside it. */
+function stringsIn(value: unknown, key = ''): [key: string, text: string][] {
+  if (typeof value === 'string') return [[key, value]];
+  if (Array.isArray(value))
+    return ['do', 'try', 'branches'].includes(key)
+      ? []
+      : value.flatMap((item) => stringsIn(item, key));
+  return isObject(value)
+    ? Object.entries(value).flatMap(([name, item]) => stringsIn(item, name))
+    : [];
+}
+
+function* textRemarks(value: unknown): Generator<string> {
+  const strings = stringsIn(value);
+  const left = new Set(strings.flatMap(([key, text]) => placeholderOf(key, text) ?? []));
+  // The placeholder of release 0.3.0 may be a real group, but hardly beside a picked person.
+  const has = (key: string, pattern: RegExp) =>
+    strings.some((each) => each[0] === key && pattern.test(each[1]));
+  if (has('groups', /^approvers$/) && has('users', /^\$\{/)) left.add('group "approvers"');
+  if (left.size > 0) yield `Replace the example ${new Intl.ListFormat('en').format(left)}.`;
+  if (['subject', 'text', 'title'].some((key) => has(key, /\{\{ *[\w. ]+\}\}/)))
+    yield 'A name in double braces is sent as it is. To insert data, pick a field.';
+  const picked = /^https?:\/\/[^/]*\/.*\$\{ \$(workflow\.input|context|output)\.[\w.]+ \}/;
+  const undo = stringsIn(valueAt(value, ['metadata', 'pawl', 'compensate']));
+  if (undo.some(([key, text]) => ['endpoint', 'uri'].includes(key) && picked.test(text)))
+    yield 'A field in the URL of the undo is not escaped. Remove it, and pick it again.';
+}
+
+function* conditionRemarks(document: unknown, graph: Graph, task: Task): Generator<string> {
+  const clauses = conditionsOf(task).flatMap((condition) => condition.clauses);
+  for (const { field, comparison, value, ignoresCase } of clauses) {
+    const path = declarationOf(graph, task, field);
+    const isTime = path && stringAt(document, [...path, 'format']) === 'date-time';
+    const isEquality = ['is', 'is not'].includes(comparison) && value !== 'null';
+    if (isTime && (isOrdering(comparison) || isEquality))
+      yield `${pathWords(field, task)} is compared as text, which ignores time zones. Choose the comparison again.`;
+    if (value === '""' && (!isEquality || ignoresCase))
+      yield `Enter the value with which ${pathWords(field, task)} is compared.`;
+    const schema = path && valueAt(document, path);
+    if (!path || !schema) continue;
+    if (ignoresCase && !['string', 'json'].includes(formOf(schema).kind))
+      yield `${pathWords(field, task)} is no longer a text. Remove the comparison, and add it again.`;
+    const isOptional =
+      path.at(-2) === 'properties' &&
+      !requiredOf(valueAt(document, path.slice(0, -2))).includes(path.at(-1));
+    const isGuarded = clauses.some(
+      (other) => other.field === field && other.comparison !== comparison,
+    );
+    if (isOptional && !isGuarded && !isTime && ['is less than', 'is at most'].includes(comparison))
+      yield `${pathWords(field, task)} may be missing, which counts as less than any value. Make it required, or also check that it is not empty.`;
+  }
+}
+
+function* exitRemarks(document: unknown, tasks: Task[], task: Task): Generator<string> {
+  const waiting = waitingOf(task);
+  if (waiting?.task !== task) return;
+  const { outer, decision, deadline, overdue, rejected, escalation, key } = waiting;
+  const reads = ({ body }: Task) =>
+    stringsIn(body).some(
+      ([, text]) =>
+        /\.approved\b/.test(text) && (text.includes(`.${key}.`) || !text.includes('$context')),
+    );
+  if (isApproval(task) && key && !tasks.some(reads))
+    yield 'The run continues after a rejection as it does after an approval. Choose what happens if rejected.';
+  if (deadline && !overdue && !rejected && !decision)
+    yield 'The run continues without an answer. Choose what happens when the deadline passes.';
+  const next = rejected?.list.tasks[rejected.index + 1];
+  if (next && (rejected?.body.then === next.name || (next.kind === 'compensate' && !next.body.if)))
+    yield `"${shownName(next)}" runs after an approval too. If it is only for a rejection, move it into "${rejected?.name}".`;
+  const done = tasks.slice(0, tasks.indexOf(task)).find(compensationOf);
+  if (!done) return;
+  if (decision?.cases[1]?.then === 'end')
+    yield `A rejection ends the run without undoing "${done.name}". Give Rejected its own tasks, and choose how it ends.`;
+  const isHandled =
+    lineage(outer.list.owner).some(({ kind }) => kind === 'try') ||
+    valueAt(document, ['document', 'metadata', 'pawl', 'onFault']) === 'compensate';
+  if ((escalation?.second ?? task).body.timeout && !deadline && !isHandled)
+    yield `At the deadline, the run fails without undoing "${done.name}". Choose what happens when the deadline passes.`;
+}
+
+/** Returns the least length of a period that the forms write, or NaN. */
+function daysOf(period: unknown): number {
+  const moment = parseMoment(period);
+  if (moment)
+    return moment.from === 'now' ? moment.count * (moment.unit === 'months' ? 28 : 1) : NaN;
+  const [, count, unit = ''] = /^P?T?(\d+)([DHMS])$/.exec(String(period).toUpperCase()) ?? [];
+  return Number(count) / ({ H: 24, M: 1440, S: 86_400 }[unit] ?? 1);
+}
+
+/** The linter compares fixed durations, but not working days or months. */
+function* reminderRemarks(task: Task): Generator<string> {
+  const waiting = waitingOf(task);
+  if (waiting?.task !== task || !waiting.reminders) return;
+  const { wait } = waiting.reminders.interval.body;
+  const deadlines = [task, waiting.escalation?.second].flatMap((each) =>
+    each ? [valueAt(each.body, ['timeout', 'after'])] : [],
+  );
+  const days = deadlines.map(daysOf).reduce((sum, each) => sum + each);
+  if (daysOf(wait) <= 0) yield 'The reminders are sent without a pause. Enter a longer interval.';
+  if ([wait, ...deadlines].some(parseMoment) && daysOf(wait) >= days)
+    yield 'The first reminder comes too late. Remind sooner, or extend the deadline.';
+}
+
+function leavesOutcome(task?: Task): boolean {
+  if (!task) return false;
+  const { kind, body, list, lists, index } = task;
+  if (kind === 'set' || kind === 'raise' || valueAt(body, ['output', 'as'])) return true;
+  if (kind === 'compensate') return leavesOutcome(list.tasks[index - 1]);
+  return ['do', 'try'].includes(kind) && leavesOutcome(lists[0]?.tasks.at(-1));
+}
+
+/** Reports whether the run can end at this task, with a result that no Set has made. */
+function endsWithoutOutcome(task: Task): boolean {
+  const { list, transitions } = task;
+  const ends = transitions.filter(({ to }) => to === 'end' || (to === 'exit' && !list.owner));
+  if (ends.some(({ cause }) => cause === 'skipped')) return true;
+  return ends.length > 0 && !leavesOutcome(task);
+}
+
+export function review(document: unknown): Remark[] {
+  const graph = buildGraph(document);
+  const tasks = [...graph.tasks.values()];
+  const needsOutcome =
+    valueAt(document, [...REQUEST, 'outcome']) && !valueAt(document, ['output', 'as']);
+  const ofTask = (task: Task) => [
+    ...textRemarks(task.body),
+    ...conditionRemarks(document, graph, task),
+    ...exitRemarks(document, tasks, task),
+    ...reminderRemarks(task),
+    ...(needsOutcome && endsWithoutOutcome(task)
+      ? ['The run can end here without an outcome for the requester. Add an Outcome.']
+      : []),
+  ];
+  return [
+    ...[...textRemarks(valueAt(document, ['input']))].map((message) => ({ message })),
+    ...tasks.flatMap((task) => ofTask(task).map((message) => ({ task, message }))),
+  ];
+}
+
+/** The linter's phrases that name YAML, and what the user does in a form instead. */
+const REWORDINGS: [RegExp, string][] = [
+  [
+    /; add "correlate: .*/,
+    '; under Correlation, enter the field of the event that identifies this run',
+  ],
+  [/; make its last task go back to .*/, '; use "Remind every" on the waiting task instead'],
+  [/give one case another 'then'/, 'choose another next task for one case'],
+  [/add a 'then'/, 'choose its next task under Flow'],
+  [/(its|the|same|without) '(?:when|if|while)'/g, '$1 condition'],
+  [/the schema allows only (.*); correct the value or the schema/, 'the options are $1'],
+  [/the \$context from/g, 'the results up to'],
+  [/the workflow's input/g, 'the start form'],
+  [/is always null/, 'is always empty'],
+  [/; write '(?=[$.])/, "; pick '"],
+  [/declare the (result|column) in output\.schema/, 'list the fields of that result'],
+  [/^'reminders\d*' comes too late/, 'the first reminder comes too late'],
+  [/has no timeout/, 'has no deadline'],
+  [/'for\.in' must give an array/, 'the loop needs a list'],
+];
+
+export function plainMessage(message: string, task?: Task): string {
+  const reworded = REWORDINGS.reduce((text, [from, to]) => text.replace(from, to), message);
+  return capitalize(
+    reworded.replace(/'([$.(][^']+)'/g, (quoted, code: string) =>
+      code.startsWith('${')
+        ? quoted
+        : `'${isPath(code) ? pathWords(code, task) : conditionWords(code, task)}'`,
+    ),
+  );
+}
