@@ -6,6 +6,7 @@ import {
   type ReactNode,
   type SyntheticEvent,
 } from 'react';
+import { waitingOf } from '../designer/edit/waiting';
 import { Button } from '../ui/Button';
 import { Icon } from '../ui/Icon';
 import { describeSlot } from './describe';
@@ -81,7 +82,7 @@ export function Diagram(props: DiagramProps) {
   const { isMeasured, zoom, zoomBy, fit, startPan } = useViewport(scroller, scene);
   const dragging = useDragging(canvas, graph, scene, zoom, editing);
   const selected = nearestTask(graph, props.selected ?? '');
-  const tabStop = selected ?? graph.root.tasks[0];
+  const tabStop = (scene.boxes.find(({ task }) => task === selected) ?? scene.boxes[0])?.task;
 
   // A diagram that is wider than the view opens at its start.
   useEffect(() => {
@@ -123,10 +124,10 @@ export function Diagram(props: DiagramProps) {
     const { key } = event;
     const task = taskOf(event);
     if (task && editing && event.altKey && (key === 'ArrowUp' || key === 'ArrowDown')) {
-      const index = task.index + (key === 'ArrowUp' ? -1 : 2);
-      if (index >= 0 && index <= task.list.tasks.length) {
-        editing.onMove(task, { list: task.list, index });
-      }
+      const row = waitingOf(task)?.row ?? [task];
+      const { list, index: first } = row[0];
+      const index = first + (key === 'ArrowUp' ? -1 : row.length + 1);
+      if (index >= 0 && index <= list.tasks.length) editing.onMove(task, { list, index });
     } else if (task && editing && (key === 'Delete' || key === 'Backspace')) editing.onRemove(task);
     else if (task && (key === 'Enter' || key === ' ')) onSelect?.(task.pointer);
     else if (key === 'Escape' && selected) onSelect?.(null);
@@ -154,7 +155,7 @@ export function Diagram(props: DiagramProps) {
         />
       );
     }
-    if (!editing) return null;
+    if (!editing?.isOpen(item)) return null;
     const key = `${item.list.pointer}/${item.index}`;
     const isEmpty = item.list.tasks.length === 0;
     return (

@@ -1,11 +1,12 @@
 import { memo, type CSSProperties } from 'react';
 import { formatNumber } from '../lib/format';
 import { Icon } from '../ui/Icon';
-import { compensationOf, describeTask, roleOf } from './describe';
+import { compensationOf, describeTask, describeUndo, roleOf } from './describe';
 import type { Task } from './graph';
 import { KindIcon } from './KindIcon';
 import { portOffset, type Box } from './layout';
 import type { Heat, Mark, RunCount, TaskState } from './overlay';
+import { conditionWords } from './words';
 
 interface TaskCardProps {
   box: Box;
@@ -20,9 +21,6 @@ interface TaskCardProps {
   isEditable: boolean;
   drag?: 'moved' | 'target';
 }
-
-/** Where a field comes from. It would fill the row of a case before the field's name. */
-const SOURCE = /\$(workflow\.input|context)\./g;
 
 const STATE_ICONS = {
   visited: 'check',
@@ -72,7 +70,11 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
         <div className="grow">
           <div className="diagram-name">
             <strong className="truncate">{task.name}</strong>
-            {'if' in task.body && <span className="diagram-flag">if</span>}
+            {'if' in task.body && (
+              <span className="diagram-flag" title={conditionWords(String(task.body.if), task)}>
+                if
+              </span>
+            )}
             {'timeout' in task.body && <Icon name="clock" size={12} />}
           </div>
           <div className="diagram-detail truncate">{description}</div>
@@ -83,8 +85,11 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
         return (
           <div key={index} className="diagram-row">
             <span className="diagram-case truncate">{name}</span>
-            <span className="diagram-detail truncate grow" title={when}>
-              {when?.replace(SOURCE, '') ?? 'otherwise'}
+            <span
+              className="diagram-detail truncate grow"
+              title={when && conditionWords(when, task)}
+            >
+              {when === undefined ? 'otherwise' : conditionWords(when, task)}
             </span>
             {share !== undefined && <strong>{Math.round(share * 100)}%</strong>}
           </div>
@@ -94,7 +99,7 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
         <div className="diagram-row diagram-compensation">
           <Icon name="undo" size={12} />
           <span className="visually-hidden">compensated by</span>
-          <span className="diagram-detail truncate">{compensation}</span>
+          <span className="diagram-detail truncate">{describeUndo(task)}</span>
         </div>
       )}
       <div className="diagram-badges">

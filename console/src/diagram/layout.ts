@@ -1,6 +1,7 @@
 // Automatic layout. A flow directive never leaves its list, so each list is laid out by itself: its
 // tasks form a column in document order, and jumps run in lanes beside the column. A container is
 // one box of the list around it.
+import { exitOf, waitingOf } from '../designer/edit/waiting';
 import { compensationOf, lastSegment } from './describe';
 import {
   stringAt,
@@ -21,6 +22,7 @@ const PADDING = 12;
 const MARGIN = 20;
 const LANE = 12;
 const STUB_WIDTH = 56;
+const ASIDE = 32;
 const PORT_IN = 15;
 const PORT_OUT = 35;
 
@@ -64,6 +66,8 @@ export interface Scene {
 
 /** A measured part of the diagram. The flow runs along its axis, from top to bottom. */
 interface Block {
+  /** Where jumps attach, if that is not at `left` and `right`. */
+  ports?: Record<'left' | 'right', number>;
   left: number;
   right: number;
   height: number;
@@ -80,13 +84,16 @@ export function portOffset(caseIndex?: number): number {
 }
 
 function labelOf({ from, cause, caseIndex }: Transition): string | undefined {
+  if (cause === 'skipped' && exitOf(from))
+    return exitOf(from) === 'rejected' ? 'approved' : 'in time';
   if (cause === 'case') return from.cases[caseIndex ?? 0]?.name;
   if (cause === 'then') return from.kind === 'switch' ? 'no match' : undefined;
   return cause === 'skipped' ? 'if not' : 'caught';
 }
 
 /** Reports whether a transition is drawn straight down, to whatever is below its task. */
-function isStraight({ from, to }: Transition): boolean {
+function isStraight({ from, to, cause }: Transition): boolean {
+  if (exitOf(from)) return cause === 'skipped';
   const next = from.list.role === 'branches' ? undefined : from.list.tasks[from.index + 1];
   return next ? to === next : to === 'exit' || (to === 'end' && !from.list.owner);
 }
@@ -155,12 +162,13 @@ function routeJumps(rows: Row[], exit: number): Jump[] {
 
 function placeJump(scene: Scene, jump: Jump, axis: number, top: number): void {
   const x = (distance: number) => axis + (jump.side === 'right' ? distance : -distance);
+  const port = ({ block }: Row) => (block.ports ?? block)[jump.side];
   scene.edges.push({
     points: [
-      [x(jump.source.block[jump.side]), top + jump.from],
+      [x(port(jump.source)), top + jump.from],
       [x(jump.lane), top + jump.from],
       [x(jump.lane), top + jump.to],
-      [x(jump.target?.block[jump.side] ?? 0), top + jump.to],
+      [x(jump.target ? port(jump.target) : 0), top + jump.to],
     ],
     hasArrow: true,
     isError: jump.transition.cause === 'caught',
@@ -172,7 +180,8 @@ function placeJump(scene: Scene, jump: Jump, axis: number, top: number): void {
 function placeExits(scene: Scene, row: Row, axis: number, top: number, below: number): void {
   const { task, block } = row;
   const straight = task.transitions.filter(isStraight);
-  const bottom = top + row.top + block.height;
+  const bottom = top + row.top + (exitOf(task) ? 0 : block.height);
+  const isContinued = exitOf(task.list.tasks[task.index + 1]) !== undefined;
   if (straight.length > 0) {
     const isBranch = task.list.role === 'branches';
     scene.edges.push({
@@ -180,12 +189,14 @@ function placeExits(scene: Scene, row: Row, axis: number, top: number, below: nu
         [axis, bottom],
         [axis, top + below],
       ],
-      hasArrow: !isBranch && (task.index + 1 < task.list.tasks.length || !task.list.owner),
+      hasArrow:
+        !isBranch && !isContinued && (task.index + 1 < task.list.tasks.length || !task.list.owner),
       transitions: straight,
     });
     const names = straight.map(labelOf);
     if (!names.includes(undefined)) {
-      scene.labels.push({ at: [axis + 16, bottom + 14], text: names.join(', '), role: 'branch' });
+      const at: Point = exitOf(task) ? [axis - 72, bottom + HEAD_HEIGHT] : [axis + 16, bottom + 14];
+      scene.labels.push({ at, text: names.join(', '), role: 'branch' });
     }
   }
   for (const transition of task.transitions.filter(isStub)) {
@@ -354,7 +365,60 @@ function innerBlock(task: Task, isEditable: boolean): Block | undefined {
   return column(first, first.tasks, isEditable);
 }
 
+/** An exit branches off, so that the line of the usual answer runs straight past it. */
+function exitBlock(task: Task, box: Block): Block {
+  return {
+    left: CARD_WIDTH / 2,
+    right: ASIDE + box.left + box.right,
+    height: box.height,
+    ports: { left: -ASIDE, right: ASIDE + box.left + box.right },
+    place(scene, axis, top) {
+      const points: Point[] = [
+        [axis, top],
+        [axis, top + PORT_IN],
+        [axis + ASIDE, top + PORT_IN],
+      ];
+      scene.edges.push({ points, hasArrow: true, enters: task });
+      box.place(scene, axis + ASIDE + box.left, top);
+    },
+  };
+}
+
+/** The reminders hang below the task that waits. */
+function remindedBlock(asking: Task, remind: Task, isEditable: boolean): Block {
+  const [main, side] = [taskBlock(asking, isEditable), boxBlock(remind, isEditable)];
+  const offset = main.height + 2 * PADDING;
+  return {
+    left: main.left,
+    right: Math.max(main.right, ASIDE + side.left + side.right),
+    height: offset + side.height,
+    ports: main,
+    place(scene, axis, top) {
+      const down = (x: number, to: number): Point[] => [
+        [x, top + main.height],
+        [x, top + to],
+      ];
+      main.place(scene, axis, top);
+      side.place(scene, axis + ASIDE + side.left, top + offset);
+      scene.edges.push(
+        { points: down(axis, offset + side.height), hasArrow: false, leaves: asking.list.owner },
+        { points: down(axis + 2 * ASIDE, offset), hasArrow: true, enters: remind },
+      );
+    },
+  };
+}
+
+/** The `try` and the `fork` that the designer writes for a deadline and reminders get no box. */
 function taskBlock(task: Task, isEditable: boolean): Block {
+  const { deadline, reminders } = waitingOf(task) ?? {};
+  const inner = task.lists[0]?.tasks[0];
+  if (inner && task === deadline) return taskBlock(inner, isEditable);
+  if (inner && task === reminders?.race) return remindedBlock(inner, reminders.remind, isEditable);
+  const box = boxBlock(task, isEditable);
+  return exitOf(task) ? exitBlock(task, box) : box;
+}
+
+function boxBlock(task: Task, isEditable: boolean): Block {
   const inner = innerBlock(task, isEditable);
   const head = headHeight(task);
   const half = (side: 'left' | 'right') =>
