@@ -4,6 +4,7 @@ import type { Locator, Page } from '@playwright/test';
 import { parse } from 'yaml';
 import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
+import { screenshot } from './support/analyst';
 import { ROOT } from './support/cluster';
 import { button, expectStatus, expectToast, submit, task, why } from './support/pages';
 
@@ -26,6 +27,15 @@ async function fill(page: Page, values: Record<string, string>): Promise<void> {
 
 const editAsText = (scope: Page | Locator, label: string) =>
   button(scope, `Edit ${label} as text`).click();
+
+const undo = (page: Page) => page.locator('[role=group][aria-label=Undo]');
+
+async function addUndo(page: Page, type: string): Promise<void> {
+  await section(page, 'Undo').click();
+  await field(page, 'Undo with').selectOption('A step of a worker');
+  await field(undo(page), 'Step type').fill(type);
+  await page.keyboard.press('Enter');
+}
 
 /** The target may be out of view, so it is scrolled to while the mouse button is down. */
 async function drag(page: Page, source: Locator, target: Locator): Promise<void> {
@@ -68,25 +78,23 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
   await expect(page.getByLabel('Safe defaults')).toBeChecked();
 
   await test.step('build', async () => {
+    await palette(page, 'Advanced').click();
     await drag(page, palette(page, 'Try'), slot(page, 'in the workflow'));
     await fill(page, { Name: 'order' });
     await drag(page, palette(page, 'inventory.reserve'), slot(page, 'in order'));
     await editAsText(page, 'Arguments');
     await fill(page, { Arguments: 'orderId: ${ .orderId }\nitems: []' });
-    await section(page, 'Compensation').click();
-    await fill(page, {
-      'Compensating step': 'inventory.release',
-    });
-    await editAsText(page, 'Compensation arguments');
-    await fill(page, {
-      'Compensation arguments': 'reservationId: ${ $output.reservationId }',
-    });
+    await addUndo(page, 'inventory.release');
+    await editAsText(undo(page), 'Arguments');
+    await field(undo(page), 'Arguments').fill('reservationId: ${ $output.reservationId }');
+    await page.keyboard.press('Control+Enter');
 
     await drag(page, palette(page, 'shipping.book'), slot(page, 'after order'));
     await editAsText(page, 'Arguments');
     await fill(page, { Arguments: '${ $workflow.input }' });
     await expect(problems(page)).toContainText('1 error');
     await expect(task(page, 'book')).toHaveAttribute('data-severity', 'error');
+    await section(page, 'Advanced').click();
     await fill(page, {
       Arguments: 'orderId: ${ $workflow.input.orderId }\naddress: home',
       Timeout: 'PT1M',
@@ -103,9 +111,7 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
         'amount: ${ $workflow.input.total }',
       ].join('\n'),
     });
-    await section(page, 'Compensation').click();
-    await fill(page, { 'Compensating step': 'payment.refund' });
-    await section(page, 'Retries').click();
+    await addUndo(page, 'payment.refund');
     await button(page, 'Add retries').click();
     await fill(page, { 'Maximum retries': '1', 'First delay': 'PT0.01S' });
     await task(page, 'chargeWithRetries').click();
@@ -114,6 +120,7 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await drag(page, palette(page, 'Switch'), slot(page, 'after chargeWithRetries'));
     await drag(page, palette(page, 'Listen'), slot(page, 'after choice'));
     await fill(page, { Name: 'review', 'Event type': 'order.approved' });
+    await section(page, 'Advanced').click();
     await field(page, 'Accept').selectOption('Events since the run started');
     await expect(field(page, 'Accept')).toHaveValue('run');
     await drag(page, task(page, 'choice').locator('[data-port="0"]'), task(page, 'book'));
@@ -149,8 +156,8 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await expect(button(page, 'Passed recorded')).toBeVisible();
 
     await task(page, 'reserve').click();
-    await editAsText(page, 'Compensation arguments');
-    await field(page, 'Compensation arguments').fill(
+    await editAsText(undo(page), 'Arguments');
+    await field(undo(page), 'Arguments').fill(
       'ids: ${ [$output.reservationId, .orderId] | join("+") }',
     );
     await expect(page.getByRole('group', { name: 'Preview' })).toContainText('"ids": "r-1+o-1"');
@@ -199,7 +206,9 @@ test('tasks are added, moved, connected and deleted by keyboard', async ({ page 
   };
   await page.goto('/n/keys/designer');
   await button(page, 'Deploy').focus();
-  await press('Tab', 'ArrowDown', 'ArrowUp', 'Enter', 'Tab');
+  await press('Tab');
+  await tabTo(palette(page, 'Call'), 'ArrowDown');
+  await press('ArrowDown', 'ArrowUp', 'Enter', 'Tab', 'Tab');
   await expect(task(page, 'step')).toBeFocused();
   await press('ArrowDown');
   await add('fork');
@@ -207,7 +216,7 @@ test('tasks are added, moved, connected and deleted by keyboard', async ({ page 
   await press('ArrowDown');
   await add('wait');
   await press('End');
-  await add('for');
+  await add('for each');
   await press('Alt+ArrowUp');
   await expect(task(page, '1/loop')).toBeFocused();
 
@@ -323,8 +332,12 @@ test('a template of the cookbook is previewed and opened in the namespace', asyn
   const file = readFileSync(join(ROOT, 'examples/patterns/fan-out.yaml'), 'utf8');
   await page.goto('/n/shop/designer');
   await button(page, 'Start from a template').click();
-  await field(page, 'Template').selectOption('fan-out');
-  await expect(page.getByRole('group', { name: 'Preview' })).toContainText('name: fan-out,');
+  await expect(button(page, /^Complaint/)).toHaveAttribute('aria-pressed', 'true');
+  await screenshot(page, 'gallery');
+  await button(page, /^Fan out (?!to)/).click();
+  await expect(page.getByRole('group', { name: 'Diagram of the template' })).toContainText(
+    'for each',
+  );
   await expectAccessible(page);
   await button(page, 'Use this template').click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('fan-out');
@@ -344,6 +357,7 @@ do:
 `,
   );
   await task(page, 'collect').click();
+  await section(page, 'Advanced').click();
   await fill(page, {
     'Gather until quiet for': 'PT5S',
     'Gather up to': '10',
@@ -356,8 +370,8 @@ do:
   await fill(page, { 'Groups 1': 'finance' });
   await expect(task(page, 'approve')).toContainText('ask clerk, finance');
   await task(page, 'notify').click();
-  await expect(task(page, 'notify')).toContainText('mail.office to a@example.com');
-  await section(page, 'Dispatch').click();
+  await expect(task(page, 'notify')).toContainText('mail to a@example.com');
+  await section(page, 'Advanced').click();
   await page.getByLabel('Record what it is called with').check();
   expect(parse(await downloaded(page))).toMatchObject({
     do: [
@@ -462,7 +476,7 @@ test('a text is not ordered, and a date serves in a condition and as a deadline'
   await expect(when).toContainText('make the field a number');
   await button(when, 'Amount Start form').click();
   await button(page.getByRole('dialog'), /^Due/).click();
-  await field(when, 'Comparison').selectOption('is less than');
+  await field(when, 'Comparison').selectOption('is before');
   await fill(page, { Value: '31.12.2030' });
   await expect(when).toContainText('Enter a date');
   await fill(page, { Value: '2030-12-31' });
@@ -470,8 +484,10 @@ test('a text is not ordered, and a date serves in a condition and as a deadline'
   await button(page, 'Pick a field for Deadline').click();
   await button(page.getByRole('dialog'), /^Due/).click();
 
+  await fill(page, { 'Time of day': '01:00', 'Time zone': 'Europe/Berlin' });
+
   const source = await downloaded(page);
-  expect(source).toContain('$workflow.input.due < "2030-12-31"');
+  expect(source).toContain('.due | values | fromdate) < ("2030-12-31" |');
   for (const [due, durationMs] of Object.entries({ '2030-01-02': 3_600_000, '2029-01-01': 1000 })) {
     const scenario = {
       now: '2030-01-01T23:00:00Z',
@@ -482,4 +498,16 @@ test('a text is not ordered, and a date serves in a condition and as a deadline'
       results: [{ status: 'failed', durationMs }],
     });
   }
+});
+
+test('the first page stays under 220 kB', async ({ page }) => {
+  await page.goto('/n/unused');
+  await expect(page.getByText('No workflows yet')).toBeVisible();
+  const bytes = await page.evaluate(() =>
+    (performance.getEntries() as PerformanceResourceTiming[])
+      .filter(({ name, transferSize }) => transferSize && !name.includes('/v1/'))
+      .reduce((sum, { transferSize }) => sum + transferSize, 0),
+  );
+  expect(bytes).toBeGreaterThan(50_000);
+  expect(bytes).toBeLessThan(220_000);
 });

@@ -1,14 +1,22 @@
 /** The example of docs/guides/designer.md. PAWL_SCREENSHOTS=1 saves a picture of each step. */
 
-import { join } from 'node:path';
-import type { Locator, Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
 import { test as base, expect, expectAccessible, logIn } from './fixtures';
-import { ROOT } from './support/cluster';
+import {
+  add,
+  addField,
+  field,
+  group,
+  offer,
+  pick,
+  picker,
+  problems,
+  result,
+  screenshot,
+  type,
+} from './support/analyst';
 import { startOffice, type Office } from './support/office';
 import { button, expectStatus, submit, task } from './support/pages';
-
-type Scope = Page | Locator;
 
 const test = base.extend<{ office: Office }>({
   office: async ({ cluster }, use) => {
@@ -17,43 +25,6 @@ const test = base.extend<{ office: Office }>({
     await office.stop();
   },
 });
-
-const field = (scope: Scope, label: string) => scope.getByLabel(label, { exact: true });
-const group = (scope: Scope, name: string) => scope.getByRole('group', { name, exact: true });
-const add = (page: Page, name: string) =>
-  button(page.getByRole('toolbar', { name: 'Palette' }), name).click();
-const problems = (page: Page) => page.getByRole('region', { name: 'Problems' });
-const result = (page: Page) => page.getByRole('region', { name: 'Test result' });
-
-/** All typing goes through this function, which accepts no YAML, JSON or jq. */
-async function type(scope: Scope, label: string, text: string, key = 'Enter'): Promise<void> {
-  expect(text).not.toMatch(/[{}[\]|"<>\n]|: |(^|\s)[.$][a-z]/);
-  await field(scope, label).fill(text);
-  await field(scope, label).press(key);
-}
-
-async function screenshot(page: Page, name: string): Promise<void> {
-  if (process.env.PAWL_SCREENSHOTS)
-    await page.screenshot({ path: join(ROOT, `build/screenshots/expense-${name}.png`) });
-}
-
-const offer = (page: Page, source: string, label: string) =>
-  group(page.getByRole('dialog'), source)
-    .getByRole('button')
-    .filter({ has: page.getByText(label, { exact: true }) });
-
-async function pick(opener: Locator, source: string, label: string): Promise<void> {
-  await opener.click();
-  await offer(opener.page(), source, label).click();
-}
-
-const picker = (scope: Scope, label: string) => button(scope, `Pick a field for ${label}`);
-
-async function addField(list: Scope, label: string, kind: string): Promise<Locator> {
-  await type(list, 'New field', label);
-  await field(group(list, `Field ${label}`), 'Type').selectOption(kind);
-  return group(list, `Field ${label}`);
-}
 
 test('an analyst builds, tests and deploys an expense process, and a colleague approves', async ({
   page,
@@ -65,13 +36,13 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     test.step(name, async () => {
       await body();
       await expect(page.locator('[aria-invalid=true]')).toHaveCount(0);
-      await screenshot(page, name);
+      await screenshot(page, `expense-${name}`);
     });
   await step('empty', async () => {
     await page.goto('/n/expenses/designer');
     await expect(problems(page)).toHaveText('No problems');
     await expect(button(page, 'Deploy')).toBeDisabled();
-    await expect(button(page, 'mail.office')).toBeVisible();
+    await expect(button(page, 'Mail')).toHaveAttribute('title', /mail\.office/);
   });
 
   await step('start-form', async () => {
@@ -107,14 +78,14 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     await button(group(page, 'Data to show'), 'Add a field').click();
     await expect(offer(page, 'Start form', 'Category')).toContainText('Travel');
     await expect(group(page, 'Current data')).toBeHidden();
-    await screenshot(page, 'picker');
+    await screenshot(page, 'expense-picker');
     await offer(page, 'Result of lookup', 'Email').click();
     await field(await addField(page, 'Comment', 'Long text'), 'Required').uncheck();
     await expectAccessible(page);
   });
 
   await step('mail', async () => {
-    await add(page, 'mail.office');
+    await add(page, 'Mail');
     await pick(picker(page, 'To 1'), 'Result of lookup', 'Email');
     await type(page, 'Subject', 'We will refund ', 'End');
     await pick(picker(page, 'Subject'), 'Start form', 'Amount');
@@ -141,13 +112,13 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     await button(page, 'Run test').click();
     await expect(path).toHaveText('lookup → choice → mail');
     await type(page, 'Amount', '9000');
-    await expect(path).toHaveText('lookup → choice → approval → decision → mail');
+    await expect(path).toHaveText('lookup → choice → approval → mail');
     await field(page, 'Outcome of approval').selectOption('Reject');
-    await expect(path).toHaveText('lookup → choice → approval → decision');
+    await expect(path).toHaveText('lookup → choice → approval → outcome → undo');
     await field(page, 'Outcome of approval').selectOption('Let the deadline pass');
     await page.getByText('Result of lookup').click();
     await type(page, 'Email', 'test@example.com');
-    await expect(path).toHaveText('lookup → choice → approval → escalation → decision → mail');
+    await expect(path).toHaveText('lookup → choice → approval → escalation → mail');
     await expect(result(page)).toContainText('after 3d');
     await expect(result(page)).toContainText(/"directors".*"email": "test@example.com"/s);
   });
@@ -172,12 +143,12 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     await other.getByRole('link', { name: 'Expense of 9000' }).click();
     await expect(other.getByRole('main')).toContainText('employee-17@example.com');
     await type(other, 'Comment (optional)', 'Within the budget', 'Tab');
-    await screenshot(other, 'inbox');
+    await screenshot(other, 'expense-inbox');
     expect(office.mails).toEqual([]);
     await button(other, 'Approve').click();
     await expectStatus(page, 'Completed');
     await other.close();
-    expect(office.requests).toContain('/staff/EU%2F17?category=Equipment');
+    expect(office.requests).toContain('GET /staff/EU%2F17?category=Equipment');
     expect(office.mails[0]).toMatch(/^To:\s+<?employee-17@example.com/m);
     expect(office.mails[0]).toContain('Subject: We will refund 9000');
   });
@@ -190,13 +161,13 @@ test('a query, a loop, a wait and a request body are built from picked fields', 
   await button(page, 'Hide the YAML').click();
   await addField(page, 'Due', 'Date');
   await add(page, 'Wait until');
-  await screenshot(page, 'wait');
+  await screenshot(page, 'expense-wait');
   await pick(picker(page, 'Time'), 'Start form', 'Due');
   await add(page, 'SQL');
   await type(page, 'SQL', 'select total from invoices where due = $1', 'Tab');
   await pick(picker(page, 'Parameters 1'), 'Start form', 'Due');
   await addField(page, 'total', 'Number');
-  await screenshot(page, 'sql-task');
+  await screenshot(page, 'expense-sql-task');
   await add(page, 'For each');
   await pick(picker(page, 'List'), 'Result of query', 'Results › Item 1 › Rows');
   await button(page, 'Add a task in loop').click();
@@ -209,8 +180,11 @@ test('a query, a loop, a wait and a request body are built from picked fields', 
   await expect(group(page, 'Body')).toContainText('{fee} stays as it is');
   await type(page, 'Value of fee', '5');
   await field(page, 'Authentication').selectOption('OAuth 2.0');
+  await expect(problems(page)).toContainText('Replace the example URL and authority.');
+  await type(page, 'URL', 'https://billing.test/invoices');
+  await type(page, 'Authority', 'https://login.test');
   await expect(problems(page)).toHaveText('No problems');
-  await screenshot(page, 'body');
+  await screenshot(page, 'expense-body');
   await button(page, 'Run test').click();
   await expect(result(page)).toContainText('Completed');
   await expect(result(page)).toContainText(

@@ -49,8 +49,8 @@ export async function startOffice(cluster: Cluster, namespace: string): Promise<
   const mails: string[] = [];
   const requests: string[] = [];
   const smtp = createTlsServer({ key, cert }, (socket) => receiveMail(socket, mails));
-  const directory = createServer(({ url = '', headers }, response) => {
-    requests.push(url);
+  const directory = createServer(({ method, url = '', headers }, response) => {
+    requests.push(`${method} ${url}`);
     response
       .writeHead(headers.authorization === `Bearer ${TOKEN}` ? 200 : 401, {
         'Content-Type': 'application/json',
