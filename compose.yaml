@@ -29,12 +29,18 @@ x-healthcheck: &healthcheck
 
 x-node: &node
   <<: *pawl
-  command: [pawld]
-  healthcheck: { <<: *healthcheck, test: [CMD, pawl, health, node] }
+  command: [pawl, serve, /etc/pawl/pawl.yaml]
+  stop_grace_period: 2m
+  healthcheck: { <<: *healthcheck, test: [CMD, pawl, health, 'http://127.0.0.1:4779/readyz/node'] }
+
+x-settings: &settings '${PAWL_FILE:-./packaging/compose/pawl.yaml}:/etc/pawl/pawl.yaml:ro,z'
 
 x-node-environment: &node-environment
-  PAWLD_FORMATION: /etc/pawl/secrets/formation.json
   PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl # for docker compose exec
+  PAWL_SERVE_SECRET: /etc/pawl/secrets/pawl.secret
+  DATABASE_URL: ${DATABASE_URL:-}
+  SMTP_PASSWORD: ${SMTP_PASSWORD:-}
+  WEBHOOK_SECRET: ${WEBHOOK_SECRET:-}
 
 x-shop: &shop
   <<: *hardened
@@ -64,27 +70,28 @@ services:
         pawl cluster prepare n1=n1:4770 n2=n2:4770 n3=n3:4770 --out . \
             --credential 'stats=*/read' \
             --credential 'shop=shop/start,shop/signal,shop/read,shop/serve:*'
+        test -e pawl.secret ||
+            pawl secret create ../pawl.yaml --formation formation.json --secret pawl.secret
         cp --update gateway.pawl cookie.key stats.key /var/lib/pawl
-    volumes: ['secrets:/etc/pawl/secrets', 'gateway-secrets:/var/lib/pawl']
+    volumes: ['secrets:/etc/pawl/secrets', 'gateway-secrets:/var/lib/pawl', *settings]
 
   n1:
     <<: *node
-    environment:
-      { <<: *node-environment, PAWLD_NAME: n1, PAWLD_CLIENT: 'n1:4770', PAWLD_PEER: 'n1:4771' }
-    volumes: ['n1:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro']
+    environment: { <<: *node-environment, PAWL_SERVE_NAME: n1 }
+    volumes: ['n1:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings]
+    ports: ['127.0.0.1:${WEBHOOKS_PORT:-4795}:4785']
 
   n2:
     <<: *node
-    environment:
-      { <<: *node-environment, PAWLD_NAME: n2, PAWLD_CLIENT: 'n2:4770', PAWLD_PEER: 'n2:4771' }
-    volumes: ['n2:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro']
+    environment: { <<: *node-environment, PAWL_SERVE_NAME: n2 }
+    volumes: ['n2:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings]
 
   n3:
     <<: *node
-    environment:
-      { <<: *node-environment, PAWLD_NAME: n3, PAWLD_CLIENT: 'n3:4770', PAWLD_PEER: 'n3:4771' }
-    volumes: ['n3:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro']
+    environment: { <<: *node-environment, PAWL_SERVE_NAME: n3 }
+    volumes: ['n3:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings]
 
+  # In place of a balancer: one address that outlasts any node.
   gateway:
     <<: *pawl
     command: [pawl, gateway]

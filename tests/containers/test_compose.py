@@ -10,8 +10,9 @@ import pytest
 import compose
 import images
 import web
-from cluster import wait_until
+from cluster import ROOT, wait_until
 from machine import Machine
+from releases import RELEASES
 from services import FILES, SECRETS
 
 CONSOLE, PROMETHEUS, SHOP = (f'http://localhost:{port}' for port in (4780, 9090, 8080))
@@ -58,7 +59,7 @@ def check_image(test, project):
     test.check(f'the image has {size} {unit} uncompressed', unit == 'MB' and float(size) < 200)
     node = project.containers['n1']
     state = node.execute_ok('cat', '/proc/1/status').out
-    assert re.search(r'Name:\tpawld\n.*Uid:\t10001\t.*CapEff:\t0+\n', state, re.S), state
+    assert re.search(r'Name:\tpawl\n.*Uid:\t10001\t.*CapEff:\t0+\n', state, re.S), state
     assert 'Read-only' in node.execute('touch', '/tmp/file').err
     for program in ('connect', 'gateway', 'hooks', 'kafka', 'sql', 'sso', 'stats', 'traces'):
         assert 'not found' not in node.execute_ok('ldd', f'/usr/bin/pawl-{program}').out
@@ -158,3 +159,29 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
             return found['runs']['completed']
         wait_until('the statistics to count every order', lambda: completed() == len(orders.ids))
         add_programs(test, project)
+
+
+def case_the_volumes_of_the_released_file_get_parts_from_pawl_yaml(test):
+    released = images.run('git', 'show', f'{RELEASES[-1].commit}:compose.yaml', cwd=ROOT)
+    settings = test.write('pawl.yaml', images.run('cat', f'{ROOT}/packaging/compose/pawl.yaml') + """
+namespaces:
+  shop:
+    webhooks:
+      in:
+        - path: /paid
+          verify: { scheme: token, secret: { env: WEBHOOK_SECRET } }
+          event: { type: paid }
+""")
+    services = compose.read_services(PAWL_FILE=settings, **SECRETS)
+    mounted = compose.build_images(test, services)
+    with Machine(test) as machine:
+        project = compose.Compose(
+            machine, compose.read_services(base=test.write('compose.yaml', released)), mounted)
+        project.up()
+        cluster, browser = status(project)['cluster'], check_console(project)
+        project.down()
+        project.services = services
+        project.up()
+        assert web.request(f'{CONSOLE}/v1/cluster', **browser).json['clusterId'] == cluster
+        wait_until('a webhook', lambda: web.request(
+            'http://localhost:4795/paid', {}, Authorization=f'Bearer {SECRETS["WEBHOOK_SECRET"]}'))

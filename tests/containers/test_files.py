@@ -35,7 +35,8 @@ def test_the_default_values_match_their_schema():
 def test_compose_mounts_existing_files_and_publishes_only_on_loopback():
     for service in yaml.safe_load(read('compose.yaml'))['services'].values():
         assert all(port.startswith('127.0.0.1:') for port in service.get('ports', []))
-        for source in (mount.partition(':')[0] for mount in service['volumes']):
+        for mount in service['volumes']:
+            source = re.sub(r'\$\{\w+:-(.*?)\}', r'\1', mount).partition(':')[0]
             assert not source.startswith('.') or pathlib.Path(ROOT, source).is_file()
 
 

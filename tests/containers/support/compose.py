@@ -16,9 +16,10 @@ KNOWN = {'build', 'cap_drop', 'command', 'depends_on', 'entrypoint', 'environmen
          'security_opt', 'stop_grace_period', 'volumes'}
 
 
-def read_services(*added, **variables):
+def read_services(*added, base='compose.yaml', **variables):
     """`added` names files in packaging/compose."""
-    files = ['--file=compose.yaml', *(f'--file=packaging/compose/{name}.yaml' for name in added)]
+    files = [f'--project-directory={ROOT}', f'--file={base}',
+             *(f'--file=packaging/compose/{name}.yaml' for name in added)]
     text = images.run(images.tool('docker-compose'), *files, '--profile=*', 'config',
                       '--format=json', cwd=ROOT, env=os.environ | variables)
     services = json.loads(text.replace('$$', '$'))['services']
@@ -144,7 +145,8 @@ class Compose:
         """Returns the exit codes. The volumes are kept."""
         codes = {}
         for name in reversed(list(self.containers)):
-            grace = re.fullmatch(r'(\d+)s', self.services[name].get('stop_grace_period', '10s'))
-            codes[name] = self.containers[name].stop(int(grace[1]))
+            grace = re.fullmatch(r'(?:(\d+)m)?(\d+)s',
+                                 self.services[name].get('stop_grace_period', '10s'))
+            codes[name] = self.containers[name].stop(60 * int(grace[1] or 0) + int(grace[2]))
             self._remove(name)
         return codes

@@ -1,0 +1,9 @@
+# The settings of the nodes in compose.yaml; docs/reference/pawl-yaml.md lists them all.
+nodes: [n1, n2, n3]
+tls: none # ports are published on loopback only
+stats: false # the service `gateway` has its own reader
+
+# namespaces:
+#   shop:
+#     resources:
+#       sql: { stock: { url: { env: DATABASE_URL } } }
