@@ -1068,7 +1068,7 @@ enum pawl_error pawl_step_finish(struct pawl *pawl, const struct pawl_step_finis
                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* Remote workers. These calls relay the requests of a worker that has no connection of its own, as
- * pawl gateway does; docs/reference/http-workers.md states the rules that such a worker must follow.
+ * pawl gateway does; docs/reference/http-workers.md states the rules that such a worker follows.
  * The leader finds its session by the handle's credential and namespace and by the worker ID, a
  * UUID, so any handle can relay any request. Below cluster version 8, they return PAWL_E_VERSION
  * or PAWL_E_UNSUPPORTED. */
