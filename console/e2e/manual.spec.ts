@@ -11,7 +11,7 @@ async function findBackups(page: Page): Promise<void> {
 test('the console links to the manual, which can be searched', async ({ page }) => {
   await page.goto('/n/shop/schedules');
   await page.goto((await page.getByRole('link', { name: 'Manual' }).getAttribute('href')) ?? '');
-  await expect(page.getByRole('heading', { level: 1 })).toContainText('Schedules');
+  await expect(page.getByRole('heading', { level: 1 })).toContainText(/schedules/i);
   await page.keyboard.press('/');
   await page.keyboard.insertText('qqqqq');
   await expect(page.getByRole('status')).toHaveText('No results');

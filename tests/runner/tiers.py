@@ -104,7 +104,7 @@ JOBS = {job.name: job for job in (
     _pytest('kafka', 'sim', 'integration and kafka', needs=_TOOLS),
     Job('debian', Lane.WAITING, f'{PYTEST} tests/debian', _TOOLS,
         ('artifacts', 'long-cases', 'ingress', 'kafka')),
-    Job('archive', Lane.WAITING, 'tests/portable/archive', _TOOLS, ('artifacts',)),
+    Job('archive', Lane.WAITING, 'tests/portable/archive', (*_TOOLS, 'pack-sdks'), ('artifacts',)),
     Job('arm64', Lane.COMPUTING, 'nice tests/portable/arm64', _TOOLS),
 )}
 
