@@ -69,6 +69,8 @@ MUST_USE enum pawl_error fold_reopening_save(struct fold *fold);
 /* Records the version that the run leaves, unless it has left another before. */
 MUST_USE enum pawl_error fold_first_version_save(struct fold *fold, struct bytes version);
 
+/* Sets the position of a workflow written as code, and stores it if the event changes it. */
+MUST_USE enum pawl_error fold_code_position(struct fold *fold);
 /* Follows the waits of an open run. It gets every event before that event's rule. */
 MUST_USE enum pawl_error fold_waits(struct fold *fold);
 
@@ -77,6 +79,8 @@ MUST_USE enum pawl_error fold_on_task(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_task_completed(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_captured(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_compensated(struct fold *fold, enum slot slot);
+MUST_USE enum pawl_error fold_on_incident_raised(struct fold *fold, enum slot slot);
+MUST_USE enum pawl_error fold_on_period_ended(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_step_scheduled(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_step_dispatched(struct fold *fold, enum slot slot);
 MUST_USE enum pawl_error fold_on_step_moved(struct fold *fold, enum slot slot);
