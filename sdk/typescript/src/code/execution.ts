@@ -124,8 +124,8 @@ export class Execution {
   }
 
   /**
-   * Gives the function its input or a result, and returns the next entry of the journal. Rejects with
-   * a `StepFailedError` if `received` is an error that the function does not catch.
+   * Gives the function its input or a result, and returns the next entry of the journal. Rejects
+   * with a `StepFailedError` if `received` is an error that the function does not catch.
    */
   async advance(received: Received, fence: string): Promise<Entry> {
     this.#time = received.time;

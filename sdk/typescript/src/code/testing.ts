@@ -141,8 +141,8 @@ class Driver {
  * Runs a function in memory without sleeping, and then replays it to expose nondeterminism.
  *
  * `mocks` maps the names in `uses` to functions of the arguments. A mock fails its step, without
- * retries, by throwing a `StepError`. A signal or a decision does not arrive if its mock is missing or
- * returns undefined. Rejects with the error that would stop or fail the run.
+ * retries, by throwing a `StepError`. A signal or a decision does not arrive if its mock is missing
+ * or returns undefined. Rejects with the error that would stop or fail the run.
  */
 export async function run<Input, Output>(
   workflow: WorkflowFunction<Input, Output>,
