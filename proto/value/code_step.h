@@ -16,7 +16,7 @@ enum { CODE_SOURCE_BYTES = 96, CODE_LABEL_BYTES = 384 };
 /* A zeroed one describes a run that is not known to be code. */
 struct code_position {
     bool is_code;
-    char source[CODE_SOURCE_BYTES]; /* such as "order.py:17"; empty before the first operation */
+    char source[CODE_SOURCE_BYTES]; /* FILE:LINE; empty before the first operation */
 };
 
 bool code_is_generated(struct bytes definition);
@@ -27,7 +27,7 @@ bool code_position_read(struct code_position *position, struct bytes value);
 /* Follows a history event. Returns true if it has updated the position. */
 bool code_position_follow(struct code_position *position, struct bytes event, struct bytes path,
                           struct bytes value);
-/* Returns a label such as "payment.charge (order.py:17)". `remark` may be empty. */
+/* Returns a label such as "payment.charge (FILE:LINE)". `remark` may be empty. */
 struct bytes code_label(struct bytes path, const char *remark, char out[CODE_LABEL_BYTES]);
 
 #endif

@@ -453,18 +453,10 @@ static enum pawl_error end_find(struct play *play)
 static enum pawl_error wait_find(struct play *play, struct bytes *says_out)
 {
     const struct workers_seen workers = {.since_us = 0};
-    struct bytes found, why, wait;
+    struct bytes found, why;
     TRY(ask(play, REQUEST_WHY, &found));
     TRY(wf_why_tell(found, &workers, play->now_us, play->arena, &why));
-    struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
-    while (node_element_next(&waits, &wait)) {
-        const struct bytes task = value_map_string(wait, BYTES_LITERAL("task"));
-        if (says_out->size == 0)
-            *says_out = value_map_part(wait, BYTES_LITERAL("says"));
-        if (task.size > 0)
-            TRY(names_add(play->arena, task, &play->played->waiting));
-    }
-    return PAWL_OK;
+    return trail_waits_note(play->arena, why, play->played, says_out);
 }
 
 /* Notes an open incident of a descendant at the task that awaits it. */

@@ -2,6 +2,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/node.h"
 
 enum pawl_error names_add(struct arena *arena, struct bytes name, struct names *names)
 {
@@ -129,4 +130,18 @@ enum pawl_error trail_note(const struct trail *trail, const struct journal_event
     default:
         return PAWL_OK;
     }
+}
+
+enum pawl_error trail_waits_note(struct arena *arena, struct bytes why, struct played *played,
+                                 struct bytes *says_out)
+{
+    struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
+    for (struct bytes wait; node_element_next(&waits, &wait);) {
+        const struct bytes task = value_map_string(wait, BYTES_LITERAL("task"));
+        if (says_out->size == 0)
+            *says_out = value_map_part(wait, BYTES_LITERAL("says"));
+        if (task.size > 0)
+            TRY(names_add(arena, task, &played->waiting));
+    }
+    return PAWL_OK;
 }

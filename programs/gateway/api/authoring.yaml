@@ -289,7 +289,7 @@ components:
         waiting:
           type: array
           items: { type: string }
-          description: The tasks that the run is at, with the status `blocked`, `open` or `incident`.
+          description: Its current tasks, with the status `blocked`, `open` or `incident`.
     TestStep:
       type: object
       required: [type, input, compensation]

@@ -1,0 +1,75 @@
+"""The manual's examples of pawl.yaml, and its procedures for a cluster under pawl serve."""
+import re
+import shutil
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from cluster import ROOT, wait_until
+from machines import Machine, Site
+from mail_server import make_certificate
+
+
+def test_every_example_is_valid(test: Any) -> None:
+    examples = [text for page in sorted(Path(ROOT, 'docs').rglob('*.md')) for text in
+                re.findall(r'^```yaml\n# pawl\.yaml\n(.*?)^```', page.read_text(), re.S | re.M)]
+    assert len(examples) >= 11
+    make_certificate(Path(test.path('tls.pem')))
+    Path(test.path('secrets')).mkdir()
+    address = test.unused_address()
+    for text in examples:
+        for name in re.findall(r'env: (\w+)', text):
+            is_url = name.endswith('_URL')
+            test.environment[name] = f'postgresql://{address}/shop' if is_url else 'abcd' * 8
+        local = re.sub(r'localhost:\d+|collector:\d+|\w+\.example\.com(:\d+|(?=/))', address, text)
+        test.pawl_ok('serve', test.write('pawl.yaml', local), '--check')
+
+
+def set_voters(machines: list[Machine]) -> None:
+    machines[0].pawl('cluster', 'voters', str(len(machines)))
+
+    def is_committed(machine: Machine) -> bool:
+        status = machine.pawl('node', 'status')
+        roles = [member['role'] for member in status['members']]
+        return roles == ['voter'] * len(machines) and status['commitIndex'] == status['lastIndex']
+    wait_until('every node to vote', lambda: all(map(is_committed, machines)))
+
+
+@pytest.mark.integration
+def test_restore_with_a_new_key_and_grow(test: Any) -> None:
+    """Follows backup.md, security.md and cluster.md."""
+    site = Site(test, 3)
+    first, *others = machines = site.start()
+    first.deploy('shop', 'kept', {'set': {'kept': True}})
+    first.pawl('-n', 'shop', 'wf', 'start', 'kept', '--id', 'w')
+    old_key = first.pawl('node', 'status')['clusterKey']
+    first.pawl('backup', 'create', test.path('now.pawl'))
+    for machine in machines:
+        machine.stop()
+        shutil.rmtree(machine.data)
+
+    test.pawl_ok('backup', 'restore', test.path('now.pawl'), '--data', first.data, '--new-key',
+                 '--name', first.name, '--peer', f'{first.host}:{site.ports["peer"]}',
+                 '--client', f'{first.host}:{site.ports["client"]}')
+    site.secret.unlink()
+    test.pawl_ok('secret', 'create', site.file, '--data', first.data)
+    for machine in machines:
+        machine.start().wait_ready()
+    set_voters(machines)
+    first.pawl('cluster', 'token', 'delete', 'formation')
+    assert first.pawl('node', 'status')['clusterKey'] != old_key
+
+    added = [Machine(site, 4), Machine(site, 5)]
+    site.settings['nodes'] += [{'name': at.name, 'host': at.host} for at in added]
+    site.write()
+    for machine in machines:
+        before = machine.pids()
+        machine.reload()
+        machine.wait_replaced(before, 'node')
+    for machine in added:
+        machine.start().wait_ready()
+    set_voters(machines + added)
+    for machine in others:
+        machine.stop()
+    assert added[-1].pawl('-n', 'shop', 'wf', 'result', 'w') == {'kept': True}
