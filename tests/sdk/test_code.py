@@ -209,7 +209,9 @@ class Author:
         kind = self.random.randrange(5 if is_child else 6)
         if kind == 5:
             return ['nested', self.program(2, True) + [['fail']] * self.random.randrange(2)]
-        return ['sleep', self.random.randrange(20)] if kind == 4 else self.step(fails=kind == 3)
+        if kind == 4:  # Not `book`: after a lost worker, its outcome would need an operator.
+            return ['note', {'id': next(self.ids), 'fails': True}]
+        return ['sleep', self.random.randrange(20)] if kind == 3 else self.step()
 
     def program(self, length, is_child=False):
         part = functools.partial(self.part, is_child)
@@ -226,7 +228,7 @@ def balance(effects):
     """Return the bookings that remain. Each release must follow its own booking."""
     booked = set()
     for kind, arguments in effects:
-        if kind == 'book' and not arguments.get('fails'):
+        if kind == 'book':
             assert arguments['id'] not in booked
             booked.add(arguments['id'])
         elif kind == 'release':
