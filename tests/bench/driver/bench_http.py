@@ -3,6 +3,7 @@
 import argparse
 import statistics
 import time
+from contextlib import AbstractContextManager
 
 from figures import Figures, report
 from gateway_load import measure_load, measure_native, warm_up
@@ -19,6 +20,7 @@ from harness import (
     status_number,
 )
 from options import add_json, add_shared
+from served import served_cluster
 
 LATENCY_REQUESTS = 300
 PARKED_REQUESTS = 5000
@@ -27,13 +29,28 @@ IDLE_SECONDS = 10  # two periods of the workers' polls
 PARKING_DEADLINE_SECONDS = 40
 
 
-def measure_steps(options: argparse.Namespace) -> Figures:
-    native = measure_native(options)
-    with gateway_cluster() as setup:
+def measure_http(
+    options: argparse.Namespace, cluster: AbstractContextManager[GatewayCluster]
+) -> Figures:
+    with cluster as setup:
         warm_up(setup, options)
         load = (options.concurrency, options.workers, options.seconds, options.payload)
-        http = measure_load(setup, [HTTP_LOAD, 'steps', *load], options.payload)
+        return measure_load(setup, [HTTP_LOAD, 'steps', *load], options.payload)
+
+
+def measure_steps(options: argparse.Namespace) -> Figures:
+    native = measure_native(options)
+    http = measure_http(options, gateway_cluster())
     return http | {f'native_{name}': value for name, value in native.items()}
+
+
+def measure_served(options: argparse.Namespace) -> Figures:
+    separate = measure_http(options, gateway_cluster())['steps_per_s']
+    figures: Figures = {'steps_per_s': separate}
+    for name, has_statistics in (('serve', False), ('serve_stats', True)):
+        rate = measure_http(options, served_cluster(has_statistics=has_statistics))['steps_per_s']
+        figures |= {f'{name}_steps_per_s': rate, f'{name}_ratio': rate / separate}
+    return figures
 
 
 def is_parked(setup: GatewayCluster) -> bool:
@@ -79,19 +96,30 @@ one request on an idle cluster, median
 {parked_requests} parked requests and {polling_workers} polling workers
   gateway {parked_memory_mb:.0f} MB, {parked_threads} threads, \
 {parked_cpu_percent:.2f} % of a core"""
+SERVE_REPORT = """\
+{concurrency} open workflows (medians of {runs} runs)
+  separate programs             {steps_per_s:.0f} steps/s
+  pawl serve                    {serve_steps_per_s:.0f} steps/s, ratio {serve_ratio:.2f}
+  with three statistics readers {serve_stats_steps_per_s:.0f} steps/s, \
+ratio {serve_stats_ratio:.2f}"""
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=256, workers=1, seconds=4, payload=200, runs=3)
+    parser.add_argument(
+        '--serve', action='store_true', help='compare pawl serve with separate programs instead'
+    )
     add_json(parser)
 
 
 def main(options: argparse.Namespace) -> None:
     build('programs', 'steps', 'http_load', 'documents')
-    runs = [measure_steps(options) for _ in range(options.runs)]
+    measure, text = (measure_served, SERVE_REPORT) if options.serve else (measure_steps, REPORT)
+    runs = [measure(options) for _ in range(options.runs)]
     figures: Figures = {'concurrency': options.concurrency, 'runs': options.runs}
     figures |= {name: statistics.median(run[name] for run in runs) for name in runs[0]}
-    with gateway_cluster() as setup:
-        figures |= setup.run_json(HTTP_LOAD, 'latency', LATENCY_REQUESTS)
-        figures |= measure_parked(setup)
-    report(options, {name: round(value, 3) for name, value in figures.items()}, REPORT)
+    if not options.serve:
+        with gateway_cluster() as setup:
+            figures |= setup.run_json(HTTP_LOAD, 'latency', LATENCY_REQUESTS)
+            figures |= measure_parked(setup)
+    report(options, {name: round(value, 3) for name, value in figures.items()}, text)
