@@ -2,6 +2,7 @@
 import collections
 import json
 import os
+import pathlib
 import re
 import shutil
 
@@ -163,7 +164,8 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
 
 def case_the_volumes_of_the_released_file_get_parts_from_pawl_yaml(test):
     released = images.run('git', 'show', f'{RELEASES[-1].commit}:compose.yaml', cwd=ROOT)
-    settings = test.write('pawl.yaml', images.run('cat', f'{ROOT}/packaging/compose/pawl.yaml') + """
+    shipped = pathlib.Path(ROOT, 'packaging/compose/pawl.yaml').read_text()
+    settings = test.write('pawl.yaml', shipped + """
 namespaces:
   shop:
     webhooks:
