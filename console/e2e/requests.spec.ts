@@ -153,7 +153,7 @@ test('an employee submits requests, and a deputy rejects one', async ({ page, cl
     await button(page, 'Approve').click();
     await expect(page.getByLabel('Supplier')).toBeFocused();
     await button(page, 'Reject').click();
-    await expect(page.getByLabel('Comment')).toBeFocused();
+    await expect(page.getByLabel('Comment (required to reject)')).toBeFocused();
     await page.keyboard.type('Take one from stock');
     await button(page, 'Reject').click();
     await expect(link(page, 'Buy Monitor')).toBeVisible();

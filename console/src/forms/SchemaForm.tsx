@@ -17,7 +17,8 @@ import './forms.css';
 interface PartProps extends ControlProps {
   /** The rejection, if it is about this value or a part of it. Its path starts here. */
   rejection?: FieldError;
-  requiredNow?: string[];
+  requiredToReject?: string[];
+  isRejecting?: boolean;
 }
 
 function below(rejection: FieldError | undefined, key: string): FieldError | undefined {
@@ -45,8 +46,15 @@ function Group({ field, label, error, children }: PartProps & { children: ReactN
   );
 }
 
+function labelOf({ name, label, required }: FormField, requiredToReject?: string[]): string {
+  if (required) return label;
+  return `${label} (${requiredToReject?.includes(name) ? 'required to reject' : 'optional'})`;
+}
+
 /** An optional object is omitted while it is blank, and none of its members is required then. */
-function Members({ field, required, requiredNow, rejection, value, onChange }: PartProps) {
+function Members(props: PartProps) {
+  const { field, required, requiredToReject, rejection, value, onChange } = props;
+  const requiredNow = props.isRejecting ? requiredToReject : undefined;
   const change = (name: string, member: unknown) => {
     const next = { ...(isObject(value) && value), [name]: member };
     onChange(required || Object.values(next).some((each) => each !== undefined) ? next : undefined);
@@ -55,7 +63,7 @@ function Members({ field, required, requiredNow, rejection, value, onChange }: P
     <Part
       key={member.name}
       field={member}
-      label={member.required ? member.label : `${member.label} (optional)`}
+      label={labelOf(member, requiredToReject)}
       required={
         (requiredNow?.includes(member.name) ?? member.required) && (required || value !== undefined)
       }
@@ -164,14 +172,15 @@ function Part(props: PartProps) {
 interface SchemaFormProps {
   form: FormField;
   value: unknown;
-  /** The members that the browser requires instead of the schema's. The labels stay. */
-  requiredNow?: string[];
+  /** The members that the browser requires instead of the schema's, while `isRejecting`. */
+  requiredToReject?: string[];
+  isRejecting?: boolean;
   /** Appears at its field, which takes the focus. */
   rejection?: FieldError;
   onChange: (value: unknown) => void;
 }
 
-export function SchemaForm({ form, value, rejection, requiredNow, onChange }: SchemaFormProps) {
+export function SchemaForm({ form, value, rejection, onChange, ...rest }: SchemaFormProps) {
   const ref = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (rejection)
@@ -184,7 +193,7 @@ export function SchemaForm({ form, value, rejection, requiredNow, onChange }: Sc
         field={form}
         label={form.label}
         required
-        requiredNow={requiredNow}
+        {...rest}
         rejection={rejection}
         value={value}
         onChange={onChange}

@@ -78,7 +78,7 @@ function Task({ task, path, back }: TaskProps) {
   const { sendOnce } = useRequestId();
   const [{ form, decisions }] = useState(() => decisionFormOf(task.form));
   const [value, setValue, discardDraft] = useFormDraft(task.id, () => form && defaultOf(form));
-  const [requiredNow, setRequiredNow] = useState<string[]>();
+  const [isRejecting, setRejecting] = useState(false);
   const [claimedBy, setClaimedBy] = useState(task.claimedBy);
   const change = useMutation({
     mutationFn(action: Decision | 'claim' | 'release') {
@@ -103,7 +103,7 @@ function Task({ task, path, back }: TaskProps) {
     onSettled: dropList,
   });
   const decide = (decision: Decision) => {
-    flushSync(() => setRequiredNow(decision === 'Reject' ? task.requiredToReject : undefined));
+    flushSync(() => setRejecting(decision === 'Reject'));
     if (element.current?.reportValidity())
       change.mutate(decision, { onSuccess: () => navigate(back, { replace: true }) });
   };
@@ -158,7 +158,8 @@ function Task({ task, path, back }: TaskProps) {
           <SchemaForm
             form={form}
             value={value}
-            requiredNow={requiredNow}
+            requiredToReject={task.requiredToReject}
+            isRejecting={isRejecting}
             rejection={rejection}
             onChange={(next) => {
               setValue(next);
