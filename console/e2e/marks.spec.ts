@@ -61,7 +61,8 @@ test('completed, open, abandoned and stopped tasks have their own marks', async 
 });
 
 test('a run that compensates is counted at the task that it undoes', async ({ page, cluster }) => {
-  const book = 'book: {call: room, metadata: {pawl: {compensate: {call: unserved}}}}';
+  const book =
+    'book: {call: room, with: {days: "${ .nights + 1 }"}, metadata: {pawl: {compensate: {call: unserved}}}}';
   const source = `${sourceOf('trip', `${book}, hold: ${LISTEN}`)}\nuse: {functions: {room: {set: {a: 1}}}}`;
   await cluster.api('POST', `${API}/definitions`, source);
   await cluster.api('POST', `${API}/workflows`, { definition: 'trip', workflowId: 'trip0' });
@@ -70,6 +71,10 @@ test('a run that compensates is counted at the task that it undoes', async ({ pa
   await page.goto('/n/marks/definition?name=trip');
   await expect(task(page, 'book')).toContainText('1 compensating');
   expect(await found(cluster, '@task = book')).toEqual(['trip0']);
+  await cluster.api('POST', `${API}/workflows`, { definition: 'trip', input: { nights: 'two' } });
+  await expect(task(page, 'book')).toContainText('1 stopped');
+  await expect(task(page, 'book')).toContainText('1 compensating');
+  await expect(task(page, 'book')).not.toContainText('open');
 });
 
 test('bulk dialogs count each error, and act on the chosen one', async ({

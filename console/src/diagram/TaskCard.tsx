@@ -51,7 +51,7 @@ function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {
 
 function RunBadges({ open, faulted, incidents = 0, compensating = 0 }: RunCount) {
   const badges = [
-    [open - Math.max(incidents, compensating), 'open', 'accent'],
+    [open - incidents - compensating, 'open', 'accent'],
     [compensating, 'compensating', 'warning'],
     [incidents, 'stopped', 'danger'],
     [faulted, 'failed', 'danger'],
@@ -133,7 +133,7 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
             <span className={state === 'visited' ? 'visually-hidden' : undefined}>
               {STATE_WORDS[state] ?? state}
             </span>
-            {visits > 1 && `${visits}×`}
+            {visits > 1 && (state === 'visited' ? `${visits}×` : `(started ${visits}×)`)}
           </span>
         )}
       </div>

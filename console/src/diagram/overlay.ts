@@ -35,6 +35,14 @@ export interface Overlay {
   failed?: readonly string[];
   /** Started, and not completed. Unless it is in another list, such a task was abandoned. */
   unfinished?: readonly string[];
+  /** Where items of a loop last waited, which leaves that loop unfinished too. */
+  waitingItems?: readonly string[];
+  /** Unfinished, but its list continued. */
+  skipped?: readonly string[];
+  /** Containers that caught or tolerated the last error inside them. */
+  caught?: readonly string[];
+  /** The number of events of each `listen` that is not known to have completed. */
+  consumed?: Readonly<Record<string, number>>;
   /** With an open incident. */
   stopped?: readonly string[];
   compensated?: readonly string[];
@@ -69,31 +77,66 @@ function route(from: Task, accepts: (to: Transition['to']) => boolean): Transiti
   return [];
 }
 
+const competes = (task?: Task) => valueAt(task?.body, 'fork', 'compete') === true;
+
+/** Returns whether nothing need follow a task, because it ends one of several branches or items. */
+function joins(task: Task): boolean {
+  const { owner, role, tasks } = task.list;
+  if (role === 'branches') return !competes(owner) || (owner !== undefined && joins(owner));
+  if (!owner || task !== tasks.at(-1)) return false;
+  return valueAt(owner.body, 'metadata', 'pawl', 'concurrency') !== undefined || joins(owner);
+}
+
+function lacksEvents(task: Task, count: number): boolean {
+  const to = valueAt(task.body, 'listen', 'to');
+  const all = valueAt(to, 'all');
+  if (Array.isArray(all)) return count < all.length;
+  return valueAt(to, 'until') !== undefined && !joins(task);
+}
+
+interface Positions {
+  /** The last task that the run reached in each list. */
+  latest: Map<TaskList, Task>;
+  /** The last list that it entered in each container. */
+  entered: Map<Task | undefined, TaskList>;
+}
+
+/** Returns whether the run went on after a task, other than by a `catch` or another branch. */
+function wasPassed(task: Task, latest: Positions['latest']): boolean {
+  const { owner, role, tasks } = task.list;
+  if (role === 'branches') return false;
+  if (tasks.indexOf(latest.get(task.list) ?? task) > tasks.indexOf(task)) return true;
+  return owner?.kind === 'do' && wasPassed(owner, latest);
+}
+
 /** Takes the exits of finished lists. A container whose list did not finish gets that task's state. */
-function leaveLists(graph: Graph, latest: Map<TaskList, Task>, { states, taken }: Progress): void {
+function leaveLists(
+  graph: Graph,
+  { skipped = [], caught = [] }: Overlay,
+  { latest, entered }: Positions,
+  { states, taken }: Progress,
+): void {
   const ended = new Set<Task>();
+  const isPassed = (task: Task) => states.get(task) === 'visited' || skipped.includes(task.pointer);
   for (const list of [...graph.lists].reverse()) {
     const { owner, role, tasks } = list;
-    const isHandled =
-      role === 'try' && owner?.lists.some((other) => other !== list && latest.has(other));
-    const hasWinner =
-      role === 'branches' &&
-      valueAt(owner?.body, 'fork', 'compete') === true &&
-      tasks.some((task) => states.get(task) === 'visited');
+    const isLast = entered.get(owner) === list;
+    const isHandled = role === 'try' && !isLast;
+    const hasWinner = role === 'branches' && competes(owner) && tasks.some(isPassed);
     const wasCaught =
-      role === 'try' &&
-      owner?.list.role !== 'branches' &&
       owner &&
-      latest.get(owner.list) !== owner;
+      (caught.includes(owner.pointer) ||
+        (role === 'try' && owner.list.role !== 'branches' && latest.get(owner.list) !== owner));
     for (const task of role === 'branches' ? tasks : [latest.get(list)]) {
       const state = task && states.get(task);
       if (!state || isHandled) continue;
-      if (state === 'visited' && !ended.has(task))
+      if (isPassed(task) && !ended.has(task))
         for (const exit of route(task, (to) => to === 'exit' || to === 'end')) taken.add(exit);
-      if (!owner) continue;
+      if (!owner || !isLast) continue;
       const ends = task.transitions.length > 0 && task.transitions.every(({ to }) => to === 'end');
-      if (state === 'visited' && (ends || ended.has(task))) ended.add(owner);
-      if (!hasWinner && !wasCaught && states.get(owner) === 'visited') states.set(owner, state);
+      if (isPassed(task) && (ends || ended.has(task))) ended.add(owner);
+      if (!isPassed(task) && !hasWinner && !wasCaught && states.get(owner) === 'visited')
+        states.set(owner, state);
     }
   }
 }
@@ -106,12 +149,14 @@ export function traceProgress(graph: Graph, overlay: Overlay): Progress {
   const take = (transitions: Transition[]) => transitions.forEach((each) => taken.add(each));
 
   const latest = new Map<TaskList, Task>();
+  const entered: Positions['entered'] = new Map();
   const visit = (reached: Task) => {
     for (const task of lineage(reached)) {
       const before = latest.get(task.list);
       if (before && before !== task) take(route(before, (to) => to === task));
       if (before === reached) take(task.transitions.filter(({ to }) => to === task));
       latest.set(task.list, task);
+      entered.set(task.list.owner, task.list);
       states.set(task, 'visited');
     }
   };
@@ -121,15 +166,32 @@ export function traceProgress(graph: Graph, overlay: Overlay): Progress {
     visit(task);
     if (task.pointer === pointer) visits.set(task, (visits.get(task) ?? 0) + 1);
   }
-  const [current, failed] = [tasksAt(overlay.current), tasksAt(overlay.failed)];
+  // A call completes in spite of an error that its function catches, or a race inside it.
+  const isShown = (pointer: string) => {
+    const call = nearestTask(graph, pointer);
+    if (!call || call.pointer === pointer) return true;
+    const catches = (each: string) => !graph.tasks.has(each) && pointer.startsWith(`${each}/`);
+    return (
+      overlay.skipped?.includes(pointer) === true ||
+      !(wasPassed(call, latest) || overlay.caught?.some(catches))
+    );
+  };
+  const [current, failed] = [tasksAt(overlay.current), tasksAt(overlay.failed?.filter(isShown))];
   for (const task of [...failed, ...current]) if (!states.has(task)) visit(task);
 
-  for (const task of tasksAt(overlay.unfinished)) states.set(task, 'abandoned');
+  for (const task of tasksAt(overlay.unfinished?.filter(isShown))) states.set(task, 'abandoned');
+  for (const [pointer, count] of Object.entries(overlay.consumed ?? {})) {
+    const task = graph.tasks.get(pointer);
+    if (task && lacksEvents(task, count)) states.set(task, 'abandoned');
+  }
+  for (const tasks of tasksAt(overlay.waitingItems).map(lineage))
+    for (const task of tasks.slice(0, tasks.findLastIndex(({ kind }) => kind === 'for') + 1))
+      states.set(task, 'abandoned');
   for (const task of failed) states.set(task, 'failed');
   for (const task of current.flatMap(lineage))
     if (!failed.includes(task)) states.set(task, 'current');
   for (const task of tasksAt(overlay.stopped).flatMap(lineage)) states.set(task, 'stopped');
-  leaveLists(graph, latest, progress);
+  leaveLists(graph, overlay, { latest, entered }, progress);
   for (const task of tasksAt(overlay.compensated))
     if (!current.includes(task)) states.set(task, 'compensated');
   return progress;

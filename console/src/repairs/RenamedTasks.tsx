@@ -27,6 +27,7 @@ function unpaired(from: Graph, to: Graph, map: TaskMap) {
 const labelOf = (task: Task) =>
   lineage(task)
     .map(({ name }) => name)
+    .reverse()
     .join(' › ');
 
 interface RenamedTasksProps {

@@ -362,7 +362,7 @@ components:
         open: {type: integer}
         faulted: {type: integer}
         incidents: {type: integer, description: The open runs that have an incident here.}
-        compensating: {type: integer, description: The open runs that are compensating here.}
+        compensating: {type: integer, description: The other open runs that compensate here.}
     Workflow:
       type: object
       description: >-

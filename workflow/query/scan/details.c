@@ -115,12 +115,17 @@ static enum pawl_error task_count(struct task_counts *counts, struct arena *aren
         task->faulted += run->row.status == RUN_FAULTED;
         task->has_incident = task->is_compensating = false;
     }
-    if (!run_status_is_open(run->row.status))
+    if (!run_status_is_open(run->row.status) || task->has_incident)
         return PAWL_OK;
-    task->incidents += !task->has_incident && token->incident != 0;
-    task->has_incident |= token->incident != 0;
-    task->compensating += !task->is_compensating && token->undoing.is_on;
-    task->is_compensating |= token->undoing.is_on;
+    /* A run is in only one of the two counts, so that a client can subtract both from `open`. */
+    if (token->incident != 0) {
+        task->has_incident = true;
+        task->incidents++;
+        task->compensating -= task->is_compensating;
+    } else if (token->undoing.is_on && !task->is_compensating) {
+        task->is_compensating = true;
+        task->compensating++;
+    }
     return PAWL_OK;
 }
 

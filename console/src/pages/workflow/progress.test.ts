@@ -39,6 +39,10 @@ test('the overlay has retries in its path, and only failures that remain', () =>
     failed: ['/reject'],
     compensated: ['/reserve'],
     unfinished: ['/approve'],
+    waitingItems: [],
+    skipped: [],
+    caught: [],
+    consumed: {},
     stopped: [],
   });
 });

@@ -1,7 +1,10 @@
 /** Derives what the diagram and the timeline show from a run's history. */
 
 import type { Overlay } from '../../diagram/Diagram';
+import { deleteAround, endingsOf, isEnd, isWithin, VISITS } from './endings';
 import type { HistoryEvent } from './history';
+
+export { isWithin };
 
 const isCompensation = (event: HistoryEvent) => event.detail === 'undo';
 
@@ -11,45 +14,8 @@ const isDispatch = ({ event }: HistoryEvent) =>
 const isRequest = ({ event, type = '' }: HistoryEvent, ...operations: string[]) =>
   event === 'operator-request' && operations.includes(type);
 
-const isEnd = (event: string) => /^workflow-(completed|faulted|cancelled|terminated)/.test(event);
-
 /** The operations with which a failed run continues. */
 const REOPENING = ['retry', 'skip', 'move', 'cancel'];
-
-export function isWithin(task: string | undefined, container: string): boolean {
-  return task === container || Boolean(task?.startsWith(`${container}/`));
-}
-
-const VISITS = new Set<HistoryEvent['event']>([
-  'task-completed',
-  'wait-started',
-  'listen-started',
-  'event-emitted',
-  'compensation-started',
-  'step-scheduled',
-]);
-
-/** Finds the tasks whose last start has not completed, and those with an open incident. */
-function openingsOf(events: readonly HistoryEvent[]): Overlay {
-  const unfinished = new Set<string>();
-  const incidents = new Map<string, number>();
-  for (const { event, task = '', detail } of events) {
-    const isStart =
-      event === 'step-scheduled' ? detail !== 'undo' : /^(wait|listen)-started/.test(event);
-    if (isStart) unfinished.add(task);
-    if (
-      event === 'step-completed' ||
-      event === 'event-consumed' ||
-      (event === 'timer-fired' && detail === 'wait')
-    )
-      unfinished.delete(task);
-    if (event.startsWith('incident-'))
-      incidents.set(task, (incidents.get(task) ?? 0) + (event === 'incident-raised' ? 1 : -1));
-    if (isEnd(event)) incidents.clear();
-  }
-  const stopped = [...incidents].flatMap(([task, count]) => (count > 0 ? [task] : []));
-  return { unfinished: [...unfinished], stopped };
-}
 
 /** Returns whether an event shows that the run has left the fork around a task. */
 function leavesFork(task = '', { event, task: next = '' }: HistoryEvent): boolean {
@@ -83,13 +49,15 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
     if (isRepeated || event.event === 'step-scheduled') scheduled.set(step, event);
     else if (CLOSES[event.event] && scheduled.get(step)?.detail !== 'undo') scheduled.delete(step);
     const isVisit = isRepeated || (VISITS.has(event.event) && !isCompensation(event));
+    const place = `${task} ${event.items?.join() ?? ''}`;
     // A `raise`, or an expression that fails, leaves no other trace.
-    if (isVisit || (event.event === 'task-faulted' && !visited.has(task))) {
+    if (isVisit || (event.event === 'task-faulted' && !visited.has(place))) {
       path.push(task);
-      visited.add(task);
+      visited.add(place);
       compensated.delete(task);
     }
-    if (isVisit || event.event === 'step-skipped') failed.delete(task);
+    if (isVisit) deleteAround(failed, task);
+    if (event.event === 'step-skipped') failed.delete(task);
     if (event.event === 'task-faulted' || event.event === 'compensation-step-failed')
       failed.add(task);
     if (event.event === 'compensation-step-completed') {
@@ -102,7 +70,7 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
     current,
     failed: [...failed],
     compensated: [...compensated],
-    ...openingsOf(events),
+    ...endingsOf(events),
   };
 }
 
