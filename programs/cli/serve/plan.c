@@ -533,8 +533,10 @@ void plan_make(struct plan *plan)
     struct node_pair pair;
     plan->spec_count = 0;
     plan->hidden = (struct texts){0};
-    for (const char *const *path = NAMES(plan->data, plan->secret.path, config->document.path,
-                                         config->directory, "/etc/pawl");
+    for (const char *const *path =
+             NAMES(plan->data, plan->secret.path, config->document.path,
+                   FORMAT("%s/pawl.secret", config->directory), config->directory,
+                   access("/etc/pawl", F_OK) == 0 ? "/etc/pawl" : NULL);
          *path != NULL; path++)
         TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", *path);
     if (!config->is_dev) {

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <limits.h>
 #include <linux/audit.h>
 #include <linux/capability.h>
@@ -78,6 +79,27 @@ bool path_is_within(const char *path, const char *directory)
            (strcmp(inner, outer) == 0 || is_below(inner, outer));
 }
 
+/* As realpath, but also for a path that may appear later, such as a mount. NULL: a loop. */
+static char *path_resolve(struct arena *arena, const char *path, unsigned depth)
+{
+    enum { DEPTH_MAX = 64 };
+    char text[PATH_MAX];
+    if (realpath(path, text) != NULL)
+        return texts_format(arena, "%s", text);
+    if (errno == ELOOP || depth == DEPTH_MAX)
+        return NULL;
+    const char *parent = path_resolve(arena, dirname(texts_format(arena, "%s", path)), depth + 1);
+    if (parent == NULL)
+        return NULL;
+    char *joined = texts_format(arena, "%s/%s", parent[1] != '\0' ? parent : "",
+                                basename(texts_format(arena, "%s", path)));
+    const int size = (int)readlink(joined, text, sizeof text);
+    if (size <= 0)
+        return joined;
+    const char *target = texts_format(arena, "%s/%.*s", text[0] == '/' ? "/." : parent, size, text);
+    return path_resolve(arena, target, depth + 1);
+}
+
 static void rule_add(struct ruleset *ruleset, const char *path, uint64_t access, int flags)
 {
     struct __attribute__((packed)) {
@@ -92,6 +114,17 @@ static void rule_add(struct ruleset *ruleset, const char *path, uint64_t access,
         ruleset->is_failed |= syscall(CALL_ADD_RULE, ruleset->fd, RULE_PATH_BENEATH, &rule, 0) != 0;
     }
     close(rule.fd);
+}
+
+/* Also true for a copy such as pawl.secret.old or pawl.yaml~. */
+static bool is_hidden(const struct ruleset *ruleset, const char *path)
+{
+    for (size_t i = 0; i < ruleset->hidden.count; i++) {
+        const size_t size = strlen(ruleset->hidden.at[i]);
+        if (strncmp(path, ruleset->hidden.at[i], size) == 0 && strcspn(path + size, ".~") == 0)
+            return true;
+    }
+    return false;
 }
 
 /* Landlock has no exceptions, so a directory with a hidden path is allowed entry by entry. */
@@ -110,7 +143,7 @@ static void tree_allow(struct ruleset *ruleset, const char *path)
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
             snprintf(inner, sizeof inner, "%s/%s", path[1] != '\0' ? path : "", entry->d_name) <
                 PATH_MAX &&
-            !texts_contain(&ruleset->hidden, inner))
+            !is_hidden(ruleset, inner))
             tree_allow(ruleset, inner);
     closedir(directory);
 }
@@ -148,12 +181,13 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     struct ruleset ruleset = {
         .fd = (int)syscall(CALL_CREATE_RULESET, attributes, sizeof attributes, 0)};
     struct arena arena = {0};
-    char resolved[PATH_MAX];
     if (ruleset.fd < 0)
         return false;
-    for (size_t i = 0; i < sandbox->hidden->count; i++)
-        if (realpath(sandbox->hidden->at[i], resolved) != NULL)
-            TEXTS_ADD(&arena, &ruleset.hidden, "%s", resolved);
+    for (size_t i = 0; i < sandbox->hidden->count; i++) {
+        char *resolved = path_resolve(&arena, sandbox->hidden->at[i], 0);
+        if (resolved != NULL)
+            texts_append(&arena, &ruleset.hidden, resolved);
+    }
     system_allow(&ruleset, &arena);
     read_allow(&ruleset, program);
     rule_add(&ruleset, "/dev/null", all, 0);
