@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/pawld.h"
+#include "programs/cli/serve/modes.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/sibling.h"
 #include "runtime/clock.h"
@@ -131,15 +132,20 @@ static bool descriptors_arrange(const struct launch *launch, int log)
     return true;
 }
 
-static _Noreturn void child_become(const struct launch *launch, int log, pid_t parent)
+static bool runs_scripts(const struct launch *launch)
+{
+    return launch->sandbox != NULL && launch->sandbox->runs_scripts;
+}
+
+static _Noreturn void child_become(const struct launch *launch, int log, int modes, pid_t parent)
 {
     char program[SIBLING_PATH_BYTES];
     sigset_t none;
     sibling_find(launch->words[0], program);
-    (void)setpgid(0, 0);
+    (void)(runs_scripts(launch) ? setsid() : setpgid(0, 0));
     if (!descriptors_arrange(launch, log) ||
         (launch->directory != NULL && chdir(launch->directory) != 0) ||
-        (launch->sandbox != NULL && !sandbox_enter(launch->sandbox, program)) ||
+        (launch->sandbox != NULL && !sandbox_enter(launch->sandbox, program, modes)) ||
         prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
         dprintf(STDERR_FILENO, "cannot start %s: %s\n", launch->words[0], strerror(errno));
         _exit(EXIT_FAILED);
@@ -161,10 +167,13 @@ enum pawl_error child_start(struct child *child, const struct launch *launch,
                         ? open(launch->log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666)
                     : launch->log_name != NULL ? relay_open(launch->log_name)
                                                : fcntl(launch->output_fd, F_DUPFD_CLOEXEC, 0);
+    const int modes = runs_scripts(launch) ? modes_open(launch->directory) : -1;
     const pid_t parent = getpid(), pid = log >= 0 ? fork() : -1;
     if (pid == 0)
-        child_become(launch, log, parent);
+        child_become(launch, log, modes, parent);
     const int failure = errno;
+    if (modes >= 0)
+        close(modes);
     if (log >= 0)
         close(log);
     child->started_ms = clock_monotonic_ms();
@@ -173,8 +182,25 @@ enum pawl_error child_start(struct child *child, const struct launch *launch,
         return diag_fail(diag, PAWL_E_IO, "cannot start %s: %s", launch->words[0],
                          strerror(failure));
     child->pid = pid;
+    child->has_session = runs_scripts(launch);
     child->kill_ms = 0;
     return PAWL_OK;
+}
+
+/* A script that outlived its connector would run beside the next attempt of its step. */
+static void child_forget(struct child *child)
+{
+    const pid_t session = child->pid;
+    DIR *processes = session != 0 && child->has_session ? opendir("/proc") : NULL;
+    child->pid = 0;
+    if (processes == NULL)
+        return;
+    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+        const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10), group = getpgid(pid);
+        if (group > 1 && getsid(pid) == session)
+            (void)kill(-group, SIGKILL);
+    }
+    closedir(processes);
 }
 
 bool child_has_exited(struct child *child)
@@ -186,7 +212,7 @@ bool child_has_exited(struct child *child)
         (void)kill(child->pid, SIGKILL);
     if (waitpid(child->pid, &child->status, WNOHANG) != child->pid)
         return false;
-    child->pid = 0;
+    child_forget(child);
     const bool is_failing = child_exit_code(child) > 0 && now_ms - child->started_ms < DELAY_MS_MAX;
     if (child->kill_ms != 0)
         child->delay_ms = 0;
@@ -220,7 +246,7 @@ void child_wait(struct child *child)
 {
     if (child->pid != 0)
         (void)waitpid(child->pid, &child->status, 0);
-    child->pid = 0;
+    child_forget(child);
 }
 
 void child_kill(struct child *child)

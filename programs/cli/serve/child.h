@@ -33,6 +33,7 @@ struct child {
     int status; /* of its last exit, as from waitpid */
     uint64_t started_ms, due_ms, delay_ms;
     uint64_t kill_ms; /* not 0: it was asked to stop */
+    bool has_session; /* whose other processes are killed when it exits */
 };
 
 /* A program that is not installed exits with PAWLD_NOT_INSTALLED. */

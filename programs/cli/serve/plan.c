@@ -519,7 +519,7 @@ static void scripts_add(struct plan *plan, const char *space, struct bytes setti
     struct spec *spec = spec_add(plan, ROLE_SCRIPTS, space, scripts);
     ADD(environment, "HOME=%s", state_grant(plan, spec, FORMAT("scripts-%s", space)));
     ADD(environment, "TMPDIR=%s", spec->state);
-    spec->sandbox.may_compile = true;
+    spec->sandbox.runs_scripts = true;
     type_serve(plan, spec, space, "shell");
     type_serve(plan, spec, space, "script");
     options_pass(plan, spec, scripts);

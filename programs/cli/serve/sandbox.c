@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "programs/cli/serve/modes.h"
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/sibling.h"
 
@@ -203,10 +204,11 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 
-#define SKIP_UNLESS(value, count) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
-#define ALLOW                     BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
-#define DENY                      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
-#define DENY_CALL(number)         SKIP_UNLESS(number, 1), DENY
+#define SKIP_UNLESS(value, count)   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
+#define ALLOW                       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
+#define DENY                        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
+#define DENY_CALL(number)           SKIP_UNLESS(number, 1), DENY
+#define ANSWER_CALL(number, action) SKIP_UNLESS(number, 1), BPF_STMT(BPF_RET | BPF_K, action)
 /* Denies a call whose argument, under the mask, has the value. */
 #define DENY_WHERE(number, index, mask, value)                                                     \
     SKIP_UNLESS(number, 5), LOAD(args[index]), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask),          \
@@ -216,9 +218,10 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     DENY_WHERE(number, index, O_ACCMODE | O_TRUNC, O_TRUNC),                                       \
         DENY_WHERE(number, index, O_ACCMODE, O_ACCMODE)
 
-static bool calls_restrict(void)
+static bool calls_restrict(int modes)
 {
-    enum { CALL_OPENAT2 = 437 };
+    enum { CALL_OPENAT2 = 437, NEW_LISTENER = 1 << 3, NOTIFY = 0x7fc00000 };
+    const uint32_t on_chmod = modes >= 0 ? NOTIFY : SECCOMP_RET_ERRNO | EACCES;
     struct sock_filter filter[] = {
         LOAD(arch),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0),
@@ -231,18 +234,19 @@ static bool calls_restrict(void)
         DENY_CALL(CALL_IO_URING_SETUP),                        /* it could create sockets */
         DENY_CALL(SYS_truncate),
         DENY_TRUNCATION(SYS_openat, 2),
-        SKIP_UNLESS(CALL_OPENAT2, 1),
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+        ANSWER_CALL(CALL_OPENAT2, SECCOMP_RET_ERRNO | ENOSYS),
 #ifdef SYS_open
         DENY_TRUNCATION(SYS_open, 1),
-        DENY_CALL(SYS_chmod),
+        ANSWER_CALL(SYS_chmod, on_chmod),
 #endif
         /* Landlock lets the owner change the mode and the ACL of a file that it cannot open. */
-        DENY_CALL(SYS_fchmodat),
-        DENY_CALL(CALL_FCHMODAT2),
-        DENY_CALL(SYS_setxattr),
-        DENY_CALL(SYS_lsetxattr),
-        DENY_CALL(CALL_SETXATTRAT),
+        ANSWER_CALL(SYS_fchmodat, on_chmod),
+        DENY_WHERE(SYS_seccomp, 1, NEW_LISTENER, NEW_LISTENER), /* it could answer itself */
+        /* After these errors, programs fall back to chmod. */
+        ANSWER_CALL(CALL_FCHMODAT2, SECCOMP_RET_ERRNO | ENOSYS),
+        ANSWER_CALL(SYS_setxattr, SECCOMP_RET_ERRNO | ENOTSUP),
+        ANSWER_CALL(SYS_lsetxattr, SECCOMP_RET_ERRNO | ENOTSUP),
+        ANSWER_CALL(CALL_SETXATTRAT, SECCOMP_RET_ERRNO | ENOTSUP),
         /* The limits of other processes. */
         SKIP_UNLESS(SYS_prlimit64, 3),
         LOAD(args[0]),
@@ -251,7 +255,11 @@ static bool calls_restrict(void)
         ALLOW,
     };
     const struct sock_fprog program = {sizeof filter / sizeof filter[0], filter};
-    return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+    if (modes < 0)
+        return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+    /* A process can have only one listener, which a container manager may hold. */
+    const int listener = (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, NEW_LISTENER, &program);
+    return listener >= 0 ? modes_delegate(modes, listener) : calls_restrict(-1);
 }
 
 /* Keeps two capabilities that cannot bypass Landlock. A hardened unit has none, and no capset. */
@@ -268,13 +276,13 @@ static bool capabilities_drop(void)
            syscall(SYS_capset, &header, fewer) == 0;
 }
 
-bool sandbox_enter(const struct sandbox *sandbox, const char *program)
+bool sandbox_enter(const struct sandbox *sandbox, const char *program, int modes)
 {
     enum { SET_MDWE = 65, REFUSE_EXEC_GAIN = 1 }; /* from Linux 6.3 */
-    if (!sandbox->may_compile)
+    if (!sandbox->runs_scripts)
         (void)prctl(SET_MDWE, REFUSE_EXEC_GAIN, 0, 0, 0);
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && capabilities_drop() &&
-           files_restrict(sandbox, program) && (sandbox->is_trusted || calls_restrict());
+           files_restrict(sandbox, program) && (sandbox->is_trusted || calls_restrict(modes));
 }
 
 bool sandbox_confines_signals(void)
@@ -288,7 +296,7 @@ const char *sandbox_problem(void)
     int status = 0;
     const pid_t probe = fork();
     if (probe == 0)
-        _exit(!sandbox_enter(&(struct sandbox){.hidden = &(struct texts){0}}, NULL) ||
+        _exit(!sandbox_enter(&(struct sandbox){.hidden = &(struct texts){0}}, NULL, -1) ||
               open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC) >= 0);
     if (probe > 0 && waitpid(probe, &status, 0) == probe && status == 0)
         return NULL;

@@ -13,15 +13,16 @@ struct sandbox {
     struct texts readable, writable; /* in addition to the system's directories */
     const struct texts *hidden;      /* excluded from any readable directory above them */
     bool is_trusted;                 /* no seccomp filter: it may use the node's socket */
-    bool may_compile;                /* it may make writable memory executable, as Node.js does */
+    bool runs_scripts; /* it may generate code, and use chmod in its working directory */
 };
 
 /* Returns why processes cannot be isolated here, or NULL. */
 const char *sandbox_problem(void);
 bool sandbox_confines_signals(void);
 /* Confines the calling process, which must have one thread. Returns false with errno. A rule
- * applies to a file, not to its name, so a file that is replaced later becomes unreadable. */
-MUST_USE bool sandbox_enter(const struct sandbox *sandbox, const char *program);
+ * applies to a file, not to its name, so a file that is replaced later becomes unreadable.
+ * `modes` is from modes_open, or -1 to deny chmod. */
+MUST_USE bool sandbox_enter(const struct sandbox *sandbox, const char *program, int modes);
 /* Returns whether `path` is `directory` or lies below it, after resolving links. */
 bool path_is_within(const char *path, const char *directory);
 

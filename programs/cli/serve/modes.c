@@ -1,0 +1,144 @@
+#include "programs/cli/serve/modes.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/seccomp.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "programs/cli/serve/sandbox.h"
+
+/* The kernel's interface, which is newer than the headers of the oldest supported system. */
+struct notification {
+    uint64_t id;
+    uint32_t pid, flags;
+    struct seccomp_data call;
+};
+struct verdict {
+    uint64_t id;
+    int64_t value;
+    int32_t error;
+    uint32_t flags;
+};
+#define NOTIFICATION_RECEIVE _IOWR('!', 0, struct notification)
+#define VERDICT_SEND         _IOWR('!', 1, struct verdict)
+
+#define OWN_PROCESS "/proc/self/"
+
+struct modes {
+    int channel;
+    char directory[PATH_MAX];
+};
+
+/* Opens a path in the caller's memory as the caller would resolve it. */
+static int target_open(unsigned pid, int base, uint64_t address)
+{
+    char given[PATH_MAX + 1] = "", path[PATH_MAX + 64];
+    snprintf(path, sizeof path, "/proc/%u/mem", pid);
+    const int memory = open(path, O_RDONLY | O_CLOEXEC);
+    if (memory < 0)
+        return -1;
+    const ssize_t size = pread(memory, given, PATH_MAX, (off_t)address);
+    close(memory);
+    if (size < 0)
+        return -1;
+    if (strncmp(given, OWN_PROCESS, strlen(OWN_PROCESS)) == 0)
+        snprintf(path, sizeof path, "/proc/%u/%s", pid, given + strlen(OWN_PROCESS));
+    else if (given[0] == '/' || given[0] == '\0')
+        snprintf(path, sizeof path, "%s", given);
+    else if (base == AT_FDCWD)
+        snprintf(path, sizeof path, "/proc/%u/cwd/%s", pid, given);
+    else
+        snprintf(path, sizeof path, "/proc/%u/fd/%d/%s", pid, base, given);
+    return open(path, O_PATH | O_CLOEXEC);
+}
+
+/* Returns 0 or an errno. It checks and changes the open file, because the name can be replaced. */
+static int mode_change(const struct notification *asked, const char *directory)
+{
+    const struct seccomp_data *call = &asked->call;
+    const size_t first = call->nr == SYS_fchmodat ? 1 : 0;
+    const int fd =
+        target_open(asked->pid, first > 0 ? (int)call->args[0] : AT_FDCWD, call->args[first]);
+    char path[32];
+    int failure = EACCES;
+    if (fd < 0)
+        return errno;
+    snprintf(path, sizeof path, OWN_PROCESS "fd/%d", fd);
+    if (path_is_within(path, directory))
+        failure = chmod(path, (mode_t)call->args[first + 1]) == 0 ? 0 : errno;
+    close(fd);
+    return failure;
+}
+
+/* Sends *fd, or receives it if it is negative. */
+static bool descriptor_transfer(int channel, int *fd)
+{
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof *fd)] = {0};
+    struct msghdr message = {.msg_iov = &(struct iovec){&(char){0}, 1},
+                             .msg_iovlen = 1,
+                             .msg_control = control,
+                             .msg_controllen = sizeof control};
+    const struct cmsghdr header = {
+        .cmsg_len = CMSG_LEN(sizeof *fd), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
+    memcpy(control, &header, sizeof header);
+    memcpy(control + CMSG_LEN(0), fd, sizeof *fd);
+    if (*fd >= 0)
+        return sendmsg(channel, &message, MSG_NOSIGNAL) == 1;
+    if (recvmsg(channel, &message, MSG_CMSG_CLOEXEC) == 1)
+        memcpy(fd, control + CMSG_LEN(0), sizeof *fd);
+    return *fd >= 0;
+}
+
+static void *modes_run(void *self)
+{
+    struct modes *modes = self;
+    struct pollfd listener = {.fd = -1, .events = POLLIN};
+    if (descriptor_transfer(modes->channel, &listener.fd)) {
+        while ((listener.revents & POLLHUP) == 0) {
+            struct notification asked = {0};
+            if (poll(&listener, 1, -1) != 1 || listener.revents != POLLIN ||
+                ioctl(listener.fd, NOTIFICATION_RECEIVE, &asked) != 0)
+                continue;
+            struct verdict verdict = {.id = asked.id,
+                                      .error = -mode_change(&asked, modes->directory)};
+            (void)ioctl(listener.fd, VERDICT_SEND, &verdict);
+        }
+        close(listener.fd);
+    }
+    close(modes->channel);
+    free(modes);
+    return NULL;
+}
+
+int modes_open(const char *directory)
+{
+    pthread_t thread;
+    int ends[2];
+    struct modes *modes = malloc(sizeof *modes);
+    if (modes != NULL && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0) {
+        modes->channel = ends[0];
+        snprintf(modes->directory, sizeof modes->directory, "%s", directory);
+        if (pthread_create(&thread, NULL, modes_run, modes) == 0) {
+            (void)pthread_detach(thread);
+            return ends[1];
+        }
+        close(ends[0]);
+        close(ends[1]);
+    }
+    free(modes);
+    return -1;
+}
+
+bool modes_delegate(int channel, int listener)
+{
+    return descriptor_transfer(channel, &listener);
+}
