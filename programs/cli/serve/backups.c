@@ -91,10 +91,10 @@ void backups_configure(struct backups *backups, const struct backup_settings *se
 }
 
 /* Intervals are aligned to the clock. Each machine leaves the earlier ones time to finish. */
-bool backups_are_due(const struct backups *backups, uint64_t finished_ms)
+bool backups_are_due(const struct backups *backups)
 {
     const uint64_t every_s = backups->settings.every_s;
-    if (every_s == 0 || backups->scanned_ms <= finished_ms)
+    if (every_s == 0)
         return false;
     const uint64_t now_s =
         clock_wall_ms() / 1000 - backups->settings.rank * every_s / RANKS_PER_INTERVAL;

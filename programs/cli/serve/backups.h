@@ -21,8 +21,8 @@ struct backups {
  * does not stall the supervisor. `backups` must live until the process exits. */
 MUST_USE enum pawl_error backups_open(struct backups *backups, struct pawl_diag *diag);
 void backups_configure(struct backups *backups, const struct backup_settings *settings);
-/* `finished_ms` is when this machine's previous attempt ended. */
-bool backups_are_due(const struct backups *backups, uint64_t finished_ms);
+/* Judges by the last scan, so wait for a new one after an attempt. */
+bool backups_are_due(const struct backups *backups);
 char *backups_next_path(const struct backups *backups, struct arena *arena);
 
 #endif

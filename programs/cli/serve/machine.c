@@ -285,6 +285,18 @@ static void part_renew(const struct machine *machine, struct part *part)
     }
 }
 
+/* A failure ends when another machine has written the backup. */
+static bool backup_is_wanted(const struct machine *machine, struct part *part)
+{
+    if (!machine->are_rules_stored ||
+        machine->backups.scanned_ms <= part->child.due_ms - part->child.delay_ms)
+        return false;
+    const bool is_due = backups_are_due(&machine->backups);
+    if (!is_due)
+        part->failure.text[0] = '\0';
+    return is_due;
+}
+
 static void part_keep(struct machine *machine, struct part *part)
 {
     struct child *child = &part->child;
@@ -298,8 +310,7 @@ static void part_keep(struct machine *machine, struct part *part)
         return;
     }
     const bool is_job = part->spec->role == ROLE_BACKUP;
-    if (!part->has_access || (is_job && !machine->are_rules_stored) ||
-        (is_job && !backups_are_due(&machine->backups, child->due_ms - child->delay_ms)))
+    if (!part->has_access || (is_job && !backup_is_wanted(machine, part)))
         return;
     if (!is_job && child->pid != 0 && child->kill_ms == 0 && part->running != part->wanted)
         part_renew(machine, part);
