@@ -15,7 +15,7 @@
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 
-enum { RETENTION_MS_MIN = 10000, SCHEMA_FUEL = 10000000 };
+enum { RETENTION_MS_MIN = 10000, STATS_RETENTION_MS_MIN = 86400000, SCHEMA_FUEL = 10000000 };
 
 extern const char *const serve_schema;
 
@@ -291,6 +291,9 @@ enum pawl_error config_load(struct config *config, const char *path, bool is_dev
     ports_read(config, member_of(member_of(schema, "properties"), "ports"));
     buffer_done(&value);
     nodes_read(config);
+    const struct bytes retention = member_of(config_get(config, "stats"), "retention");
+    if (retention.size > 0 && config_duration_ms(retention) < STATS_RETENTION_MS_MIN)
+        REJECT(config, retention, "the retention of statistics must be at least 1d");
     EACH_PAIR (pair, config_get(config, "namespaces"))
         rules_check(config, pair.value);
     return PAWL_OK;
