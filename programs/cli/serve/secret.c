@@ -283,6 +283,8 @@ static enum pawl_error rotate(struct config *config, struct secret *secret, stru
     TRY(secret_read(config, secret, diag));
     randombytes_buf(secret->root, KEY_BYTES);
     secret->generation++;
+    if (secret->founders[0] == '\0') /* ends a changeover, which keeps the first join token */
+        secret->founders = members_text(config);
     secret->prepared = value_null;
     return secret_write(config, secret, true, diag);
 }
