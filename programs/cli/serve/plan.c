@@ -519,7 +519,7 @@ static void scripts_add(struct plan *plan, const char *space, struct bytes setti
     struct spec *spec = spec_add(plan, ROLE_SCRIPTS, space, scripts);
     ADD(environment, "HOME=%s", state_grant(plan, spec, FORMAT("scripts-%s", space)));
     ADD(environment, "TMPDIR=%s", spec->state);
-    spec->sandbox.may_compile = true;
+    spec->sandbox.runs_scripts = true;
     type_serve(plan, spec, space, "shell");
     type_serve(plan, spec, space, "script");
     options_pass(plan, spec, scripts);
@@ -533,8 +533,10 @@ void plan_make(struct plan *plan)
     struct node_pair pair;
     plan->spec_count = 0;
     plan->hidden = (struct texts){0};
-    for (const char *const *path = NAMES(plan->data, plan->secret.path, config->document.path,
-                                         config->directory, "/etc/pawl");
+    for (const char *const *path =
+             NAMES(plan->data, plan->secret.path, config->document.path,
+                   FORMAT("%s/pawl.secret", config->directory), config->directory,
+                   access("/etc/pawl", F_OK) == 0 ? "/etc/pawl" : NULL);
          *path != NULL; path++)
         TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", *path);
     if (!config->is_dev) {

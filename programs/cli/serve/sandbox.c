@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <limits.h>
 #include <linux/audit.h>
 #include <linux/capability.h>
@@ -17,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "programs/cli/serve/modes.h"
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/sibling.h"
 
@@ -78,6 +80,27 @@ bool path_is_within(const char *path, const char *directory)
            (strcmp(inner, outer) == 0 || is_below(inner, outer));
 }
 
+/* As realpath, but also for a path that may appear later, such as a mount. NULL: a loop. */
+static char *path_resolve(struct arena *arena, const char *path, unsigned depth)
+{
+    enum { DEPTH_MAX = 64 };
+    char text[PATH_MAX];
+    if (realpath(path, text) != NULL)
+        return texts_format(arena, "%s", text);
+    if (errno == ELOOP || depth == DEPTH_MAX)
+        return NULL;
+    const char *parent = path_resolve(arena, dirname(texts_format(arena, "%s", path)), depth + 1);
+    if (parent == NULL)
+        return NULL;
+    char *joined = texts_format(arena, "%s/%s", parent[1] != '\0' ? parent : "",
+                                basename(texts_format(arena, "%s", path)));
+    const int size = (int)readlink(joined, text, sizeof text);
+    if (size <= 0)
+        return joined;
+    const char *target = texts_format(arena, "%s/%.*s", text[0] == '/' ? "/." : parent, size, text);
+    return path_resolve(arena, target, depth + 1);
+}
+
 static void rule_add(struct ruleset *ruleset, const char *path, uint64_t access, int flags)
 {
     struct __attribute__((packed)) {
@@ -92,6 +115,17 @@ static void rule_add(struct ruleset *ruleset, const char *path, uint64_t access,
         ruleset->is_failed |= syscall(CALL_ADD_RULE, ruleset->fd, RULE_PATH_BENEATH, &rule, 0) != 0;
     }
     close(rule.fd);
+}
+
+/* Also true for a copy such as pawl.secret.old or pawl.yaml~. */
+static bool is_hidden(const struct ruleset *ruleset, const char *path)
+{
+    for (size_t i = 0; i < ruleset->hidden.count; i++) {
+        const size_t size = strlen(ruleset->hidden.at[i]);
+        if (strncmp(path, ruleset->hidden.at[i], size) == 0 && strcspn(path + size, ".~") == 0)
+            return true;
+    }
+    return false;
 }
 
 /* Landlock has no exceptions, so a directory with a hidden path is allowed entry by entry. */
@@ -110,7 +144,7 @@ static void tree_allow(struct ruleset *ruleset, const char *path)
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
             snprintf(inner, sizeof inner, "%s/%s", path[1] != '\0' ? path : "", entry->d_name) <
                 PATH_MAX &&
-            !texts_contain(&ruleset->hidden, inner))
+            !is_hidden(ruleset, inner))
             tree_allow(ruleset, inner);
     closedir(directory);
 }
@@ -148,12 +182,13 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     struct ruleset ruleset = {
         .fd = (int)syscall(CALL_CREATE_RULESET, attributes, sizeof attributes, 0)};
     struct arena arena = {0};
-    char resolved[PATH_MAX];
     if (ruleset.fd < 0)
         return false;
-    for (size_t i = 0; i < sandbox->hidden->count; i++)
-        if (realpath(sandbox->hidden->at[i], resolved) != NULL)
-            TEXTS_ADD(&arena, &ruleset.hidden, "%s", resolved);
+    for (size_t i = 0; i < sandbox->hidden->count; i++) {
+        char *resolved = path_resolve(&arena, sandbox->hidden->at[i], 0);
+        if (resolved != NULL)
+            texts_append(&arena, &ruleset.hidden, resolved);
+    }
     system_allow(&ruleset, &arena);
     read_allow(&ruleset, program);
     rule_add(&ruleset, "/dev/null", all, 0);
@@ -169,10 +204,11 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 
-#define SKIP_UNLESS(value, count) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
-#define ALLOW                     BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
-#define DENY                      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
-#define DENY_CALL(number)         SKIP_UNLESS(number, 1), DENY
+#define SKIP_UNLESS(value, count)   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count)
+#define ALLOW                       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
+#define DENY                        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES)
+#define DENY_CALL(number)           SKIP_UNLESS(number, 1), DENY
+#define ANSWER_CALL(number, action) SKIP_UNLESS(number, 1), BPF_STMT(BPF_RET | BPF_K, action)
 /* Denies a call whose argument, under the mask, has the value. */
 #define DENY_WHERE(number, index, mask, value)                                                     \
     SKIP_UNLESS(number, 5), LOAD(args[index]), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask),          \
@@ -182,9 +218,10 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     DENY_WHERE(number, index, O_ACCMODE | O_TRUNC, O_TRUNC),                                       \
         DENY_WHERE(number, index, O_ACCMODE, O_ACCMODE)
 
-static bool calls_restrict(void)
+static bool calls_restrict(int modes)
 {
-    enum { CALL_OPENAT2 = 437 };
+    enum { CALL_OPENAT2 = 437, NEW_LISTENER = 1 << 3, NOTIFY = 0x7fc00000 };
+    const uint32_t on_chmod = modes >= 0 ? NOTIFY : SECCOMP_RET_ERRNO | EACCES;
     struct sock_filter filter[] = {
         LOAD(arch),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0),
@@ -197,18 +234,19 @@ static bool calls_restrict(void)
         DENY_CALL(CALL_IO_URING_SETUP),                        /* it could create sockets */
         DENY_CALL(SYS_truncate),
         DENY_TRUNCATION(SYS_openat, 2),
-        SKIP_UNLESS(CALL_OPENAT2, 1),
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+        ANSWER_CALL(CALL_OPENAT2, SECCOMP_RET_ERRNO | ENOSYS),
 #ifdef SYS_open
         DENY_TRUNCATION(SYS_open, 1),
-        DENY_CALL(SYS_chmod),
+        ANSWER_CALL(SYS_chmod, on_chmod),
 #endif
         /* Landlock lets the owner change the mode and the ACL of a file that it cannot open. */
-        DENY_CALL(SYS_fchmodat),
-        DENY_CALL(CALL_FCHMODAT2),
-        DENY_CALL(SYS_setxattr),
-        DENY_CALL(SYS_lsetxattr),
-        DENY_CALL(CALL_SETXATTRAT),
+        ANSWER_CALL(SYS_fchmodat, on_chmod),
+        DENY_WHERE(SYS_seccomp, 1, NEW_LISTENER, NEW_LISTENER), /* it could answer itself */
+        /* After these errors, programs fall back to chmod. */
+        ANSWER_CALL(CALL_FCHMODAT2, SECCOMP_RET_ERRNO | ENOSYS),
+        ANSWER_CALL(SYS_setxattr, SECCOMP_RET_ERRNO | ENOTSUP),
+        ANSWER_CALL(SYS_lsetxattr, SECCOMP_RET_ERRNO | ENOTSUP),
+        ANSWER_CALL(CALL_SETXATTRAT, SECCOMP_RET_ERRNO | ENOTSUP),
         /* The limits of other processes. */
         SKIP_UNLESS(SYS_prlimit64, 3),
         LOAD(args[0]),
@@ -217,7 +255,11 @@ static bool calls_restrict(void)
         ALLOW,
     };
     const struct sock_fprog program = {sizeof filter / sizeof filter[0], filter};
-    return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+    if (modes < 0)
+        return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+    /* A process can have only one listener, which a container manager may hold. */
+    const int listener = (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, NEW_LISTENER, &program);
+    return listener >= 0 ? modes_delegate(modes, listener) : calls_restrict(-1);
 }
 
 /* Keeps two capabilities that cannot bypass Landlock. A hardened unit has none, and no capset. */
@@ -234,13 +276,13 @@ static bool capabilities_drop(void)
            syscall(SYS_capset, &header, fewer) == 0;
 }
 
-bool sandbox_enter(const struct sandbox *sandbox, const char *program)
+bool sandbox_enter(const struct sandbox *sandbox, const char *program, int modes)
 {
     enum { SET_MDWE = 65, REFUSE_EXEC_GAIN = 1 }; /* from Linux 6.3 */
-    if (!sandbox->may_compile)
+    if (!sandbox->runs_scripts)
         (void)prctl(SET_MDWE, REFUSE_EXEC_GAIN, 0, 0, 0);
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && capabilities_drop() &&
-           files_restrict(sandbox, program) && (sandbox->is_trusted || calls_restrict());
+           files_restrict(sandbox, program) && (sandbox->is_trusted || calls_restrict(modes));
 }
 
 bool sandbox_confines_signals(void)
@@ -254,7 +296,7 @@ const char *sandbox_problem(void)
     int status = 0;
     const pid_t probe = fork();
     if (probe == 0)
-        _exit(!sandbox_enter(&(struct sandbox){.hidden = &(struct texts){0}}, NULL) ||
+        _exit(!sandbox_enter(&(struct sandbox){.hidden = &(struct texts){0}}, NULL, -1) ||
               open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC) >= 0);
     if (probe > 0 && waitpid(probe, &status, 0) == probe && status == 0)
         return NULL;
