@@ -77,8 +77,6 @@ elseif(NOT PAWL_WERROR)
 endif()
 if(PAWL_ARCHIVE)
   add_compile_options(-include ${PROJECT_SOURCE_DIR}/packaging/archive/glibc.h)
-  add_compile_definitions(pthread_cond_clockwait=archive_cond_clockwait
-                          posix_spawn_file_actions_addclosefrom_np=archive_addclosefrom)
 endif()
 if(PAWL_SANITIZE)
   add_compile_options(-fsanitize=${PAWL_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)

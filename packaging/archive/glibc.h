@@ -8,6 +8,9 @@ struct timespec;
 int archive_cond_clockwait(void *condition, void *mutex, int clock, const struct timespec *until);
 int archive_addclosefrom(void *actions, int first);
 
+#define pthread_cond_clockwait                   archive_cond_clockwait
+#define posix_spawn_file_actions_addclosefrom_np archive_addclosefrom
+
 #define SYS_pidfd_open 434 /* from Linux 5.3 on */
 
 #endif

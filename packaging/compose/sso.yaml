@@ -43,7 +43,7 @@ services:
       - -ec
       - |
         test -e /var/lib/pawl/sso.pawl || pawl auth create sso -n shop \
-            --can 'issue:sso:*,${SSO_CAN:-work,start,read}' --groups '*' \
+            --can 'issue:sso:*,${SSO_CAN:-work,request,start,read}' --groups '*' \
             --out /var/lib/pawl/sso.pawl
     environment: { PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl }
     volumes: ['secrets:/etc/pawl/secrets:ro', 'sso-secrets:/var/lib/pawl']

@@ -32,7 +32,8 @@ def test_a_login_that_cannot_work_is_logged(test: Test) -> None:
     test.cluster(1).form()
     kafka = kafka_start(test, False, {'orders': 1})
     bridge = Bridge(test, kafka, START, 'scram', **SCRAM).start()
-    assert ('Kafka 4 rejects' in bridge.log()) == (library_version(test.options.build) < SCRAM_FIXED)
+    assert ('Kafka 4 rejects' in bridge.log()) == (
+        library_version(test.options.build) < SCRAM_FIXED)
     bridge.kill()
     path = test.write('token', 'hunter2\n')
     bridge = Bridge(test, kafka, START + OAUTH, **BEARER).start()
