@@ -5,6 +5,7 @@ nodes:                                                    # needs 'tls
   - n1.example                                            # same name or host
 ports: { http: 4770 }                                     # same port
 stat: false                                               # did you mean 'stats'
+stats: { retention: 12h }                                 # at least 1d
 node:
   workerLease: 30s
   electionTimeout: 1ms                                    # 200ms

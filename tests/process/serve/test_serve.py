@@ -5,6 +5,7 @@ import re
 import signal
 import ssl
 import threading
+import time
 from pathlib import Path
 from typing import Any
 
@@ -205,7 +206,22 @@ def test_backups(test: Any) -> None:
                  '--client', f'127.0.0.1:{site.ports["client"]}')
     assert f'pawl secret create {site.file} --data' in test.pawl(*machine.words()).err
     test.pawl_ok('secret', 'create', site.file, '--data', machine.data)
+    assert 'formation' in machine.start().wait_ready().credentials()
+    machine.stop()
+    test.pawl_ok('secret', 'rotate', site.file)
     machine.start().wait_ready()
+    wait_until('the first join token to go', lambda: 'formation' not in machine.credentials())
+
+
+def test_a_backup_by_another_machine_ends_a_failure(test: Any) -> None:
+    machine = Site(test, backup={'every': '1d', 'keep': 2, 'to': 'backups'}).machines[0].start()
+    wait_until('a failure', lambda: machine.parts().get('backup', {}).get('state') == 'unready')
+    cluster, folder = machine.pawl('node', 'status')['cluster'], Path(test.path('mounted'))
+    folder.mkdir()
+    (folder / time.strftime(f'pawl-{cluster}-%Y%m%dT%H%M%SZ-2.backup', time.gmtime())).touch()
+    machine.wait_log('backup exited', 2)  # the next attempt then comes after a scan
+    folder.rename(test.path('backups'))
+    machine.wait_ready()
 
 
 def test_dev_takes_the_same_file(test: Any) -> None:

@@ -2,6 +2,8 @@
 import ctypes
 import json
 import os
+import select
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -42,6 +44,7 @@ def private(machine: Machine) -> list[str]:
 def test_a_script_is_confined(test: Any) -> None:
     test.environment.update(TOKEN='first-0123456789abcdef', PATH='/usr/bin:/bin')
     token, prices = test.write('token', 'second-0123456789abcdef'), test.write('prices', '1')
+    copy = test.write('pawl.secret.old', '{}')
     site = Site(test, stats=True, namespaces={'shop': {
         'scripts': {'read': ['.']},
         'webhooks': {'in': [webhook('/a', 'order', {'env': 'TOKEN'}),
@@ -49,7 +52,8 @@ def test_a_script_is_confined(test: Any) -> None:
     [machine] = site.start()
     allowed = ['write scratch', f'read {prices}', 'read /etc/passwd', 'variable PATH']
     attempts = [*allowed, *private(machine), f'read {token}', f'write {prices}', 'variable TOKEN',
-                f'read /proc/{machine.program.pid}/environ', f'list {machine.data}/parts/stats']
+                f'read /proc/{machine.program.pid}/environ', f'list {machine.data}/parts/stats',
+                f'read {copy}']
     assert reached(machine, attempts) == allowed
 
     unconfined = subprocess.check_output([sys.executable, HERE / 'confined.py'], cwd=test.directory,
@@ -68,6 +72,50 @@ def test_a_script_is_confined_in_a_container(test: Any) -> None:
     attempts = ['write scratch', 'read /proc/1/environ', *private(machine)]
     assert reached(machine, attempts) == ['write scratch']
     assert container.stop() == 0
+
+
+@needs_landlock
+def test_backups_are_hidden_before_their_folder_exists(test: Any) -> None:
+    test.environment['PATH'] = '/usr/bin:/bin'
+    share = Path(test.path('share'))
+    share.mkdir()
+    (share / 'prices').touch()
+    Path(test.path('link')).symlink_to('share/disk')
+    [machine] = Site(test, backup={'every': '1d', 'keep': 2, 'to': 'link/backups'},
+                     namespaces={'shop': {'scripts': {'read': ['share']}}}).machines
+    machine.start().expect(200, 'monitor', '/readyz/scripts/shop')
+    (share / 'disk/backups').mkdir(parents=True)
+    backup = min(wait_until('a backup', lambda: list(share.rglob('*.backup'))))
+    assert reached(machine, [f'read {backup}', f'read {share}/prices']) == [f'read {share}/prices']
+
+
+def start_shell(test: Any, command: str) -> Machine:
+    test.environment['PATH'] = '/usr/bin:/bin'
+    [machine] = Site(test, namespaces={'shop': {'scripts': True, 'connect': False}}).start()
+    machine.deploy('shop', 'job', {'run': {'shell': {'command': f'({command}) 2>&1 || true'}}})
+    machine.pawl('-n', 'shop', 'wf', 'start', 'job', '--id', 'job')
+    return machine
+
+
+@needs_landlock
+def test_a_script_changes_modes_only_in_its_directory(test: Any) -> None:
+    machine = start_shell(test, """
+        mkdir -p a/b; touch a/b/file; chmod -R 751 a; cp -a a copy
+        python3 -c 'import shutil; shutil.copytree("copy", "tree")'
+        ln -s ../pawl.secret link
+        chmod -f 666 link ../pawl.secret "$HOME/../pawl.secret"
+        stat -L -c %a tree/b tree/b/file link""")
+    assert machine.result('shop', 'job').split() == ['751', '751', '600']
+
+
+@needs_landlock
+def test_scripts_end_with_their_connector(test: Any) -> None:
+    machine = start_shell(test, 'mkdir once && { sleep 600 & touch $!.pid; wait; }')
+    [file] = wait_until('the script', lambda: list(machine.data.glob('parts/scripts-shop/*.pid')))
+    process = os.pidfd_open(int(file.stem))
+    test.defer(lambda: os.close(process))
+    os.kill(machine.pids()['scripts/shop'], signal.SIGKILL)
+    wait_until('its end', lambda: select.select([process], [], [], 0)[0])
 
 
 def test_no_scripts_without_isolation(test: Any) -> None:
