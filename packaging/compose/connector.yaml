@@ -2,7 +2,7 @@
 #
 #   docker compose -f compose.yaml -f packaging/compose/connector.yaml up --wait
 #
-# docs/guides/connectors.md describes the resource file.
+# docs/reference/resources.md describes the resource file.
 x-pawl: &pawl
   image: localhost/pawl
   pull_policy: never

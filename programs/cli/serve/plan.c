@@ -297,6 +297,10 @@ static void node_add(struct plan *plan)
     ADD(words, "--formation=%s",
         attach(plan, spec, secret_formation(&plan->secret, &plan->config)));
     options_pass(plan, spec, SETTING("node"));
+    variables_pass(plan, spec,
+                   NAMES("PAWLD_MAX_CLUSTER_VERSION=*", "PAWLD_ELECTION_TIMEOUT=*",
+                         "PAWLD_HEARTBEAT_INTERVAL=*", "PAWLD_WORKER_LEASE=*",
+                         "PAWLD_FLUSH_INTERVAL=*", "PAWLD_DEBUG=*"));
     ADD(environment, PARTS_VARIABLE "=%d", STDIN_FILENO);
     ADD(sandbox.writable, "%s", plan->data);
     spec->sandbox.is_trusted = true;

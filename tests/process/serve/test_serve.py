@@ -242,3 +242,11 @@ def test_dev_takes_the_same_file(test: Any) -> None:
     machine.expect(200, 'webhooks', '/b', {'id': 'b'}, 'first-0123456789abcdef')
     assert machine.result('shop', 'b') == {'ok': True}
     machine.stop()
+
+
+def test_a_variable_holds_the_cluster_version(test: Any) -> None:
+    test.environment['PAWLD_MAX_CLUSTER_VERSION'] = '11'
+    [machine] = Site(test).start()
+    status = test.pawl_ok('--connection', machine.data / 'pawl.sock', '-o', 'json', 'cluster',
+                          'status').json
+    assert status['clusterVersion'] == 11
