@@ -133,6 +133,22 @@ def test_retry_does_not_repeat_an_at_most_once_step(test, programs, language):
     assert (programs.output('uncaught'), len(programs.ledger())) == (['done', None], 2)
 
 
+@each_language
+def test_finally_and_a_forgotten_helper_raise_incidents(test, programs, language):
+    programs.worker(language, 0)
+    programs.start('forgotten', ['forget', ['fail']])
+    assert re.search(SOURCE + '.* is not awaited', programs.incident('forgotten'))
+
+    failing = ['book', {'failsUntil': test.path('fixed')}]
+    programs.start('saga', ['finally', [failing, ['compensate']]])
+    programs.wait_event('saga', 'workflow-faulted', '')
+    programs.start('late', ['finally', [failing, ['note', {'id': 'unlock'}]]])
+    assert re.search(SOURCE + 'declined; retry does not repeat book', programs.incident('late'))
+    test.write('fixed', '')
+    test.pawl_ok('wf', 'fork', 'late', '--from', 'book', '--id', 'again')
+    assert programs.output('again') == [{'id': None}]
+
+
 def test_the_connector_serves_a_step_with_a_secret(test, programs):
     class Echo(http.server.BaseHTTPRequestHandler):
         def do_GET(self):

@@ -35,6 +35,15 @@ async def gathered(ctx, _):
     await asyncio.gather(a(1), b(2))  # use ctx.all
 
 
+async def swallowed(ctx, _):
+    with contextlib.suppress(Exception):
+        await asyncio.sleep(60)  # only its operations
+
+
+async def forgotten(ctx, _):
+    adding(ctx, 1)  # adding is not awaited
+
+
 async def foreign(ctx, _):
     await asyncio.sleep(0)  # only its operations
 
@@ -70,13 +79,28 @@ async def endless(ctx, _):
 
 @pytest.mark.parametrize("function", [
     missing_await, returned, gathered, foreign, repeated, undeclared, signal_in_all, list_in_all,
-    nondeterministic, unserialisable, endless,
+    nondeterministic, unserialisable, endless, swallowed, forgotten,
 ])
 def test_a_defect_is_reported_at_the_line_whose_comment_quotes_it(function):
     with pytest.raises(pawl.WorkflowCodeError) as caught:
         asyncio.run(asyncio.to_thread(run, declared(function), None, MOCKS))
     line = int(re.match(r"test_code\.py:(\d+): ", str(caught.value))[1])
     assert linecache.getline(__file__, line).split("# ")[1].strip() in str(caught.value)
+
+
+def test_the_coroutines_and_the_loop_of_the_application_are_unaffected():
+    async def main():
+        loop = asyncio.get_running_loop()
+        garbage = [adding(None, 1)]
+
+        async def flow(ctx, _):
+            garbage.clear()
+
+        with pytest.warns(RuntimeWarning, match="never awaited"):
+            run(declared(flow), None)
+        assert asyncio.get_running_loop() is loop
+
+    asyncio.run(main())
 
 
 def test_every_error_of_all_must_be_caught():

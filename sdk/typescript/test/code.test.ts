@@ -1,4 +1,5 @@
 // Workflow functions. tests/sdk/test_code.py covers what Python and TypeScript share.
+import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
@@ -61,6 +62,18 @@ test('every error of all must be caught, also under fake timers', async () => {
   const { output, elapsedMs, calls } = await run(flow, [402, 409], failing);
   expect([output, elapsedMs, calls[3]]).toEqual([402, 60_000, ['undo', { input: 0, output: 0 }]]);
   await expect(run(flow, [402, 400], failing)).rejects.toThrow('a failed');
+});
+
+test('an unhandled rejection outside a running function still ends the process', () => {
+  const script = `
+    import { workflow } from '../dist/index.js';
+    import { run } from '../dist/testing.js';
+    run(workflow('flow', '1.0.0', {}, async () => 1), null);
+    Promise.reject(new Error('outside'));`;
+  const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
+    cwd: new URL('.', import.meta.url),
+  });
+  expect([status, String(stderr)]).toEqual([1, expect.stringContaining('Error: outside')]);
 });
 
 test('a copy equals the value that a replay reads', () => {

@@ -66,6 +66,14 @@ async function perform(ctx, done, name, argument) {
         if (!(error instanceof pawl.StepFailedError)) throw error;
         return [error.step, error.type, error.status];
       }
+    case 'finally':
+      try {
+        return await perform(ctx, done, ...argument[0]);
+      } finally {
+        await perform(ctx, done, ...argument[1]);
+      }
+    case 'forget':
+      return Boolean(perform(ctx, done, ...argument));
     case 'fail':
       throw new pawl.StepError('gave up', { type: 'https://example.com/no', status: 409 });
     case 'exists':

@@ -68,6 +68,13 @@ async def perform(ctx, done, name, argument=None):
                 return await perform(ctx, done, *argument)
             except pawl.StepFailed as error:
                 return [error.step, error.type, error.status]
+        case 'finally':
+            try:
+                return await perform(ctx, done, *argument[0])
+            finally:
+                await perform(ctx, done, *argument[1])
+        case 'forget':
+            return bool(perform(ctx, done, *argument))
         case 'fail':
             raise pawl.StepError('gave up', type='https://example.com/no', status=409)
         case 'exists':

@@ -15,6 +15,7 @@ import {
   sourceLine,
   StepFailedError,
   type Waiter,
+  watchRejections,
   WorkflowCodeError,
 } from './operations.js';
 
@@ -84,7 +85,9 @@ let idle: Promise<void> | undefined;
 /** Resolves when the resumed functions have run as far as they can. */
 function whenIdle(): Promise<void> {
   return (idle ??= new Promise((resolve) => {
+    const stopWatching = watchRejections();
     setImmediate(() => {
+      stopWatching();
       idle = undefined;
       resolve();
     });
@@ -100,6 +103,12 @@ function shown(choice: Choice, other: Choice): string {
   return `${choice.operation}(${text.length > 200 ? `${text.slice(0, 200)}...` : text})`;
 }
 
+/** Returns the user's lines in the stack of an error, innermost first. */
+function sourcesOf(error: unknown): string[] {
+  const frames = (isError(error) && String(error.stack).match(/^ +at .*/gm)) || [];
+  return frames.filter((frame) => !LIBRARY.test(frame)).flatMap((f) => sourceLine(f) ?? []);
+}
+
 /** One call of a function. Discard it after any error. */
 export class Execution {
   sequence = 0;
@@ -107,10 +116,14 @@ export class Execution {
   cursor: string | undefined;
   source: string;
   failure: Error | undefined;
+  /** The uncaught error is that of an earlier operation. */
+  isLate = false;
   readonly #code: AnyWorkflow['~code'];
   readonly #version: string;
   readonly #activity: Activity = { created: [], waiters: [] };
   #waiter: Waiter | undefined;
+  /** The source lines of the errors since the last `compensate`. */
+  #uncompensated: WeakMap<Error, string> | undefined;
   #time = 0;
 
   constructor(workflow: AnyWorkflow, version: string) {
@@ -125,7 +138,7 @@ export class Execution {
 
   /**
    * Gives the function its input or a result, and returns the next entry of the journal. Rejects
-   * with a `StepFailedError` if `received` is an error that the function does not catch.
+   * with a `StepFailedError` if the function neither catches nor compensates the error of a step.
    */
   async advance(received: Received, fence: string): Promise<Entry> {
     this.#time = received.time;
@@ -187,8 +200,13 @@ export class Execution {
       );
     }
     this.#waiter = undefined;
-    if (result instanceof StepFailedError) reject(result);
-    else resolve(result as never);
+    if (result instanceof StepFailedError) {
+      (this.#uncompensated ??= new WeakMap()).set(result, request.source);
+      reject(result);
+    } else {
+      if (request.name === 'compensate') this.#uncompensated = undefined;
+      resolve(result as never);
+    }
     return result;
   }
 
@@ -215,8 +233,12 @@ export class Execution {
   }
 
   #choice(result: unknown): Choice {
-    const { ending } = this.#activity;
+    const { ending, stray } = this.#activity;
     if (ending && 'error' in ending) return this.#failed(ending.error, result);
+    if (stray) {
+      const message = `an async function is not awaited, and failed: ${messageOf(stray.error)}`;
+      throw this.#defect(message, sourcesOf(stray.error)[0], stray.error);
+    }
     if (ending) {
       this.#checkAwaited([]);
       try {
@@ -246,15 +268,19 @@ export class Execution {
   }
 
   #failed(error: unknown, result: unknown): Choice {
-    const frames = (isError(error) && String(error.stack).match(/^ +at .*/gm)) || [];
-    const own = frames.filter((frame) => !LIBRARY.test(frame)).flatMap((f) => sourceLine(f) ?? []);
+    const own = sourcesOf(error);
     if (!(error instanceof StepFailedError)) this.source = own[0] ?? this.source;
     if (!(error instanceof StepError || error instanceof StepFailedError)) {
       const lines = [`${nameOf(error)}: ${messageOf(error)}`, ...own.slice(1)];
-      throw this.#defect(lines.join('\n  called from '), this.source, error);
+      throw this.#defect(lines.join(', called from '), this.source, error);
     }
     this.#checkAwaited([]);
-    if (error === result) throw error;
+    const source = this.#uncompensated?.get(error);
+    if (source) {
+      this.source = source;
+      this.isLate = error !== result;
+      throw error;
+    }
     this.failure = error;
     return { operation: 'fail', arguments: problemOf(error) };
   }

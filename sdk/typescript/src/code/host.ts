@@ -140,7 +140,11 @@ export class Host {
       if (cause instanceof StepFailedError) {
         let detail = `${execution.source}: ${cause.detail || cause.title || cause.type}`;
         const use = workflow['~code'].uses.get(cause.step)?.['~use'];
-        if (use?.kind === 'child' || (use?.atMostOnce && cause.status === 408)) {
+        if (execution.isLate) {
+          detail +=
+            `; retry does not repeat ${cause.step}, because other operations followed it: ` +
+            'fork or cancel the run';
+        } else if (use?.kind === 'child' || (use?.atMostOnce && cause.status === 408)) {
           detail += '; retry does not repeat it: skip it with a result, or fork the run';
         }
         throw new StepError(detail, { ...problemOf(cause), retryable: false });

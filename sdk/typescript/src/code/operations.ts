@@ -67,6 +67,8 @@ export interface Activity {
   created: Request[];
   waiters: Waiter[];
   ending?: { output: unknown } | { error: unknown };
+  /** The error of an async function that nothing awaits. */
+  stray?: { error: unknown };
 }
 
 /** One for the process, which may have loaded both the ES module and the CommonJS build. */
@@ -83,6 +85,24 @@ export function observe(activity: Activity, action: () => PromiseLike<unknown>):
       activity.ending = { error };
     }
   });
+}
+
+/**
+ * Records the unhandled rejections of workflow functions, until the returned function is called.
+ * One run would otherwise crash each worker that receives it.
+ */
+export function watchRejections(): () => void {
+  const others: unknown[] = [];
+  const record = (error: unknown): void => {
+    const activity = storage().getStore();
+    if (activity) activity.stray ??= { error };
+    else if (process.listenerCount('unhandledRejection') === 1) others.push(error);
+  };
+  process.on('unhandledRejection', record);
+  return () => {
+    process.off('unhandledRejection', record);
+    for (const error of others) void Promise.reject(error as Error); // Node.js decides, as usual.
+  };
 }
 
 /** Returns a copy, or undefined if JSON could change or reject any part of the value. */

@@ -4,14 +4,15 @@ import contextlib
 import contextvars
 import json
 import os
-import sysconfig
 import traceback
+import weakref
 from collections.abc import Coroutine, Iterable, Mapping
 from typing import Any
 
 from pawl._code.context import Context
 from pawl._code.declarations import WorkflowFunction
 from pawl._code.definition import Json, given
+from pawl._code.guards import FOREIGN, guarded, is_library
 from pawl._code.operations import (
     Operation,
     StepFailed,
@@ -23,10 +24,6 @@ from pawl._code.operations import (
 from pawl._errors import StepError
 from pawl._values import convert
 
-_STDLIB = sysconfig.get_path("stdlib")
-_PACKAGE = os.path.dirname(os.path.dirname(__file__)) + os.sep
-_FOREIGN = ("a workflow function can await only its operations; use ctx.all, ctx.race or "
-            "ctx.sleep instead of asyncio, and do I/O in a step")
 _STATUSES = {"configuration": 400, "validation": 400, "expression": 400, "authentication": 401,
              "authorization": 403, "timeout": 408}
 _DETAIL_CHARACTERS_MAX = 2048
@@ -51,10 +48,6 @@ def problem_of(error: StepError | StepFailed) -> Json:
     return given(type=error.type, status=status, title=error.title or None, detail=detail)
 
 
-def _is_library(path: str) -> bool:
-    return path.startswith(_PACKAGE) or (path.startswith(_STDLIB) and "-packages" not in path)
-
-
 def _shown(entry: Json, other: Json) -> str:
     """Return an operation as a call, with the part of its arguments that differs from `other`."""
     texts = [json.dumps(each["arguments"], sort_keys=True) for each in (entry, other)]
@@ -73,6 +66,9 @@ class Execution:
         self.source = workflow._source
         self.pending: Operation[Any] | None = None
         self.failure: Exception | None = None
+        self.is_late = False  # The uncaught error is that of an earlier operation.
+        self._uncompensated: list[weakref.ref[StepFailed]] = []  # since the last `compensate`
+        self._defects: list[str] = []
         self._workflow = workflow
         self._version = version
         self._created: list[Operation[Any]] = []
@@ -83,7 +79,7 @@ class Execution:
     def advance(self, received: Json, fence: str) -> Json:
         """Give the function its input or a result, and return the next entry of the journal.
 
-        Raises StepFailed if `received` is an error that the function does not catch.
+        Raises StepFailed if the function neither catches nor compensates the error of a step.
         """
         result = None
         try:
@@ -170,8 +166,9 @@ class Execution:
         resume: Any = self._coroutine.send
         if isinstance(result, StepFailed):
             resume = self._coroutine.throw
+            self._uncompensated.append(weakref.ref(result))
         try:
-            awaited = self._variables.run(resume, result)
+            awaited = self._variables.run(guarded, resume, result, self._defects)
         except StopIteration as stop:
             self._check_awaited([])
             try:
@@ -184,7 +181,7 @@ class Execution:
                 raise
             return "fail", self._failed(error)
         if not isinstance(awaited, Operation):
-            raise self._defect(_FOREIGN, self._suspended_at())
+            raise self._defect(FOREIGN, self._suspended_at())
         self.source = awaited.source
         self._check_awaited([*awaited.parts, awaited])
         for part in awaited.parts:
@@ -192,30 +189,37 @@ class Execution:
             if not (part.use or kind == "sleep") or (awaited.name, kind) == ("all", "signal"):
                 raise self._defect(f"ctx.{awaited.name} cannot contain {kind}; await it separately")
         self.pending = awaited
+        if awaited.name == "compensate":
+            self._uncompensated.clear()
         return awaited.name, awaited.arguments
 
     def _failed(self, error: Exception) -> Json:
         frames = [(f.f_code.co_filename, n) for f, n in traceback.walk_tb(error.__traceback__)]
-        own = [source_line(*frame) for frame in frames if not _is_library(frame[0])]
+        own = [source_line(*frame) for frame in frames if not is_library(frame[0])]
         self.source = own[-1] if own else self.source
         if not isinstance(error, StepError | StepFailed):
-            is_foreign = f"{os.sep}asyncio{os.sep}" in frames[-1][0]
-            message = _FOREIGN if is_foreign else f"{type(error).__name__}: {error}"
-            callers = "".join(f"\n  called from {source}" for source in reversed(own[:-1]))
+            is_foreign = f"{os.sep}asyncio{os.sep}" in frames[-1][0] or str(error) == FOREIGN
+            message = FOREIGN if is_foreign else f"{type(error).__name__}: {error}"
+            callers = "".join(f", called from {source}" for source in reversed(own[:-1]))
             raise self._defect(message + callers) from error
         self._check_awaited([])
+        if any(reference() is error for reference in self._uncompensated):
+            self.is_late = True
+            raise error
         self.failure = error
         return problem_of(error)
 
     def _suspended_at(self) -> str | None:
         source, coroutine = None, self._coroutine
         while frame := getattr(coroutine, "cr_frame", None):
-            if not _is_library(frame.f_code.co_filename):
+            if not is_library(frame.f_code.co_filename):
                 source = source_line(frame.f_code.co_filename, frame.f_lineno)
             coroutine = getattr(coroutine, "cr_await", None)
         return source
 
     def _check_awaited(self, awaited: list[Operation[Any]]) -> None:
+        if self._defects:
+            raise WorkflowCodeError(self._defects[0])
         unused = dict.fromkeys(self._created, True)
         for operation in awaited:
             name, declared = operation.name, self._workflow._uses.get(operation.name)

@@ -103,7 +103,10 @@ class Host:
         except StepFailed as error:
             detail = f"{execution.source}: {error.detail or error.title or error.type}"
             use = workflow._uses[error.step]._use
-            if use["kind"] == "child" or ("atMostOnce" in use and error.status == 408):
+            if execution.is_late:
+                detail += (f"; retry does not repeat {error.step}, because other operations "
+                           "followed it: fork or cancel the run")
+            elif use["kind"] == "child" or ("atMostOnce" in use and error.status == 408):
                 detail += "; retry does not repeat it: skip it with a result, or fork the run"
             raise StepError(detail, type=error.type, status=error.status, title=error.title,
                             retryable=False) from None
