@@ -97,6 +97,16 @@ static void test_a_rejection_has_its_own_required_fields(void **state)
     assert_int_equal(complete(ADA, "{\"approved\": false, \"note\": \"x\"}"), PAWL_OK);
 }
 
+static void test_required_fields_need_an_object(void **state)
+{
+    (void)state;
+    task_open(ASK(FORM), "w", "{}");
+    assert_int_equal(complete(ADA, "null"), PAWL_E_INVALID);
+    assert_int_equal(complete(ADA, "true"), PAWL_E_INVALID);
+    assert_int_equal(complete(ADA, "[]"), PAWL_E_INVALID);
+    assert_int_equal(complete(ADA, "{\"approved\": true, \"quote\": 1}"), PAWL_OK);
+}
+
 static void test_options_must_name_fields_of_the_form(void **state)
 {
     (void)state;
@@ -194,6 +204,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_a_form_takes_defaults_and_choices_from_the_run),
         TEST(test_a_rejection_has_its_own_required_fields),
+        TEST(test_required_fields_need_an_object),
         TEST(test_options_must_name_fields_of_the_form),
         TEST(test_a_deputy_replaces_one_user),
         TEST(test_a_reassigned_task_keeps_its_exclusions),

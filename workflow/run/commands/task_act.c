@@ -121,6 +121,10 @@ static enum pawl_error data_check(struct decide *decide, struct act *act, struct
     struct bytes form;
     if (!node_get(arguments, "form", &form))
         return PAWL_OK;
+    if (value_kind_of(data) != VALUE_MAP && wf_task_form_implies_object(form))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the data must be an object with the form's required fields; the task is "
+                         "still open");
     const size_t begin = decide->scratch->size;
     wf_task_form_pack(arguments, data, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &form));

@@ -157,3 +157,10 @@ void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buf
                    value_map_part(choices, field.key), out);
     }
 }
+
+bool wf_task_form_implies_object(struct bytes form)
+{
+    struct bytes required;
+    return part_of(form, "type").size == 0 && node_get(form, "required", &required) &&
+           node_elements_of(required).left > 0;
+}

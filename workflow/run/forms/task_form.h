@@ -9,5 +9,8 @@ MUST_USE enum pawl_error wf_task_choices_check(struct bytes arguments, struct pa
 /* Packs one JSON Schema that includes the defaults and choices, or null if there is no form. If
  * `decision` is a rejection, the schema is the one for rejections. `decision` may be empty. */
 void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buffer *out);
+/* True if the form has required fields but no `type`. JSON Schema applies `required` only to
+ * objects, so such a form alone would accept null or any other value as a decision. */
+bool wf_task_form_implies_object(struct bytes form);
 
 #endif
