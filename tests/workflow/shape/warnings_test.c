@@ -133,7 +133,8 @@ static void test_missing_fields(void **state)
         {THEN_SET("set: { n: 1 }", "{ amount }"), null},
         {TASKS("set: { n: 1 }",
                "call: http, with: { method: get, endpoint: 'https://a/{amount}' }"),
-         null},
+         "no-such-field: '.amount' is always null, because the data from 'a' has no such field; "
+         "replace '{amount}' with '${ $workflow.input.amount | @uri }'"},
         {THEN_SET("set: { total: 1 }", ".totl"),
          "no-such-field: '.totl' is always null, because the data from 'a' has no such field; "
          "write '.total'"},

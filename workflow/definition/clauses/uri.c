@@ -33,10 +33,18 @@ static void quoted_add(struct buffer *out, const char *before, struct bytes text
     buffer_done(&value);
 }
 
+#define MEMBER_START "(if type == \"object\" then .["
+
+bool uri_is_member(struct bytes expression)
+{
+    return expression.size > strlen(MEMBER_START) &&
+           memcmp(expression.data, MEMBER_START, strlen(MEMBER_START)) == 0;
+}
+
 /* The member as an expression, in the place of `{name}`. */
 static void member_add(struct buffer *out, struct bytes name)
 {
-    text_add(out, "${ (if type == \"object\" then .[");
+    text_add(out, "${ " MEMBER_START);
     quoted_add(out, "", name, "");
     text_add(out, "] else null end) | if type == \"null\" then \"\" elif type == \"object\" or "
                   "type == \"array\" then error(");

@@ -12,5 +12,7 @@ bool uri_has_scheme(struct bytes uri);
 /* node: a string that begins with a scheme or an expression, and may contain expressions. */
 MUST_USE enum pawl_error compile_uri(struct compile *compile, struct bytes node,
                                      enum expression_place place, struct template *out);
+/* True for the trimmed text of an expression that was generated for a `{name}`. */
+bool uri_is_member(struct bytes expression);
 
 #endif

@@ -137,6 +137,15 @@ struct phrase remedy_find(const struct data_flow *flow, const struct scope *scop
     return path.text[0] != '\0' ? phrase_of("; write '%s'", path.text) : path;
 }
 
+struct phrase remedy_for_uri(const struct data_flow *flow, const struct scope *scope,
+                             const struct misuse *misuse)
+{
+    const struct phrase path = path_find(flow, scope, misuse);
+    return path.text[0] != '\0' ? phrase_of("; replace '{%.*s}' with '${ %s | @uri }'",
+                                            TEXT_OF(misuse->field), path.text)
+                                : path;
+}
+
 static bool is_name_character(uint8_t c)
 {
     return c == '_' || (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');

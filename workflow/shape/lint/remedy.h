@@ -20,6 +20,9 @@ const struct shape_field *field_similar(const struct shape *shape, struct bytes 
  * empty phrase. */
 struct phrase remedy_find(const struct data_flow *flow, const struct scope *scope,
                           const struct misuse *misuse);
+/* The same for a `{name}` in a URI, which cannot hold a path. */
+struct phrase remedy_for_uri(const struct data_flow *flow, const struct scope *scope,
+                             const struct misuse *misuse);
 /* Returns true if there is a remedy, and the text of the expression does not have its path. */
 bool remedy_is_new(const struct data_flow *flow, const struct scope *scope,
                    const struct misuse *misuse, struct bytes text);

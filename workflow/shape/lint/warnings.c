@@ -2,6 +2,7 @@
 
 #include "workflow/definition/analysis/uncorrelated.h"
 #include "workflow/definition/clauses/request_form.h"
+#include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/shape/lint/arguments.h"
 #include "workflow/shape/lint/conditions.h"
@@ -69,7 +70,8 @@ static const char *replacement_explain(const struct data_flow *flow, const struc
 }
 
 static const char *field_explain(const struct data_flow *flow, const struct scope *scope,
-                                 const struct misuse *misuse, struct pawl_diag *diag)
+                                 const struct misuse *misuse, bool is_in_uri,
+                                 struct pawl_diag *diag)
 {
     const struct shape *target = misuse->target;
     char access[ACCESS_PATH_BYTES];
@@ -81,7 +83,8 @@ static const char *field_explain(const struct data_flow *flow, const struct scop
     if (target->rest == REST_OPEN || (target->kinds == KIND_NULL && target->schema.size == 0))
         return NULL;
     const struct phrase origin = origin_phrase(flow, target, misuse->path);
-    struct phrase remedy = remedy_find(flow, scope, misuse);
+    struct phrase remedy =
+        is_in_uri ? remedy_for_uri(flow, scope, misuse) : remedy_find(flow, scope, misuse);
     if (remedy.text[0] == '\0')
         remedy = fields_phrase(target);
     if (misuse->kind == MISUSE_INDEX) {
@@ -148,7 +151,7 @@ static const char *misuse_explain(const struct data_flow *flow, const struct sco
                                !remedy_is_new(flow, scope, misuse, expression_text(expression))))
         return NULL;
     if (misuse->field.size > 0)
-        return field_explain(flow, scope, misuse, diag);
+        return field_explain(flow, scope, misuse, uri_is_member(trimmed_text(expression)), diag);
     if (misuse->kind == MISUSE_UNLISTED_FIELD)
         return NULL;
     const struct phrase target = operand_phrase(flow, scope, misuse->target);
