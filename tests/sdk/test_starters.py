@@ -37,6 +37,7 @@ def start(test, project, name, script):
 def test_the_readme(test, words):
     project = pathlib.Path(test.path('My Orders'))
     test.pawl_ok('init', project, '--lang', *words.split())
+    assert {'*.pawl', '/secrets/'} <= set((project / '.gitignore').read_text().split())
     settings = test.write('settings.xml',
                           MAVEN_SETTINGS.format(test.path('m2'), os.environ['HOME']))
     (project / '.mvn').mkdir()
