@@ -361,6 +361,12 @@ enum pawl_error compile_document(struct compile *compile)
     static const struct key_rule rules[] = {
         {"document", NULL}, {"input", NULL},    {"use", NULL},      {"do", NULL}, {"timeout", NULL},
         {"output", NULL},   {"evaluate", NULL}, {"schedule", NULL}, {NULL, NULL}};
+    struct bytes part;
+    if (!node_get(compile->document, "document", &part) &&
+        node_get(compile->document, "scenarios", &part))
+        return compile_fail(compile, compile->document, PAWL_E_INVALID,
+                            "this is a file of scenarios (usually NAME.test.yaml), not a "
+                            "definition");
     CHECK(compile, node_want_keys(compile, compile->document, "a definition", rules));
     CHECK(compile, head_read(compile));
     CHECK(compile, schedule_read(compile));

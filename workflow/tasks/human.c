@@ -83,7 +83,7 @@ static enum pawl_error names_check(struct compile *compile, struct bytes with, c
 
 enum pawl_error human_read(struct compile *compile, struct task *task)
 {
-    static const char what[] = "the arguments of pawl.human";
+    static const char what[] = "the 'with' of pawl.human";
     static const struct key_rule rules[] = {
         {"title", NULL},    {"users", NULL},   {"groups", NULL},
         {"except", NULL},   {"show", NULL},    {"form", NULL},

@@ -26,7 +26,7 @@ struct watch *watch_new(const struct arguments *arguments, const char *connectio
     return watch;
 }
 
-/* A folder also holds scenarios, dependencies and the temporary files of editors. */
+/* A folder also holds scenarios, schemas, dependencies and the temporary files of editors. */
 static bool is_skipped(const FTSENT *entry)
 {
     const char *name = entry->fts_name, *extension = strrchr(name, '.');
@@ -35,6 +35,7 @@ static bool is_skipped(const FTSENT *entry)
     if (entry->fts_info == FTS_D)
         return strcmp(name, "node_modules") == 0 || strcmp(name, "vendor") == 0;
     return extension == NULL || strstr(name, ".test.") != NULL || strcmp(name, "pawl.yaml") == 0 ||
+           strstr(name, ".schema.json") != NULL ||
            (strcmp(extension, ".yaml") != 0 && strcmp(extension, ".yml") != 0 &&
             strcmp(extension, ".json") != 0);
 }

@@ -62,7 +62,7 @@ static enum pawl_error document_accept(struct project *project, struct watched_f
     if (!bytes_equal(actual, bytes_string(file->namespace_name)))
         return diag_fail(diag, PAWL_E_INVALID,
                          "document.namespace is '%.*s', but the file is among the definitions of "
-                         "the namespace '%s'",
+                         "the namespace '%s'; change document.namespace or pawl.yaml",
                          (int)actual.size, (const char *)actual.data, file->namespace_name);
     const bool is_renamed = text_update(file->name, definition_name(document->definition));
     if (text_update(file->written_version, definition_version(document->definition)) || is_renamed)

@@ -7,6 +7,7 @@
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/target.h"
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 static void page_print(struct bytes answer)
 {
@@ -14,6 +15,12 @@ static void page_print(struct bytes answer)
                                             {"DUE", "dueAt"},   {"CLAIMED BY", "claimedBy"},
                                             {"TITLE", "title"}, {0}};
     table_print(value_map_part(answer, BYTES_LITERAL("tasks")), columns);
+}
+
+static bool is_empty(struct session *session)
+{
+    const struct bytes tasks = value_map_part(session_value(session), BYTES_LITERAL("tasks"));
+    return node_elements_of(tasks).left == 0;
 }
 
 enum exit_code human_task_ls(const struct arguments *arguments)
@@ -30,6 +37,11 @@ enum exit_code human_task_ls(const struct arguments *arguments)
     code = session_page(&session,
                         pawl_human_task_list(session.pawl, &list, &session.answer, &session.diag),
                         page_print);
+    if (code == EXIT_OK && !wants_json(arguments) && is_empty(&session)) {
+        (void)fflush(stdout);
+        fputs("hint: this list has only the tasks that you may decide; --all includes the others\n",
+              stderr);
+    }
     session_close(&session);
     return code;
 }

@@ -62,6 +62,9 @@ static const struct {
     {"has exceeded a quota",
      "pawl quota show prints the usage; reduce it, or ask an administrator to raise the quota"},
     {"does not have the required permission", "pawl auth whoami lists your permissions"},
+    {"this task excludes you",
+     "the task's 'except' names you; pawl task ls --all lists its candidates"},
+    {"you have no open task with", "pawl task ls lists the IDs of your tasks"},
     {"recover from a remaining node", "use pawl offline check, then pawl offline recover"},
 };
 

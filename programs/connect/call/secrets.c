@@ -95,7 +95,7 @@ static enum pawl_error text_read(const struct filling *filling, struct bytes nam
         buffer_done(&text);
         return diag_fail(filling->diag, PAWL_E_FORBIDDEN,
                          "this connector has no secret '%.*s': neither a file of that name in "
-                         "--secrets nor %s",
+                         "its secrets directory ('secrets' in pawl.yaml, or --secrets) nor %s",
                          (int)name.size, (const char *)name.data, variable);
     }
     if (text.size > 0 && text.data[text.size - 1] == '\n')

@@ -105,6 +105,10 @@ def _deciding(office):
 
     own = office.open('ask', 'own', by='root')
     office.fails('root', f'task complete {own} {YES}', 'excludes you')
+    office.fails('root', f'task show {own}', "hint: the task's 'except' names you")
+    office.fails('ada', f'task complete own {YES}', 'hint: pawl task ls')
+    assert [name for name in ('root', 'ada') if '--all' in office.run(name, 'task ls').err] == [
+        'root']
     office.fails('ops', "wf set own --input '{}'", 'cannot be changed')
     office.ok('ops', 'wf skip own --result \'{"by": "ada"}\'')
     assert json.loads(office.run('ops', 'wf result own').out)['by'] is None

@@ -25,6 +25,7 @@ class Project:
     def __init__(self, test, **files):
         self.test, self.folder = test, pathlib.Path(test.path('my flows'))
         (self.folder / 'deep').mkdir(parents=True)
+        (self.folder / 'pawl.schema.json').write_text('{}')
         for name, text in files.items():
             (self.folder / f'{name}.yaml').write_text(text)
         test.write('pawl.yaml', 'namespaces: { default: { definitions: [ my flows ] } }\n')
@@ -62,6 +63,7 @@ def test_a_save_changes_new_runs_only(test):
     assert test.pawl_ok('wf', 'result', 'open').json == {'n': 1}
 
     for text, printed in ((second.replace('set:', 'sett:'), 'a.yaml:5:'), ('', 'error'),
+                          ('scenarios: {}', 'this is a file of scenarios'),
                           (definition('a', answer(9), namespace='other'), "is 'other'")):
         assert printed in project.save('a', text, 'was not deployed')
         assert project.run('a') == 2
@@ -89,3 +91,5 @@ def test_children_copies_and_older_versions(test):
     assert (project.run('parent'), project.run('pinned')) == (2, 0)
     (project.folder / 'deep/child.yaml').unlink()
     wait_until('the copy to take over', lambda: project.run('parent') == 3)
+    test.write('pawl.yaml', 'namespaces: { default: { connect: { secrets: missing } } }\n')
+    wait_until('the advice', lambda: 'pawl.yaml again' in project.dev.log())
