@@ -75,7 +75,7 @@ def check_saga(test: Test, machine: Machine) -> None:
                                        '--', 'pawl', 'expr', '.'), machine.environment)
     for name in ('shipped', 'cancelled'):
         machine.pawl('wf', 'start', 'order', '--id', name,
-                     '-i', '{"item": "book", "amount": 20, "address": "1 Main St"}')
+                     '-i', '{"item": "book", "amount": 50, "address": "1 Main St"}')
     machine.pawl('wf', 'signal', 'shipped', 'approved')
     assert '1 Main St' in machine.pawl('wf', 'result', 'shipped')
     wait_until('the approval', lambda: 'approved' in machine.pawl('wf', 'why', 'cancelled'))
