@@ -304,6 +304,8 @@ enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes 
     if (branch.size > 0)
         pack_string(&tally->label, branch);
     buffer_reset(&tally->delta);
+    if (tally->code.is_code && slot == SLOT_COMPENSATIONS) /* they have a row of their own */
+        sums_append(&tally->delta, SLOT_COUNT, sign);
     sums_append(&tally->delta, slot, sign);
     return delta_add(tally, SUMS_OF_TASKS);
 }

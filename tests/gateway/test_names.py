@@ -196,7 +196,7 @@ def strings_reaching_http():
 def test_messages_that_reach_http_name_no_option_or_command():
     reference = (names.ROOT / 'docs/reference/cli.md').read_text()
     nouns = '|'.join(re.findall(r'^## pawl (\w+)$', reference, re.MULTILINE))
-    pattern = re.compile(rf'(?<![\w-])--[a-z]|\bpawl ({nouns})\b')
+    pattern = re.compile(rf'(?<![\w-])--[a-z]|\bpawl ({nouns})\b(?! id)')
     planted = strings('f("run pawl "\n  "wf ls"); /* "--a" */ g(\'"\', "pass --to", "pawl runs")')
     assert len(list(filter(pattern.search, planted))) == 2
     assert [text for text in strings_reaching_http()

@@ -325,7 +325,7 @@ static void part_problems(struct scene *scene, const struct node *node)
         const struct bytes state = text_of(part, "state");
         /* Without a leader no part is ready, and these lines would bury the cause. */
         if (is_text(state, "down") || (is_text(state, "not-ready") && scene->has_leader))
-            problem(scene, "%.*s on %.*s is %s; see the log of pawl serve there",
+            problem(scene, "%.*s on %.*s is %s; see that machine's log",
                     TEXT(text_of(part, "name")), TEXT(node->name),
                     is_text(state, "down") ? "down" : "not ready");
     }

@@ -46,7 +46,7 @@ void service_metrics(struct request *request)
 {
     struct buffer text = {0};
     if (request->gateway->config->monitor != NULL) {
-        request_fail(request, PAWL_E_NOT_FOUND, "the metrics are on the address of --monitor");
+        request_fail(request, PAWL_E_NOT_FOUND, "the metrics are on the monitoring address");
         return;
     }
     all_metrics_write(request->gateway, &text);

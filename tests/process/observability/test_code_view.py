@@ -23,7 +23,7 @@ def run_three(test):
         await_why(test, workflow, rf'approved \({SIGNAL}\): it waits for an event')
         test.pawl_ok('wf', 'signal', workflow, 'approved')
     test.pawl_ok('wf', 'result', 'good')
-    await_why(test, 'defect', f'code .*an operator .*{DIVISION}')
+    await_why(test, 'defect', f'code .*incident 1: {DIVISION}.*runs the function again')
     test.pawl_ok('wf', 'cancel', 'defect')
     assert test.pawl('wf', 'result', 'defect').code == 7
 
@@ -62,7 +62,7 @@ def test_tools_name_steps_and_lines(test):
             for task in report['tasks']}
     assert wait_until('the statistics', counts) == {
         f'charge ({FIRST})': (3, 1, 0), f'charge ({ALL})': (4, 0, 0),
-        f'approved ({SIGNAL})': (2, 0, 0), 'charge (compensation)': (0, 0, 3)}
+        f'approved ({SIGNAL})': (2, 0, 0), 'charge (compensation)': (3, 0, 3)}
 
     test.pawl_ok('wf', 'terminate', 'declined')
     exporter.catch_up()

@@ -314,6 +314,9 @@ def _backups_and_what_is_left(story, test, cluster):
 def _alone(story, test):
     story('version', r'^pawl \d')
     story('expr 1+1', '2')
+    site = test.write('site.yaml', 'nodes: [127.0.0.1, 127.0.0.2, 127.0.0.3]\ntls: none\n')
+    for line in ('serve --check', 'secret create', 'secret rotate'):
+        story(f'{line} {site}', namespace=None)
     dev = story.begin('dev', f'dev --data {test.path("kept")}')
     wait_until('pawl dev to be ready', lambda: 'cluster status\n' in dev.log())
     dev.terminate()
@@ -338,4 +341,5 @@ def case_every_command_works(test):
     _backups_and_what_is_left(story, test, cluster)
     _alone(story, test)
     story.told.add('offline import')  # needs an old release: see tests/compat/test_import.py
+    story.told.add('init')  # needs a packed SDK: see tests/sdk/test_starters.py
     test.check('no command is missing', story.told == story.commands, story.commands - story.told)
