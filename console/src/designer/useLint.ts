@@ -2,6 +2,7 @@ import { setDiagnostics } from '@codemirror/lint';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo } from 'react';
 import { api } from '../api/client';
+import { drawnTask } from '../diagram/cards';
 import { buildGraph, valueAt } from '../diagram/graph';
 import type { Mark } from '../diagram/overlay';
 import { capitalize } from '../lib/format';
@@ -43,7 +44,7 @@ async function lint(source: Source, signal: AbortSignal) {
     const task =
       waiting && found && (found.lists.length > 0 || found.kind === 'wait') && !exitOf(found)
         ? waiting.task
-        : found;
+        : found && drawnTask(found);
     const place = source.error ? `Line ${line ?? 1}` : (task?.name ?? 'Workflow');
     const detail = capitalize(message);
     return {
@@ -55,8 +56,9 @@ async function lint(source: Source, signal: AbortSignal) {
       task: task?.pointer,
     };
   });
-  for (const { task, message } of review(source.value)) {
-    const [from = 0, to = 0] = entryAt(source, task?.path ?? ['input'])?.key.range ?? [];
+  for (const { task: found, message } of review(source.value)) {
+    const task = found && drawnTask(found);
+    const [from = 0, to = 0] = entryAt(source, found?.path ?? ['input'])?.key.range ?? [];
     const place = task?.name ?? 'Start form';
     problems.push({
       severity: 'warning',

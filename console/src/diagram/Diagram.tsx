@@ -9,6 +9,7 @@ import {
 import { waitingOf } from '../designer/edit/waiting';
 import { Button } from '../ui/Button';
 import { Icon } from '../ui/Icon';
+import { drawnTask, heatAt, runsAt, withHiddenStates } from './cards';
 import { describeSlot } from './describe';
 import './diagram.css';
 import { Edges } from './Edges';
@@ -64,6 +65,11 @@ function reveal(scroller: HTMLElement, item: Element): void {
   );
 }
 
+function drawnAt(graph: Graph, pointer?: string | null): Task | undefined {
+  const task = nearestTask(graph, pointer ?? '');
+  return task && drawnTask(task);
+}
+
 function cardOf(scroller: HTMLElement | null, pointer?: string): HTMLElement | undefined {
   const cards = scroller?.querySelectorAll<HTMLElement>('[data-task]') ?? [];
   return [...cards].find((card) => card.dataset.task === pointer);
@@ -78,10 +84,10 @@ export function Diagram(props: DiagramProps) {
   const graph = useMemo(() => buildGraph(definition), [definition]);
   const scene = useMemo(() => layOut(graph, isEditable), [graph, isEditable]);
   const items = useMemo(() => readingOrder(graph, scene), [graph, scene]);
-  const progress = useMemo(() => traceProgress(graph, overlay), [graph, overlay]);
+  const progress = useMemo(() => withHiddenStates(traceProgress(graph, overlay)), [graph, overlay]);
   const { isMeasured, zoom, zoomBy, fit, startPan } = useViewport(scroller, scene);
   const dragging = useDragging(canvas, graph, scene, zoom, editing);
-  const selected = nearestTask(graph, props.selected ?? '');
+  const selected = drawnAt(graph, props.selected);
   const tabStop = (scene.boxes.find(({ task }) => task === selected) ?? scene.boxes[0])?.task;
 
   // A diagram that is wider than the view opens at its start.
@@ -90,7 +96,7 @@ export function Diagram(props: DiagramProps) {
     if (isMeasured && scroller.current && start) reveal(scroller.current, start);
   }, [isMeasured]);
 
-  const position = nearestTask(graph, overlay.current?.[0] ?? overlay.failed?.[0] ?? '')?.pointer;
+  const position = drawnAt(graph, overlay.current?.[0] ?? overlay.failed?.[0])?.pointer;
   useEffect(() => {
     const card = cardOf(scroller.current, position);
     if (scroller.current && card) reveal(scroller.current, card);
@@ -145,8 +151,8 @@ export function Diagram(props: DiagramProps) {
           state={progress.states.get(task)}
           visits={progress.visits.get(task)}
           marks={overlay.marks?.[task.pointer]}
-          heat={overlay.heat?.[task.pointer]}
-          runs={overlay.runs?.[task.pointer]}
+          heat={heatAt(task, overlay.heat)}
+          runs={runsAt(task, overlay.runs)}
           shares={overlay.shares?.[task.pointer]}
           isSelected={task === selected}
           isTabStop={task === tabStop}

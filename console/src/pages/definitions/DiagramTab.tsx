@@ -6,7 +6,9 @@ import { usePages } from '../../api/pages';
 import { refetchInterval, refresh } from '../../api/queries';
 import { isCode } from '../../code/code';
 import { CodeSteps } from '../../code/CodeSteps';
+import { scopeOf } from '../../diagram/cards';
 import { Diagram } from '../../diagram/Diagram';
+import { buildGraph } from '../../diagram/graph';
 import type { RunCount } from '../../diagram/overlay';
 import { plural, taskName } from '../../lib/format';
 import { valueAtPointer } from '../../lib/json';
@@ -82,6 +84,7 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
   const { namespace, name, version } = definition;
   const [selected, setSelected] = useState<string | null>(null);
   const task = selected && valueAtPointer(definition.definition, selected);
+  const card = selected ? buildGraph(definition.definition).tasks.get(selected) : undefined;
   const query = `definition = ${literal(name)} and version = ${literal(version)}`;
   const { data, error, isFetching } = useRunCounts(
     namespace,
@@ -120,7 +123,7 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
           <div key={selected} className="stack task-panel">
             <RunsAtTask
               task={selected}
-              query={`${query} and @task = ${literal(selected)}`}
+              query={`${query} and @task = ${literal(card ? scopeOf(card).pointer : selected)}`}
               pollMs={data?.isPolled ? POLL_MS : undefined}
             />
             <Card title={taskName(selected)}>
