@@ -7,6 +7,7 @@ import { Diagram, type Overlay } from '../diagram/Diagram';
 import { formatDuration, formatNumber, taskName } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
 import { Empty, Loaded, Table, type Column } from '../ui';
+import { branchesOf, type Branch } from './branches';
 import { Bar, Choice, Figure, type FigureData } from './Figure';
 import {
   durationCells,
@@ -55,7 +56,7 @@ const MEASURES: Measure[] = [
   },
 ];
 
-function overlayOf(tasks: Task[], measure: Measure): Overlay {
+function overlayOf(tasks: Task[], measure: Measure, taken: Branch[]): Overlay {
   const peak = Math.max(1, ...tasks.map((task) => measure.of(task) ?? 0));
   const heat = tasks.flatMap((task) => {
     const value = measure.of(task);
@@ -69,7 +70,10 @@ function overlayOf(tasks: Task[], measure: Measure): Overlay {
       const cases = branches.map((branch) => [branch.name, branch.count / count] as const);
       return [task, Object.fromEntries(cases)] as const;
     });
-  return { heat: Object.fromEntries(heat), shares: Object.fromEntries(shares) };
+  const exits = taken.flatMap(({ exit, share }) =>
+    exit ? [[exit, { value: 0, label: formatShare(share) }] as const] : [],
+  );
+  return { heat: Object.fromEntries([...exits, ...heat]), shares: Object.fromEntries(shares) };
 }
 
 const times = (durations: Durations | undefined, isPartial = false) =>
@@ -111,10 +115,8 @@ const taskRows = (tasks: Task[]) =>
     }),
   );
 
-function Branches({ tasks, ...data }: FigureData & { tasks: Task[] }) {
-  const rows = tasks.flatMap(({ task, count: total, branches }) =>
-    branches.map(({ name, count }) => ({ task, case: name, count, share: count / total })),
-  );
+function Branches({ branches, ...data }: FigureData & { branches: Branch[] }) {
+  const rows = branches.map(({ task, name, count, share }) => ({ task, case: name, count, share }));
   if (rows.length === 0) return null;
   return (
     <Figure {...data} title="Branch shares" rows={() => rows} flush>
@@ -123,7 +125,7 @@ function Branches({ tasks, ...data }: FigureData & { tasks: Task[] }) {
         rows={rows}
         rowKey={(row) => `${row.task} ${row.case}`}
         columns={[
-          { header: 'Switch', cell: ({ task }) => <span title={task}>{taskName(task)}</span> },
+          { header: 'Task', cell: ({ task }) => <span title={task}>{taskName(task)}</span> },
           { header: 'Case', cell: (row) => row.case },
           { header: 'Count', right: true, cell: ({ count }) => formatNumber(count) },
           { header: 'Share', right: true, cell: ({ share }) => formatShare(share) },
@@ -145,7 +147,11 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
   const tasks = useMemo(() => tasksOf(report, version), [report, version]);
   const hasTimes = tasks.some((task) => meanMs(task) !== undefined);
   const measure = MEASURES.find(({ id }) => id === measureId) ?? (hasTimes ? TIME : COUNT);
-  const overlay = useMemo(() => overlayOf(tasks, measure), [tasks, measure]);
+  const branches = useMemo(
+    () => branchesOf(definition.data?.definition, tasks),
+    [definition.data, tasks],
+  );
+  const overlay = useMemo(() => overlayOf(tasks, measure, branches), [tasks, measure, branches]);
   const columns: Column<Task>[] = [
     {
       header: 'Task',
@@ -225,7 +231,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
             or an incident counts once it has ended.
           </p>
         </Figure>
-        <Branches {...data} tasks={tasks} />
+        <Branches {...data} branches={branches} />
       </div>
     </div>
   );
