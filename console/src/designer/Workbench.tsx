@@ -163,7 +163,9 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
         />
         <Palette
           groups={groups}
-          workersNote={workersError ? 'The workers cannot be listed.' : 'No worker is connected.'}
+          workersNote={
+            workersError ? 'The workers cannot be listed.' : 'No worker offers other steps.'
+          }
           onAdd={(template) =>
             add(
               template,

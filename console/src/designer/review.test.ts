@@ -78,6 +78,11 @@ test('every new task that addresses something is reported until it is filled in'
 
 test.each([
   [LISTEN, 'under Correlation'],
+  [
+    `f: { for: { in: .lines }, metadata: { pawl: { concurrency: 2 } },
+      do: [a: { wait: PT1S, then: end }] }`,
+    'clear "Items at a time"',
+  ],
   [`a: { if: '$workflow.input.kind == "Gone"', wait: PT1S }`, `'Kind is "Gone"'`],
   [`a: { if: '$workflow.input.kinds == 1', wait: PT1S }`, "start form; pick 'Kind'"],
   [
@@ -150,6 +155,19 @@ test.each([
   const words = ['expr', text.slice(2, -1), '--argjson', 'task', task];
   const { stdout } = spawnSync(pawlProgram(), words, { input: '{"start day": "2027-01-04"}' });
   expect(JSON.parse(String(stdout))).toEqual(expected);
+});
+
+test('a rejected item of a loop that keeps what was done for it is a problem', () => {
+  const exit = (task: string) =>
+    `no: { if: $context.ask.value.approved != true, do: [t: ${task}], then: exit }`;
+  const inLoop = (...tasks: string[]) =>
+    review(parseSource(`do: [f: { for: { in: .lines }, do: [${tasks.join(', ')}] }]`).value).map(
+      ({ message }) => message,
+    );
+  const plain = exit('{ set: { outcome: Rejected } }');
+  expect(inLoop(BOOK, ASK, plain)).toEqual([expect.stringContaining('without undoing "book"')]);
+  expect(inLoop(BOOK, ASK, exit('{ call: c }'))).toEqual([]);
+  expect(inLoop(ASK, plain, BOOK)).toEqual([]);
 });
 
 test('only a draft of the highest version, or of a new definition, deploys without a warning', () => {

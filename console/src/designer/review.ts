@@ -9,7 +9,7 @@ import { isOrdering, isPath } from './data/conditions';
 import { conditionsOf, declarationOf } from './data/declarations';
 import { parseMoment } from './data/moments';
 import { requiredOf } from './data/schemas';
-import { isApproval, shownName, waitingOf } from './edit/waiting';
+import { exitOf, isApproval, isOutcome, shownName, waitingOf } from './edit/waiting';
 import { placeholderOf, REQUEST } from './templates';
 
 export interface Remark {
@@ -98,6 +98,15 @@ function* exitRemarks(document: unknown, tasks: Task[], task: Task): Generator<s
     yield `At the deadline, the run fails without undoing "${done.name}". Choose what happens when the deadline passes.`;
 }
 
+/** Going to the next item is the default in a loop, and it undoes nothing. */
+function* itemRemarks(task: Task): Generator<string> {
+  const { list, index, body, lists } = task;
+  if (!exitOf(task) || list.owner?.kind !== 'for' || body.then !== 'exit') return;
+  const done = list.tasks.slice(0, index).find(compensationOf);
+  if (done && lists[0]?.tasks.every(isOutcome))
+    yield `The loop goes to the next item without undoing "${done.name}". Add a task here that reverses it, or move it below this exit.`;
+}
+
 /** Returns the least length of a period that the forms write, or NaN. */
 function daysOf(period: unknown): number {
   const moment = parseMoment(period);
@@ -146,6 +155,7 @@ export function review(document: unknown): Remark[] {
     ...textRemarks(task.body),
     ...conditionRemarks(document, graph, task),
     ...exitRemarks(document, tasks, task),
+    ...itemRemarks(task),
     ...reminderRemarks(task),
     ...(needsOutcome && endsWithoutOutcome(task)
       ? ['The run can end here without an outcome for the requester. Add an Outcome.']
@@ -174,6 +184,11 @@ const REWORDINGS: [RegExp, string][] = [
   [/; write '(?=[$.])/, "; pick '"],
   [/declare the (result|column) in output\.schema/, 'list the fields of that result'],
   [/^'reminders\d*' comes too late/, 'the first reminder comes too late'],
+  [
+    /'then: end' cannot be used in a 'for' with .*/,
+    'the run cannot end in a loop with several items at a time; go to the next item instead, or clear "Items at a time"',
+  ],
+  [/a 'for' with 'concurrency'/, 'a loop with several items at a time'],
   [/has no timeout/, 'has no deadline'],
   [/'for\.in' must give an array/, 'the loop needs a list'],
 ];
