@@ -30,7 +30,7 @@ test('a workflow is started from a form, fails and is repaired', async ({ page, 
   await submit(page, 'Start');
 
   await expect(why(page)).toContainText('there is no order with this ID');
-  await expect(task(page, 'findOrder')).toHaveAttribute('data-state', 'stopped');
+  await expect(task(page, 'findOrder')).toHaveAttribute('data-state', 'failed');
 
   await button(why(page), 'Edit data').click();
   await expect(dialog.getByLabel('Input of the task')).toHaveValue(/"orderId": "typo-7"/);

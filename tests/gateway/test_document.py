@@ -76,7 +76,8 @@ COMMANDS = {
     **dict.fromkeys((
         'dev', 'version', 'auth token', 'context add', 'context use', 'context ls', 'context show',
         'context rm', 'backup inspect', 'backup verify', 'backup restore', 'offline check',
-        'offline recover', 'offline import', 'cluster prepare'), LOCAL),
+        'offline recover', 'offline import', 'cluster prepare', 'init', 'serve', 'secret create',
+        'secret rotate'), LOCAL),
 }
 # Words of the cluster's released answers that have a standard name in the HTTP API.
 INTERNAL_WORD = re.compile(

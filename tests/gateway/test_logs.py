@@ -90,7 +90,10 @@ def test_metrics_and_common_headers(test):
     assert len(buckets) > 5 and all(int(n) == (seconds <= float(le)) for le, n in buckets), buckets
     page = pathlib.Path(ROOT, 'docs/reference/service-metrics.md').read_text()
     assert dict(re.findall(r'^\| `(pawl_gateway_\w+)` \| (\w+)', page, re.M)) == dict(
-        re.findall(r'# TYPE (\w+) (\w+)', metrics.text))
+        re.findall(r'# TYPE (pawl_gateway_\w+) (\w+)', metrics.text))
+    common = pathlib.Path(ROOT, 'docs/reference/health.md').read_text()
+    for name in re.findall(r'# TYPE (?!pawl_gateway_)(\w+)', metrics.text):
+        assert f'`{name}`' in common
 
     held = [send(gateway, 'GET /livez HTTP/1.1', 'Host: localhost') for _ in range(3)]
     assert [read_response(connection).status for connection in held] == [200] * 3

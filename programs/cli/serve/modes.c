@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "programs/cli/serve/sandbox.h"
+#include "runtime/file.h"
 
 /* The kernel's interface, which is newer than the headers of the oldest supported system. */
 struct notification {
@@ -43,7 +44,7 @@ static int target_open(unsigned pid, int base, uint64_t address)
 {
     char given[PATH_MAX + 1] = "", path[PATH_MAX + 64];
     snprintf(path, sizeof path, "/proc/%u/mem", pid);
-    const int memory = open(path, O_RDONLY | O_CLOEXEC);
+    const int memory = file_open_regular(path, &(uint64_t){0}, NULL);
     if (memory < 0)
         return -1;
     const ssize_t size = pread(memory, given, PATH_MAX, (off_t)address);

@@ -76,7 +76,8 @@ OTHERS = {'cluster prepare', 'sql serve', 'sql schema',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
-          'def types', 'health', 'sso', 'stats', 'traces', 'kafka', 'hooks'}
+          'def types', 'health', 'sso', 'stats', 'traces', 'kafka', 'hooks', 'init', 'serve',
+          'secret create', 'secret rotate'}
 
 
 def _create(test, name, *words, namespace):
