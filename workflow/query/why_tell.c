@@ -1,7 +1,6 @@
 /* Why a run stands still, in sentences. */
 #include "workflow/query/why.h"
 
-#include "proto/value/code_step.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/query/unknown.h"
 #include "workflow/query/why_words.h"
@@ -401,17 +400,8 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = "incident";
-    say(teller, "an operator must resolve incident %u: ", wait->incident);
-    const struct bytes generated = BYTES_LITERAL("'pawl-code' failed: ");
-    if (bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH)) &&
-        bytes_have_prefix(wait->detail, generated)) {
-        say_bytes(teller,
-                  bytes_of(wait->detail.data + generated.size, wait->detail.size - generated.size));
-        say(teller, "; retry runs the function again, once you have corrected it; cancel runs its "
-                    "compensations");
+    if (say_incident(teller, wait))
         return;
-    }
-    say_bytes(teller, wait->detail);
     rescue_tell(teller, wait);
     if (wait->accepted != 0)
         say(teller, "; resolving the incident with give-up fails the run");

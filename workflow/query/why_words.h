@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
+#include "proto/value/code_step.h"
 #include "workflow/query/why.h"
 
 struct teller {
@@ -73,6 +74,22 @@ static inline void say_worker(struct teller *teller, const struct worker_seen *w
 {
     const char *name = worker_name(worker, teller->arena);
     say(teller, "%s", name != NULL ? name : "a worker");
+}
+
+/* Returns true for a defect in a workflow written as code, whose advice it has added. */
+static inline bool say_incident(struct teller *teller, const struct wait *wait)
+{
+    const struct bytes generated = BYTES_LITERAL("'pawl-code' failed: "), detail = wait->detail;
+    say(teller, "an operator must resolve incident %u: ", wait->incident);
+    if (!bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH)) ||
+        !bytes_have_prefix(detail, generated)) {
+        say_bytes(teller, detail);
+        return false;
+    }
+    say_bytes(teller, bytes_of(detail.data + generated.size, detail.size - generated.size));
+    say(teller, "; retry runs the function again, once you have corrected it; cancel runs its "
+                "compensations");
+    return true;
 }
 
 #endif
