@@ -20,7 +20,6 @@ enum exit_code stats_become(const struct arguments *arguments);
 enum exit_code traces_become(const struct arguments *arguments);
 enum exit_code hooks_become(const struct arguments *arguments);
 enum exit_code kafka_become(const struct arguments *arguments);
-enum exit_code starter_init(const struct arguments *arguments);
 enum exit_code version_show(const struct arguments *arguments);
 
 #endif

@@ -5,6 +5,7 @@
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/people/commands.h"
 #include "programs/cli/serve/commands.h"
+#include "programs/cli/starter/commands.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/exec/gateway_command.h"

@@ -14,7 +14,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "programs/cli/serve/sandbox.h"
+#include "programs/cli/serve/texts.h"
 #include "runtime/file.h"
 
 /* The kernel's interface, which is newer than the headers of the oldest supported system. */

@@ -67,19 +67,6 @@ static long landlock_version(void)
     return syscall(CALL_CREATE_RULESET, NULL, 0, QUERY_VERSION);
 }
 
-static bool is_below(const char *path, const char *directory)
-{
-    const size_t size = strcmp(directory, "/") == 0 ? 0 : strlen(directory);
-    return strncmp(path, directory, size) == 0 && path[size] == '/' && path[size + 1] != '\0';
-}
-
-bool path_is_within(const char *path, const char *directory)
-{
-    char inner[PATH_MAX], outer[PATH_MAX];
-    return realpath(path, inner) != NULL && realpath(directory, outer) != NULL &&
-           (strcmp(inner, outer) == 0 || is_below(inner, outer));
-}
-
 /* As realpath, but also for a path that may appear later, such as a mount. NULL: a loop. */
 static char *path_resolve(struct arena *arena, const char *path, unsigned depth)
 {
@@ -134,7 +121,7 @@ static void tree_allow(struct ruleset *ruleset, const char *path)
     char inner[PATH_MAX];
     bool has_hidden = false;
     for (size_t i = 0; i < ruleset->hidden.count; i++)
-        has_hidden |= is_below(ruleset->hidden.at[i], path);
+        has_hidden |= path_is_below(ruleset->hidden.at[i], path);
     if (!has_hidden)
         rule_add(ruleset, path, FS_READ, O_NOFOLLOW);
     DIR *directory = has_hidden ? opendir(path) : NULL;

@@ -23,7 +23,5 @@ bool sandbox_confines_signals(void);
  * applies to a file, not to its name, so a file that is replaced later becomes unreadable.
  * `modes` is from modes_open, or -1 to deny chmod. */
 MUST_USE bool sandbox_enter(const struct sandbox *sandbox, const char *program, int modes);
-/* Returns whether `path` is `directory` or lies below it, after resolving links. */
-bool path_is_within(const char *path, const char *directory);
 
 #endif

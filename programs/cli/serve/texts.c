@@ -1,5 +1,6 @@
 #include "programs/cli/serve/texts.h"
 
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -51,4 +52,17 @@ char *texts_join(struct arena *arena, const struct texts *texts)
     for (size_t i = 1; i < texts->count; i++)
         joined = texts_format(arena, "%s,%s", joined, texts->at[i]);
     return joined;
+}
+
+bool path_is_below(const char *path, const char *directory)
+{
+    const size_t size = strcmp(directory, "/") == 0 ? 0 : strlen(directory);
+    return strncmp(path, directory, size) == 0 && path[size] == '/' && path[size + 1] != '\0';
+}
+
+bool path_is_within(const char *path, const char *directory)
+{
+    char inner[PATH_MAX], outer[PATH_MAX];
+    return realpath(path, inner) != NULL && realpath(directory, outer) != NULL &&
+           (strcmp(inner, outer) == 0 || path_is_below(inner, outer));
 }

@@ -21,4 +21,9 @@ bool texts_contain(const struct texts *texts, const char *text);
 /* Separates the elements with commas. */
 char *texts_join(struct arena *arena, const struct texts *texts);
 
+/* Compares two resolved paths. */
+bool path_is_below(const char *path, const char *directory);
+/* Returns whether `path` is `directory` or lies below it, after resolving links. */
+bool path_is_within(const char *path, const char *directory);
+
 #endif

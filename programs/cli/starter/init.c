@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "programs/cli/commands.h"
+#include "programs/cli/starter/commands.h"
 #include "programs/cli/starter/templates.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/sibling.h"
