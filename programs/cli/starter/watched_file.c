@@ -164,7 +164,8 @@ static enum pawl_error file_deploy(const struct project *project, const struct w
     const struct watched_file *highest =
         highest_find(project, bytes_string(file->namespace_name), bytes_string(file->name));
     if (highest != NULL && highest != file)
-        return strcmp(highest->written_version, file->written_version) == 0
+        return bytes_equal(bytes_string(highest->written_version),
+                           bytes_string(file->written_version))
                    ? diag_fail(diag, PAWL_E_EXISTS, "%s also defines %s@%s; change document.name",
                                highest->path, file->name, file->written_version)
                    : version_deploy(project, file, pawl, file->written_version, diag);

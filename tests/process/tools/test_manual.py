@@ -146,8 +146,8 @@ def test_the_tutorial(test):
             wait_until(script, lambda name=name, shown=shown: matches(log(name), shown))
             path += 'cd /tmp/orders\n' + re.search(r'export .*\n', log('dev'))[0]
         elif script.startswith('pawl wf why'):  # a reader takes longer
-            wait_until(script, lambda script=script, shown=shown:
-                       matches(run_shell(test, 'look', path + script), shown))
+            wait_until(script, lambda script=path + script, shown=shown:
+                       matches(run_shell(test, 'look', script), shown))
         else:
             output = run_shell(test, f'step-{number}', path + script)
             assert matches(output, shown), output
