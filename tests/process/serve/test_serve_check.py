@@ -15,7 +15,7 @@ REFERENCE = Path(ROOT, 'docs/reference/pawl-yaml.md')
 
 
 def test_every_mistake_has_its_line(test: Any) -> None:
-    text = Path(__file__).with_name('mistakes.yaml').read_text()
+    text = (Path(__file__).parent / 'files/mistakes.yaml').read_text()
     expected = {number: line.split(' # ')[1]
                 for number, line in enumerate(text.splitlines(), 1) if ' # ' in line}
     test.environment['TOKEN'] = 'first-0123456789abcdef'
