@@ -229,6 +229,7 @@ def test_retries_of_cluster_operations_on_another_gateway(test):
 
     def interrupt(operation, body, key):
         """Kills the gateway after the operation has taken effect, before it has a receipt."""
+        cluster.wait_level()  # only a node that has caught up can take over
         test.failpoints.exit_at('before-receipt')
         with pytest.raises(ConnectionError):
             other.request(operation, body, **keyed(key))

@@ -18,7 +18,8 @@ static const struct bytes nothing;
 /* ---- who can take over ---- */
 
 /* Why this member cannot take over now, for people; NULL: it can. */
-static const char *obstacle(const struct partition *partition, const struct member *member)
+static const char *obstacle(const struct partition *partition, const struct member *member,
+                            bool is_named)
 {
     const struct replica *replica = partition->replica;
     struct raft_progress progress;
@@ -27,7 +28,10 @@ static const char *obstacle(const struct partition *partition, const struct memb
     if (!raft_progress_of(partition->raft, member->who.node, &progress) ||
         replica_now_ms(replica) - progress.last_heard_ms > replica->options.election_timeout_ms_min)
         return "is not responding";
-    if (!progress.is_caught_up)
+    /* Under writes, the slower follower often trails by one sync. Raft waits for it. */
+    const bool is_close = progress.is_replicating && replica_now_ms(replica) - progress.current_ms <
+                                                         replica->options.election_timeout_ms_min;
+    if (!progress.is_caught_up && !(is_named && is_close))
         return "has not caught up";
     return member->is_unfit && !NODE_MUTANT(SUCCESSOR_UNFIT) ? "is drained or has a disk problem"
                                                              : NULL;
@@ -49,7 +53,8 @@ static const struct member *successor(const struct partition *partition,
     for (size_t i = 0; i < members->count; i++) {
         const struct member *member = &members->at[i];
         if (member->who.node == partition->replica->options.node ||
-            !configuration_votes(next, member->who.node) || obstacle(partition, member) != NULL)
+            !configuration_votes(next, member->who.node) ||
+            obstacle(partition, member, false) != NULL)
             continue;
         if (best == NULL || match_of(partition, member) > match_of(partition, best))
             best = member;
@@ -65,7 +70,7 @@ static enum pawl_error refuse(const struct partition *partition, struct pawl_dia
     size_t size = 0;
     for (size_t i = 0; i < members->count && size < sizeof others; i++) {
         const struct member *member = &members->at[i];
-        const char *why = obstacle(partition, member);
+        const char *why = obstacle(partition, member, false);
         if (member->who.node != partition->replica->options.node && why != NULL)
             size += (size_t)snprintf(others + size, sizeof others - size, "%s%.*s %s",
                                      size > 0 ? ", " : ": ", (int)member->who.name.size,
@@ -159,7 +164,7 @@ static enum pawl_error give_to(struct partition *partition, struct bytes name, s
         answer_leader(partition, origin);
         return PAWL_OK;
     }
-    const char *why = obstacle(partition, member);
+    const char *why = obstacle(partition, member, true);
     if (why != NULL)
         return diag_fail(diag, PAWL_E_CONFLICT, "%.*s %s; %.*s remains the leader", (int)name.size,
                          (const char *)name.data, why, (int)partition->replica->options.name.size,
@@ -294,8 +299,9 @@ static bool is_quorum_fit(const struct partition *partition)
     const struct members *members = &partition->members;
     struct raft_reached fit[MEMBERS_MAX];
     for (size_t i = 0; i < members->count; i++)
-        fit[i] = (struct raft_reached){.node = members->at[i].who.node,
-                                       .value = obstacle(partition, &members->at[i]) == NULL};
+        fit[i] =
+            (struct raft_reached){.node = members->at[i].who.node,
+                                  .value = obstacle(partition, &members->at[i], false) == NULL};
     return raft_quorum_reach(partition->raft, fit, members->count) > 0;
 }
 

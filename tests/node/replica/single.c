@@ -83,6 +83,8 @@ static void peer_send(void *self, uint64_t node, uint8_t type, const struct byte
     assert(error == PAWL_OK);
     struct msg_raft answer = answer_to(single, &message);
     answer.is_unfit = single->are_followers_unfit;
+    if (message.to == single->slow)
+        answer.match_index = 0;
     if (!single->are_followers_silent)
         buffer_append(&single->answers_of_followers, &answer, sizeof answer);
     arena_done(&arena);

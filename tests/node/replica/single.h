@@ -30,7 +30,8 @@ struct single {
     bool are_followers_silent, are_followers_unfit;
     uint32_t followers_level; /* what their release understands */
     uint32_t followers_level_max;
-    uint64_t emptied;                   /* the follower that has lost its log; 0: none */
+    uint64_t emptied; /* the follower that has lost its log; 0: none */
+    uint64_t slow;    /* the follower that responds but acknowledges no entry; 0: none */
     struct buffer answers_of_followers; /* as struct msg_raft, for the next turn */
     struct job *jobs, **jobs_last_next;
     struct single_answer {

@@ -95,6 +95,21 @@ static void test_who_asks_is_told_why_nobody_takes_over(void **state)
     assert_false(hands_over(single));
 }
 
+static void test_named_node_may_trail_briefly(void **state)
+{
+    struct single *single = *state;
+    live(single, GIVEN_UP_US);
+    single->slow = 2;
+    start(single, 1, 11);
+    live(single, HEARTBEAT_US);
+    transfer(single, 2, "2");
+    assert_true(hands_over(single));
+    live(single, GIVEN_UP_US);
+    transfer(single, 3, "2");
+    assert_answer(single, 3, PAWL_E_CONFLICT);
+    assert_false(hands_over(single));
+}
+
 static void test_what_is_asked_while_it_hands_over_waits(void **state)
 {
     struct single *single = *state;
@@ -298,6 +313,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_who_asks_is_told_why_nobody_takes_over),
+        TEST(test_named_node_may_trail_briefly),
         TEST(test_what_is_asked_while_it_hands_over_waits),
         TEST(test_what_was_decided_in_the_same_turn_is_proposed_first),
         TEST(test_a_change_of_members_comes_behind_what_was_decided),
