@@ -19,8 +19,12 @@ bool connection_explain(struct connection *connection, struct failure *failure);
 static inline void connection_interrupt(struct connection *connection, enum failure_kind reason)
 {
     int none = 0;
-    if (atomic_compare_exchange_strong(&connection->interruption, &none, (int)reason))
-        shutdown(connection->fd, SHUT_RDWR);
+    if (!atomic_compare_exchange_strong(&connection->interruption, &none, (int)reason))
+        return;
+    /* Without a reset, a server that is blocked sending rows keeps its locks for a minute. */
+    const struct linger reset = {.l_onoff = 1};
+    (void)setsockopt(connection->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+    shutdown(connection->fd, SHUT_RDWR);
 }
 
 static inline uint32_t connection_idle_ms(const struct connection *connection)

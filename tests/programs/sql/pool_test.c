@@ -1,6 +1,8 @@
 /* The loans of a pool, whose connections are pairs of sockets. */
 #include "programs/sql/database/pool.h"
 
+#include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include "programs/sql/database/driver.h"
@@ -129,6 +131,25 @@ static void test_a_deadline_ends_a_blocked_call(void **state)
     assert_int_equal(failure.kind, FAILURE_TIMEOUT);
 }
 
+static void test_an_interrupted_connection_is_reset(void **state)
+{
+    (void)state;
+    struct sockaddr_in loopback = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    struct sockaddr *address = (struct sockaddr *)&loopback;
+    socklen_t size = sizeof loopback;
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    struct connection connection = {.fd = socket(AF_INET, SOCK_STREAM, 0)};
+    assert_true(listener >= 0 && connection.fd >= 0 && bind(listener, address, size) == 0 &&
+                listen(listener, 1) == 0 && getsockname(listener, address, &size) == 0 &&
+                connect(connection.fd, address, size) == 0);
+    struct pollfd server = {.fd = accept(listener, NULL, NULL)}; /* only an error is reported */
+    connection_interrupt(&connection, FAILURE_TOO_LARGE);
+    close(connection.fd);
+    assert_int_equal(poll(&server, 1, 10000), 1);
+    close(server.fd);
+    close(listener);
+}
+
 #define POOL_TEST(name) cmocka_unit_test_setup_teardown(name, pool_setup, pool_teardown)
 
 int main(void)
@@ -138,6 +159,7 @@ int main(void)
         POOL_TEST(test_an_unusable_url_is_a_transient_failure_that_ends_the_loan),
         POOL_TEST(test_only_a_healthy_connection_is_lent_again_after_a_rollback),
         POOL_TEST(test_a_deadline_ends_a_blocked_call),
+        TEST(test_an_interrupted_connection_is_reset),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
