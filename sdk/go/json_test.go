@@ -84,3 +84,16 @@ func TestARequiredNilSliceIsSentEmpty(t *testing.T) {
 		t.Errorf("got %s, %v", text, err)
 	}
 }
+
+func TestAShapeBelongsToOneHandle(t *testing.T) {
+	generated := WithShape(Definition[any, []int]{"totals"}, "[]integer")
+	if _, err := generated.output([]byte("[null]"), nil); err == nil {
+		t.Error("null became a number")
+	}
+	if _, err := (Definition[any, []int]{"other"}).output([]byte("[null]"), nil); err != nil {
+		t.Error(err)
+	}
+	if shape := shapeOf(StepType[any, []int]{"totals"}); shape != "" {
+		t.Errorf("a step type has the shape %s", shape)
+	}
+}

@@ -3,16 +3,29 @@ package pawl
 import (
 	"context"
 	"encoding/json"
+	"sync"
 
 	"pawl.example/pawl/api"
 )
 
 // Definition is a definition with the types of its input and output. "pawl def types" generates
 // these handles.
-type Definition[Input, Output any] struct {
-	Name string
-	// Shape is set by generated code, to check an output that is not a struct.
-	Shape string
+type Definition[Input, Output any] struct{ Name string }
+
+// shapes maps a handle to its shape. A further field would break literals without field names.
+var shapes sync.Map
+
+// WithShape is for generated code. It registers the check of a received value that is not a
+// struct, and returns the handle.
+func WithShape[Handle comparable](handle Handle, shape string) Handle {
+	shapes.Store(handle, shape)
+	return handle
+}
+
+func shapeOf(handle any) string {
+	stored, _ := shapes.Load(handle)
+	shape, _ := stored.(string)
+	return shape
 }
 
 // Start is [Client.Start] with this definition and input. The other members of r are its options.
@@ -40,22 +53,18 @@ func (d Definition[Input, Output]) output(data json.RawMessage, err error) (outp
 	if err != nil {
 		return output, err
 	}
-	return outputOf[Output](data, d.Shape)
+	return outputOf[Output](data, shapeOf(d))
 }
 
 // StepType is a step type with the types of its arguments and result. "pawl def types" generates
 // these handles.
-type StepType[Input, Output any] struct {
-	Name string
-	// Shape is set by generated code, to check an input that is not a struct.
-	Shape string
-}
+type StepType[Input, Output any] struct{ Name string }
 
 // Handle is [Handle] for this step type.
 func (t StepType[Input, Output]) Handle(
 	w *Worker, handler func(context.Context, Step[Input]) (Output, error),
 ) {
-	w.register(t.Name, typed(handler, t.Shape))
+	w.register(t.Name, typed(handler, shapeOf(t)))
 }
 
 // Nullable is a field that can be absent, null or a value. Its zero value is absent. It is a map

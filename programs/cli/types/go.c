@@ -168,13 +168,15 @@ void go_write(FILE *out, struct model *model, const struct target *target)
         const char *name = model_format(model, "%s%s", identifier_of(model, handle->name, CASE_GO),
                                         handle->is_step ? "Step" : "Definition");
         name_claim(model, name, "a handle");
-        fprintf(out, "\nvar %s = pawl.%s[%s, %s]{Name: ", name,
+        fprintf(out, "\nvar %s = %spawl.%s[%s, %s]{Name: ", name,
+                handle_needs_shape(handle) ? "pawl.WithShape(" : "",
                 handle->is_step ? "StepType" : "Definition",
                 type_text(model, &handle->sides[SIDE_INPUT].type),
                 type_text(model, &handle->sides[SIDE_OUTPUT].type));
         literal_write(out, handle->name, QUOTE_UTF8);
         if (handle_needs_shape(handle))
-            fprintf(out, ", Shape: \"%s\"", type_shape(model, handle_received(handle)));
-        fputs("}\n", out);
+            fprintf(out, "}, \"%s\")\n", type_shape(model, handle_received(handle)));
+        else
+            fputs("}\n", out);
     }
 }
