@@ -256,6 +256,14 @@ groups:
         annotations:
           summary: The part {{ $labels.part }} on {{ $labels.instance }} keeps restarting
           runbook: docs/operating/alerts.md#pawlpartrestarting
+      - alert: PawlReloadRejected
+        expr: |
+          pawl_serve_reload_rejected == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The last reload of pawl.yaml on {{ $labels.instance }} was rejected
+          runbook: docs/operating/alerts.md#pawlreloadrejected
       # Automatic renewal replaces a short-lived certificate before its last fifth.
       - alert: PawlCertificateExpiring
         expr: |

@@ -462,6 +462,8 @@ tests:
       - {series: 'pawl_part_up{part="good"}', values: 1x23 0 0 1x5}
       - {series: 'pawl_part_restarts_total{part="bad"}', values: 0+1x30}
       - {series: 'pawl_part_restarts_total{part="good"}', values: 0x20 2x10}
+      - {series: 'pawl_serve_reload_rejected{part="bad"}', values: 1x30}
+      - {series: 'pawl_serve_reload_rejected{part="good"}', values: 0x22 1x8}
       - {series: 'pawl_sql_outbox_up{part="bad"}', values: 0x30}
       - {series: 'pawl_sql_outbox_up{part="good"}', values: 1x30}
     promql_expr_test:
@@ -470,4 +472,5 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlPartDown", part="bad"}', value: 1}
           - {labels: '{alertname="PawlPartRestarting", part="bad"}', value: 1}
+          - {labels: '{alertname="PawlReloadRejected", part="bad"}', value: 1}
           - {labels: '{alertname="PawlOutboxStalled", part="bad"}', value: 1}

@@ -169,3 +169,14 @@ def case_pawl_serve_reports_a_hung_part_and_a_missed_backup(test: Test) -> None:
     os.kill(pid, signal.SIGKILL)
     check_alert(test, 'PawlPartDown', before, {gateway: after[gateway]}, part='gateway')
     scrape_when(address, 'pawl_part_restarts_total{part="gateway"}')
+
+
+def case_pawl_serve_reports_a_rejected_reload(test: Test) -> None:
+    address, rejected = serve_start(test), 'pawl_serve_reload_rejected'
+    before = scrape_when(address, 'pawl_part_up{part="gateway"}')
+    [pid] = (part['pid'] for part in json.loads(get(address, '/parts')[1])
+             if part['name'] == 'gateway')
+    supervisor = re.findall(r'PPid:\s(\d+)', Path(f'/proc/{pid}/status').read_text())[0]
+    test.write('served/pawl.yaml', 'misspelled: 1')
+    os.kill(int(supervisor), signal.SIGHUP)
+    check_alert(test, 'PawlReloadRejected', before, scrape_when(address, rejected))
