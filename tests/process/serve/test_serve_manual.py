@@ -44,7 +44,8 @@ def test_restore_with_a_new_key_and_grow(test: Any) -> None:
     first.deploy('shop', 'kept', {'set': {'kept': True}})
     first.pawl('-n', 'shop', 'wf', 'start', 'kept', '--id', 'w')
     old_key = first.pawl('node', 'status')['clusterKey']
-    first.pawl('backup', 'create', test.path('now.pawl'))
+    test.pawl_ok('--connection', Path(first.data, 'pawl.sock'), 'backup', 'create',
+                 test.path('now.pawl'))
     for machine in machines:
         machine.stop()
         shutil.rmtree(machine.data)
