@@ -248,13 +248,7 @@ static enum exit_code why(struct session *session, const struct pawl_target *tar
     const enum pawl_error error = pawl_why(session->pawl, target, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
         return session_missed(session);
-    struct buffer labelled = {0};
-    enum exit_code code = EXIT_OK;
-    if (error == PAWL_OK && !wants_json(session->arguments) && code_why_pack(session, &labelled))
-        why_print(buffer_bytes(&labelled));
-    else
-        code = session_answered(session, error, why_print);
-    buffer_done(&labelled);
+    const enum exit_code code = code_answered(session, error, code_why_pack, why_print);
     if (code == EXIT_OK && !wants_json(session->arguments))
         pending_events_print(session, target, stderr);
     return code;

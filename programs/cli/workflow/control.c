@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "programs/cli/code/view.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
@@ -229,16 +230,17 @@ static void places_find(struct bytes events, const char *act, struct bytes *skip
         } else if (was_asked && is_event(event, "event", "step-skipped")) {
             *skipped_out = event;
         } else if (was_asked && next_out->size == 0 &&
-                   !is_event(event, "event", "step-abandoned")) {
+                   !is_event(event, "event", "step-abandoned") &&
+                   !(skipped_out->size > 0 && is_event(event, "event", "incident-resolved"))) {
             *next_out = task;
         }
     }
 }
 
-static void told_skipped(struct bytes event)
+static void told_skipped(struct bytes events, struct bytes event)
 {
     const struct bytes child = value_map_string(event, BYTES_LITERAL("session"));
-    text_print(stdout, value_map_string(event, BYTES_LITERAL("task")));
+    code_task_print(events, value_map_string(event, BYTES_LITERAL("task")));
     puts(" is skipped");
     if (child.size == 0)
         return;
@@ -260,12 +262,12 @@ static void places_tell(struct session *session, const char *act)
         return;
     places_find(history_events(history), act, &skipped, &next);
     if (skipped.size > 0)
-        told_skipped(skipped);
+        told_skipped(history_events(history), skipped);
     const bool is_ending = number_of(session_value(session), "toUndo") > 0 ||
                            number_of(session_value(session), "draining") > 0;
     if (next.size > 0 && !is_ending && status != NULL && strcmp(status, "running") == 0) {
         fputs("it continues at ", stdout);
-        text_print(stdout, next);
+        code_task_print(history_events(history), next);
         putchar('\n');
     } else if (strcmp(act, "move") == 0 && status != NULL && strcmp(status, "paused") == 0) {
         fputs("it continues at ", stdout);
@@ -362,8 +364,9 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         return session_fail(session, error,
                             "pawl wf why explains what the workflow is waiting for");
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN) {
-        const enum exit_code code = session_answered(
-            session, error, error == PAWL_OK ? printer_of(session, &control) : told);
+        const enum exit_code code =
+            code_answered(session, error, code_fork_pack,
+                          error == PAWL_OK ? printer_of(session, &control) : told);
         if (error == PAWL_OK && act_that_moves(act) != NULL && !control.is_dry_run &&
             control.signals == NULL && !wants_json(arguments))
             places_tell(session, act_that_moves(act));

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "programs/cli/code/view.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/ending.h"
 #include "programs/common/shell/json_given.h"
@@ -50,8 +51,13 @@ static enum exit_code list(const struct arguments *arguments, const char *cause,
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
-    code = session_page(
-        &session, pawl_incidents(session.pawl, &wanted, &session.answer, &session.diag), print);
+    const enum pawl_error error =
+        pawl_incidents(session.pawl, &wanted, &session.answer, &session.diag);
+    code = cause == NULL ? code_answered(&session, error, code_causes_pack, print)
+                         : session_answered(&session, error, print);
+    const char *next = code == EXIT_OK ? pawl_answer_text(session.answer, "next") : NULL;
+    if (next != NULL && !wants_json(arguments))
+        fprintf(stderr, "more results: add --after %s\n", next);
     session_close(&session);
     return code;
 }

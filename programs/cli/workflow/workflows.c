@@ -1,6 +1,7 @@
 /* pawl wf ... */
 #include <stdio.h>
 
+#include "programs/cli/code/view.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/loops.h"
 #include "programs/cli/workflow/outcomes.h"
@@ -178,7 +179,7 @@ static enum exit_code instance_show(struct session *session, const struct pawl_t
     const enum pawl_error error =
         pawl_show(session->pawl, target, &session->answer, &session->diag);
     return error == PAWL_E_NOT_FOUND ? session_missed(session)
-                                     : session_answered(session, error, show_print);
+                                     : code_answered(session, error, code_show_pack, show_print);
 }
 
 enum exit_code workflow_show(const struct arguments *arguments)
