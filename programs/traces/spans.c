@@ -406,8 +406,10 @@ static enum pawl_error on_started(struct fold *fold, const char *outcome)
     const struct bytes header = traceparent_valid(fold->event->traceparent);
     (void)outcome;
     traced_run_done(run); /* the state of a fork's copied history */
-    *run = (struct traced_run){
-        .id = run->id, .resumed_us = run->resumed_us, .reopened_us = run->reopened_us};
+    *run = (struct traced_run){.id = run->id,
+                               .resumed_us = run->resumed_us,
+                               .reopened_us = run->reopened_us,
+                               .code = run->code};
     /* The sampled flag is the lowest bit of the last hex digit. */
     if (traceparent_parse(header, &run->caller.trace, &run->caller.span))
         run->is_caller_sampled = strchr("13579bdf", header.data[header.size - 1]) != NULL;
