@@ -159,6 +159,7 @@ static enum pawl_error on_operation(struct fold *fold, enum slot slot)
     TRY(run_begin(fold, to.size > 0 ? to : value_map_string(run, BYTES_LITERAL("version")),
                   value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED));
     TRY(fold_reopening_save(fold));
+    TRY(fold_fork_position(fold));
     return source_version_save(fold);
 }
 
@@ -278,6 +279,7 @@ static enum pawl_error event_read(struct value_cursor *cursor, struct event *eve
         bool is_text;
     } fields[] = {{BYTES_INITIAL("event"), &event->name, true},
                   {BYTES_INITIAL("time"), &event->time, true},
+                  {BYTES_INITIAL("id"), &event->id, true},
                   {BYTES_INITIAL("namespace"), &event->subject.namespace_name, true},
                   {BYTES_INITIAL("run"), &event->run, true},
                   {BYTES_INITIAL("definition"), &event->subject.definition, true},

@@ -1,5 +1,6 @@
 /* Reads the event feed. The sums, the state of the runs and the cursor change in one transaction,
  * so each event counts exactly once wherever the process dies. */
+#include "programs/common/export/fork_position.h"
 #include "programs/common/shell/session.h"
 #include "programs/stats/fold.h"
 #include "programs/stats/reader.h"
@@ -40,6 +41,13 @@ static enum pawl_error run_describe(void *user, struct id128 run, struct bytes *
     return PAWL_OK;
 }
 
+static enum pawl_error fork_locate(void *user, struct id128 run, struct bytes event_id,
+                                   struct code_position *position_out)
+{
+    const struct batch *batch = user;
+    return fork_position_fetch(batch->reader->pawl, run, event_id, position_out, batch->diag);
+}
+
 static void freshness_set(struct reader *reader, const uint64_t *caught_up_ms, const char *problem)
 {
     struct freshness *freshness = &reader->freshness;
@@ -62,7 +70,7 @@ static enum pawl_error rebuild_begin(struct batch *batch, uint64_t now_ms)
 static enum pawl_error page_count(struct batch *batch, struct bytes page, uint64_t asked_ms)
 {
     const struct fold_options options = {&batch->transaction.rows, batch->reader->retention_ms,
-                                         run_describe, batch};
+                                         run_describe, fork_locate, batch};
     feed_progress_add(&batch->progress, page, asked_ms);
     if (value_kind_of(value_map_part(page, BYTES_LITERAL("setBackTo"))) != VALUE_NULL)
         return rebuild_begin(batch, asked_ms);

@@ -135,9 +135,17 @@ static enum pawl_error describe(void *user, struct id128 run, struct bytes *run_
     return fork_run.size > 0 ? PAWL_OK : PAWL_E_NOT_FOUND;
 }
 
+static enum pawl_error locate(void *user, struct id128 run, struct bytes event_id,
+                              struct code_position *position_out)
+{
+    (void)user, (void)run, (void)event_id;
+    *position_out = (struct code_position){0};
+    return PAWL_OK;
+}
+
 static enum pawl_error page_fold(const char *missing)
 {
-    const struct fold_options options = {&rows, 5 * DAY_MS, describe, NULL};
+    const struct fold_options options = {&rows, 5 * DAY_MS, describe, locate, NULL};
     struct buffer page = {0};
     char *json = NULL;
     buffer_append(&events, "", 1);
