@@ -32,4 +32,10 @@ async def stuck(ctx, _):
     threading.Event().wait()
 
 
-pawl.Worker(workflows=[pay, stuck], drain_timeout=0).run()
+@pawl.workflow('race', '1.0.0', uses=[charge])
+async def race(ctx, _):
+    await ctx.race(charge(1), ctx.sleep(86400))
+    await charge(2)
+
+
+pawl.Worker(workflows=[pay, stuck, race], drain_timeout=0).run()

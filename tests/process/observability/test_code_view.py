@@ -1,4 +1,4 @@
-"""History, why, statistics and traces show a function's steps and lines, not the generated loop."""
+"""The CLI, statistics and traces show a function's steps and lines, not the generated loop."""
 import re
 
 import pytest
@@ -15,6 +15,39 @@ def await_why(test, workflow, text):
     wait_until(text, lambda: re.match(text, test.pawl_ok('wf', 'why', workflow).out))
 
 
+def check_incidents(test):
+    causes = test.pawl_ok('incident', 'ls').out
+    assert re.search(rf' pay +charge \({FIRST}\) +\S+ +declined ', causes)
+    assert re.search(rf' pay +code +\S+ +defect +{DIVISION}: ZeroDivisionError', causes)
+    assert '"task":"/do/0/pawl-code"' in test.pawl_ok('incident', 'ls', '--output=json').out
+    assert f'position: charge ({FIRST})\n' in test.pawl_ok('wf', 'show', 'declined').out
+    assert shown_steps(test, 'declined') == [('charge', f'charge ({FIRST})')]
+
+
+def shown_steps(test, workflow):
+    shown = test.pawl_ok('wf', 'show', workflow).out
+    assert '/do/' not in shown and 'pawl-' not in shown
+    return re.findall(r'(?m)^\d+ +(\S+) .* task=(.*) compensation=', shown)
+
+
+def check_show(test):
+    steps = [('charge', f'charge ({line})') for line in (FIRST, ALL, ALL)]
+    assert shown_steps(test, 'good') == steps
+    assert shown_steps(test, 'defect') == [
+        *steps, ('pay:1.0.0', 'code'), *[('refund', 'charge')] * 3]
+    assert '"task":"/do/0/pawl-code"' in test.pawl_ok('wf', 'show', 'good', '--output=json').out
+
+
+def run_fork(test):
+    forked = test.pawl_ok('wf', 'fork', 'declined', '--from', 'charge', '--id', 'fork').out
+    assert forked.startswith('fork continues from charge, as run')
+    await_why(test, 'fork', rf'charge \({FIRST}\): an operator')
+    skipped = test.pawl_ok('wf', 'skip', 'fork', '--result=1').out
+    assert skipped.endswith(f'\ncharge ({FIRST}) is skipped\nit continues at code ({FIRST})\n')
+    await_why(test, 'fork', 'approved')
+    test.pawl_ok('wf', 'terminate', 'fork')
+
+
 def run_three(test):
     for workflow, amount in (('good', 1), ('declined', -1), ('defect', 0)):
         test.pawl_ok('wf', 'start', 'pay', '--id', workflow, f'--input={amount}')
@@ -24,6 +57,7 @@ def run_three(test):
         test.pawl_ok('wf', 'signal', workflow, 'approved')
     test.pawl_ok('wf', 'result', 'good')
     await_why(test, 'defect', f'code .*incident 1: {DIVISION}.*runs the function again')
+    check_incidents(test)
     test.pawl_ok('wf', 'cancel', 'defect')
     assert test.pawl('wf', 'result', 'defect').code == 7
 
@@ -52,17 +86,23 @@ def test_tools_name_steps_and_lines(test):
     wait_until('the worker', lambda: 'charge' in test.pawl_ok('worker', 'ls').out)
     source = test.write('pay.json', test.pawl_ok('def', 'show', 'pay', '--source').out)
     assert test.pawl_ok('def', 'lint', '--pedantic', source).err == ''
+    test.pawl_ok('wf', 'start', 'race', '--wait')
     run_three(test)
     check_history(test)
+    check_show(test)
+    run_fork(test)
 
     def counts():
         report = gateway.get('/v1/namespaces/default/statistics/pay').json
-        return report.get('runs', {}).get('cancelled') and {
+        return report.get('runs', {}).get('terminated') and {
             task['task']: (task['count'], task['failures'], task['compensations'])
             for task in report['tasks']}
     assert wait_until('the statistics', counts) == {
-        f'charge ({FIRST})': (3, 1, 0), f'charge ({ALL})': (4, 0, 0),
-        f'approved ({SIGNAL})': (2, 0, 0), 'charge (compensation)': (3, 0, 3)}
+        f'charge ({FIRST})': (4, 2, 0), f'charge ({ALL})': (6, 0, 0),
+        f'approved ({SIGNAL})': (3, 0, 0), 'charge (compensation)': (3, 0, 3)}
+    raced = gateway.get('/v1/namespaces/default/statistics/race').json
+    assert sorted(task['task'] for task in raced['tasks']) == [
+        'charge (code_worker.py:37)', 'charge (code_worker.py:38)', 'sleep (code_worker.py:37)']
 
     test.pawl_ok('wf', 'terminate', 'declined')
     exporter.catch_up()
@@ -75,6 +115,9 @@ def test_tools_name_steps_and_lines(test):
         ('start pay', 0)]
     assert [span['attributes']['pawl.workflow.id'] for span in spans
             if span['name'] == 'pay:1.0.0'] == ['defect']
+    assert sorted(span['attributes'].get('code.line.number', 0) for span in spans
+                  if span['attributes']['pawl.workflow.id'] == 'fork'
+                  and span['name'] == 'charge') == [24, 25, 25]
 
     test.pawl_ok('wf', 'start', 'stuck', '--id', 'stuck')
     wait_until('the code step', lambda: 'step-dispatched' in
