@@ -7,11 +7,18 @@
 
 #include "proto/base/utf8.h"
 #include "runtime/clock.h"
+#include "runtime/log_redirect.h"
 
 enum { MESSAGE_BYTES = 1024 };
 
 static bool uses_json;
 static const char *own_part;
+static void (*redirected)(const char *level, char *message);
+
+void log_redirect(void (*print)(const char *level, char *message))
+{
+    redirected = print;
+}
 
 void log_use_part(const char *name)
 {
@@ -188,7 +195,10 @@ void log_print(const char *level, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(message, sizeof message, format, arguments);
     va_end(arguments);
-    log_message(&log, level, "%s", message);
+    if (redirected != NULL)
+        redirected(level, message);
+    else
+        log_message(&log, level, "%s", message);
     log_done(&log);
 }
 
@@ -199,7 +209,9 @@ void log_plain(const char *level, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(message, sizeof message, format, arguments);
     va_end(arguments);
-    if (uses_json)
+    if (redirected != NULL)
+        redirected("info", message);
+    else if (uses_json)
         log_print(level, "%s", message);
     else
         fprintf(stderr, "%s\n", message);
