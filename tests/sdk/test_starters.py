@@ -76,7 +76,7 @@ def test_init_replaces_no_file(test):
     project.mkdir()
     (project / 'worker.py').write_text('mine')
     refused = test.pawl('init', project)
-    assert refused.code == 4 and 'worker.py exists' in refused.err
+    assert refused.code == 4 and 'worker.py exists' in refused.err and 'hint' not in refused.err
     assert test.pawl('init', project, '--lang', 'go', '--code').code == 2
     assert [path.read_text() for path in project.iterdir()] == ['mine']
 

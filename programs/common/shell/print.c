@@ -193,7 +193,7 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
     fprintf(stderr, "error[PAWL_%s]: ", names_error_code(error));
     text_print(stderr, bytes_string(text));
     fputc('\n', stderr);
-    if (advice != NULL)
+    if (advice != NULL && advice[0] != '\0')
         fprintf(stderr, "hint: %s\n", advice);
     return exit_code_of(error);
 }
