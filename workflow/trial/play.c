@@ -385,6 +385,7 @@ static enum pawl_error call_answer(struct play *play, struct call *call)
     struct command command = {.kind = answer->is_lost ? CMD_LEASE_LOST : CMD_STEP_REPORT,
                               .session = call->session};
     call->is_over = true;
+    play->played->response = answer->node;
     if (call->handout.fence.index == 0)
         return human_answer(play, call);
     if (answer->is_lost) {
@@ -565,6 +566,7 @@ static enum pawl_error run(struct play *play)
             TRY(end_find(play));
         if (!play->has_ended)
             TRY(turn(play));
+        play->played->response.size = 0;
     }
     if (!play->has_ended)
         play->played->end = PLAYED_ENDLESS;

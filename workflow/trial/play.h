@@ -47,6 +47,7 @@ struct played {
     struct bytes shown;      /* the answer to REQUEST_SHOW, if the scenario expects attributes */
     struct names replies;    /* values */
     struct names incidents, causes; /* of the open incidents: pointers, and details as values */
+    struct bytes response; /* PLAYED_REJECTED: the node of the mock that caused it, or empty */
     bool is_cancelled;
     uint64_t took_us;
     struct played_step *steps;

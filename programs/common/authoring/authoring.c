@@ -8,6 +8,7 @@
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/zones.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/shape/lint/warnings.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/time/tzif.h"
@@ -100,7 +101,11 @@ enum pawl_error authoring_run_scenario(const struct scenarios *scenarios, size_t
     if (error == PAWL_OK) {
         error = scenario_judge(scenarios, number, played_out);
     } else if (error != PAWL_E_NO_MEMORY) {
-        finding_put(findings, error, &diag);
+        const bool is_response = played_out->response.size > 0;
+        (void)compile_fail(scenarios->reading,
+                           is_response ? played_out->response : scenarios->scenario[number].node,
+                           error, "%s%s", is_response ? "this response was rejected: " : "",
+                           diag.text);
     }
     return error == PAWL_E_NO_MEMORY || findings->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
