@@ -19,12 +19,14 @@
 #include "programs/cli/dev_demo.h"
 #include "programs/cli/dev_gateway.h"
 #include "programs/cli/serve/load.h"
+#include "programs/cli/starter/terminal.h"
 #include "programs/common/shell/context_files.h"
 #include "programs/common/shell/session.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/join_token.h"
 #include "proto/value/value.h"
 #include "runtime/file.h"
+#include "runtime/log_redirect.h"
 #include "runtime/variables.h"
 
 enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5 };
@@ -467,7 +469,9 @@ static enum pawl_error file_open(struct dev *dev)
     dev->machine.data = dev->place.directory;
     dev->machine.dev_line = &dev->place.line;
     (void)file_has_changed(dev->machine.file, &dev->file_version);
-    return machine_open(&dev->machine, &dev->diag);
+    const enum pawl_error error = machine_open(&dev->machine, &dev->diag);
+    terminal_shorten_paths(dev->diag.text);
+    return error;
 }
 
 static enum pawl_error children_keep(struct dev *dev)
@@ -565,6 +569,8 @@ enum exit_code dev_run(const struct arguments *arguments)
         (void)error_print(arguments, error, dev.diag.text, NULL);
         return EXIT_USAGE;
     }
+    if (!wants_json(arguments))
+        log_redirect(terminal_log);
     error = run(&dev, node_count); /* it does not come back but for an error */
     const enum exit_code code = error_print(arguments, error, dev.diag.text, NULL);
     dev_end(&dev);

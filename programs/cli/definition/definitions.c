@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/definition/files.h"
 #include "programs/cli/definition/functions.h"
 #include "programs/cli/definition/lint.h"
 #include "programs/common/shell/session.h"
@@ -155,7 +156,7 @@ static enum exit_code deploy_one(struct session *session, const char *path)
 }
 
 /* Each file by itself: one that is refused keeps no other from being deployed. */
-enum exit_code definition_deploy(const struct arguments *arguments)
+static enum exit_code files_deploy(const struct arguments *arguments)
 {
     struct session session;
     size_t done = 0;
@@ -171,6 +172,11 @@ enum exit_code definition_deploy(const struct arguments *arguments)
                 arguments->word_count - done, arguments->words[done]);
     session_close(&session);
     return worst;
+}
+
+enum exit_code definition_deploy(const struct arguments *arguments)
+{
+    return files_run(arguments, FILES_DEFINITIONS, files_deploy);
 }
 
 static void list_print(struct bytes answer)

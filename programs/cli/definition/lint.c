@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/definition/files.h"
 #include "programs/cli/definition/functions.h"
 #include "programs/cli/definition/lint_links.h"
 #include "programs/common/shell/print.h"
@@ -99,7 +100,7 @@ static bool fails(const struct arguments *arguments, const struct findings *find
     return findings->error_count > 0;
 }
 
-enum exit_code lint_run(const struct arguments *arguments)
+static enum exit_code files_lint(const struct arguments *arguments)
 {
     const bool is_json = wants_json(arguments);
     enum exit_code code = EXIT_OK;
@@ -132,4 +133,9 @@ enum exit_code lint_run(const struct arguments *arguments)
     buffer_done(&all);
     buffer_done(&list);
     return code;
+}
+
+enum exit_code lint_run(const struct arguments *arguments)
+{
+    return files_run(arguments, FILES_DEFINITIONS, files_lint);
 }

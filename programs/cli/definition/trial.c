@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/definition/files.h"
 #include "programs/cli/definition/functions.h"
 #include "programs/common/authoring/authoring.h"
 #include "programs/common/shell/print.h"
@@ -401,7 +402,7 @@ static enum pawl_error junit_write(const char *path, struct bytes results,
     return PAWL_OK;
 }
 
-enum exit_code trial_run(const struct arguments *arguments)
+static enum exit_code files_test(const struct arguments *arguments)
 {
     const char *junit = arguments->values[OPTION_JUNIT];
     struct report report = {.count = 0};
@@ -423,4 +424,9 @@ enum exit_code trial_run(const struct arguments *arguments)
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
     return report.failed_count == 0 ? EXIT_OK : EXIT_FAILED;
+}
+
+enum exit_code trial_run(const struct arguments *arguments)
+{
+    return files_run(arguments, FILES_SCENARIOS, files_test);
 }

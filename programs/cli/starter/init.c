@@ -81,7 +81,7 @@ static void template_expand(const struct starter *starter, const char *text, str
         {"@INSTALL@", starter->language->install},
         {"@WORKER@", starter->language->worker},
         {"@TEST@", starter->language->test},
-        {"@SCENARIOS@", starter->is_code ? "" : "pawl def test workflows/order.test.yaml\n"},
+        {"@SCENARIOS@", starter->is_code ? "" : "pawl def test workflows\n"},
         {NULL, NULL},
     };
     while (*text != '\0') {

@@ -1,10 +1,11 @@
 #include "programs/cli/starter/watch.h"
 
-#include <fts.h>
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "programs/cli/definition/files.h"
 #include "programs/cli/serve/config.h"
+#include "programs/cli/starter/terminal.h"
 #include "programs/cli/starter/watched_file.h"
 #include "programs/common/shell/session.h"
 #include "workflow/definition/read/node.h"
@@ -26,29 +27,22 @@ struct watch *watch_new(const struct arguments *arguments, const char *connectio
     return watch;
 }
 
-/* A folder also holds scenarios, schemas, dependencies and the temporary files of editors. */
-static bool is_skipped(const FTSENT *entry)
-{
-    const char *name = entry->fts_name, *extension = strrchr(name, '.');
-    if (name[0] == '.')
-        return true;
-    if (entry->fts_info == FTS_D)
-        return strcmp(name, "node_modules") == 0 || strcmp(name, "vendor") == 0;
-    return extension == NULL || strstr(name, ".test.") != NULL || strcmp(name, "pawl.yaml") == 0 ||
-           strstr(name, ".schema.json") != NULL ||
-           (strcmp(extension, ".yaml") != 0 && strcmp(extension, ".yml") != 0 &&
-            strcmp(extension, ".json") != 0);
-}
+struct root {
+    struct project *project;
+    const char *namespace_name;
+};
 
 /* An editor may truncate a file before it writes, so a change must last for one interval. */
-static void file_notice(struct project *project, const char *namespace_name, const char *path)
+static void file_notice(void *user, const char *path)
 {
+    const struct root *root = user;
+    struct project *project = root->project;
     struct watched_file **link = &project->files;
     while (*link != NULL && (strcmp((*link)->path, path) != 0 ||
-                             strcmp((*link)->namespace_name, namespace_name) != 0))
+                             strcmp((*link)->namespace_name, root->namespace_name) != 0))
         link = &(*link)->next;
     if (*link == NULL)
-        *link = watched_file_new(namespace_name, path);
+        *link = watched_file_new(root->namespace_name, path);
     struct watched_file *file = *link;
     if (file == NULL)
         return;
@@ -57,24 +51,6 @@ static void file_notice(struct project *project, const char *namespace_name, con
         file->state = WATCHED_CHANGING;
     else if (file->state == WATCHED_CHANGING)
         file->state = WATCHED_SAVED;
-}
-
-static int name_compare(const FTSENT **a, const FTSENT **b)
-{
-    return strcmp((*a)->fts_name, (*b)->fts_name);
-}
-
-static void root_scan(struct project *project, const char *namespace_name, char *path)
-{
-    FTS *tree = fts_open((char *[]){path, NULL}, FTS_LOGICAL | FTS_NOCHDIR, name_compare);
-    if (tree == NULL)
-        return;
-    for (FTSENT *entry = fts_read(tree); entry != NULL; entry = fts_read(tree))
-        if (entry->fts_level > 0 && is_skipped(entry))
-            (void)fts_set(tree, entry, FTS_SKIP);
-        else if (entry->fts_info == FTS_F || entry->fts_info == FTS_NS)
-            file_notice(project, namespace_name, entry->fts_path);
-    (void)fts_close(tree);
 }
 
 /* An editor may also rename the file for a moment. */
@@ -97,7 +73,7 @@ static void scan(struct watch *watch)
     for (size_t at = 0; at < watch->roots.size;) {
         char *namespace_name = (char *)watch->roots.data + at;
         char *path = namespace_name + strlen(namespace_name) + 1;
-        root_scan(project, namespace_name, path);
+        files_visit(path, FILES_DEFINITIONS, file_notice, &(struct root){project, namespace_name});
         at += strlen(namespace_name) + strlen(path) + 2;
     }
     missing_remove(project);
@@ -140,7 +116,8 @@ enum pawl_error watch_set(struct watch *watch, struct config *config, struct paw
     for (struct node_pair pair; node_pair_next(&namespaces, &pair);) {
         struct node_elements paths = node_elements_of(member_of(pair.value, "definitions"));
         for (struct bytes node; node_element_next(&paths, &node);) {
-            const char *path = config_path(config, node);
+            char *path = config_path(config, node);
+            terminal_shorten_paths(path);
             buffer_append(&watch->roots, pair.key.data, pair.key.size);
             buffer_append(&watch->roots, "", 1);
             buffer_append(&watch->roots, path, strlen(path) + 1);

@@ -7,6 +7,7 @@
 #include "programs/cli/starter/revision.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/text_file.h"
+#include "proto/text/yaml.h"
 #include "workflow/definition/read/version.h"
 
 struct watched_file *watched_file_new(const char *namespace_name, const char *path)
@@ -51,6 +52,34 @@ static bool text_update(char text[NAME_BYTES_MAX + 1], struct bytes value)
     return has_changed;
 }
 
+static struct bytes source_of(const struct watched_file *file)
+{
+    return bytes_of(file->source.data, file->source.size - 1);
+}
+
+static enum pawl_error namespace_reject(const struct watched_file *file, struct bytes actual,
+                                        struct pawl_diag *diag)
+{
+    struct arena arena = {0};
+    struct buffer value = {0};
+    struct yaml_places places = {0};
+    struct bytes node;
+    if (yaml_read(source_of(file), NULL, &arena, &value, &places, NULL) == PAWL_OK &&
+        value_map_get(value_map_part(buffer_bytes(&value), BYTES_LITERAL("document")),
+                      BYTES_LITERAL("namespace"), &node)) {
+        const struct yaml_place *place = yaml_place_at(&places, (size_t)(node.data - value.data));
+        if (place != NULL)
+            *diag = (struct pawl_diag){.line = (int)place->line, .column = (int)place->column};
+    }
+    buffer_done(&value);
+    arena_done(&arena);
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "document.namespace is '%.*s', but pawl.yaml lists this file under '%s'; "
+                     "write 'namespace: %s', or change pawl.yaml",
+                     (int)actual.size, (const char *)actual.data, file->namespace_name,
+                     file->namespace_name);
+}
+
 static enum pawl_error document_accept(struct project *project, struct watched_file *file,
                                        const struct document *document, struct pawl_diag *diag)
 {
@@ -60,19 +89,11 @@ static enum pawl_error document_accept(struct project *project, struct watched_f
         return PAWL_E_INVALID;
     const struct bytes actual = definition_namespace(document->definition);
     if (!bytes_equal(actual, bytes_string(file->namespace_name)))
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "document.namespace is '%.*s', but the file is among the definitions of "
-                         "the namespace '%s'; change document.namespace or pawl.yaml",
-                         (int)actual.size, (const char *)actual.data, file->namespace_name);
+        return namespace_reject(file, actual, diag);
     const bool is_renamed = text_update(file->name, definition_name(document->definition));
     if (text_update(file->written_version, definition_version(document->definition)) || is_renamed)
         others_affect(project);
     return document_write(document, &file->source);
-}
-
-static struct bytes source_of(const struct watched_file *file)
-{
-    return bytes_of(file->source.data, file->source.size - 1);
 }
 
 void watched_file_read(struct project *project, struct watched_file *file)

@@ -1,5 +1,6 @@
 """Help for those who write definitions: commands that ask no cluster."""
 import os
+import pathlib
 import re
 import xml.etree.ElementTree as ElementTree
 
@@ -44,6 +45,40 @@ def case_lint(test):
             r':\d+:\d+: error: ')
     expect(test, 'lint of a file that is not there', 1, ['def', 'lint', test.path('nowhere.yaml')],
             '', r'nowhere\.yaml')
+
+
+def case_folders(test):
+    root = pathlib.Path(test.path('my project'))
+    for name in ('package.json', 'pawl.yaml', 'a.schema.json', 'a.test.ts', '.a.yaml',
+                 '.git/a.yaml', 'node_modules/a.test.json', 'deep/notes.txt'):
+        (root / name).parent.mkdir(exist_ok=True)
+        (root / name).write_text('[')
+    single = flow(test, 'one', '{ set: { a: 1 } }')
+    for verb, kind in (('lint', 'definitions'), ('deploy', 'definitions'), ('test', 'scenarios')):
+        outcome = test.pawl('def', verb, single, root, '--connection', test.path('unused.sock'))
+        assert (outcome.code, outcome.out) == (1, '') and f'has no {kind}' in outcome.err, outcome
+    for name in ('z.yaml', 'deep/a.yml'):
+        (root / name).write_text(pathlib.Path(single).read_text())
+    (root / 'deep/a.test.yaml').write_text('{ definition: a.yml, scenarios: { runs: {} } }')
+    linted = test.pawl_ok('def', 'lint', f'{root}/', single).out
+    assert re.findall('(.*): one@', linted) == [f'{root}/deep/a.yml', f'{root}/z.yaml', single]
+    assert '1 scenario, 0 failed' in test.pawl_ok('def', 'test', root).out
+    (root / 'link.yaml').symlink_to('nowhere')
+    expect(test, 'a broken link', 1, ['def', 'lint', root], '', 'cannot read .*link.yaml')
+
+
+def case_a_rejected_response_has_its_line(test):
+    flow(test, 'ask', '{ call: pawl.human, with: { title: T, groups: [ a ],'
+                      ' form: { type: object, required: [ approved ] } } }')
+    scenarios = test.write('ask.test.yaml', """definition: ask.yaml
+steps: { pawl.human: { output: {} } }
+scenarios:
+  form: {}
+  error: { steps: { pawl.human: { error: timeout } } }
+  expression: { steps: { pawl.human: { output: '${ .title + 1 }' } } }
+""")
+    expect(test, 'each at its mock', 1, ['def', 'test', scenarios],
+           r":2:22: this response .*'approved'.*:5:33: .*cannot fail.*:6:38: .*cannot be added")
 
 
 def case_scenarios(test):

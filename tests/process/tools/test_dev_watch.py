@@ -64,7 +64,8 @@ def test_a_save_changes_new_runs_only(test):
 
     for text, printed in ((second.replace('set:', 'sett:'), 'a.yaml:5:'), ('', 'error'),
                           ('scenarios: {}', 'this is a file of scenarios'),
-                          (definition('a', answer(9), namespace='other'), "is 'other'")):
+                          (definition('a', answer(9), namespace='other'),
+                           "a.yaml:2:75: error: document.namespace is 'other'")):
         assert printed in project.save('a', text, 'was not deployed')
         assert project.run('a') == 2
     project.save('a', second, 'unchanged default/a@1.0.0+dev.0002')
@@ -77,12 +78,14 @@ def test_a_save_changes_new_runs_only(test):
     test.pawl_ok('def', 'deploy', test.write('b.yaml', definition('a', answer(5), version='2.0.0')))
     project.save('a', second, 'deployed default/a@2.0.0+dev.0001')
     assert project.run('a') == 2
+    assert test.pawl_ok('def', 'deploy', project.folder).out == 'deployed default/a@1.0.0\n'
 
 
-def test_children_copies_and_older_versions(test):
+def test_children_copies_and_older_versions(test, monkeypatch):
     def parent(name, version):
         return definition(name, '{ go: { run: { workflow: { namespace: default, name: child,'
                                 f" version: '{version}' }} }} }} }}")
+    monkeypatch.chdir(test.directory)
     project = Project(test, parent=parent('parent', '1.0.0'), pinned=parent('pinned', '0.9.0'))
     project.save('deep/child', definition('child', answer(1)), 'deployed default/child@')
     project.save('old', definition('child', answer(0), version='0.9.0'), 'child@0.9.0\n')
@@ -92,4 +95,9 @@ def test_children_copies_and_older_versions(test):
     (project.folder / 'deep/child.yaml').unlink()
     wait_until('the copy to take over', lambda: project.run('parent') == 3)
     test.write('pawl.yaml', 'namespaces: { default: { connect: { secrets: missing } } }\n')
-    wait_until('the advice', lambda: 'pawl.yaml again' in project.dev.log())
+    wait_until('the advice', lambda: 'pawl.yaml again' in
+               project.dev.log().partition('has 1 mistake')[2])
+    printed = project.dev.log().split('Ctrl-C to stop')[1]
+    for line in ('my flows/copy.yaml was not deployed', 'pawl.yaml:1:46: cannot read missing:',
+                 'error: the reload changed nothing: pawl.yaml has 1 mistake'):
+        assert f'\n{line}' in printed
