@@ -80,6 +80,7 @@ def test_references_in_an_input_schema_keep_their_meaning(test):
 
 def test_the_guide(test):
     text = pathlib.Path(ROOT, 'docs/guides/mcp.md').read_text()
+    text = re.sub(r'(namespace"?: "?)default', r'\1shop', text)
     mcp = Mcp(open_shop(test))
     listed = re.findall(r'^\| `(\w+_\w+)`.*\| (yes|no) \|$', text, re.M)
     assert listed == [(name, 'yes' if tool['annotations']['destructiveHint'] else 'no')

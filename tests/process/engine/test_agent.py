@@ -119,6 +119,7 @@ def case_the_guide_adds_a_child_and_an_mcp_tool(test):
                           f'{ROOT}/tests/process/support/mcp_server.py', address])
     guide = Path(ROOT, 'docs/guides/models.md').read_text().split('\n## Agents\n')[1]
     guide = guide.replace('https://tools.example.com', f'http://{address}')
+    guide = guide.replace('namespace: default', 'namespace: patterns')
     functions, tasks = map(yaml.safe_load, re.findall(r'^```yaml\n(.*?)^```', guide, re.M | re.S))
     definition = yaml.safe_load(TEMPLATE.read_text())
     definition['use']['functions'] |= functions

@@ -23,7 +23,8 @@
 #include "workflow/definition/read/problem.h"
 #include "workflow/tasks/kinds.h"
 
-#define HEAD(name) "document: { dsl: '1.0.3', namespace: shop, name: " name ", version: '1.0.0' }\n"
+#define HEAD(name)                                                                                 \
+    "document: { dsl: '1.0.3', namespace: default, name: " name ", version: '1.0.0' }\n"
 
 enum { STEPS_MAX = 16, TURNS_MAX = 100, ATTEMPTS_FAILED = 2 };
 
@@ -86,7 +87,8 @@ static void step_done(struct page *page, const struct world_handout *handout)
 static bool result_find(struct page *page, struct bytes id, enum pawl_error *error_out,
                         struct bytes *answer_out)
 {
-    const struct msg_target target = {.namespace_name = BYTES_LITERAL("shop"), .workflow_id = id};
+    const struct msg_target target = {.namespace_name = BYTES_LITERAL("default"),
+                                      .workflow_id = id};
     const struct view view = world_view(&page->world);
     struct buffer body = {.limit = 0};
     struct pawl_diag diag;
@@ -168,7 +170,7 @@ static void claim_check(struct page *page, const char *line)
     char id[16];
     (void)snprintf(id, sizeof id, "e%u", ++page->run_count);
     struct command command = {.kind = CMD_START,
-                              .start = {.namespace_name = BYTES_LITERAL("shop"),
+                              .start = {.namespace_name = BYTES_LITERAL("default"),
                                         .definition = page->definition,
                                         .workflow_id = arena_copy(&page->lasting, bytes_string(id)),
                                         .input = value_of(page, input)}};
@@ -265,7 +267,7 @@ int main(int argc, char **argv)
         return 2;
     }
     for (size_t i = 0; i < TYPE_COUNT; i++)
-        served[i] = world_type(&page.lasting, "shop", types[i]);
+        served[i] = world_type(&page.lasting, "default", types[i]);
     world_init(&page.world);
     enum pawl_error error =
         dispatch_session_put(page.world.dispatch, world_id(1000000), served, TYPE_COUNT, 2);
