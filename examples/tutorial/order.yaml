@@ -22,11 +22,10 @@ do:
             listen: { to: { one: { with: { type: approved }, correlate: {} } } }
             metadata: { pawl: { since: run } }
             timeout: { after: P2D }
-      catch: { errors: { with: { type: timeout } }, then: undo }
+      catch:
+        errors: { with: { type: timeout } }
+        do: [ expire: { set: { expired: true } } ]
+  - undo: { if: '${ . == {expired: true} }', call: pawl.compensate, then: end }
   - ship:
       call: ship
       with: { address: '${ $workflow.input.address }' }
-      then: end
-  - undo:
-      call: pawl.compensate
-      output: { as: { expired: true } }
