@@ -28,7 +28,7 @@ import {
   type Column,
 } from '../../ui';
 import { formatCapped, PagedTable, POLL_MS, ReasonField, WorkflowLink } from '../common';
-import { control, OPERATIONS, VERDICTS } from '../workflow/operations';
+import { control, OPERATIONS, VERDICTS } from '../workflow/actions/operations';
 
 type Cause = Schemas['IncidentCause'];
 type Resolution = Schemas['ResolveRequest']['resolution'];

@@ -5,7 +5,7 @@ import { inboxLink, pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
 import { Candidates } from './HumanTasks';
-import { needsVerdict, OPERATIONS, VERDICTS, type Operation } from './operations';
+import { needsVerdict, OPERATIONS, VERDICTS, type Operation } from './actions/operations';
 import { StepProgress } from './StepProgress';
 
 type Wait = Schemas['Wait'];

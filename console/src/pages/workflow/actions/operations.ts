@@ -1,7 +1,7 @@
-import type { Schemas } from '../../api/client';
-import { request } from '../../api/request';
-import type { IconName } from '../../ui';
-import { isOpen } from '../common';
+import type { Schemas } from '../../../api/client';
+import { request } from '../../../api/request';
+import type { IconName } from '../../../ui';
+import { isOpen } from '../../common';
 
 type Workflow = Schemas['Workflow'];
 

@@ -1,6 +1,6 @@
 /** Works out the events that a waiting `listen` task would accept. */
 
-import { isObject, parseJson, valueAt } from '../../lib/json';
+import { isObject, parseJson, valueAt } from '../../../lib/json';
 
 export interface ExpectedEvent {
   /** Empty if the filter accepts any type. */

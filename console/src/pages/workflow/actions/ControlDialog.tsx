@@ -1,20 +1,20 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { Schemas } from '../../api/client';
-import { useVersions } from '../../api/definitions';
-import { isOutage } from '../../api/queries';
-import { buildGraph } from '../../diagram/graph';
-import { ActionDialog } from '../../forms/ActionDialog';
-import { JsonField } from '../../forms/JsonField';
-import { capitalize, taskName, taskSelector } from '../../lib/format';
-import { useDebounced } from '../../lib/hooks';
-import { parseJson, stringifyJson, tryParseJson } from '../../lib/json';
-import { RenamedTasks, type TaskMap } from '../../repairs/RenamedTasks';
-import { Checkbox, Field, Loading, Notice, Select, toast } from '../../ui';
-import { ReasonField } from '../common';
+import type { Schemas } from '../../../api/client';
+import { useVersions } from '../../../api/definitions';
+import { isOutage } from '../../../api/queries';
+import { buildGraph } from '../../../diagram/graph';
+import { ActionDialog } from '../../../forms/ActionDialog';
+import { JsonField } from '../../../forms/JsonField';
+import { capitalize, taskName, taskSelector } from '../../../lib/format';
+import { useDebounced } from '../../../lib/hooks';
+import { parseJson, stringifyJson, tryParseJson } from '../../../lib/json';
+import { RenamedTasks, type TaskMap } from '../../../repairs/RenamedTasks';
+import { Checkbox, Field, Loading, Notice, Select, toast } from '../../../ui';
+import { ReasonField } from '../../common';
 import { patchOf } from './changes';
 import { DryRun } from './DryRun';
-import { andReload, positionsOf, type RunState } from './live';
+import { andReload, positionsOf, type RunState } from '../live';
 import {
   control,
   needsVerdict,

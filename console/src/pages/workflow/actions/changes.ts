@@ -1,4 +1,4 @@
-import { isObject, stringifyJson, valueAt } from '../../lib/json';
+import { isObject, stringifyJson, valueAt } from '../../../lib/json';
 
 const isSame = (a: unknown, b: unknown) => a !== undefined && stringifyJson(a) === stringifyJson(b);
 

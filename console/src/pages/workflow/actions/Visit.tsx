@@ -1,8 +1,8 @@
 /** Binds a dialog to the task visit that it was opened for. */
 
-import { taskName, taskSelector } from '../../lib/format';
-import { Facts, Notice, Time } from '../../ui';
-import type { RunState } from './live';
+import { taskName, taskSelector } from '../../../lib/format';
+import { Facts, Notice, Time } from '../../../ui';
+import type { RunState } from '../live';
 
 const namesOf = (tasks: readonly string[]) => [...new Set(tasks.map(taskName))].join(', ');
 

@@ -1,4 +1,4 @@
-import { lineage, type Graph } from '../../diagram/graph';
+import { lineage, type Graph } from '../../../diagram/graph';
 
 /** Lists the tasks that a run at `positions` can move to: those of the lists that it is in. */
 export function moveTargets(graph: Graph, positions: readonly string[]): string[] {

@@ -1,11 +1,11 @@
 import type { ReactNode } from 'react';
-import type { Schemas } from '../../api/client';
-import { plural, sentence, taskName } from '../../lib/format';
-import { stringifyJson } from '../../lib/json';
-import { Facts, Time } from '../../ui';
-import { StatusBadge } from '../common';
+import type { Schemas } from '../../../api/client';
+import { plural, sentence, taskName } from '../../../lib/format';
+import { stringifyJson } from '../../../lib/json';
+import { Facts, Time } from '../../../ui';
+import { StatusBadge } from '../../common';
 import { changesOf } from './changes';
-import { collectedFacts } from './loops';
+import { collectedFacts } from '../loops';
 
 /** Shows what an operation would do. */
 export function DryRun({

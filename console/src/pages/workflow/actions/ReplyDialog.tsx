@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
-import type { Schemas } from '../../api/client';
-import { isOutage } from '../../api/queries';
-import { Button, Dialog, ErrorState, JsonView, Notice } from '../../ui';
+import type { Schemas } from '../../../api/client';
+import { isOutage } from '../../../api/queries';
+import { Button, Dialog, ErrorState, JsonView, Notice } from '../../../ui';
 
 export interface SentSignal {
   requestId: string;
