@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
+import { readIncidents } from '../../api/incidents';
 import { usePages } from '../../api/pages';
 import { isOutage } from '../../api/queries';
 import { ActionDialog } from '../../forms/ActionDialog';
@@ -99,20 +100,9 @@ function useOpenIncidents({ namespace, cause }: Cause) {
   return useQuery({
     queryKey: ['open-incidents', namespace, cause],
     async queryFn({ signal }) {
-      const incidents: Schemas['Incident'][] = [];
+      const incidents = await readIncidents({ namespace, cause }, signal);
       let raisedUntil = '';
-      let after: string | undefined;
-      do {
-        const page = await api.get('/v1/namespaces/{namespace}/incidents/{cause}', {
-          path: { namespace, cause },
-          query: { limit: 1000, after },
-          signal,
-        });
-        incidents.push(...page.incidents);
-        for (const { raisedAt } of page.incidents)
-          if (raisedAt > raisedUntil) raisedUntil = raisedAt;
-        after = page.next ?? undefined;
-      } while (after);
+      for (const { raisedAt } of incidents) if (raisedAt > raisedUntil) raisedUntil = raisedAt;
       return { incidents, errors: incidents.map(({ detail }) => detail), raisedUntil };
     },
     staleTime: Infinity,

@@ -13,9 +13,8 @@ import { useNamespace } from '../../shell/session';
 import { Checkbox, ErrorState, Field, Input, Notice, Select } from '../../ui';
 import { ReasonField } from '../common';
 import type { WorkflowRow } from './columns';
-import { literal } from './completion';
 import { useCount } from './count';
-import { readMatches } from './list';
+import { errorsBeside, narrowTo, readStopped, RUN_IDS_MAX, STOPPED_MAX } from './errors';
 
 type Operation = Schemas['BatchOperation'];
 
@@ -57,15 +56,14 @@ function useExisting(namespace: string, query: string) {
   });
 }
 
-const ERRORS_MAX = 20_000;
+const TOO_MANY = `More than ${RUN_IDS_MAX} workflows have this error after another one. Narrow the search, or resolve the error on the Incidents page.`;
 
 function useErrors(namespace: string, query?: string) {
   return useQuery({
     queryKey: ['errors', namespace, query],
     async queryFn({ signal }) {
-      const stopped = `${query} and (status = faulted or incident = true)`;
-      const rows = await readMatches(namespace, stopped, ERRORS_MAX, signal);
-      return rows.flatMap(({ errorMessage }) => errorMessage ?? []);
+      const runs = await readStopped(namespace, query ?? '', signal);
+      return { runs, all: runs.flatMap(({ errors }) => [...errors]) };
     },
     enabled: query !== undefined,
     staleTime: Infinity,
@@ -73,13 +71,10 @@ function useErrors(namespace: string, query?: string) {
   });
 }
 
-/** A query has room for this many run IDs beside the search. */
-const SELECTED_MAX = 50;
-
 /** Returns why no bulk action can start. */
 export function bulkObstacle(search: string, selectedCount: number): string | undefined {
-  if (selectedCount > SELECTED_MAX)
-    return `Select at most ${SELECTED_MAX} workflows, or none to change all that match the search.`;
+  if (selectedCount > RUN_IDS_MAX)
+    return `Select at most ${RUN_IDS_MAX} workflows, or none to change all that match the search.`;
   return search || selectedCount
     ? undefined
     : 'Select or search for the workflows to change first.';
@@ -103,8 +98,11 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   const errors = useErrors(namespace, matching);
   const [only, setOnly] = useState<string>();
   const [migration, setMigration] = useState<Migration>({ version: '' });
-  const narrowed = matching && only ? `${matching} and @error = ${literal(only)}` : matching;
-  const count = useCount(namespace, narrowed ?? '', existing.isSuccess);
+  const stopped = errors.data?.runs ?? [];
+  const narrowed = matching && only ? narrowTo(only, matching, stopped) : matching;
+  const isTooMany = matching !== undefined && narrowed === undefined;
+  const count = useCount(namespace, narrowed ?? '', narrowed !== undefined);
+  const total = narrowed === undefined ? undefined : count.data;
   const error = existing.error ?? count.error ?? errors.error;
   const [operation, setOperation] = useState<Operation>('retry');
   const [form, setForm] = useState({ rate: '100/s', reason: '', type: '', data: '' });
@@ -127,18 +125,20 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
       operation === 'signal' ? { type: form.type, data: tryParseJson(form.data).value } : undefined,
   };
   const isDestructive = ['cancel', 'terminate', 'delete'].includes(operation);
-  const subject = count.data === undefined ? 'workflows' : plural(count.data, 'workflow');
+  const subject = total === undefined ? 'workflows' : plural(total, 'workflow');
   return (
     <ActionDialog
       title="Bulk action"
       submitLabel={`${capitalize(operation)} ${subject}`}
       danger={isDestructive}
       disabledReason={
-        count.data && errors.data
-          ? undefined
-          : count.data === 0
-            ? 'No workflow matches.'
-            : 'The workflows have not been counted yet.'
+        isTooMany
+          ? TOO_MANY
+          : total && errors.data
+            ? undefined
+            : total === 0
+              ? 'No workflow matches.'
+              : 'The workflows have not been counted yet.'
       }
       values={body}
       send={(requestId) =>
@@ -149,15 +149,17 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
     >
       {error ? (
         <ErrorState error={error} />
+      ) : isTooMany ? (
+        <Notice role="status" tone="warning" title={TOO_MANY} />
       ) : (
         <Notice
           role="status"
           tone={isDestructive ? 'warning' : 'accent'}
           title={
-            count.data === undefined
+            total === undefined
               ? 'Counting…'
               : selected.length
-                ? `This applies to ${count.data} of ${plural(selected.length, 'selected workflow')}`
+                ? `This applies to ${total} of ${plural(selected.length, 'selected workflow')}`
                 : `The query matches ${subject}`
           }
         >
@@ -169,10 +171,17 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
           </p>
         </Notice>
       )}
-      {errors.data && <ErrorChoice errors={errors.data} value={only} onChange={setOnly} />}
-      {errors.data && errors.data.length >= ERRORS_MAX && (
+      {errors.data && (
+        <ErrorChoice
+          errors={errors.data.all}
+          beside={only ? errorsBeside(only, stopped) : []}
+          value={only}
+          onChange={setOnly}
+        />
+      )}
+      {stopped.length >= STOPPED_MAX && (
         <p className="muted">
-          These are the errors of the newest {plural(errors.data.length, 'workflow')}.
+          These are the errors of the newest {plural(stopped.length, 'workflow')}.
         </p>
       )}
       <Field label="Action" hint={EFFECTS[operation]}>
