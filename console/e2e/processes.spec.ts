@@ -332,6 +332,7 @@ test('a complaint is built by clicking, and is approved, rejected and overdue', 
     await screenshot(page, 'complaint-event');
     await field(page, 'Outcome of answer').selectOption('Let the deadline pass');
     await expect(result(page)).toContainText(/after 14d.*No answer in time/s);
+    await expect(task(page, 'answer')).toHaveAttribute('data-state', 'overdue');
     await deploy(page, '1.0.0');
   });
 

@@ -29,9 +29,14 @@ const STATE_ICONS = {
   compensated: 'undo',
   abandoned: 'skip',
   stopped: 'alert',
+  overdue: 'clock',
 } as const;
 
-const STATE_WORDS: Partial<Record<TaskState, string>> = { visited: 'completed', current: 'open' };
+const STATE_WORDS: Partial<Record<TaskState, string>> = {
+  visited: 'completed',
+  current: 'open',
+  overdue: 'deadline passed',
+};
 
 /** The handle from which a transition is drawn. The inspector offers the same by keyboard. */
 function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {

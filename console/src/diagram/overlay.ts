@@ -1,4 +1,5 @@
 // Applies what is known about a run, or about many runs, to the tasks and transitions of a graph.
+import { catchesTimeouts, isAsking } from '../designer/edit/waiting';
 import { valueAt } from '../lib/json';
 import {
   lineage,
@@ -53,7 +54,8 @@ export interface Overlay {
   shares?: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-export type TaskState = 'visited' | 'compensated' | 'failed' | 'current' | 'abandoned' | 'stopped';
+export type TaskState =
+  'visited' | 'compensated' | 'failed' | 'current' | 'abandoned' | 'stopped' | 'overdue';
 
 export interface Progress {
   states: Map<Task, TaskState>;
@@ -92,6 +94,14 @@ function lacksEvents(task: Task, count: number): boolean {
   const all = valueAt(to, 'all');
   if (Array.isArray(all)) return count < all.length;
   return valueAt(to, 'until') !== undefined && !joins(task);
+}
+
+/** Returns whether the last visit of a human task or a `listen` led to a `catch` for timeouts. */
+function isOverdue(task: Task, path: readonly string[] = []): boolean {
+  const guard = lineage(task).find(({ list }) => list.role === 'try')?.list.owner;
+  if (!guard || !isAsking(task) || !catchesTimeouts(guard)) return false;
+  const handled = path.findLastIndex((each) => each.startsWith(`${guard.pointer}/catch/`));
+  return handled > path.lastIndexOf(task.pointer);
 }
 
 interface Positions {
@@ -187,7 +197,7 @@ export function traceProgress(graph: Graph, overlay: Overlay): Progress {
   for (const tasks of tasksAt(overlay.waitingItems).map(lineage))
     for (const task of tasks.slice(0, tasks.findLastIndex(({ kind }) => kind === 'for') + 1))
       states.set(task, 'abandoned');
-  for (const task of failed) states.set(task, 'failed');
+  for (const task of failed) states.set(task, isOverdue(task, overlay.path) ? 'overdue' : 'failed');
   for (const task of current.flatMap(lineage))
     if (!failed.includes(task)) states.set(task, 'current');
   for (const task of tasksAt(overlay.stopped).flatMap(lineage)) states.set(task, 'stopped');

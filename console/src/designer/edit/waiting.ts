@@ -45,9 +45,14 @@ export const isApproval = ({ body }: Task) =>
 
 const isHuman = (task?: Task) => task?.body.call === 'pawl.human';
 
+export const catchesTimeouts = (task?: Task) =>
+  stringAt(task?.body, ['catch', 'errors', 'with', 'type'])?.endsWith('timeout') === true;
+
+export const isAsking = (task: Task) => task.kind === 'listen' || isHuman(task);
+
 /** Returns the only task of a `try` and the only task of its `catch` for timeouts. */
 function timeoutPair(wrapper?: Task): (Task | undefined)[] {
-  if (!stringAt(wrapper?.body, ['catch', 'errors', 'with', 'type'])?.endsWith('timeout')) return [];
+  if (!catchesTimeouts(wrapper)) return [];
   return wrapper?.lists.map(({ tasks }) => (tasks.length === 1 ? tasks[0] : undefined)) ?? [];
 }
 
@@ -106,7 +111,7 @@ function waitingAround(task: Task): Waiting {
 }
 
 function firstAsking(task: Task | undefined): Task | undefined {
-  if (!task || task.kind === 'listen' || isHuman(task)) return task;
+  if (!task || isAsking(task)) return task;
   return ['try', 'fork'].includes(task.kind) ? firstAsking(task.lists[0]?.tasks[0]) : undefined;
 }
 

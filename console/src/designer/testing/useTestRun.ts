@@ -46,7 +46,7 @@ function overlayOf(result: TestResult, document: unknown, setup: TestSetup): Ove
   const failed = [
     ...(failedAt ? [failedAt] : []),
     ...tasksOf(steps.filter(isMockedFailure)),
-    ...caughtTasks(path),
+    ...caughtTasks(path).filter((pointer) => result.unfinished?.includes(pointer)),
   ];
   return {
     path,

@@ -28,6 +28,7 @@ export function Candidates({ args }: { args: unknown }) {
 
 function stateOf({ state, last }: Span): [Tone, string] {
   if (state === 'open') return ['accent', 'Open'];
+  if (state === 'overdue') return ['warning', 'Deadline passed'];
   if (last?.event === 'step-completed') return ['success', `Decided by ${last.actor}`];
   return ['neutral', last?.event === 'step-skipped' ? 'Skipped' : 'Closed without a decision'];
 }

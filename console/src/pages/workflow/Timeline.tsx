@@ -10,7 +10,7 @@ type Workflow = Schemas['Workflow'];
 
 function toneOf({ kind, state }: Span): Tone {
   if (state === 'failed' || kind === 'incident') return 'danger';
-  if (kind === 'compensation' || kind === 'backoff') return 'warning';
+  if (kind === 'compensation' || kind === 'backoff' || state === 'overdue') return 'warning';
   if (state === 'open' || kind === 'operator') return 'accent';
   return kind === 'step' && state === 'completed' ? 'success' : 'neutral';
 }
@@ -18,6 +18,7 @@ function toneOf({ kind, state }: Span): Tone {
 /** Says in words what the colour of the bar says. */
 function noteOf({ kind, state, first, last, opened }: Span): string {
   if (opened && last?.event === 'step-completed') return `decided by ${last.actor}`;
+  if (state === 'overdue') return 'deadline passed';
   if (kind === 'operator') return first.actor ?? '';
   if (kind === 'task') return first.detail ? `→ ${first.detail}` : '';
   const attempt = kind === 'step' && (first.attempt ?? 1) > 1 && `attempt ${first.attempt}`;

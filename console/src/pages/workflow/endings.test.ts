@@ -67,3 +67,31 @@ test('a call completes if its function catches an error', () => {
   expect(marks(CALLS, fault)).toBe('a failed');
   expect(marks(CALLS, `${fault}, fault-caught ${guard}`)).toBe('');
 });
+
+const onTimeout = (name: string, tried: string, handler = 'late: {set: {}}') =>
+  `${name}: {try: [${tried}], catch: {errors: {with: {type: timeout}}, do: [${handler}]}}`;
+
+test.each([
+  ['listen: {}', 'listen-started', 'overdue'],
+  ['call: pawl.human', 'step-scheduled', 'overdue'],
+  ['call: f', 'step-scheduled', 'failed'],
+])('after a handled timeout, {%s} with %s is %s', (body, start, state) => {
+  const source = onTimeout('guard', `a: {${body}}`);
+  const fault = `${start} a, task-faulted a`;
+  const handled = `${fault}, fault-caught guard, task-completed late`;
+  expect(marks(source, handled)).toBe(`a ${state}`);
+  expect(marks(source, `${handled}, ${fault}`)).toBe('a failed, guard failed');
+});
+
+test('an escalation has a deadline of its own', () => {
+  const source = onTimeout(
+    'guard',
+    onTimeout('both', 'a: {call: pawl.human}', 'b: {call: pawl.human}'),
+  );
+  const faults = `step-scheduled a, task-faulted a, fault-caught both,
+    step-scheduled b, task-faulted b`;
+  expect(marks(source, faults)).toBe('a overdue, b failed, both failed, guard failed');
+  expect(marks(source, `${faults}, fault-caught guard, task-completed late`)).toBe(
+    'a overdue, b overdue, both overdue',
+  );
+});

@@ -214,3 +214,16 @@ test('the loser of a race waits until the run leaves the fork', () => {
   expect(bars(events)[0]).toBe(`${loser} listen abandoned 0-3`);
   expect(overlayOf(events, []).unfinished).toEqual([loser]);
 });
+
+test.each([
+  ['fault-caught', 'overdue'],
+  ['workflow-faulted', 'failed'],
+] as const)('a listen whose timeout leads to %s is %s', (end, state) => {
+  const events = history(
+    ['listen-started', '/guard/a'],
+    ['timer-fired', '/guard/a', undefined, 'timeout'],
+    ['task-faulted', '/guard/a'],
+    [end, '/guard'],
+  );
+  expect(bars(events)).toEqual([`/guard/a listen ${state} 0-1`]);
+});

@@ -76,7 +76,7 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
 
 export interface Span {
   kind: 'step' | 'compensation' | 'wait' | 'listen' | 'backoff' | 'incident' | 'task' | 'operator';
-  state: 'open' | 'completed' | 'failed' | 'abandoned';
+  state: 'open' | 'completed' | 'failed' | 'abandoned' | 'overdue';
   first: HistoryEvent;
   /** The event that ended the span. */
   last?: HistoryEvent;
@@ -143,9 +143,11 @@ class SpanList {
   private readonly interrupted = new Map<string | undefined, Span>();
   private resumedBy?: HistoryEvent;
   private lastRequest?: HistoryEvent;
+  private timedOut?: Span;
 
   add(event: HistoryEvent, next?: HistoryEvent): void {
     this.followRun(event);
+    this.followDeadline(event);
     if (event.event === 'timer-fired' && event.detail === 'drain') return; // The step is abandoned next.
     if (event.event === 'timer-fired' && event.detail === 'retry' && this.requeue(event)) return;
     const [opens, instant, closes] = [
@@ -248,6 +250,20 @@ class SpanList {
     }
     span.dispatched = timeOf(event);
     if (event.event === 'human-task-opened') span.opened = event;
+  }
+
+  /** A human task or a `listen` has not failed if the run catches its timeout. */
+  private followDeadline({ event, task = '', detail }: HistoryEvent): void {
+    if (event === 'timer-fired' && detail === 'timeout') {
+      const waiting = [...this.open.values()].map(({ span }) => span);
+      this.timedOut = waiting.find(
+        ({ kind, first, opened }) => first.task === task && (kind === 'listen' || opened),
+      );
+    }
+    if (event === 'fault-caught' && this.timedOut?.last && isWithin(this.timedOut.first.task, task))
+      this.timedOut.state = 'overdue';
+    if (['fault-caught', 'incident-raised', 'workflow-faulted'].includes(event))
+      this.timedOut = undefined;
   }
 
   private followRun(event: HistoryEvent): void {
