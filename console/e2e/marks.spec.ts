@@ -60,6 +60,19 @@ test('completed, open, abandoned and stopped tasks have their own marks', async 
   expect(names(results[0]?.waiting)).toEqual(['broken', 'decide']);
 });
 
+test('a handled deadline is no failure', async ({ page, cluster }, info) => {
+  const timed = (name: string, body: string) =>
+    `${name}Guard: {try: [${name}: {${body}, timeout: {after: PT0.01S}}],
+    catch: {errors: {with: {type: timeout}}, do: [${name}Late: {set: '\${ null }'}]}}`;
+  const approval = timed('approval', 'call: pawl.human, with: {title: Sign, groups: [legal]}');
+  await start(cluster, 'late', `${approval}, ${timed('answer', LISTEN.slice(1, -1))}`, [{}]);
+  await page.goto(workflowUrl('marks', 'late0'));
+  for (const name of ['approval', 'answer'])
+    await expect(task(page, name)).toHaveAttribute('data-state', 'overdue');
+  await expect(page.getByRole('tabpanel').getByText('deadline passed')).toHaveCount(2);
+  await page.screenshot({ path: info.outputPath('deadline.png') });
+});
+
 test('a run that compensates is counted at the task that it undoes', async ({ page, cluster }) => {
   const book =
     'book: {call: room, with: {days: "${ .nights + 1 }"}, metadata: {pawl: {compensate: {call: unserved}}}}';
@@ -107,4 +120,25 @@ test('bulk dialogs count each error, and act on the chosen one', async ({
   await dialog.getByLabel('pay is now').selectOption({ label: 'charge' });
   await submit(page, 'Migrate 2 workflows');
   await expect.poll(() => found(cluster, 'version = "2.0.0"')).toEqual(['pay1', 'pay2']);
+});
+
+test('a bulk action shows the errors of all branches', async ({ page, cluster }, info) => {
+  const branch = (name: string) => `${name}: {set: '\${ error($workflow.input.${name}) }'}`;
+  await start(cluster, 'split', `both: {fork: {branches: [${branch('a')}, ${branch('b')}]}}`, [
+    { a: 'declined', b: 'stolen' },
+    { a: 'stolen', b: 'stolen' },
+    { a: 'declined', b: 'expired' },
+  ]);
+  await page.goto(`/n/marks${search('definition = split')}`);
+  await button(page, 'Bulk action').click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog).toContainText('4 different errors');
+  await dialog.getByRole('radio', { name: /stolen.* 2/ }).check();
+  await expect(dialog.getByRole('radio', { name: /declined.*affected in 1 / })).toBeVisible();
+  await dialog.getByLabel('Action').selectOption('terminate');
+  await page.screenshot({ path: info.outputPath('branches.png') });
+  await submit(page, 'Terminate 2 workflows');
+  await expect
+    .poll(() => found(cluster, 'definition = split and incident = true'))
+    .toEqual(['split2']);
 });
