@@ -40,6 +40,26 @@ def ask(gateway, route, body, status=200):
     return response.json
 
 
+def check_partial_listens(gateway: Gateway) -> None:
+    a, b = '{with: {type: a}}', '{with: {type: b}}'
+    both = f'listen: {{to: {{all: [{a}, {b}]}}}}'
+    until = f'listen: {{to: {{any: [{a}], until: {{one: {b}}}}}}}'
+    each = both + ', foreach: {do: [rest: {wait: PT1M}]}'
+    gather = (f'listen: {{to: {{any: [{a}]}}}}, '
+              'metadata: {pawl: {gather: {count: 5, quiet: %s}}}')
+    for listen, types, loser in [
+            (both, 'a', 'hear'), (both, 'ab', 'limit'),
+            (until, 'aa', 'hear'), (until, 'ab', 'limit'),
+            (each, 'a', 'hear'), (each, 'ab', 'limit'),
+            (gather % 'PT2H', 'a', 'hear'), (gather % 'PT1M', 'a', 'limit')]:
+        branches = f'[hear: {{{listen}}}, limit: {{wait: PT1H}}]'
+        [result] = ask(gateway, 'test', {
+            'source': definition(f'- race: {{fork: {{compete: true, branches: {branches}}}}}'),
+            'scenario': {'events': [{'after': 'PT1S', 'with': {'type': name}} for name in types]},
+        })['results']
+        assert [path.split('/')[-1] for path in result['unfinished']] == [loser], (listen, types)
+
+
 def check_lint(gateway):
     assert ask(gateway, 'lint', {'source': ORDER}) == {'valid': True, 'findings': []}
     windows = '\ufeff' + ORDER.replace('\n', '\r\n')
@@ -227,6 +247,7 @@ def check_credentials(test, gateway):
 def case_authoring_routes(test):
     gateway = start_gateway(test)
     check_lint(gateway)
+    check_partial_listens(gateway)
     check_data_flow(gateway)
     check_shapes_affect_no_run(test)
     check_scenario(gateway)

@@ -101,7 +101,7 @@ static enum pawl_error journal_note(struct play *play, struct bytes value)
         if (id128_equal(record.run, play->run))
             TRY(trail_note(&trail, &events[i]));
     }
-    return PAWL_OK;
+    return trail_listens_note(&trail, &rows, play->run);
 }
 
 /* ---- calls ---- */

@@ -83,7 +83,8 @@ static enum pawl_error unfinished_note(const struct trail *trail, const struct j
     const bool completes =
         event->kind == EV_STEP_COMPLETED || event->kind == EV_EVENT_TAKEN ||
         event->kind == EV_TASK_COMPLETED ||
-        (event->kind == EV_TIMER_FIRED && bytes_equal(event->detail, BYTES_LITERAL("wait")));
+        (event->kind == EV_TIMER_FIRED && (bytes_equal(event->detail, BYTES_LITERAL("wait")) ||
+                                           bytes_equal(event->detail, BYTES_LITERAL("gather"))));
     for (size_t i = 0; (opens || completes) && i < tasks->count; i++) {
         if (!bytes_equal(tasks->name[i], event->task))
             continue;
@@ -92,6 +93,27 @@ static enum pawl_error unfinished_note(const struct trail *trail, const struct j
         return PAWL_OK;
     }
     return opens ? names_add(trail->arena, event->task, tasks) : PAWL_OK;
+}
+
+enum pawl_error trail_listens_note(const struct trail *trail, const struct changes *rows,
+                                   struct id128 run)
+{
+    struct run_row row;
+    const enum pawl_error error = find_run(rows, run, &row);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    const struct token_row *tokens = row.tokens.elements;
+    for (size_t i = 0; i < row.tokens.count; i++) {
+        if (tokens[i].state != TOKEN_LISTEN)
+            continue;
+        const uint32_t task = token_row_top(&tokens[i])->task;
+        if (task >= trail->definition->task_count) /* a successor can have another version */
+            continue;
+        const struct journal_event event = {.kind = EV_LISTEN_STARTED,
+                                            .task = trail->definition->tasks[task]->pointer};
+        TRY(unfinished_note(trail, &event));
+    }
+    return PAWL_OK;
 }
 
 enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event)

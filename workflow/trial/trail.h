@@ -2,6 +2,7 @@
 #ifndef PAWL_WORKFLOW_TRIAL_TRAIL_H
 #define PAWL_WORKFLOW_TRIAL_TRAIL_H
 
+#include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
 #include "workflow/trial/play.h"
 
@@ -13,6 +14,10 @@ struct trail {
 
 MUST_USE enum pawl_error names_add(struct arena *arena, struct bytes name, struct names *names);
 MUST_USE enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event);
+
+/* Keeps each `listen` unfinished that waits for more events. The history does not record that. */
+MUST_USE enum pawl_error trail_listens_note(const struct trail *trail, const struct changes *rows,
+                                            struct id128 run);
 
 /* Notes the tasks in an answer of `why`, and finds the first sentence. */
 MUST_USE enum pawl_error trail_waits_note(struct arena *arena, struct bytes why,
