@@ -392,6 +392,11 @@ static bool copy_run(struct transaction *transaction, struct buffer *result)
         !connection_rollback(transaction->connection, &transaction->failure))
         return false;
     transaction->has_begun = false;
+    /* The target is idle until the source has found its first row. */
+    if (stream.to == DIALECT_MARIADB &&
+        !connection_run(transaction->connection, &(struct batch){.pauses = true},
+                        &transaction->failure))
+        return false;
     const bool has_succeeded =
         stage_fill(&stream, transaction) && stage_merge(&stream, transaction);
     if (has_succeeded) {

@@ -56,6 +56,7 @@ struct statement {
 struct batch {
     bool begins, is_read_only; /* starts a transaction first */
     bool commits;              /* if every statement succeeds */
+    bool pauses;               /* outside a transaction: allows an idle time of timeout_ms */
     struct statement *const *statements;
     size_t count;
     size_t bytes_max; /* of all rows; 0: VALUE_BYTES_MAX */

@@ -21,6 +21,7 @@ enum {
     MYSQL_QUERY_TIMEOUT = 3024,
     MYSQL_LOCK_NOWAIT = 3572,
     MYSQL_CHECK_VIOLATED = 3819,
+    MYSQL_IDLE_TIMEOUT = 4031,
 };
 
 struct cached {
@@ -62,6 +63,7 @@ static const struct {
     {ER_STATEMENT_TIMEOUT, FAILURE_TIMEOUT},
     {MYSQL_QUERY_TIMEOUT, FAILURE_TIMEOUT},
     {ER_CONNECTION_KILLED, FAILURE_CONNECTION},
+    {MYSQL_IDLE_TIMEOUT, FAILURE_CONNECTION},
     {ER_CON_COUNT_ERROR, FAILURE_CONNECTION},
     {ER_TOO_MANY_USER_CONNECTIONS, FAILURE_CONNECTION},
     {ER_USER_LIMIT_REACHED, FAILURE_CONNECTION},
@@ -574,6 +576,12 @@ static bool mariadb_run(struct connection *connection, struct batch *batch, stru
         if (batch->statements[batch->completed]->is_strict ? !strict_run(self, batch, failure)
                                                            : !statement_run(self, batch, failure))
             return false;
+    if (batch->pauses && !mariadb_connection(self->handle)) {
+        char sql[48];
+        snprintf(sql, sizeof sql, "set wait_timeout = %u", connection->timeout_ms / 1000 + 1);
+        self->is_configured = false; /* the next batch restores the short timeout */
+        return command_run(self, sql, failure);
+    }
     return !batch->commits || command_run(self, "commit", failure);
 }
 

@@ -234,11 +234,20 @@ def check_crash(copier):
     assert copier.maria.query('select count(*), count(distinct a) from numbers') == [(9000, 9000)]
 
 
+def check_slow_source(copier):
+    """MySQL's timeout for idle transactions also closes a connection that has none."""
+    copier.maria.query('create table late (a int)')
+    assert copier.copy('pg>maria', 'select 1 as a from pg_sleep(12)', 'a', 'late') == [1, 0]
+    assert copier.maria.query('select a from late') == [(1,)]
+
+
 @pytest.mark.parametrize('dialect', ['mariadb', MYSQL])
 def case_batches_are_copied_from_and_to_mariadb(test, dialect):
     copier = Copier(test, dialect)
     for check in (check_memory, check_values, check_keys, check_errors, check_changes,
                   check_required_tls, check_crash):
         check(copier)
+    if copier.is_mysql:
+        check_slow_source(copier)
     copier.program.terminate()
     assert copier.program.wait() == 0
