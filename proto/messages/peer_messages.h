@@ -91,7 +91,7 @@ enum {
     LEVEL_QUEUED_MIGRATION = 12,
     LEVEL_REQUESTS = 12,     /* also reassigned human tasks, and the options of their forms */
     LEVEL_ITEM_INDICES = 12, /* in history events */
-    RELEASE_LEVEL = 12,
+    RELEASE_LEVEL = 13,
 };
 
 struct msg_peer_hello {
