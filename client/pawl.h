@@ -1032,6 +1032,14 @@ enum pawl_error pawl_task_fail(struct pawl_task *task, const char *type, uint32_
  * outcome-unknown instead. */
 enum pawl_error pawl_task_hand_over(struct pawl_task *task);
 
+/* What a failed attempt did to the outside world, including anything that a library sent again. */
+enum pawl_effect {
+    PAWL_EFFECT_UNSTATED = 0, /* the cluster infers it from the type and the status */
+    PAWL_EFFECT_NONE = 1,     /* nothing changed */
+    PAWL_EFFECT_UNKNOWN = 2,  /* the work may have been done */
+    PAWL_EFFECT_DONE = 3,     /* the work was done, so the step must not run again */
+};
+
 /* What went wrong, in full: the members of a problem object (RFC 9457), and what shall follow. */
 struct pawl_problem {
     size_t size;
@@ -1042,6 +1050,10 @@ struct pawl_problem {
     uint32_t status;         /* HTTP-like; 0: the type's own */
     uint32_t retry_after_ms; /* the next attempt comes no sooner; 0: as the policy says */
     bool is_final;           /* no other attempt, whatever the policy says */
+    unsigned : 32;           /* padding in older programs */
+    /* Clusters below version 13 ignore these two. */
+    enum pawl_effect effect;
+    bool is_retryable; /* another attempt can help, whatever the status; is_final overrides it */
 };
 enum pawl_error pawl_task_fail_as(struct pawl_task *task, const struct pawl_problem *problem,
                                   struct pawl_diag *diag);

@@ -93,7 +93,8 @@ static enum pawl_error output_reject(const struct pawl_diag *cause, struct arena
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .title = REPORT_UNDELIVERABLE,
                                          .detail = detail.text,
-                                         .is_final = true};
+                                         .is_final = true,
+                                         .effect = PAWL_EFFECT_DONE};
     report->outcome = REPORT_FAILED;
     report->output = bytes_of(NULL, 0);
     return report_fault_read(&problem, arena, &report->fault, diag);

@@ -7,6 +7,10 @@
 
 enum { TYPE_BYTES_MAX = 512, TITLE_BYTES_MAX = 1024 };
 
+_Static_assert((int)PAWL_EFFECT_NONE == EFFECT_NONE && (int)PAWL_EFFECT_UNKNOWN == EFFECT_UNKNOWN &&
+                   (int)PAWL_EFFECT_DONE == EFFECT_DONE,
+               "an effect is sent as its number");
+
 /* Without memory, the text is left out. */
 static struct bytes text_repair(const char *text, size_t bytes_max, struct arena *arena)
 {
@@ -23,6 +27,10 @@ enum pawl_error report_fault_read(const struct pawl_problem *given, struct arena
 {
     struct pawl_problem problem = {.size = sizeof problem};
     TRY(options_take(&problem, sizeof problem, given, diag));
+    if (problem.effect > PAWL_EFFECT_DONE)
+        return diag_fail(diag, PAWL_E_INVALID, "invalid effect %d; use a PAWL_EFFECT_ constant",
+                         (int)problem.effect);
+
     *fault_out = (struct msg_fault){
         .type = text_repair(problem.type != NULL ? problem.type : "runtime", TYPE_BYTES_MAX, arena),
         .status = problem.status,
@@ -30,6 +38,8 @@ enum pawl_error report_fault_read(const struct pawl_problem *given, struct arena
         .detail = text_repair(problem.detail, FAULT_TEXT_BYTES_MAX, arena),
         .is_final = problem.is_final,
         .retry_after_ms = problem.retry_after_ms,
+        .effect = (uint8_t)problem.effect,
+        .is_retryable = problem.is_retryable && !problem.is_final,
     };
     return PAWL_OK;
 }

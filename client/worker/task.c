@@ -277,7 +277,9 @@ static void task_end_unended(struct pawl_task *task)
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .title = refusal != NULL ? REPORT_UNDELIVERABLE : NULL,
                                          .detail = detail,
-                                         .is_final = atomic_load(&task->is_too_large)};
+                                         .is_final = atomic_load(&task->is_too_large),
+                                         .effect = refusal != NULL ? PAWL_EFFECT_DONE
+                                                                   : PAWL_EFFECT_UNKNOWN};
     (void)pawl_task_fail_as(task, &problem, NULL);
 }
 

@@ -186,6 +186,21 @@ static const struct field start_fields[] = {
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);
 
+const char *step_effect_name(enum step_effect effect)
+{
+    static const char *const names[] = {
+        [EFFECT_NONE] = "none", [EFFECT_UNKNOWN] = "unknown", [EFFECT_DONE] = "done"};
+    return effect <= EFFECT_DONE ? names[effect] : NULL;
+}
+
+enum step_effect step_effect_parse(struct bytes name)
+{
+    for (enum step_effect effect = EFFECT_NONE; effect <= EFFECT_DONE; effect++)
+        if (bytes_equal(name, bytes_string(step_effect_name(effect))))
+            return effect;
+    return EFFECT_UNSTATED;
+}
+
 static const struct field fault_fields[] = {
     FIELD(struct msg_fault, type, 1, FIELD_STRING, .max = 512,
           .meaning = "URI, or last segment of a standard one"),
@@ -197,6 +212,10 @@ static const struct field fault_fields[] = {
           .meaning = "no retry, whatever the policy says"),
     FIELD(struct msg_fault, retry_after_ms, 6, FIELD_U64,
           .meaning = "least delay before the next attempt"),
+    FIELD(struct msg_fault, effect, 7, FIELD_U8,
+          .meaning = "0 unstated, 1 none, 2 unknown, 3 done"),
+    FIELD(struct msg_fault, is_retryable, 8, FIELD_BOOL,
+          .meaning = "a retry can help, whatever the status"),
 };
 const struct schema schema_fault = SCHEMA("fault", struct msg_fault, fault_fields);
 

@@ -189,12 +189,27 @@ enum report_outcome {
     REPORT_DETACHED = 5,    /* its outcome comes later, as a struct msg_finish */
 };
 
+/* What a failed attempt did to the outside world. The numbers are those of enum pawl_effect. */
+enum step_effect {
+    EFFECT_UNSTATED = 0, /* the engine infers it from the error */
+    EFFECT_NONE = 1,
+    EFFECT_UNKNOWN = 2,
+    EFFECT_DONE = 3,
+};
+
+/* Returns "none", "unknown" or "done", or NULL for any other value. */
+const char *step_effect_name(enum step_effect effect);
+/* Returns EFFECT_UNSTATED if `name` is not the name of an effect. */
+enum step_effect step_effect_parse(struct bytes name);
+
 struct msg_fault {
     struct bytes type; /* a URI, or the last segment of a standard one ("communication") */
     uint32_t status;   /* HTTP-like; 0: the type's own */
     struct bytes title, detail;
     bool is_final;           /* no retry, whatever the policy says */
     uint64_t retry_after_ms; /* at least this long before the next attempt; 0: the policy's delay */
+    uint8_t effect;          /* enum step_effect, for the whole attempt */
+    bool is_retryable;       /* a retry can help, whatever the status; is_final overrides it */
 };
 
 struct msg_report {

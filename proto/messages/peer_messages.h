@@ -91,6 +91,7 @@ enum {
     LEVEL_QUEUED_MIGRATION = 12,
     LEVEL_REQUESTS = 12,     /* also reassigned human tasks, and the options of their forms */
     LEVEL_ITEM_INDICES = 12, /* in history events */
+    LEVEL_EFFECTS = 13,      /* a failure states its effect, and whether a retry can help */
     RELEASE_LEVEL = 13,
 };
 
