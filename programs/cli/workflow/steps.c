@@ -5,6 +5,7 @@
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/target.h"
+#include "proto/messages/client_messages.h"
 #include "proto/value/value.h"
 
 static void outcome_print(struct bytes answer)
@@ -55,16 +56,29 @@ enum exit_code step_complete(const struct arguments *arguments)
 
 enum exit_code step_fail(const struct arguments *arguments)
 {
+    const enum step_effect effect =
+        step_effect_parse(bytes_string(arguments->values[OPTION_EFFECT]));
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .type = arguments->values[OPTION_TYPE],
                                          .detail = arguments->values[OPTION_REASON],
-                                         .is_final = arguments->values[OPTION_FINAL] != NULL};
+                                         .is_final = arguments->values[OPTION_FINAL] != NULL,
+                                         .effect = (enum pawl_effect)effect,
+                                         .is_retryable =
+                                             arguments->values[OPTION_RETRYABLE] != NULL};
     const struct pawl_step_finish finish = {.size = sizeof finish, .problem = &problem};
     struct session session;
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
-    code = finish_send(&session, finish);
+
+    if (problem.is_retryable && (problem.is_final || effect == EFFECT_DONE)) {
+        const enum pawl_error error =
+            diag_fail(&session.diag, PAWL_E_INVALID, "--retryable contradicts %s",
+                      problem.is_final ? "--final" : "--effect done");
+        code = session_fail(&session, error, "omit one of them");
+    } else {
+        code = finish_send(&session, finish);
+    }
     session_close(&session);
     return code;
 }

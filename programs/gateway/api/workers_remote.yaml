@@ -282,12 +282,19 @@ components:
           {type: integer, minimum: 0, maximum: 2147483647, description: An HTTP-like status code.}
         retryable:
           type: boolean
-          description: 'Whether the retry policy may run the step again (default: true).'
+          description: >-
+            False prevents another attempt. Together with `effect`, true states that another attempt
+            can help, whatever the status. Otherwise the status and the retry policy decide.
         retryAfterMs:
           type: integer
           format: int64
           minimum: 0
           description: The minimum delay before the next attempt.
+        effect:
+          type: string
+          enum: [none, unknown, done]
+          description: >-
+            Whether this attempt did its work (default: inferred from the type and the status).
     ReportsResponse:
       type: object
       required: [results]

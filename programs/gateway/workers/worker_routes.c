@@ -155,7 +155,11 @@ static enum pawl_error error_read(struct request *request, struct bytes error,
 {
     const int64_t after_ms = request_member_integer(error, "retryAfterMs", 0);
     bool is_retryable = true;
-    (void)value_boolean(value_map_part(error, BYTES_LITERAL("retryable")), &is_retryable);
+    const bool has_retryable =
+        value_boolean(value_map_part(error, BYTES_LITERAL("retryable")), &is_retryable);
+    const enum step_effect effect =
+        step_effect_parse(value_map_string(error, BYTES_LITERAL("effect")));
+
     const struct pawl_problem problem = {
         .size = sizeof problem,
         .type = request_member_text(request, error, "type"),
@@ -163,7 +167,10 @@ static enum pawl_error error_read(struct request *request, struct bytes error,
         .detail = request_member_text(request, error, "detail"),
         .status = (uint32_t)request_member_integer(error, "status", 0),
         .retry_after_ms = after_ms < UINT32_MAX ? (uint32_t)after_ms : UINT32_MAX,
-        .is_final = !is_retryable};
+        .is_final = !is_retryable,
+        .effect = (enum pawl_effect)effect,
+        /* Workers that state no effect send `true` with every error that is not final. */
+        .is_retryable = has_retryable && is_retryable && effect != EFFECT_UNSTATED};
     return problem_keep(request, &problem, report);
 }
 
@@ -196,7 +203,8 @@ static enum pawl_error report_read(struct request *request, struct bytes value,
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .title = REPORT_UNDELIVERABLE,
                                          .detail = output_error,
-                                         .is_final = true};
+                                         .is_final = true,
+                                         .effect = PAWL_EFFECT_DONE};
     report->outcome = PAWL_STEP_FAILED;
     return problem_keep(request, &problem, report);
 }
