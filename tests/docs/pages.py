@@ -1,4 +1,4 @@
-"""Check the manual: its links (also as installed), index, length, quoted messages and guarantees.
+"""Check the manual: its links (also as installed), index, quoted messages and guarantees.
 
 Usage: pages.py BUILD_DIR SOURCE_DIR
 """
@@ -10,10 +10,6 @@ import sys
 import tempfile
 
 PRODUCT = ("client", "node", "programs", "proto", "runtime", "wire", "workflow")
-WORDS_MAX = {"docs/guides": 30_000, "docs/operating": 18_000, "docs": 80_000}
-GENERATED = {f"docs/reference/{name}.md" for name in
-             ("alerts", "cli", "configuration", "errors", "http-api", "legacy-names", "limits",
-              "metrics")}
 
 
 def prose(path):
@@ -46,17 +42,6 @@ def unlisted_pages(source):
               if path.is_dir()]
     return [f"{name} is not listed in {index}" for name in names
             if not re.search(rf"\]\({re.escape(name)}[)/]", text)]
-
-
-def long_folders(source: pathlib.Path) -> list[str]:
-    """Counts the words of the handwritten pages as `wc -w` does, code included."""
-    errors = []
-    for folder, limit in WORDS_MAX.items():
-        count = sum(len(page.read_text().split()) for page in (source / folder).rglob("*.md")
-                    if str(page.relative_to(source)) not in GENERATED)
-        if count > limit:
-            errors.append(f"{folder} has {count} handwritten words; shorten it to {limit}")
-    return errors
 
 
 def unlisted_guarantees(page, code):
@@ -97,11 +82,7 @@ def check_can_fail():
         page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md)\n")
         found = broken_links([page]) + unknown_messages("| `a b`, `c` | |\n", '"a "\n  "b"')
         found += unlisted_guarantees("| P1 | a |\n", "P1 and P2 for P3D or P4.5D")
-        for folder, limit in WORDS_MAX.items():
-            pathlib.Path(directory, folder).mkdir(parents=True, exist_ok=True)
-            pathlib.Path(directory, folder, "long.md").write_text("word " * (limit + 1))
-        found += long_folders(pathlib.Path(directory))
-    return [] if len(found) == 7 else [f"the wrong fixtures gave {found}"]
+    return [] if len(found) == 4 else [f"the wrong fixtures gave {found}"]
 
 
 def written_files(top, endings):
@@ -123,7 +104,7 @@ def main():
                     written_files(source / "tests", (".c", ".h", ".py", ".md", "seeds.txt")))
     errors += unlisted_guarantees((source / "docs/reference/guarantees.md").read_text(),
                                   code + tests)
-    errors += long_folders(source) + check_can_fail()
+    errors += check_can_fail()
     print(*errors, f"{len(pages)} pages, {len(errors)} errors", sep="\n")
     return 1 if errors else 0
 

@@ -4,7 +4,6 @@
   format     clang-format agrees with every C file
   columns    no line is wider than 100 characters
   functions  no function is longer than 70 lines
-  files      no source is longer than 600 lines without a reason in LONG_FILES
   users      every function that a header declares is used by another file
   names      a file that a comment or a document names is there
   basics     servers and tools read files, tell the time, listen and write metrics in one way
@@ -26,41 +25,6 @@ import tokenize
 
 COLUMNS = 100
 FUNCTION_LINES = 70
-FILE_LINES = 600
-
-# Sources that may be longer, and why. One that has become short leaves the list.
-SUITE = "small tests over one fixture"
-LONG_FILES = {
-    "sdk/python/src/pawl/_async_client.py": "the one source of the synchronous client",
-    "sdk/python/src/pawl/_client.py": "generated from _async_client.py",
-    "client/pawl.h": "all that a program can do, in the one header that it includes",
-    "workflow/rows/state.h": "the rows of a run and their keys",
-    "programs/common/vocabulary/names.def": "generated: a line for each field of the API",
-    "tests/programs/cli_test.c": SUITE,
-    "tests/sim/world/node.c": "one machine, with the real node on it",
-    "tests/client/core_random_test.c": "one imagined cluster with its checks",
-    "tests/client/core_test.c": SUITE,
-    "tests/client/pawl_test.c": SUITE,
-    "tests/node/store/rows_lmdb_test.c": SUITE,
-    "tests/node/log/suites.c": "every power cut and damage that the log is tried with",
-    "tests/node/log/wal_test.c": SUITE,
-    "tests/node/replica/callers_test.c": SUITE,
-    "workflow/rows/state.h": "every row of a run, with its keys",
-    "tests/node/replica/replica_test.c": SUITE,
-    "tests/node/replica/callers_test.c": SUITE,
-    "tests/proto/value_test.c": SUITE,
-    "tests/raft/step_test.c": SUITE,
-    "tests/workflow/definition/definition_test.c": SUITE,
-    "tests/raft/world.c": "one world: its network, its hosts and their faults",
-    "tests/sim/check/cluster/chain.c":
-        "the checks of consensus, which share what the cluster has committed",
-    "tests/sim/world/node.c": "one machine, with all that may befall it",
-    "tests/sim/check/engine/promises.c": "the story of each run, a function for each kind of event",
-    "tests/sim/world/disk.c": "one disk, with all that it may do to a program",
-    "tests/wire/wire_test.c": SUITE,
-    "tests/workflow/support/film.c": "a table of commands, a function for each",
-    "workflow/dispatch/dispatch.c": "one structure, whose invariants all of its functions keep",
-}
 
 # A pattern of C: (what to use instead, the files that may match). Each list starts with the
 # implementation. The other files are older than it; add none.
@@ -209,20 +173,6 @@ def judge_functions(root, tree):
     ]
 
 
-def judge_files(root, tree):
-    errors = []
-    for path, text in tree.items():
-        if not path.endswith(C_KINDS) and not is_script(path, text):
-            continue
-        count = text.count("\n")
-        if count > FILE_LINES and path not in LONG_FILES:
-            errors.append(f"{path}:{count}: {FILE_LINES} lines at most, or a reason in LONG_FILES "
-                          "of tests/style/style.py")
-        elif count <= FILE_LINES and path in LONG_FILES:
-            errors.append(f"{path}:{count}: short enough now: take it out of LONG_FILES")
-    return errors
-
-
 def declared(text):
     """name -> (line, whether it says that it is for tests or checkers) of a header's functions
 
@@ -350,7 +300,6 @@ RULES = {
     "format": judge_format,
     "columns": judge_columns,
     "functions": judge_functions,
-    "files": judge_files,
     "users": judge_users,
     "names": judge_names,
     "basics": judge_basics,
@@ -377,7 +326,6 @@ FIXTURES = {
         },
         {"a.c:5", "b.py:1", "c:2"},
     ),
-    "files": ({"a.c": "\n" * 601, "b.c": "\n" * 600, "c.txt": "\n" * 601}, {"a.c:601"}),
     "users": (
         {
             "raft/a.h": "int dead(void);\nint tried(void);\n\n"

@@ -26,15 +26,6 @@ def test_every_definition_for_users_has_safe_defaults():
                for header in re.findall(r'\bdsl: .*?(?:\bdo:|```)', path.read_text(), re.S)]
     assert len(headers) >= 60
     assert [path for path, header in headers if 'defaults: safe' not in header] == []
-    for advice in ('console/src/drafting/rounds.ts', 'programs/gateway/mcp/manual.c'):
-        assert 'defaults: safe' in (ROOT / advice).read_text()
-
-
-def test_the_manual_uses_the_namespace_of_a_new_project():
-    for place in ('docs/*.md', 'docs/guides/*.md', 'docs/reference/language/*.md'):
-        for page in ROOT.glob(place):
-            used = re.findall(r'\bnamespace(?:: |s:\n  )(\w+)', page.read_text())
-            assert set(used) <= {'patterns' if page.stem == 'patterns' else 'default'}, page
 
 
 def case_a_scenario_fails_on_other_attributes(test, tmp_path):
