@@ -319,6 +319,15 @@ enum pawl_act {
     PAWL_ACT_GIVE_UP = 20, /* what an incident stops fails for good: a try that has asked a person
                               with its error, anything else with the workflow */
     PAWL_ACT_DELETE_WITH_CHILDREN, /* delete, also its finished descendants in its namespace */
+    PAWL_ACT_SETTLE = 29,          /* state whether a step has taken effect */
+};
+
+/* What a failed attempt did to the outside world, including anything that a library sent again. */
+enum pawl_effect {
+    PAWL_EFFECT_UNSTATED = 0, /* the cluster infers it from the type and the status */
+    PAWL_EFFECT_NONE = 1,     /* nothing changed */
+    PAWL_EFFECT_UNKNOWN = 2,  /* the work may have been done */
+    PAWL_EFFECT_DONE = 3,     /* the work was done, so the step must not run again */
 };
 
 struct pawl_control {
@@ -355,8 +364,16 @@ struct pawl_control {
     /* skip: discard the unconsumed signals of this type, and skip no task. The answer has
      * discardedSignals. That of a deletion has it too, and discardedCompensations, unless zero. */
     const char *signals;
-    /* retry, migrate: accept that a new child repeats uncompensated work of the old one. */
+    /* retry, migrate: accept that a new child repeats uncompensated work of the old one.
+     * retry: also accept that a step is sent again that was accepted, or may run at most once. */
     bool repeat;
+    /* settle: the idempotency key of the step. `task` or `incident` can select it instead. */
+    const char *key;
+    /* settle: DONE keeps the step's compensation, and NONE discards it. With DONE, output_json
+     * completes a step at which the workflow has stopped. */
+    enum pawl_effect effect;
+    bool all;     /* settle: every step that matches, instead of exactly one */
+    bool new_key; /* retry: give the step, which has had no effect, a new idempotency key */
 };
 
 /* Change what becomes of a workflow. One that has failed can be retried, cancelled, and go on
@@ -1031,14 +1048,6 @@ enum pawl_error pawl_task_fail(struct pawl_task *task, const char *type, uint32_
  * same idempotency key, and no attempt is spent. One that may run at most once fails with the error
  * outcome-unknown instead. */
 enum pawl_error pawl_task_hand_over(struct pawl_task *task);
-
-/* What a failed attempt did to the outside world, including anything that a library sent again. */
-enum pawl_effect {
-    PAWL_EFFECT_UNSTATED = 0, /* the cluster infers it from the type and the status */
-    PAWL_EFFECT_NONE = 1,     /* nothing changed */
-    PAWL_EFFECT_UNKNOWN = 2,  /* the work may have been done */
-    PAWL_EFFECT_DONE = 3,     /* the work was done, so the step must not run again */
-};
 
 /* What went wrong, in full: the members of a problem object (RFC 9457), and what shall follow. */
 struct pawl_problem {

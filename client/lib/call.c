@@ -269,6 +269,10 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         .is_dry_run = control->is_dry_run,
         .incident = control->incident,
         .repeats = control->repeat,
+        .key = bytes_string(control->key),
+        .effect = (uint8_t)control->effect,
+        .settles_all = control->all,
+        .renews_key = control->new_key,
         .seen = bytes_string(control->seen),
         .new_id = bytes_string(control->new_id),
         .lists_children = control->act == PAWL_ACT_DELETE,
@@ -304,6 +308,12 @@ static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *
         return diag_fail(diag, PAWL_E_INVALID, "a signal type applies only to skip");
     if (control.repeat && control.act != PAWL_ACT_RETRY && control.act != PAWL_ACT_MIGRATE)
         return diag_fail(diag, PAWL_E_INVALID, "repeat applies only to retry and migrate");
+    TRY(text_given_check(control.key, "the idempotency key", diag));
+    if ((control.key != NULL || control.effect != 0 || control.all) &&
+        control.act != PAWL_ACT_SETTLE)
+        return diag_fail(diag, PAWL_E_INVALID, "key, effect and all apply only to settle");
+    if (control.new_key && control.act != PAWL_ACT_RETRY)
+        return diag_fail(diag, PAWL_E_INVALID, "a new key applies only to retry");
     enum pawl_error error = control_read(&control, &values, diag);
     if (error == PAWL_OK)
         error = control_ask(pawl, &control, &values, way, diag);

@@ -142,6 +142,9 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
 
 uint32_t command_level(const struct command *command)
 {
+    if (command->kind == CMD_CONTROL &&
+        (command->control.act == CONTROL_SETTLE || command->control.renews_key))
+        return LEVEL_EFFECTS;
     if (command->kind == CMD_UNDEPLOY ||
         (command->kind == CMD_CONTROL && command->control.act == CONTROL_DELETE_WITH_CHILDREN) ||
         (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))

@@ -271,7 +271,7 @@ static const struct field control_fields[] = {
     FIELD(struct msg_control, act, 4, FIELD_U8, .is_required = true,
           .meaning = "1 cancel, 2 terminate, 3 pause, 4 resume, 5 retry, 6 skip, 7 delete, 8 set, "
                      "9 move, 10 migrate, 11 fork, 20 give up, 21 delete with children, "
-                     "28 skip signals"),
+                     "28 skip signals, 29 settle"),
     FIELD(struct msg_control, task, 5, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
           .meaning =
               "retry, skip, set: name or pointer; empty: all, or the only one; move: where to; "
@@ -307,6 +307,13 @@ static const struct field control_fields[] = {
           .meaning = "retry, migrate: a new child may repeat the work of the old one"),
     FIELD(struct msg_control, signals, 31, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
           .meaning = "skip signals: their type"),
+    FIELD(struct msg_control, key, 40, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
+          .meaning = "settle: the idempotency key of the step"),
+    FIELD(struct msg_control, effect, 41, FIELD_U8, .meaning = "settle: 1 none, 3 done"),
+    FIELD(struct msg_control, settles_all, 42, FIELD_BOOL,
+          .meaning = "settle: every step that matches"),
+    FIELD(struct msg_control, renews_key, 43, FIELD_BOOL,
+          .meaning = "retry: under a new idempotency key"),
 };
 const struct schema schema_control = SCHEMA("control", struct msg_control, control_fields);
 

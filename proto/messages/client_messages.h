@@ -300,6 +300,7 @@ enum control_act {
     CONTROL_GIVE_UP = 20, /* what an incident stops is not tried again: the error takes its way */
     CONTROL_DELETE_WITH_CHILDREN, /* DELETE, also of its finished descendants */
     CONTROL_SKIP_SIGNALS = 28,    /* discards the unconsumed signals of one type */
+    CONTROL_SETTLE = 29,          /* states whether a step has taken effect */
 };
 
 struct msg_control {
@@ -327,6 +328,10 @@ struct msg_control {
     bool repeats;            /* RETRY, MIGRATE: a new child may repeat the work of the old one */
     struct bytes visit;      /* only if the run is still at this one, from WHY; empty: at any */
     struct bytes signals;    /* SKIP_SIGNALS: their type */
+    struct bytes key;        /* SETTLE: the idempotency key of the step; empty: any */
+    uint8_t effect;          /* SETTLE: EFFECT_DONE or EFFECT_NONE */
+    bool settles_all;        /* SETTLE: several steps may match */
+    bool renews_key;         /* RETRY: the step gets a new idempotency key */
 };
 
 /* An event: for all who listen in a namespace, or for one run alone. */

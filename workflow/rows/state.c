@@ -41,6 +41,7 @@ static const struct field frame_fields[] = {
     FIELD(struct task_frame, lifetime_us, 22, FIELD_U64),
     FIELD(struct task_frame, held_ms, 23, FIELD_U32),
     FIELD(struct task_frame, collected, 24, FIELD_U32),
+    FIELD(struct task_frame, unrepeatable_count, 40, FIELD_U8),
 };
 SCHEMA_LOOPS(frame)
 static const struct schema schema_frame = SCHEMA_LOOPED("frame", struct task_frame, frame);
@@ -91,6 +92,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, has_callback, 40, FIELD_BOOL),
     FIELD(struct step_row, is_shelved, 41, FIELD_BOOL),
     FIELD(struct step_row, is_workless, 42, FIELD_BOOL),
+    FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
 };
 SCHEMA_LOOPS(step_row)
@@ -151,6 +153,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, item, 5, FIELD_BINARY),
     FIELD(struct pending_undo, is_overdue, 6, FIELD_BOOL),
     FIELD(struct pending_undo, is_unknown, 7, FIELD_BOOL),
+    FIELD(struct pending_undo, is_partial, 12, FIELD_BOOL),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
@@ -505,6 +508,9 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, due_us, 15, FIELD_U64),
     FIELD(struct journal_event, by, 16, FIELD_STRING),
     FIELD(struct journal_event, items, 26, FIELD_BINARY),
+    FIELD(struct journal_event, effect, 27, FIELD_U8),
+    FIELD(struct journal_event, is_retryable, 28, FIELD_BOOL),
+    FIELD(struct journal_event, is_inferred, 29, FIELD_BOOL),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

@@ -33,6 +33,8 @@ enum frame_phase {
 struct task_frame {
     uint32_t task;
     uint8_t phase;
+    /* Of a try: the failed steps inside it that must not be sent again (run/state/outcome.h). */
+    uint8_t unrepeatable_count;
     uint32_t raw_input, input; /* value numbers; 0: not kept */
     uint32_t error;   /* value: what a try has caught last; 0: nothing, or nobody will ask */
     uint32_t held_ms; /* since it began, the tasks inside it have waited so long behind limits */
@@ -111,6 +113,17 @@ enum step_state {
     STEP_DETACHED = 7,  /* awaited, without a lease: run/commands/finish.c */
 };
 
+/* What failed attempts have done to the outside world. Of two attempts, the higher value counts.
+ * run/state/outcome.c has the consequences. */
+enum work_outcome {
+    OUTCOME_UNRECORDED = 0,    /* no attempt has failed, or only below LEVEL_EFFECTS */
+    OUTCOME_NONE = 1,          /* the worker has stated that nothing happened */
+    OUTCOME_PRESUMED_NONE = 2, /* the error suggests that, or an operator has stated it */
+    OUTCOME_UNKNOWN = 3,
+    OUTCOME_RESULT_LOST = 4, /* the error suggests that only the result failed; it may be a read */
+    OUTCOME_DONE = 5,        /* the worker or an operator has stated that it happened */
+};
+
 /* What idempotency keys call a task: in a run that has come to another version of its definition
  * what they did before. */
 struct task_name {
@@ -128,6 +141,7 @@ struct step_row {
     struct bytes type;
     uint8_t state;
     bool is_at_most_once, is_undo;
+    uint8_t outcome;   /* enum work_outcome, of all attempts under its key that have ended */
     uint32_t attempt;  /* from 1 */
     uint32_t losses;   /* leases lost */
     uint64_t ready_us; /* since when it waits for a worker */
@@ -266,6 +280,7 @@ struct pending_undo {
     bool is_inherited;  /* the run's heir undoes it */
     bool is_overdue;    /* a compensation was interrupted before it had finished this one */
     bool is_unknown;    /* so is the outcome of its step, and an operator decides whether it runs */
+    bool is_partial;    /* with `is_unknown`: a step of its function is known to have completed */
     bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
 };
 
@@ -554,6 +569,9 @@ struct audit_row {
 struct journal_event {
     uint8_t kind;
     bool is_same;      /* task, type, step and attempt are those of the event before it */
+    uint8_t effect;    /* EV_STEP_FAILED: enum step_effect, of this attempt; then also: */
+    bool is_retryable; /* another attempt can help */
+    bool is_inferred;  /* the worker has not stated the effect */
     struct bytes task; /* pointer */
     struct bytes type; /* step type; what a person asked for */
     struct bytes by;   /* that person, by his own word */

@@ -39,6 +39,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_CHILDREN] = {"children", 0, KIND_FLAG, 0, NULL},
     [OPTION_SIGNALS] = {"signals", 0, KIND_TEXT, 0, "TYPE"},
     [OPTION_REPEAT] = {"repeat", 0, KIND_FLAG, 0, NULL},
+    [OPTION_NEW_KEY] = {"new-key", 0, KIND_FLAG, 0, NULL},
     [OPTION_FAILED] = {"failed", 0, KIND_TEXT, 0, "DURATION"},
     [OPTION_TASK] = {"task", 0, KIND_TEXT, 0, "NAME"},
     [OPTION_ITEM] = {"item", 0, KIND_TEXT, 0, "INDEX,..."},
