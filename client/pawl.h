@@ -374,6 +374,9 @@ struct pawl_control {
     enum pawl_effect effect;
     bool all;     /* settle: every step that matches, instead of exactly one */
     bool new_key; /* retry: give the step, which has had no effect, a new idempotency key */
+    /* migrate: give pending compensations the arguments that the target version computes. The
+     * answer counts them as renewedCompensations, and otherwise as outdatedCompensations. */
+    bool renew_compensations;
 };
 
 /* Change what becomes of a workflow. One that has failed can be retried, cancelled, and go on
@@ -489,7 +492,8 @@ struct pawl_incidents {
  * each with cause (alike for all of a kind at one task of a definition), namespace, kind,
  * definition, task, detail, raisedAt, workflowId, run and incident (its number there); next (null:
  * there are no more). A line for a cause has these of one of them, and count; areMore: there are
- * more than that. pawl_control resolves one. */
+ * more than that; errors, each with type, status, title, detail, count, workflowId and a cause that
+ * selects only the incidents with that error. pawl_control resolves one. */
 enum pawl_error pawl_incidents(struct pawl *pawl, const struct pawl_incidents *incidents,
                                struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -629,13 +633,20 @@ struct pawl_batch {
     const char *batch; /* pause, resume, stop: which one */
     /* begin: */
     const char *query;                /* of which workflows, as docs/guides/searching.md has it */
-    enum pawl_act asks;               /* cancel, terminate, pause, resume, retry, migrate, delete */
+    enum pawl_act asks;               /* any but set, move, fork and give up */
     const struct pawl_publish *event; /* each is sent this instead, with asks 0; it names none */
     const char *version, *input_json, *map_json; /* migrate: as in struct pawl_control */
     uint32_t rate, rate_s;  /* at most so many workflows in so many seconds; 0: 100 in one */
     const char *reason;     /* for their histories, like the next */
     const char *by;         /* who asks */
     const char *request_id; /* a UUID, to try an earlier one again; NULL: drawn */
+    /* Workflow IDs or run IDs, or else idempotency keys, of at most 1 MiB together. The batch
+     * visits them in this order, each once. `query` is then optional, and narrows the list. */
+    const char *const *ids, *const *keys;
+    size_t id_count, key_count;
+    const char *task, *output_json; /* skip, settle: as in struct pawl_control */
+    enum pawl_effect effect;        /* settle: of the listed keys, or else of all matching steps */
+    bool renew_compensations;       /* migrate: as in struct pawl_control */
 };
 
 /* Ask many workflows of the handle's namespace for one thing (docs/guides/repairing.md). The
@@ -643,6 +654,12 @@ struct pawl_batch {
  * not belong to it. Answer: the batch, as pawl_batches has it. */
 enum pawl_error pawl_batch(struct pawl *pawl, const struct pawl_batch *batch,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Tries a batch on a page of its workflows, and commits and dispatches nothing. `after` is `next`
+ * of the previous page, or NULL. Answer: next (null on the last page), and results, each with
+ * outcome (applied, skipped or rejected), detail, count and an example. */
+enum pawl_error pawl_batch_evaluate(struct pawl *pawl, const struct pawl_batch *batch,
+                                    const char *after, struct pawl_answer **answer_out,
+                                    struct pawl_diag *diag);
 /* The newest batches, or the one that is named. Answer: batches, each with batch, namespace, verb,
  * query, version, rate, by, reason; state (running, paused, stopped, done), begunAt, endedAt; done;
  * passed, how many were no longer as the query wants them, or end with the workflow that runs them,
@@ -695,6 +712,15 @@ enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const 
 enum pawl_error pawl_definition_delete(struct pawl *pawl, const char *name, const char *version,
                                        const char *request_id, struct pawl_answer **answer_out,
                                        struct pawl_diag *diag);
+/* Withdraws a version, so that starts without a version use the highest remaining release. The
+ * arguments and the answer are those of a deletion. PAWL_E_CONFLICT: no release would remain. */
+enum pawl_error pawl_definition_withdraw(struct pawl *pawl, const char *name, const char *version,
+                                         const char *request_id, struct pawl_answer **answer_out,
+                                         struct pawl_diag *diag);
+/* Reverses a withdrawal. */
+enum pawl_error pawl_definition_restore(struct pawl *pawl, const char *name, const char *version,
+                                        const char *request_id, struct pawl_answer **answer_out,
+                                        struct pawl_diag *diag);
 /* Deploy a definition, YAML or JSON text. Answer: namespace, name, version, existing, warnings,
  * each with text, line and column. */
 enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_answer **answer_out,

@@ -100,6 +100,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         return undeploy_decode(request->body, arena, out);
     case REQUEST_CONTROL:
     case REQUEST_CONTROL_AT:
+    case REQUEST_CONTROL_RENEW:
         out->kind = CMD_CONTROL;
         return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
     case REQUEST_CREDENTIAL:
@@ -131,6 +132,8 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_SIGNAL:
         out->kind = CMD_PUBLISH;
         return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
+    case REQUEST_WITHDRAW:
+    case REQUEST_RESTORE:
         REQUESTS_READ(REQUEST_CASE)
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)

@@ -314,6 +314,8 @@ static const struct field control_fields[] = {
           .meaning = "settle: every step that matches"),
     FIELD(struct msg_control, renews_key, 43, FIELD_BOOL,
           .meaning = "retry: under a new idempotency key"),
+    FIELD(struct msg_control, renews_compensations, 50, FIELD_BOOL,
+          .meaning = "migrate: recompute the pending compensations"),
 };
 const struct schema schema_control = SCHEMA("control", struct msg_control, control_fields);
 
@@ -397,7 +399,8 @@ const struct schema schema_receipt = SCHEMA("receipt", struct msg_receipt, recei
 static const struct field batch_fields[] = {
     FIELD(struct msg_batch, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default; of BATCHES: all"),
-    FIELD(struct msg_batch, act, 2, FIELD_U8, .meaning = "1 begin, 2 pause, 3 resume, 4 stop"),
+    FIELD(struct msg_batch, act, 2, FIELD_U8,
+          .meaning = "1 begin, 2 pause, 3 resume, 4 stop, 5 begin with a list or a renewal"),
     FIELD(struct msg_batch, batch, 3, FIELD_ID, .meaning = "which one; of begin none"),
     FIELD(struct msg_batch, query, 4, FIELD_STRING, .max = QUERY_BYTES_MAX,
           .meaning = "begin: of which runs, as FIND has it"),
@@ -408,6 +411,11 @@ static const struct field batch_fields[] = {
     FIELD(struct msg_batch, rate, 7, FIELD_U32,
           .meaning = "begin: at most so many runs in the time of the next; 0: 100"),
     FIELD(struct msg_batch, rate_s, 8, FIELD_U32, .meaning = "seconds; 0: one"),
+    FIELD(struct msg_batch, list, 9, FIELD_BINARY, .max = BATCH_LIST_BYTES_MAX,
+          .meaning = "workflow IDs or run IDs, each followed by a line feed"),
+    FIELD(struct msg_batch, lists_keys, 10, FIELD_BOOL, .meaning = "idempotency keys instead"),
+    FIELD(struct msg_batch, after, 11, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of an evaluation: `next` of the previous page"),
 };
 const struct schema schema_batch = SCHEMA("batch", struct msg_batch, batch_fields);
 

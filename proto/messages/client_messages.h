@@ -332,6 +332,7 @@ struct msg_control {
     uint8_t effect;          /* SETTLE: EFFECT_DONE or EFFECT_NONE */
     bool settles_all;        /* SETTLE: several steps may match */
     bool renews_key;         /* RETRY: the step gets a new idempotency key */
+    bool renews_compensations; /* MIGRATE: pending ones get the arguments of that version */
 };
 
 /* An event: for all who listen in a namespace, or for one run alone. */
@@ -408,7 +409,9 @@ enum batch_act {
     BATCH_PAUSE = 2,
     BATCH_RESUME = 3,
     BATCH_STOP = 4, /* for good; what has been done stays so */
+    BATCH_BEGIN_EXTENDED = 5, /* BEGIN with fields that an older node would skip */
 };
+enum { BATCH_LIST_BYTES_MAX = 1 << 20, BATCH_ENTRY_BYTES_MAX = 1024 };
 struct msg_batch {
     struct bytes namespace_name;
     uint8_t act;        /* enum batch_act */
@@ -418,6 +421,9 @@ struct msg_batch {
     struct msg_control control; /* what each is asked; it names none. act 0: ... */
     struct bytes event;         /* ... each is sent this, as in struct msg_publish */
     uint32_t rate, rate_s;      /* at most so many runs in so many seconds; 0: 100 in one */
+    struct bytes list;          /* lines of workflow IDs or run IDs; the query may then be empty */
+    bool lists_keys;            /* the lines are idempotency keys instead */
+    struct bytes after;         /* EVALUATE: `next` of the previous page */
 };
 
 struct msg_list {

@@ -92,6 +92,7 @@ enum {
     LEVEL_REQUESTS = 12,     /* also reassigned human tasks, and the options of their forms */
     LEVEL_ITEM_INDICES = 12, /* in history events */
     LEVEL_EFFECTS = 13,      /* a failure states its effect, and whether a retry can help */
+    LEVEL_BULK_REPAIRS = 13, /* errors of incidents, withdrawals, recovered data, listed batches */
     RELEASE_LEVEL = 13,
 };
 

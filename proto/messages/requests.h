@@ -21,6 +21,8 @@
     X(DECIDED, DEPLOY, 3, &schema_deploy, TIMED, DEPLOY)     /* {namespace, name, version, ..} */  \
     X(DECIDED, CONTROL, 20, &schema_control, TIMED, CONTROL) /* {run, workflowId, status, ..} */   \
     X(DECIDED, UNDEPLOY, 34, &schema_definition, TIMED, DEPLOY)  /* {name, version, latest, ..} */ \
+    X(DECIDED, WITHDRAW, 231, &schema_definition, TIMED, DEPLOY) /* likewise */                    \
+    X(DECIDED, RESTORE, 232, &schema_definition, TIMED, DEPLOY)  /* likewise */                    \
     X(DECIDED, RECEIPT, 35, &schema_receipt, TIMED, CONTROL)     /* the stored answer, or null */  \
     X(DECIDED, CREDENTIAL, 21, &schema_credential, TIMED, ADMIN) /* {name, expiresAt} */           \
     X(DECIDED, REVOKE, 22, &schema_revoke, TIMED, ADMIN)         /* {name} */                      \
@@ -41,6 +43,8 @@
     X(DECIDED, OPEN_TASK, 211, &schema_task_act, TIMED, CONTROL) /* TASK, by an operator */        \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
+    /* CONTROL with `renews_compensations`, likewise. */                                           \
+    X(DECIDED, CONTROL_RENEW, 230, &schema_control, TIMED, CONTROL)                                \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \
     X(DECIDED, CONTROL_AT, 100, &schema_control, TIMED, CONTROL)                                   \
     X(DECIDED, PUBLISH_AT, 101, &schema_publish, TIMED, SIGNAL)
@@ -63,6 +67,7 @@
     X(READ, SCHEDULE_LIST, 61, &schema_list, NONE, READ)    /* {schedules[], areMore} */           \
     X(READ, LIMIT_LIST, 63, &schema_list, NONE, READ)       /* {limits[], areMore} */              \
     X(READ, BATCHES, 71, &schema_batch, NONE, READ)         /* {batches[]}, newest first */        \
+    X(READ, EVALUATE, 233, &schema_batch, NONE, CONTROL)    /* a batch: {results[], next} */       \
     X(READ, TASKS, 162, &schema_tasks, NONE, WORK)          /* {tasks[], next}, or one task */     \
     X(READ, OPEN_TASKS, 212, &schema_tasks, NONE, CONTROL)  /* TASKS of all candidates */          \
     X(READ, FORMS, 213, &schema_tasks, NONE, REQUEST)       /* {forms[], next}, or one */          \

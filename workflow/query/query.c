@@ -364,6 +364,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_BATCHES:
         return query_batches(&query, body, answer_out);
     case REQUEST_EVENTS: /* events.h */
+    case REQUEST_EVALUATE:
     case REQUEST_BACKUP:
     case REQUEST_WHOAMI:
     case REQUEST_WORKERS:

@@ -4,6 +4,7 @@ static const struct field refusal_fields[] = {
     FIELD(struct batch_refusal, reason, 1, FIELD_STRING),
     FIELD(struct batch_refusal, count, 2, FIELD_U64),
     FIELD(struct batch_refusal, run, 3, FIELD_ID),
+    FIELD(struct batch_refusal, entry, 4, FIELD_STRING),
 };
 static const struct schema schema_refusal =
     SCHEMA("batch-refusal", struct batch_refusal, refusal_fields);
@@ -19,6 +20,7 @@ static const struct field progress_fields[] = {
     FIELD(struct batch_progress, refusals, 8, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_refusal),
     FIELD(struct batch_progress, children, 9, FIELD_MESSAGE, .schema = &schema_descendants),
+    FIELD(struct batch_progress, offset, 10, FIELD_U32),
 };
 const struct schema schema_batch_progress =
     SCHEMA("batch-progress", struct batch_progress, progress_fields);
@@ -27,6 +29,7 @@ static const struct field row_fields[] = {
     FIELD(struct batch_row, asked, 1, FIELD_MESSAGE, .schema = &schema_batch),
     FIELD(struct batch_row, begun_us, 2, FIELD_U64),
     FIELD(struct batch_row, end, 3, FIELD_MESSAGE, .schema = &schema_batch_progress),
+    FIELD(struct batch_row, listed_count, 4, FIELD_U32),
 };
 const struct schema schema_batch_row = SCHEMA("batch-row", struct batch_row, row_fields);
 
@@ -43,6 +46,9 @@ static const struct field step_fields[] = {
     FIELD(struct batch_step, is_left, 10, FIELD_BOOL),
     FIELD(struct batch_step, descendants, 11, FIELD_BINARY),
     FIELD(struct batch_step, scan_error, 12, FIELD_U32),
+    FIELD(struct batch_step, entry, 13, FIELD_STRING),
+    FIELD(struct batch_step, offset, 14, FIELD_U32),
+    FIELD(struct batch_step, recovered, 15, FIELD_BINARY),
 };
 const struct schema schema_batch_step = SCHEMA("batch-step", struct batch_step, step_fields);
 
@@ -56,6 +62,14 @@ const char *batch_verb(const struct msg_batch *asked)
     if (asked->event.size > 0)
         return asked->control.act == 0 ? "signal" : NULL;
     return asked->control.act < sizeof verbs / sizeof verbs[0] ? verbs[asked->control.act] : NULL;
+}
+
+struct bytes batch_entry_at(struct bytes list, size_t offset)
+{
+    size_t end = offset;
+    while (end < list.size && list.data[end] != '\n')
+        end++;
+    return bytes_of(list.data + offset, end - offset);
 }
 
 uint64_t batch_interval_us(const struct msg_batch *asked)

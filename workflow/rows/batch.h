@@ -18,6 +18,7 @@ struct batch_refusal {
     struct bytes reason; /* empty: reasons that came after many others */
     uint64_t count;
     struct id128 run; /* the first of them */
+    struct bytes entry; /* of the list, that selected that run or none */
 };
 
 struct batch_progress {
@@ -30,12 +31,14 @@ struct batch_progress {
     uint64_t refused_count;
     struct list refusals;        /* struct batch_refusal */
     struct descendants children; /* of all runs that it has deleted */
+    uint32_t offset;             /* of the next entry of its list; `next` then stays the same */
 };
 
 struct batch_row {
     struct msg_batch asked;    /* complete: with its namespace, its rate and who asks */
     uint64_t begun_us;         /* runs that begin later do not belong to it */
     struct batch_progress end; /* state 0: it has not ended */
+    uint32_t listed_count;     /* entries of its list, which is discarded when it ends */
 };
 
 /* Where a batch goes on, as a reader has found it (query/scan/batching.c): the next run, or only
@@ -53,6 +56,9 @@ struct batch_step {
     uint32_t refusal; /* enum pawl_error: asking that run came to nothing that could be written */
     struct bytes descendants; /* of a run that is to be deleted: struct descendants, encoded */
     uint32_t scan_error;      /* enum pawl_error: why they were not found */
+    struct bytes entry;       /* of the list; if `run` is none, it names no run */
+    uint32_t offset;          /* of that entry */
+    struct bytes recovered;   /* for a migration: see run/recovery/recovered.h */
 };
 
 extern const struct schema schema_batch_row, schema_batch_progress, schema_batch_step;
@@ -62,6 +68,8 @@ const char *batch_verb(const struct msg_batch *asked);
 /* Asking its run came to that; the same step then only says so. False: it is to be looked for
  * again, since that passes, or could not be said either. */
 bool batch_step_is_given_up(struct batch_step *step, enum pawl_error error);
+/* Returns the line of the list that starts at `offset`, without its line feed. */
+struct bytes batch_entry_at(struct bytes list, size_t offset);
 /* The time between two runs at its rate. */
 uint64_t batch_interval_us(const struct msg_batch *asked);
 

@@ -15,8 +15,11 @@ struct undeploy {
     struct bytes use;        /* describes what names the version; empty: nothing does */
     struct bytes latest_use; /* the same for a definition that runs `latest` */
     uint64_t index;          /* the scan has seen all entries up to this one */
+    uint8_t operation;       /* enum undeploy_operation */
+    bool has_withdrawn;      /* another version is withdrawn, and so cannot be the successor */
 };
 
+enum undeploy_operation { UNDEPLOY_DELETE, UNDEPLOY_WITHDRAW, UNDEPLOY_RESTORE };
 enum undeploy_stage { UNDEPLOY_DEFINITIONS, UNDEPLOY_TIMERS, UNDEPLOY_RUNS, UNDEPLOY_SCANNED };
 
 enum {

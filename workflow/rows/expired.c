@@ -55,6 +55,8 @@ static const struct field undeploy_fields[] = {
     FIELD(struct undeploy, use, 19, FIELD_STRING),
     FIELD(struct undeploy, latest_use, 20, FIELD_STRING),
     FIELD(struct undeploy, index, 21, FIELD_U64),
+    FIELD(struct undeploy, operation, 22, FIELD_U8),
+    FIELD(struct undeploy, has_withdrawn, 23, FIELD_BOOL),
 };
 const struct schema schema_undeploy = SCHEMA("undeploy", struct undeploy, undeploy_fields);
 

@@ -256,6 +256,22 @@ uint64_t incident_cause(struct bytes definition, const struct incident_row *inci
     return hash_add(hash, incident->pointer);
 }
 
+uint64_t incident_error_cause(uint64_t cause, const struct incident_row *incident)
+{
+    /* An earlier release recorded only the message of a fault. */
+    const bool has_only_detail =
+        incident->error_type.size == 0 && bytes_equal(incident->kind, BYTES_LITERAL("fault"));
+    uint8_t status[8];
+    be64_put(status, incident->error_status);
+
+    uint64_t hash = hash_add(cause, bytes_of(status, sizeof status));
+    hash = hash_add(hash, incident->error_type);
+    hash = hash_add(hash, has_only_detail ? incident->detail : incident->error_title);
+
+    /* The lowest bit always differs, so that the ID of a part is never that of the whole. */
+    return cause ^ (hash >> 8 * CAUSE_PREFIX_BYTES | 1);
+}
+
 enum { STOPPED_TAIL_BYTES = 8 + 16 + 4 };
 
 struct bytes key_stopped(struct arena *arena, struct bytes namespace_name,

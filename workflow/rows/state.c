@@ -327,6 +327,7 @@ static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, child, 9, FIELD_ID),
     FIELD(struct undo_row, error, 10, FIELD_STRING),
     FIELD(struct undo_row, items, 20, FIELD_BINARY),
+    FIELD(struct undo_row, is_renewed, 50, FIELD_BOOL),
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 
@@ -400,6 +401,7 @@ static const struct field definition_row_fields[] = {
     FIELD(struct definition_row, has_format_4_rules, 3, FIELD_BOOL),
     FIELD(struct definition_row, has_ecma_patterns, 4, FIELD_BOOL),
     FIELD(struct definition_row, source, 5, FIELD_BINARY),
+    FIELD(struct definition_row, is_withdrawn, 6, FIELD_BOOL),
 };
 const struct schema schema_definition_row =
     SCHEMA("definition-row", struct definition_row, definition_row_fields);
@@ -470,6 +472,9 @@ static const struct field incident_row_fields[] = {
     FIELD(struct incident_row, step, 5, FIELD_U32),
     FIELD(struct incident_row, resolved_us, 6, FIELD_U64),
     FIELD(struct incident_row, is_listed, 7, FIELD_BOOL),
+    FIELD(struct incident_row, error_type, 20, FIELD_STRING),
+    FIELD(struct incident_row, error_title, 21, FIELD_STRING),
+    FIELD(struct incident_row, error_status, 22, FIELD_U32),
 };
 const struct schema schema_incident_row =
     SCHEMA("incident-row", struct incident_row, incident_row_fields);

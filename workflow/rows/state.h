@@ -402,6 +402,7 @@ struct undo_row {
     struct id128 child; /* workflow ID of the run that compensates itself; none: a worker does */
     struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
     struct bytes items; /* as in struct journal_event */
+    bool is_renewed;    /* a migration has replaced its type and arguments */
 };
 
 enum timer_kind {
@@ -480,6 +481,7 @@ struct definition_row {
     bool has_format_4_rules; /* imported: it catches errors as it did in store format 4 */
     bool has_ecma_patterns;  /* in its schemas: it was deployed at LEVEL_WIDER_INPUT or later */
     struct bytes source;     /* the deployed text; empty: not stored. Stays the last field */
+    bool is_withdrawn;       /* it is never the latest; only then does a field follow `source` */
 };
 
 /* How long runs are kept after their end. */
@@ -552,6 +554,8 @@ struct incident_row {
     uint32_t step;
     uint64_t resolved_us; /* 0: it waits */
     bool is_listed;       /* in TABLE_STOPPED, while it waits */
+    struct bytes error_type, error_title; /* of the error that raised it; empty: not recorded */
+    uint32_t error_status;
 };
 
 /* An administrative act. */
@@ -681,6 +685,10 @@ struct bytes key_expiry(struct arena *arena, uint64_t due_us, struct id128 run);
 bool key_expiry_parse(struct bytes key, uint64_t *due_out, struct id128 *run_out);
 /* Incidents of one cause are those of a kind at one task of a definition, whatever its version. */
 uint64_t incident_cause(struct bytes definition, const struct incident_row *incident);
+/* Returns the ID of the part of `cause` that has the incident's error. Both IDs start with the same
+ * CAUSE_PREFIX_BYTES, so either leads to the rows in TABLE_STOPPED. */
+enum { CAUSE_PREFIX_BYTES = 4 };
+uint64_t incident_error_cause(uint64_t cause, const struct incident_row *incident);
 /* What a key of TABLE_STOPPED says. */
 struct incident_place {
     uint64_t cause;

@@ -46,6 +46,7 @@ enum { VERSION_WATCHES_MAX = 16 };
 struct undeploys {
     size_t count;
     struct version_watch {
+        uint8_t operation; /* enum undeploy_operation */
         char namespace_name[NAME_BYTES_MAX + 1], name[NAME_BYTES_MAX + 1];
         char version[NAME_BYTES_MAX + 1];
         uint64_t owner; /* the start of the key of the credential that asked first */

@@ -218,7 +218,7 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.schedule = {space, one, SCHEDULE_PAUSE, 0, 0}};
     if (kind == REQUEST_LIMIT)
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
-    if (kind == REQUEST_BATCH)
+    if (kind == REQUEST_BATCH || kind == REQUEST_EVALUATE)
         return (union body){.batch = pausing};
     if (kind == REQUEST_QUOTA)
         return (union body){.quota = {.namespace_name = space, .document = value_empty_map}};
@@ -240,7 +240,7 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.incidents = {.namespace_name = space}};
     if (kind == REQUEST_DEFINITION_SHOW)
         return (union body){.definition = {.namespace_name = space, .name = one}};
-    if (kind == REQUEST_UNDEPLOY)
+    if (kind == REQUEST_UNDEPLOY || kind == REQUEST_WITHDRAW || kind == REQUEST_RESTORE)
         return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
     if (kind == REQUEST_RECEIPT)
         return (union body){.receipt = {.namespace_name = space, .answer = value_empty_map}};
@@ -253,6 +253,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     switch (kind) {
     case REQUEST_CONTROL:
     case REQUEST_CONTROL_AT:
+    case REQUEST_CONTROL_RENEW:
         return (union body){.control = {.namespace_name = space, .run = run, .act = CONTROL_PAUSE}};
     case REQUEST_RETENTION:
     case REQUEST_RETENTION_SET:
@@ -287,7 +288,6 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_LIMIT:
     case REQUEST_INCIDENTS:
     case REQUEST_DEFINITION_SHOW:
-    case REQUEST_UNDEPLOY:
     case REQUEST_REPLY:
     case REQUEST_CREDENTIAL:
     case REQUEST_REVOKE:
@@ -308,6 +308,10 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_FINISH:
     case REQUEST_CALLBACK:
     case REQUEST_BATCH:
+    case REQUEST_EVALUATE:
+    case REQUEST_UNDEPLOY:
+    case REQUEST_WITHDRAW:
+    case REQUEST_RESTORE:
     case REQUEST_BATCHES:
     case REQUEST_SAVE:
     case REQUEST_WHOAMI:

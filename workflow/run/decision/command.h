@@ -155,6 +155,8 @@ struct command_context {
     struct msg_definition *version_at_work;         /* like run_at_work */
     const struct quarantined_versions *quarantined; /* NULL: none */
     bool is_scan_current; /* CMD_UNDEPLOY: no entry since its scan concerns the version */
+    /* CMD_BATCH and CMD_BATCH_STEP: the batch is only evaluated, and this replaces its row. */
+    const struct batch_row *evaluated;
 };
 
 struct decision_handout {
