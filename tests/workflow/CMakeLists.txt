@@ -64,6 +64,10 @@ pawl_test(workflow_drain_test SOURCES recovery/drain_test.c recovery/steps.c sup
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_outcomes_test SOURCES recovery/outcomes_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_position_test SOURCES recovery/position_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_unknown_list_test SOURCES recovery/unknown_list_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_wait_test SOURCES tasks/wait_test.c support/driver.c ROOMS workflow

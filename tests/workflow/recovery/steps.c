@@ -13,6 +13,32 @@ void steps_start(const char *source)
     driver_start("w", "w", "{}");
 }
 
+int steps_position(void **state)
+{
+    return *(const int *)*state;
+}
+
+void steps_start_among(void **state, const char *source, const char *deciding, const char *one,
+                       const char *two)
+{
+    const char *orders[3][3] = {{deciding, one, two}, {one, deciding, two}, {one, two, deciding}};
+    struct buffer text = {.limit = 0};
+
+    for (int i = 0; i < 3; i++) {
+        const char *part = orders[steps_position(state)][i];
+        const size_t size = strcspn(source, "@");
+        assert_int_equal(source[size], '@');
+        buffer_append(&text, source, size);
+        buffer_append(&text, part, strlen(part));
+        source += size + 1;
+    }
+    buffer_append(&text, source, strlen(source));
+
+    steps_start(arena_string(&driven.lasting, buffer_bytes(&text)));
+    buffer_done(&text);
+    checked_count = driven.handout_count;
+}
+
 const char *steps_dispatched(void)
 {
     static char names[512];

@@ -43,9 +43,22 @@
 /* The tasks that workers have received since the last check; "-a" is the compensation of `a`. */
 #define DISPATCHED(names) assert_string_equal(steps_dispatched(), names)
 #define CASE(name)        cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)
+/* Runs a case three times; steps_position returns 0, 1 and 2. */
+#define AT(name, position)                                                                         \
+    {                                                                                              \
+        #name " at " #position, name, driver_setup, driver_teardown, &(int)                        \
+        {                                                                                          \
+            position                                                                               \
+        }                                                                                          \
+    }
+#define AT_EACH_POSITION(name) AT(name, 0), AT(name, 1), AT(name, 2)
 
 /* Deploys the definition `w`, and starts it. */
 void steps_start(const char *source);
+/* The same for a source with three `@`. `deciding` replaces the one at the case's position, and `one` and `two` replace the others. DISPATCHED then omits the steps of the start. */
+void steps_start_among(void **state, const char *source, const char *deciding, const char *one,
+                       const char *two);
+int steps_position(void **state);
 const char *steps_dispatched(void);
 /* These use the newest assignment whose key contains `part`. */
 const struct world_handout *step_find(const char *part);

@@ -1,0 +1,449 @@
+/* Recovery walks lists of branches, frames and compensations. These cases put the deciding element first, in the middle and last, and check that the others are left alone. */
+#include "tests/workflow/recovery/steps.h"
+
+#define THREE                 FORK("@@@")
+#define IDLE(name)            TASK(name, "wait: PT1H")
+#define ONCE(name)            TASK(name, "call: work, metadata: { pawl: { atMostOnce: true } }")
+#define CALL(name, function)  TASK(name, "call: " function ", " UNDO)
+#define FUNCTION(name, tasks) name ": { do: [ " tasks " ] }, "
+#define USE(functions)        "use: { functions: { " functions " } }\n"
+#define TIMEOUT               "timeout: { after: PT9S }"
+#define TIMED(tasks)          TASK("timed", "do: [ " tasks " ], " TIMEOUT)
+#define CAUGHT(tasks)         GUARD(tasks, "do: [ " WORK("caught") " ]")
+#define RETRY                 "retry: { delay: PT1S }"
+#define NEVER                 "errors: { with: { status: 418 } }"
+/* The policy accepts an error when a drain starts, and no longer after five seconds. */
+#define BRIEF_RETRY "retry: { delay: PT1S, limit: { duration: PT5S } }"
+#define PENDING(names)                                                                             \
+    SHOWS("[.compensations[]?.task | split(\"/\")[-1]] | sort | join(\" \")", "\"" names "\"")
+#define UNKNOWN(names)                                                                             \
+    SHOWS("[.unknownSteps[]?.task | split(\"/\")[-1]] | sort | join(\" \")", "\"" names "\"")
+
+static void fail_with(const char *part, struct msg_fault fault)
+{
+    const struct msg_report report = {.outcome = REPORT_FAILED, .fault = fault};
+    assert_int_equal(step_report(part, report), PAWL_OK);
+}
+
+static void test_a_step_in_any_branch_makes_its_function_half_done(void **state)
+{
+    steps_start_among(state, SAFE USE(FUNCTION("f", THREE)) DO(CALL("pay", "f")), WORK("a"),
+                      IDLE("x"), IDLE("y"));
+    step_complete("/a/");
+
+    ACCEPTED(CONTROL_CANCEL);
+    INCIDENTS("outcome-unknown");
+    PENDING("pay");
+}
+
+static void test_a_step_does_not_count_for_the_functions_of_other_branches(void **state)
+{
+    steps_start_among(state,
+                      SAFE USE(FUNCTION("f", WORK("a") IDLE("rest")) FUNCTION("g", IDLE("rest")))
+                          DO(THREE),
+                      CALL("pay", "f"), CALL("x", "g"), CALL("y", "g"));
+    step_complete("/a/");
+
+    ACCEPTED(CONTROL_CANCEL);
+    PENDING("pay");
+}
+
+static void test_a_timeout_interrupts_only_the_functions_inside_it(void **state)
+{
+    (void)state;
+    steps_start(SAFE USE(FUNCTION("f", WORK("a") CAUGHT(TIMED(CALL("middle", "g"))))
+                             FUNCTION("g", WORK("b") CALL("inner", "h"))
+                                 FUNCTION("h", WORK("c") IDLE("rest"))) DO(CALL("outer", "f")));
+    step_complete("/a/");
+    step_complete("/b/");
+    step_complete("/c/");
+
+    driver_advance_ms(9000);
+    PENDING("inner middle");
+}
+
+static void test_compensate_and_end_covers_the_function_of_any_branch(void **state)
+{
+    steps_start_among(state, SAFE USE(FUNCTION("f", WORK("a") IDLE("rest"))) DO(THREE),
+                      CALL("pay", "f"), IDLE("x"),
+                      BLOCK("y", WORK("b") TASK("back", "call: pawl.compensate, then: end")));
+    step_complete("/a/");
+    step_complete("/b/");
+
+    INCIDENTS("outcome-unknown");
+    PENDING("pay");
+}
+
+static void test_an_unknown_step_has_the_index_of_every_loop(void **state)
+{
+    steps_start_among(
+        state,
+        PLAIN DO(TASK(
+            "i",
+            "for: { in: '[0, 1]', each: i }, do: [ " TASK(
+                "j",
+                "for: { in: '[0, 1]', each: j }, do: [ " TASK(
+                    "k", "for: { in: '[0, 1]', each: k }, do: [ " TASK(
+                             "a", "if: '[$i, $j, $k] == [@, @, @]', call: work") " ]") " ]") " ]")),
+        "1", "0", "0");
+    const char *items[] = {"[1,0,0]", "[0,1,0]", "[0,0,1]"};
+
+    ACCEPTED(CONTROL_CANCEL);
+    SHOWS(".unknownSteps[0].items", items[steps_position(state)]);
+}
+
+static void test_a_completion_clears_only_its_own_doubt(void **state)
+{
+    const char *keys[] = {"/a/", "/b/", "/c/"};
+    const char *left[] = {"\"bc\"", "\"ac\"", "\"ab\""};
+    steps_start(SAFE DO(FORK(SAGA("a") SAGA("b") SAGA("c"))));
+    for (int i = 0; i < 3; i++)
+        step_fail_to_communicate(keys[i], 502);
+    driver_advance_ms(2000);
+
+    step_complete(keys[steps_position(state)]);
+    SHOWS("[.unknownSteps[].task[-1:]] | sort | add", left[steps_position(state)]);
+    PENDING("a b c");
+}
+
+static void test_an_interrupted_compensation_names_only_its_scope(void **state)
+{
+    const char *orders[3][3] = {
+        {"/x/", "/a/", "/b/"}, {"/a/", "/x/", "/b/"}, {"/a/", "/b/", "/x/"}};
+    steps_start(
+        PLAIN DO(FORK(SAGA("x") GUARD(SAGA("a") SAGA("b") WORK("c"), "do: [ " COMPENSATE " ]"))));
+    for (int i = 0; i < 3; i++)
+        step_complete(orders[steps_position(state)][i]);
+    step_fail("/c/", 400);
+
+    ACCEPTED(CONTROL_TERMINATE);
+    UNKNOWN("a b");
+}
+
+static void test_a_skip_discards_only_the_compensation_without_arguments(void **state)
+{
+    steps_start_among(state, PLAIN DO(THREE IDLE("rest")),
+                      TASK("a", "call: work, metadata: { pawl: { compensate: { call: undo, with: { "
+                                "n: '${ $output.n - 1 }' } } } }"),
+                      SAGA("x"), SAGA("y"));
+    for (int i = 0; i < 3; i++)
+        step_complete(arena_string(&driven.lasting, driven.handouts[i].handout.idempotency_key));
+    INCIDENTS("compensation-arguments");
+    REJECTED("stop again", CONTROL_RETRY);
+
+    ACCEPTED(CONTROL_SKIP);
+    PENDING("x y");
+    DISPATCHED("");
+}
+
+static void test_a_cancel_waits_for_any_branch(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), SAGA("a"), WORK("x"), IDLE("y"));
+    ACCEPTED(CONTROL_CANCEL);
+    UNKNOWN("x");
+    DISPATCHED("");
+
+    step_complete("/a/");
+    DISPATCHED("-a");
+}
+
+static void test_a_catch_waits_for_any_branch(void **state)
+{
+    steps_start_among(state, SAFE DO(CAUGHT(THREE)), BLOCK("one", SAGA("a") WORK("never")),
+                      WORK("x"), WORK("y"));
+    step_fail("/x/", 400);
+    UNKNOWN("y");
+    DISPATCHED("");
+
+    step_complete("/a/");
+    DISPATCHED("caught");
+    PENDING("a");
+}
+
+static void test_a_drain_leaves_the_branches_outside_its_scope(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), CAUGHT(FORK(SAGA("a") WORK("b"))),
+                      BLOCK("one", WORK("x") SAGA("next")), WORK("y"));
+    step_fail("/y/", 400);
+    step_fail("/b/", 400);
+    step_complete("/x/");
+    DISPATCHED("next");
+
+    step_complete("/a/");
+    DISPATCHED("caught");
+    SHOWS("[.incidents[].resolvedAt]", "[null]");
+    UNKNOWN("");
+}
+
+static void test_each_drain_finishes_by_itself(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), BLOCK("one", CAUGHT(FORK(SAGA("a") WORK("b")))),
+                      BLOCK("two", CAUGHT(FORK(SAGA("c") WORK("d")))),
+                      BLOCK("three", CAUGHT(FORK(SAGA("e") WORK("f")))));
+    step_fail("/b/", 400);
+    step_fail("/d/", 400);
+    step_fail("/f/", 400);
+
+    step_complete("/a/");
+    DISPATCHED("caught");
+    SAYS("waits for 2 running steps");
+}
+
+static void test_a_function_with_branches_completes_during_a_drain(void **state)
+{
+    steps_start_among(state, SAFE USE(FUNCTION("f", THREE)) DO(CALL("pay", "f")), WORK("a"),
+                      WORK("x"), WORK("y"));
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/x/");
+    step_complete("/y/");
+    DISPATCHED("");
+
+    step_complete("/a/");
+    DISPATCHED("-pay");
+}
+
+static void test_a_frozen_winner_does_not_revoke_an_awaited_step(void **state)
+{
+    steps_start_among(state, SAFE USE(FUNCTION("f", RACE("@@@"))) DO(CALL("pay", "f")), WORK("a"),
+                      WORK("x"), WORK("y"));
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/x/");
+    step_complete("/y/");
+
+    SAYS("waits for 1 running step");
+    UNKNOWN("");
+}
+
+static void test_a_timeout_at_any_depth_replaces_the_limit_of_a_drain(void **state)
+{
+    steps_start_among(
+        state, SAFE "@\n" DO(TASK("outer", "@ do: [ " TASK("a", "@ call: work, " UNDO) " ]")),
+        steps_position(state) == 0 ? "timeout: { after: PT1H }" : "timeout: { after: PT1H },", "",
+        "");
+    ACCEPTED(CONTROL_CANCEL);
+
+    driver_advance_ms(3599999);
+    UNKNOWN("");
+    driver_advance_ms(1);
+    UNKNOWN("a");
+}
+
+static void test_a_timeout_ends_the_wait_for_the_compensation_of_any_branch(void **state)
+{
+    steps_start_among(state, PLAIN TIMEOUT "\n" DO(SAGA("a") THREE), COMPENSATE, WORK("x"),
+                      IDLE("y"));
+    step_complete("/a/");
+    step_fail("/x/", 400);
+    STATUS("running");
+
+    driver_advance_ms(9000);
+    STATUS("faulted");
+    UNKNOWN("a");
+}
+
+static void test_the_timeout_of_another_branch_does_not_end_that_wait(void **state)
+{
+    steps_start_among(state, PLAIN DO(SAGA("a") THREE), COMPENSATE, WORK("x"), TIMED(IDLE("y")));
+    step_complete("/a/");
+    step_fail("/x/", 400);
+    driver_advance_ms(9000);
+    STATUS("running");
+
+    step_complete("/a/");
+    STATUS("faulted");
+    UNKNOWN("");
+}
+
+static void test_an_incident_returns_after_a_drain_that_ends_nothing(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(THREE, BRIEF_RETRY)), WORK("a"), WORK("x"), SAGA("y"));
+    fail_with("/a/", (struct msg_fault){.status = 400, .is_final = true});
+    INCIDENTS("fault");
+    step_fail("/x/", 503);
+    INCIDENTS("");
+
+    driver_advance_ms(9000);
+    step_complete("/y/");
+    INCIDENTS("fault fault");
+    DISPATCHED("");
+}
+
+static void test_a_thawed_branch_receives_what_came_during_the_drain(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(THREE, BRIEF_RETRY)),
+                      FORK(BLOCK("one", TASK("nap", "wait: PT2S") WORK("woken")) BLOCK(
+                          "two", TASK("hear", "listen: { to: { one: { with: { type: go } } } }")
+                                     WORK("heard")) BLOCK("three", IDLE("rest") WORK("never"))),
+                      WORK("x"), SAGA("y"));
+    step_fail("/x/", 503);
+    driver_signal("w", "{\"type\":\"go\"}");
+    driver_advance_ms(9000);
+    DISPATCHED("");
+
+    step_complete("/y/");
+    DISPATCHED("woken heard");
+}
+
+static void test_a_thawed_branch_that_ends_the_run_goes_first(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(FORK("@@@" WORK("z")), BRIEF_RETRY)),
+                      TASK("a", "call: work, then: end"), SAGA("x"),
+                      BLOCK("other", SAGA("y") WORK("never")));
+    step_complete("/a/");
+    step_fail("/x/", 503);
+    step_complete("/y/");
+
+    STATUS("completed");
+    DISPATCHED("");
+}
+
+static void test_a_thawed_error_precedes_the_branches_that_it_ends(void **state)
+{
+    steps_start_among(
+        state,
+        SAFE DO(GUARD(GUARD(FORK("@@@" WORK("z")), BRIEF_RETRY),
+                      "errors: { with: { status: 402 } }, do: [ " WORK("caught") " ]")),
+        SAGA("a"), BLOCK("one", SAGA("x") WORK("never")), BLOCK("two", SAGA("y") WORK("never")));
+    step_fail("/z/", 503);
+    driver_advance_ms(9000);
+    step_fail("/a/", 402);
+    step_complete("/x/");
+    step_complete("/y/");
+
+    DISPATCHED("caught");
+    assert_null(strstr(driver_history("w", "."), "/never"));
+}
+
+static void test_an_error_keeps_its_delay_through_a_drain(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(FORK(WORK("a") SAGA("b")), RETRY)));
+    fail_with("/a/", (struct msg_fault){.status = 429, .retry_after_ms = 60000});
+    step_complete("/b/");
+
+    driver_advance_ms(59999);
+    DISPATCHED("a b");
+    driver_advance_ms(1);
+    DISPATCHED("a b");
+}
+
+static void test_a_default_retry_waits_as_long_as_the_worker_asks(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(WORK("a")));
+    fail_with("/a/", (struct msg_fault){.status = 500, .retry_after_ms = 60000});
+
+    driver_advance_ms(59999);
+    DISPATCHED("a");
+    driver_advance_ms(1);
+    DISPATCHED("a");
+}
+
+static void test_an_at_most_once_step_in_any_branch_prevents_a_retry(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(THREE, RETRY)), ONCE("a"), WORK("x"), WORK("y"));
+    step_fail("/x/", 503);
+    driver_advance_ms(9000);
+
+    INCIDENTS("fault");
+    DISPATCHED("");
+    UNKNOWN("");
+}
+
+static void test_an_at_most_once_step_outside_the_try_does_not(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), ONCE("a"), GUARD(WORK("x"), RETRY), WORK("y"));
+    step_fail("/x/", 503);
+    driver_advance_ms(1000);
+
+    DISPATCHED("x");
+}
+
+static void test_a_catch_at_any_depth_prevents_the_incident(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(GUARD(GUARD(WORK("a"), "@"), "@"), "@")),
+                      "do: [ " WORK("caught") " ]", NEVER, NEVER);
+    step_fail("/a/", 400);
+
+    DISPATCHED("caught");
+}
+
+static void test_a_policy_at_any_depth_replaces_the_default_retries(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(GUARD(GUARD(WORK("a"), "@"), "@"), "@")),
+                      "retry: { delay: PT1M }", NEVER, NEVER);
+    step_fail("/a/", 503);
+
+    driver_advance_ms(59999);
+    DISPATCHED("");
+    driver_advance_ms(1);
+    DISPATCHED("a");
+}
+
+static void test_a_policy_does_not_cover_the_steps_of_its_catch(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(
+        GUARD(WORK("a"), "retry: { limit: { attempt: { count: 0 } } }, do: [ " WORK("b") " ]")));
+    step_fail("/a/", 503);
+    step_fail("/b/", 503);
+    driver_advance_ms(2000);
+
+    DISPATCHED("a b b");
+}
+
+static void test_an_incident_in_any_branch_outlasts_the_timeout_around_it(void **state)
+{
+    steps_start_among(state, SAFE DO(TIMED(THREE)), WORK("a"), WORK("x"), IDLE("y"));
+    step_fail("/a/", 400);
+    driver_advance_ms(9000);
+
+    STATUS("paused");
+    UNKNOWN("");
+}
+
+static void test_an_incident_does_not_stop_the_timeout_of_another_branch(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), WORK("a"), TIMED(IDLE("x")), IDLE("y"));
+    step_fail("/a/", 400);
+    driver_advance_ms(9000);
+
+    SHOWS("[.status, .fault.status]", "[\"faulted\",408]");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        AT_EACH_POSITION(test_a_step_in_any_branch_makes_its_function_half_done),
+        AT_EACH_POSITION(test_a_step_does_not_count_for_the_functions_of_other_branches),
+        CASE(test_a_timeout_interrupts_only_the_functions_inside_it),
+        AT_EACH_POSITION(test_compensate_and_end_covers_the_function_of_any_branch),
+        AT_EACH_POSITION(test_an_unknown_step_has_the_index_of_every_loop),
+        AT_EACH_POSITION(test_a_completion_clears_only_its_own_doubt),
+        AT_EACH_POSITION(test_an_interrupted_compensation_names_only_its_scope),
+        AT_EACH_POSITION(test_a_skip_discards_only_the_compensation_without_arguments),
+        AT_EACH_POSITION(test_a_cancel_waits_for_any_branch),
+        AT_EACH_POSITION(test_a_catch_waits_for_any_branch),
+        AT_EACH_POSITION(test_a_drain_leaves_the_branches_outside_its_scope),
+        AT_EACH_POSITION(test_each_drain_finishes_by_itself),
+        AT_EACH_POSITION(test_a_function_with_branches_completes_during_a_drain),
+        AT_EACH_POSITION(test_a_frozen_winner_does_not_revoke_an_awaited_step),
+        AT_EACH_POSITION(test_a_timeout_at_any_depth_replaces_the_limit_of_a_drain),
+        AT_EACH_POSITION(test_a_timeout_ends_the_wait_for_the_compensation_of_any_branch),
+        AT_EACH_POSITION(test_the_timeout_of_another_branch_does_not_end_that_wait),
+        AT_EACH_POSITION(test_an_incident_returns_after_a_drain_that_ends_nothing),
+        AT_EACH_POSITION(test_a_thawed_branch_receives_what_came_during_the_drain),
+        AT_EACH_POSITION(test_a_thawed_branch_that_ends_the_run_goes_first),
+        AT_EACH_POSITION(test_a_thawed_error_precedes_the_branches_that_it_ends),
+        CASE(test_an_error_keeps_its_delay_through_a_drain),
+        CASE(test_a_default_retry_waits_as_long_as_the_worker_asks),
+        AT_EACH_POSITION(test_an_at_most_once_step_in_any_branch_prevents_a_retry),
+        AT_EACH_POSITION(test_an_at_most_once_step_outside_the_try_does_not),
+        AT_EACH_POSITION(test_a_catch_at_any_depth_prevents_the_incident),
+        AT_EACH_POSITION(test_a_policy_at_any_depth_replaces_the_default_retries),
+        CASE(test_a_policy_does_not_cover_the_steps_of_its_catch),
+        AT_EACH_POSITION(test_an_incident_in_any_branch_outlasts_the_timeout_around_it),
+        AT_EACH_POSITION(test_an_incident_does_not_stop_the_timeout_of_another_branch),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
