@@ -119,6 +119,12 @@ void pawl_loop_run(struct pawl_loop *loop);
 enum pawl_error pawl_answer_error(const struct pawl_answer *answer);
 /* What happened, for people; "" when there is nothing to say. */
 const char *pawl_answer_detail(const struct pawl_answer *answer);
+/* Returns the stable reason of an error, such as "run-finished", or "" if it has only its code.
+ * Decide by this, never by the detail. Lives as long as the answer. Accepts NULL. */
+const char *pawl_answer_reason(const struct pawl_answer *answer);
+/* Returns the values of that reason as a JSON object, or NULL without memory. Lives as long as the
+ * answer. Accepts NULL. */
+const char *pawl_answer_values_json(struct pawl_answer *answer);
 /* The log index as of which the answer holds. */
 uint64_t pawl_answer_index(const struct pawl_answer *answer);
 /* The whole answer as compact JSON text; NULL: no memory. Lives as long as the answer. */

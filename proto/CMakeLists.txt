@@ -8,5 +8,5 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 
 pawl_room(proto
-  FOLDERS base value text codec messages
+  FOLDERS base value text reasons codec messages
   LIBRARIES PkgConfig::MSGPACK PkgConfig::SODIUM PkgConfig::YAML)

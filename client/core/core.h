@@ -23,6 +23,7 @@
 #ifndef PAWL_CLIENT_CORE_H
 #define PAWL_CLIENT_CORE_H
 
+#include "proto/base/reason.h"
 #include "proto/messages/client_messages.h"
 
 struct client_core;
@@ -102,6 +103,8 @@ struct client_output {
     uint64_t token;
     enum pawl_error error;
     struct bytes detail, answer;
+    struct reason reason;
+    bool predates_reasons; /* the error is from a release that states no reasons */
     uint64_t index;
     struct msg_handout handout;
     uint64_t late_at_ms; /* its time is up then, on the clock of now_ms; UINT64_MAX: never */

@@ -16,10 +16,27 @@ void answer_set(struct pawl_answer *answer, enum pawl_error error, struct bytes 
     answer->index = index;
     answer->value = value;
     answer->detail = detail;
+    answer->reason = NO_REASON;
     answer->words = error != PAWL_OK ? pawl_error_text(error) : "";
     const char *words = detail.size > 0 ? arena_string(&answer->texts, detail) : NULL;
     if (words != NULL)
         answer->words = words;
+}
+
+void answer_set_reason(struct pawl_answer *answer, struct reason reason)
+{
+    if (reason.name.size == 0)
+        return;
+
+    answer->reason.name = bytes_string(arena_string(&answer->texts, reason.name));
+    const struct bytes values = arena_copy(&answer->texts, reason.values);
+    if (values.data != NULL)
+        answer->reason.values = values;
+}
+
+struct reason answer_reason(const struct pawl_answer *answer)
+{
+    return answer != NULL ? answer->reason : NO_REASON;
 }
 
 void answer_done(struct pawl_answer *answer)
@@ -48,6 +65,7 @@ struct pawl_answer *answer_keep(const struct pawl_answer *answer)
     if (answer->detail.size > 0)
         detail = bytes_of(kept.data + value_bytes, answer->detail.size);
     answer_set(copy, answer->error, detail, value, answer->index);
+    answer_set_reason(copy, answer->reason);
     copy->kept = kept;
     return copy;
 }
@@ -68,6 +86,25 @@ enum pawl_error pawl_answer_error(const struct pawl_answer *answer)
 const char *pawl_answer_detail(const struct pawl_answer *answer)
 {
     return answer->words;
+}
+
+const char *pawl_answer_reason(const struct pawl_answer *answer)
+{
+    const struct bytes name = answer_reason(answer).name;
+    return name.size > 0 ? (const char *)name.data : "";
+}
+
+const char *pawl_answer_values_json(struct pawl_answer *answer)
+{
+    const struct bytes values = answer_reason(answer).values;
+    if (values.size == 0)
+        return "{}";
+
+    struct buffer json = {0};
+    json_write(values, JSON_COMPACT, &json);
+    const char *text = json.is_failed ? NULL : arena_string(&answer->texts, buffer_bytes(&json));
+    buffer_done(&json);
+    return text;
 }
 
 uint64_t pawl_answer_index(const struct pawl_answer *answer)

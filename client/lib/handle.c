@@ -141,6 +141,8 @@ static void answer_give(struct pawl *pawl, const struct client_output *output)
     struct call *call = (struct call *)(uintptr_t)output->token;
     LIST_REMOVE(&pawl->calls, call, link);
     answer_set(&pawl->answer, output->error, output->detail, output->answer, output->index);
+    if (output->error != PAWL_OK)
+        answer_set_reason(&pawl->answer, output->reason);
     call->answered(pawl, call, &pawl->answer);
 }
 

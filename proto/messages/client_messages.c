@@ -157,6 +157,10 @@ static const struct field response_fields[] = {
     FIELD(struct msg_response, answer, 4, FIELD_VALUE, .meaning = "a map"),
     FIELD(struct msg_response, index, 5, FIELD_U64,
           .meaning = "the answer is as of this log index"),
+    FIELD(struct msg_response, reason, 6, FIELD_STRING, .meaning = "of an error, for programs"),
+    FIELD(struct msg_response, values, 7, FIELD_VALUE, .meaning = "a map; of the reason"),
+    FIELD(struct msg_response, states_reasons, 8, FIELD_BOOL,
+          .meaning = "an error without a reason has none"),
 };
 SCHEMA_LOOPS(response)
 const struct schema schema_response = SCHEMA_LOOPED("response", struct msg_response, response);

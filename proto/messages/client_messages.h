@@ -150,10 +150,12 @@ struct msg_cancel {
 
 struct msg_response {
     uint64_t correlation;
-    uint32_t error;      /* enum pawl_error, 0: success */
-    struct bytes detail; /* for people, when it failed */
-    struct bytes answer; /* value */
-    uint64_t index;      /* the answer is as of this log index */
+    uint32_t error;              /* enum pawl_error, 0: success */
+    struct bytes detail;         /* for people, when it failed */
+    struct bytes answer;         /* value */
+    uint64_t index;              /* the answer is as of this log index */
+    struct bytes reason, values; /* of an error, as in struct reason */
+    bool states_reasons;         /* set in every error, except by releases that have no reasons */
 };
 
 enum conflict_policy {
@@ -408,7 +410,7 @@ enum batch_act {
     BATCH_BEGIN = 1,
     BATCH_PAUSE = 2,
     BATCH_RESUME = 3,
-    BATCH_STOP = 4, /* for good; what has been done stays so */
+    BATCH_STOP = 4,           /* for good; what has been done stays so */
     BATCH_BEGIN_EXTENDED = 5, /* BEGIN with fields that an older node would skip */
 };
 enum { BATCH_LIST_BYTES_MAX = 1 << 20, BATCH_ENTRY_BYTES_MAX = 1024 };

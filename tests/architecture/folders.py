@@ -12,7 +12,7 @@ import sys
 
 # A sub-folder may call and include only those listed before it. "." is the module's own folder.
 ORDER = {
-    "proto": "base value text codec messages",
+    "proto": "base value text reasons codec messages",
     "workflow/expression": "data builtins syntax .",
     "workflow/definition": "read clauses calls analysis .",
     "workflow/rows": ". values",

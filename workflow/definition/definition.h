@@ -11,6 +11,7 @@
 #define PAWL_WORKFLOW_DEFINITION_DEFINITION_H
 
 #include "proto/base/arena.h"
+#include "proto/base/reason.h"
 #include "proto/value/value.h"
 
 struct compile;
@@ -21,6 +22,7 @@ struct task_kind;
 /* Warnings of an accepted document: a list a linter prints. */
 struct definition_warning {
     struct pawl_diag diag;
+    struct reason reason;
 };
 
 /* Read, check and compile YAML or JSON text with the kinds of tasks of a table (kind.h).

@@ -201,6 +201,7 @@ static enum pawl_error rescue_confirm(struct adviser *adviser, struct wait *wait
         wait->accepted &= (uint8_t)~ACCEPTS_RETRY;
     }
     wait->obstacle = retry.reason;
+    wait->obstacle_reason = retry.reason_name;
     wait->help = HELP_OTHER;
     return PAWL_OK;
 }
@@ -286,6 +287,7 @@ enum pawl_error advice_for_incident(struct adviser *adviser, const struct token_
     wait->accepted = (retry.is_rejected ? 0 : ACCEPTS_RETRY) |
                      (skip.is_rejected ? 0 : ACCEPTS_SKIP) | ACCEPTS_CANCEL;
     wait->obstacle = retry.reason;
+    wait->obstacle_reason = retry.reason_name;
     wait->help = is_doubtful ? HELP_NAMED : retry.fails_again ? HELP_DATA : HELP_OTHER;
     return wait->help == HELP_DATA ? move_confirm(adviser, task, wait) : PAWL_OK;
 }

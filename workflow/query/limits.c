@@ -84,7 +84,7 @@ static enum pawl_error lane_find(struct query *query, struct bytes key,
 }
 
 enum pawl_error query_hold(struct query *query, struct bytes type, const struct step_row *step,
-                           struct bytes *says_out, uint64_t *until_us_out)
+                           struct bytes *says_out, uint64_t *until_us_out, bool *is_paused_out)
 {
     struct limit limit;
     struct queued queued;
@@ -111,9 +111,11 @@ enum pawl_error query_hold(struct query *query, struct bytes type, const struct 
             (const char *)queued.key.data);
         hold_say(query->scratch, &rule, &lane.gate, (enum gate_hold)own.hold);
         *until_us_out = own.until_us;
+        *is_paused_out = own.hold == GATE_PAUSED;
     } else if (room.count == 0) {
         hold_say(query->scratch, &limit.whole, &whole.gate, (enum gate_hold)room.hold);
         *until_us_out = room.until_us;
+        *is_paused_out = room.hold == GATE_PAUSED;
     } else {
         return PAWL_OK;
     }

@@ -314,22 +314,15 @@ enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct
     return PAWL_OK;
 }
 
-enum pawl_error wf_query(struct engine *engine, const struct view *view, enum request_kind kind,
-                         struct bytes body, struct arena *arena, struct bytes *answer_out,
-                         struct id128 *run_out, struct pawl_diag *diag)
+static enum pawl_error query_answer(struct query *query, enum request_kind kind, struct bytes body,
+                                    struct bytes *answer_out, struct id128 *run_out)
 {
-    struct buffer *scratch = engine_scratch(engine);
-    struct query query = {.engine = engine,
-                          .rows = {.view = view, .arena = arena},
-                          .arena = arena,
-                          .scratch = scratch,
-                          .diag = diag};
     struct msg_definition wanted;
     WF_PLANTED("query", body);
     if (kind == REQUEST_CONTROL)
-        return control_query(&query, body, answer_out);
+        return control_query(query, body, answer_out);
     if (kind == REQUEST_UNDEPLOY)
-        return query_version_uses(&query, body, answer_out);
+        return query_version_uses(query, body, answer_out);
     switch (kind) {
     case REQUEST_SHOW:
     case REQUEST_HISTORY:
@@ -337,7 +330,7 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_AWAIT:
     case REQUEST_REPLY:
     case REQUEST_WHY:
-        return target_query(&query, kind, body, answer_out, run_out);
+        return target_query(query, kind, body, answer_out, run_out);
     case REQUEST_LIST:
     case REQUEST_FIND:
     case REQUEST_DEFINITION_LIST:
@@ -347,22 +340,22 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
     case REQUEST_SCHEDULE_LIST:
     case REQUEST_LIMIT_LIST:
     case REQUEST_QUOTAS:
-        return list_query(&query, kind, body, answer_out);
+        return list_query(query, kind, body, answer_out);
     case REQUEST_DEFINITION_SHOW:
-        TRY(codec_decode(&schema_definition, body, arena, &wanted, diag));
-        return query_definition_show(&query, &wanted, answer_out);
+        TRY(codec_decode(&schema_definition, body, query->arena, &wanted, query->diag));
+        return query_definition_show(query, &wanted, answer_out);
     case REQUEST_INCIDENTS:
-        return query_incidents(&query, body, answer_out);
+        return query_incidents(query, body, answer_out);
     case REQUEST_TASKS:
     case REQUEST_OPEN_TASKS:
-        return query_tasks(&query, kind, body, answer_out);
+        return query_tasks(query, kind, body, answer_out);
     case REQUEST_FORMS:
     case REQUEST_SUBMISSIONS:
-        return query_requests(&query, kind, body, answer_out);
+        return query_requests(query, kind, body, answer_out);
     case REQUEST_RETENTION:
-        return query_retention(&query, body, answer_out);
+        return query_retention(query, body, answer_out);
     case REQUEST_BATCHES:
-        return query_batches(&query, body, answer_out);
+        return query_batches(query, body, answer_out);
     case REQUEST_EVENTS: /* events.h */
     case REQUEST_EVALUATE:
     case REQUEST_BACKUP:
@@ -375,5 +368,31 @@ enum pawl_error wf_query(struct engine *engine, const struct view *view, enum re
         REQUESTS_REMOTE(REQUEST_CASE)
         break;
     }
-    return diag_fail(diag, PAWL_E_INVALID, "the engine does not answer this kind of request");
+    return diag_fail(query->diag, PAWL_E_INVALID,
+                     "the engine does not answer this kind of request");
+}
+
+enum pawl_error wf_query_with_reason(struct engine *engine, const struct view *view,
+                                     enum request_kind kind, struct bytes body, struct arena *arena,
+                                     struct bytes *answer_out, struct id128 *run_out,
+                                     struct reason *reason_out, struct pawl_diag *diag)
+{
+    struct buffer *scratch = engine_scratch(engine);
+    struct query query = {.engine = engine,
+                          .rows = {.view = view, .arena = arena},
+                          .arena = arena,
+                          .scratch = scratch,
+                          .diag = diag};
+    const enum pawl_error error = query_answer(&query, kind, body, answer_out, run_out);
+    *reason_out = query.reason;
+    return error;
+}
+
+enum pawl_error wf_query(struct engine *engine, const struct view *view, enum request_kind kind,
+                         struct bytes body, struct arena *arena, struct bytes *answer_out,
+                         struct id128 *run_out, struct pawl_diag *diag)
+{
+    struct reason unused;
+    return wf_query_with_reason(engine, view, kind, body, arena, answer_out, run_out, &unused,
+                                diag);
 }

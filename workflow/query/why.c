@@ -48,6 +48,11 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, gather_due_us, 25, FIELD_U64),
     FIELD(struct wait, signals, 28, FIELD_STRING),
     FIELD(struct wait, items, 30, FIELD_U32, .is_list = true),
+    FIELD(struct wait, obstacle_reason, 40, FIELD_STRING),
+    FIELD(struct wait, incident_kind, 41, FIELD_STRING),
+    FIELD(struct wait, events, 42, FIELD_BINARY),
+    FIELD(struct wait, is_type_first, 43, FIELD_BOOL),
+    FIELD(struct wait, is_limit_paused, 44, FIELD_BOOL),
     FIELD(struct wait, fence_index, 50, FIELD_U64),
     FIELD(struct wait, fence_ordinal, 51, FIELD_U32),
     FIELD(struct wait, step_count, 52, FIELD_U32),
@@ -102,6 +107,7 @@ static enum pawl_error incident_tell(struct search *search, uint32_t number, str
     wait->incident = number;
     wait->task = incident.pointer;
     wait->detail = incident.detail;
+    wait->incident_kind = incident.kind;
     wait->since_us = incident.raised_us;
     if (bytes_equal(incident.kind, BYTES_LITERAL("compensation-exhausted")))
         wait->help = HELP_UNDO;
@@ -116,7 +122,7 @@ static enum pawl_error limit_tell(struct search *search, const struct step_row *
     if (step->state != STEP_READY || step->queued.size == 0)
         return PAWL_OK;
     TRY(query_hold(search->query, step_type_name(search->run->row.namespace_name, step->type, room),
-                   step, &wait->detail, &wait->due_us));
+                   step, &wait->detail, &wait->due_us, &wait->is_limit_paused));
     if (wait->detail.size > 0)
         wait->cause = WAIT_FOR_LIMIT;
     return PAWL_OK;
@@ -149,6 +155,7 @@ static enum pawl_error child_tell(struct search *search, struct id128 child, str
                                 &schema_incident_row, &incident));
             wait->place = row.workflow_id;
             wait->detail = incident.detail;
+            wait->incident_kind = incident.kind;
             return PAWL_OK;
         }
     }
@@ -251,6 +258,61 @@ static enum pawl_error filter_tell(const struct event_filter *filter,
     return PAWL_OK;
 }
 
+/* Packs {type, expected: [{from, value}]}. Only short scalar values are included. */
+static enum pawl_error filter_pack(const struct event_filter *filter,
+                                   const struct listening_filter *part, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(part->expected);
+    struct value_head head;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return PAWL_E_CORRUPT;
+
+    uint32_t count = 0;
+    for (size_t i = 0; i < filter->key_count; i++)
+        count += filter->keys[i].expected != NULL;
+    pack_map(out, 2);
+    pack_pair_string(out, "type", filter->type);
+    pack_text(out, "expected");
+    pack_array(out, count);
+
+    for (size_t i = 0; i < filter->key_count; i++) {
+        struct bytes value;
+        if (filter->keys[i].expected == NULL)
+            continue;
+        TRY(value_take(&cursor, &value));
+        const bool is_scalar =
+            value_kind_of(value) != VALUE_MAP && value_kind_of(value) != VALUE_ARRAY;
+        const bool is_shown = is_scalar && value.size <= EVENTS_TEXT_MAX;
+        pack_map(out, 1U + is_shown);
+        pack_pair_string(out, "from", utf8_cut(filter->keys[i].text, EVENTS_TEXT_MAX));
+        if (is_shown) {
+            pack_text(out, "value");
+            pack_value(out, value);
+        }
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error filters_pack(struct query *query, const struct task *task,
+                                    const struct listening_filter *filters, struct wait *wait)
+{
+    enum { FILTERS_SHOWN_MAX = 32 };
+    const size_t begin = query->scratch->size;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < task->filter_count && count < FILTERS_SHOWN_MAX; i++)
+        count += !filters[i].is_met;
+
+    pack_array(query->scratch, count);
+    for (uint32_t i = 0, shown = 0; shown < count; i++) {
+        if (filters[i].is_met)
+            continue;
+        if (shown++ == 0)
+            wait->is_type_first = task->filters[i].type.size > 0;
+        TRY(filter_pack(&task->filters[i], &filters[i], query->scratch));
+    }
+    return query_answer_take(query, begin, &wait->events);
+}
+
 static enum pawl_error event_tell(struct search *search, const struct token_row *token)
 {
     const struct task_frame *frame = token_row_top(token);
@@ -276,6 +338,7 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
         arena_copy(search->query->arena,
                    utf8_cut(bytes_of(out->data + begin, out->size - begin), EVENTS_TEXT_MAX));
     out->size = begin;
+    TRY(filters_pack(search->query, task, filters, wait));
     wait->task = task->pointer;
     wait->since_us = frame->started_us;
     wait->due_us = frame->timeout_us;

@@ -65,11 +65,16 @@ struct wait {
     struct bytes by, detail; /* who has paused it; his reason, the error, which events or limit */
     uint32_t count;          /* WAIT_FOR_UNDO: steps to go */
     uint32_t step_count;
-    uint8_t help;           /* enum wait_help; of WAIT_FOR_RESCUE and WAIT_FOR_PERSON */
-    struct bytes place;     /* where it helps, if the run is at several places; CHILD: the workflow
+    uint8_t help;          /* enum wait_help; of WAIT_FOR_RESCUE and WAIT_FOR_PERSON */
+    struct bytes place;    /* where it helps, if the run is at several places; CHILD: the workflow
                                 that an incident stops, which `detail` tells */
-    uint8_t accepted;       /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
-    struct bytes obstacle;  /* HELP_OTHER: why retry is rejected */
+    uint8_t accepted;      /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
+    struct bytes obstacle; /* HELP_OTHER: why retry is rejected */
+    struct bytes obstacle_reason; /* the same for programs; may be empty */
+    struct bytes incident_kind;   /* of the incident that `detail` describes */
+    struct bytes events;          /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
+    bool is_type_first;           /* WAIT_FOR_EVENT: `detail` starts with an event type */
+    bool is_limit_paused;
     uint32_t gathered;      /* WAIT_FOR_EVENT: the events that a task with `gather` has */
     uint64_t gather_due_us; /* when it completes without another one; 0: never */
     struct bytes visit;     /* of its token (run/control/precondition.h); empty: it has none */

@@ -68,7 +68,8 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
     const struct past_worker *past = last_seen(teller, wait);
     const struct bytes space = teller->why->namespace_name;
     const uint64_t known_us = since(teller, teller->workers->since_us);
-    teller->because = "nobody-serves";
+    teller->because = REASON_WAIT_NO_WORKER;
+    note(teller, named_flag("isConnector", connector_is_served(wait->type)));
     say(teller, "no worker serves ");
     say_type(teller, wait);
     say(teller, " in namespace %.*s", (int)space.size, (const char *)space.data);
@@ -96,14 +97,15 @@ static void worker_tell(struct teller *teller, const struct wait *wait)
         return;
     }
     if (crew.places > crew.taken) {
-        teller->because = "free";
+        teller->because = REASON_WAIT_DISPATCHING;
         say_type(teller, wait);
         say(teller, " is about to be dispatched to a worker");
         return;
     }
     const bool is_nobody_there = crew.away_count + crew.drained_count == crew.count;
     if (!is_nobody_there) {
-        teller->because = "places-taken";
+        teller->because = REASON_WAIT_WORKERS_BUSY;
+        note(teller, named_number("slots", crew.places));
         if (crew.places == 1)
             say(teller, "the only worker slot for ");
         else
@@ -111,12 +113,12 @@ static void worker_tell(struct teller *teller, const struct wait *wait)
         say_type(teller, wait);
         say(teller, crew.places == 1 ? " is busy" : " are busy");
     } else if (crew.drained_count > 0) {
-        teller->because = "workers-drained";
+        teller->because = REASON_WAIT_WORKERS_DRAINED;
         say(teller, "all workers of ");
         say_type(teller, wait);
         say(teller, " are drained and accept no new steps");
     } else {
-        teller->because = "workers-away";
+        teller->because = REASON_WAIT_WORKERS_DISCONNECTED;
         say(teller, "the workers of ");
         say_type(teller, wait);
         say(teller, " have lost their connection");
@@ -130,7 +132,8 @@ static void limit_tell(struct teller *teller, const struct wait *wait)
         worker_tell(teller, wait);
         return;
     }
-    teller->because = "limit";
+    teller->because = REASON_WAIT_LIMIT;
+    note(teller, named_flag("isPaused", wait->is_limit_paused));
     say(teller, "a limit holds back ");
     say_type(teller, wait);
     say(teller, ": ");
@@ -150,7 +153,7 @@ static void report_tell(struct teller *teller, const struct wait *wait)
     for (size_t i = 0; i < teller->workers->now.count; i++)
         if (id128_equal(all[i].session, wait->session))
             found = &all[i];
-    teller->because = "worker-has-it";
+    teller->because = REASON_WAIT_STEP_RUNNING;
     say_type(teller, wait);
     say(teller, " is running");
     if (wait->since_us != 0) {
@@ -173,7 +176,8 @@ static void report_tell(struct teller *teller, const struct wait *wait)
 
 static void detached_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "detached";
+    teller->because = REASON_WAIT_DETACHED;
+    note(teller, named_text("key", wait->detail));
     say_type(teller, wait);
     say(teller, wait->detail.size == 0
                     ? " is detached, and waits for a POST to its callback URL"
@@ -186,7 +190,8 @@ static void detached_tell(struct teller *teller, const struct wait *wait)
 
 static void decision_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "human-task";
+    teller->because = REASON_WAIT_HUMAN_TASK;
+    note(teller, named_text("taskId", wait->detail));
     say(teller, "it waits for the human task ");
     say_bytes(teller, wait->detail);
     say(teller, "%s", wait->by.size > 0 ? ", claimed by " : "");
@@ -200,7 +205,10 @@ static void child_tell(struct teller *teller, const struct wait *wait)
 {
     char id[37];
     id128_format(wait->session, id);
-    teller->because = "workflow";
+    teller->because = REASON_WAIT_CHILD_WORKFLOW;
+    note(teller, named_string("child", id));
+    note(teller, named_text("blockedWorkflow", wait->place));
+    note(teller, named_text("incidentKind", wait->incident_kind));
     say(teller, "its child workflow %s has not finished", id);
     if (wait->since_us != 0) {
         say(teller, " for ");
@@ -224,7 +232,7 @@ static void child_tell(struct teller *teller, const struct wait *wait)
 static void time_tell(struct teller *teller, const struct wait *wait)
 {
     char at[25];
-    teller->because = "time";
+    teller->because = REASON_WAIT_TIMER;
     if (wait->due_us == 0) {
         say(teller, "its wait is over, and it continues when it is resumed");
         return;
@@ -236,9 +244,10 @@ static void time_tell(struct teller *teller, const struct wait *wait)
 
 static void event_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "event";
-    say(teller, "it waits for an event of %s",
-        bytes_have_prefix(wait->detail, BYTES_LITERAL("'")) ? "type " : "");
+    teller->because = REASON_WAIT_EVENT;
+    note(teller, named_packed("events", wait->events));
+    note(teller, named_number("gathered", wait->gathered));
+    say(teller, "it waits for an event of %s", wait->is_type_first ? "type " : "");
     say_bytes(teller, wait->detail);
     say(teller, ", ");
     say_time(teller, since(teller, wait->since_us));
@@ -257,13 +266,15 @@ static void event_tell(struct teller *teller, const struct wait *wait)
 
 static void say_place(struct teller *teller, const struct wait *wait)
 {
+    note(teller, named_text("selector", wait->place));
     if (wait->place.size > 0)
         say(teller, " (task %.*s)", (int)wait->place.size, (const char *)wait->place.data);
 }
 
 static void retry_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "retry";
+    teller->because = REASON_WAIT_RETRY;
+    note(teller, named_flag("canMove", (wait->accepted & ACCEPTS_MOVE) != 0));
     if (wait->due_us == 0) {
         say(teller, "the next attempt, number %u, starts when it is resumed", wait->attempt);
     } else {
@@ -289,7 +300,7 @@ static void retry_tell(struct teller *teller, const struct wait *wait)
 
 static void pause_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "paused";
+    teller->because = REASON_WAIT_PAUSED;
     if (wait->step != 0) {
         say_type(teller, wait);
         say(teller, " starts when the workflow is resumed");
@@ -311,7 +322,7 @@ static void pause_tell(struct teller *teller, const struct wait *wait)
 
 static void turn_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "turn";
+    teller->because = REASON_WAIT_YIELDING;
     say(teller, wait->due_us != 0
                     ? "it is running many tasks between two steps, and yields to other workflows"
                     : "its next task starts when it is resumed");
@@ -319,13 +330,13 @@ static void turn_tell(struct teller *teller, const struct wait *wait)
 
 static void queue_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "queued";
+    teller->because = REASON_WAIT_QUEUED;
     say_bytes(teller, wait->detail);
 }
 
 static void undo_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "compensation";
+    teller->because = REASON_WAIT_COMPENSATION;
     say(teller, "it is compensating in reverse order: %u remaining", wait->count);
 }
 
@@ -336,6 +347,7 @@ static void accepted_tell(struct teller *teller, const struct wait *wait)
     } else {
         say(teller, "; retry is rejected (");
         say_bytes(teller, wait->obstacle);
+        note(teller, named_text("retryRejection", wait->obstacle_reason));
         say(teller, ")");
     }
     if ((wait->accepted & ACCEPTS_SKIP) != 0) {
@@ -351,6 +363,7 @@ static void accepted_tell(struct teller *teller, const struct wait *wait)
 static void rescue_tell(struct teller *teller, const struct wait *wait)
 {
     const bool can_move = (wait->accepted & ACCEPTS_MOVE) != 0;
+    note(teller, named_flag("canMove", can_move));
     switch ((enum wait_help)wait->help) {
     case HELP_NONE:
         return;
@@ -377,6 +390,7 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
         say_place(teller, wait);
         say(teller, " continues without it, otherwise retry (task %.*s) runs it again",
             (int)wait->task.size, (const char *)wait->task.data);
+        note(teller, named_text("selector", wait->task));
         break;
     case HELP_MOVE:
         say(teller, "; retry continues from there%s",
@@ -399,7 +413,8 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
 
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "incident";
+    teller->because = REASON_WAIT_INCIDENT;
+    note(teller, named_text("incidentKind", wait->incident_kind));
     if (say_incident(teller, wait))
         return;
     rescue_tell(teller, wait);
@@ -409,7 +424,8 @@ static void person_tell(struct teller *teller, const struct wait *wait)
 
 static void drain_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "draining";
+    teller->because = REASON_WAIT_DRAINING;
+    note(teller, named_number("steps", wait->step_count));
     if (wait->step_count == 0)
         say(teller, "it waits for the compensations that have started");
     else
@@ -421,7 +437,8 @@ static void drain_tell(struct teller *teller, const struct wait *wait)
 
 static void inquiry_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "unknown-outcomes";
+    teller->because = REASON_WAIT_UNKNOWN_OUTCOMES;
+    note(teller, named_number("steps", wait->step_count));
     say(teller, "%u %s not compensated afterwards; check each key in the service", wait->step_count,
         wait->step_count > 1 ? "steps may have taken effect, and were"
                              : "step may have taken effect, and was");
@@ -429,7 +446,7 @@ static void inquiry_tell(struct teller *teller, const struct wait *wait)
 
 static void failure_tell(struct teller *teller, const struct wait *wait)
 {
-    teller->because = "failed";
+    teller->because = REASON_WAIT_FAILED;
     say(teller, "it faulted ");
     say_time(teller, since(teller, wait->since_us));
     say(teller, " ago: ");
@@ -452,6 +469,7 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
     };
     const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);
+    teller->values = value_empty_map;
     for (size_t i = 0; i < wait->items.count; i++)
         say(teller, "%s%u%s", i == 0 ? "item " : ",", items[i],
             i + 1 < wait->items.count ? "" : ": ");
@@ -531,6 +549,28 @@ static uint32_t crew_pack(struct teller *teller, struct buffer *out, const struc
     return 1;
 }
 
+/* Some reasons were released under other names, which the gateway and the CLI translate. */
+static struct bytes because_name(enum reason_id id)
+{
+    static const struct {
+        enum reason_id id;
+        const char *name;
+    } released[] = {
+        {REASON_WAIT_NO_WORKER, "nobody-serves"},
+        {REASON_WAIT_WORKERS_BUSY, "places-taken"},
+        {REASON_WAIT_WORKERS_DISCONNECTED, "workers-away"},
+        {REASON_WAIT_DISPATCHING, "free"},
+        {REASON_WAIT_STEP_RUNNING, "worker-has-it"},
+        {REASON_WAIT_TIMER, "time"},
+        {REASON_WAIT_YIELDING, "turn"},
+        {REASON_WAIT_CHILD_WORKFLOW, "workflow"},
+    };
+    for (size_t i = 0; i < sizeof released / sizeof released[0]; i++)
+        if (released[i].id == id)
+            return bytes_string(released[i].name);
+    return reason_from(id).name;
+}
+
 static void wait_pack(struct teller *teller, struct buffer *out, struct buffer *pairs,
                       const struct wait *wait)
 {
@@ -540,11 +580,12 @@ static void wait_pack(struct teller *teller, struct buffer *out, struct buffer *
     count += numbers_pack(pairs, wait);
     count += crew_pack(teller, pairs, wait);
     count += progress_pack(teller->workers, wait, teller->why->waits.count, pairs);
-    pack_map(out, 2 + count);
-    pack_text(out, "because");
-    pack_text(out, teller->because);
+    pack_map(out, 3 + count);
+    pack_pair_string(out, "because", because_name(teller->because));
     pack_pair_string(out, "says", buffer_bytes(teller->says));
     buffer_append(out, pairs->data, pairs->size);
+    pack_text(out, "values");
+    pack_value(out, teller->values);
 }
 
 static void why_pack(struct teller *teller, struct buffer *out, struct buffer *pairs)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/code_step.h"
 #include "workflow/query/why.h"
 
@@ -14,9 +15,17 @@ struct teller {
     const struct workers_seen *workers;
     uint64_t now_us;
     struct arena *arena;
-    struct buffer *says; /* the sentence */
-    const char *because; /* the same for programs */
+    struct buffer *says;    /* the sentence */
+    enum reason_id because; /* the same for programs */
+    struct bytes values;    /* of that reason */
 };
+
+/* Gives programs a fact that the sentence states, unless the wait has a field for it. */
+static inline void note(struct teller *teller, struct reason_value value)
+{
+    const struct reason reason = {.values = teller->values};
+    teller->values = reason_add(teller->arena, reason, &value, 1).values;
+}
 
 static inline void say(struct teller *teller, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -3,6 +3,7 @@
  * The id that it gets by itself names the visit of the task, like the idempotency key of a step: a
  * retry that repeats the task publishes nothing again. */
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -25,8 +26,10 @@ static enum pawl_error literals_check(struct compile *compile, struct bytes with
         const char *problem = event_attribute_problem(with, &pair);
         if (problem != NULL &&
             !(value_string(pair.value, &text) && text_expression_find(text, 0, &begin, &end)))
-            TRY(compile_warn(compile, pair.value, "the %.*s of the event is invalid: %s",
-                             TEXT_OF(pair.key), problem));
+            TRY(compile_warn(
+                compile, pair.value,
+                FINDING(compile, INVALID_EVENT_ATTRIBUTE, named_text("attribute", pair.key)),
+                "the %.*s of the event is invalid: %s", TEXT_OF(pair.key), problem));
     }
     return PAWL_OK;
 }

@@ -47,6 +47,7 @@ static enum pawl_error command_of(struct partition *partition, const struct read
         command->kind = CMD_CONTROL;
         command->past.error = (uint32_t)found->error;
         command->past.detail = bytes_string(found->diag.text);
+        command->past.reason = found->reason;
         command->past.found = found->query.answer;
         return codec_decode(&schema_control, bytes_of(reading->body, reading->body_bytes), arena,
                             &command->control, NULL);
@@ -69,8 +70,9 @@ static bool decide(struct partition *partition, const struct client_connection *
                               .session = connection->session};
     const enum pawl_error error = command_of(partition, reading, &command);
     if (error != PAWL_OK)
-        connection_respond(partition->replica, reading->origin, error,
-                           bytes_string(reading->found->diag.text), none, 0);
+        connection_respond_reason(partition->replica, reading->origin, error,
+                                  reading->found->reason, bytes_string(reading->found->diag.text),
+                                  none, 0);
     else if (!session_is_newest(partition, command.session, reading->origin.attachment))
         connection_respond(partition->replica, reading->origin, PAWL_E_NOT_ATTACHED, none, none, 0);
     else if (command.kind == CMD_UNDEPLOY && command.undeploy.stage != UNDEPLOY_SCANNED)

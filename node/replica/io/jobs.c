@@ -367,10 +367,11 @@ static enum pawl_error ask_events(struct engine *engine, const struct view *view
 static enum pawl_error answer_query(struct engine *engine, const struct view *view, struct job *job)
 {
     struct bytes answer = {NULL, 0};
-    enum pawl_error error = job->query.kind == REQUEST_EVENTS
-                                ? ask_events(engine, view, job, &answer)
-                                : wf_query(engine, view, job->query.kind, job->query.body,
-                                           &job->arena, &answer, &job->query.run, &job->diag);
+    enum pawl_error error =
+        job->query.kind == REQUEST_EVENTS
+            ? ask_events(engine, view, job, &answer)
+            : wf_query_with_reason(engine, view, job->query.kind, job->query.body, &job->arena,
+                                   &answer, &job->query.run, &job->reason, &job->diag);
     job->query.answer = arena_copy(&job->arena, answer);
     if (answer.size > 0 && job->query.answer.data == NULL)
         return PAWL_E_NO_MEMORY;

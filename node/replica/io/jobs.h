@@ -16,6 +16,7 @@
 #include "node/store/memory/memory.h"
 #include "node/store/net_change.h"
 #include "node/store/walk.h"
+#include "proto/base/reason.h"
 #include "proto/messages/peer_messages.h"
 #include "raft/raft.h"
 #include "workflow/engine.h"
@@ -62,6 +63,7 @@ struct job {
     struct job *next; /* the holder's queue */
     enum pawl_error error;
     struct pawl_diag diag;
+    struct reason reason;  /* of a query's error */
     bool is_store_damaged; /* PAWL_E_CORRUPT of a reader is more than a row that says nonsense */
     bool has_failed_assertion; /* in the engine, which `diag` names */
     struct engine_work work;   /* of a job that calls the engine */

@@ -61,7 +61,9 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_undeploy, arena, &command->undeploy);
     case CMD_CONTROL:
         return codec_own(&schema_control, arena, &command->control) &&
-               copy_bytes(arena, &command->past.detail) && copy_bytes(arena, &command->past.found);
+               copy_bytes(arena, &command->past.detail) &&
+               copy_bytes(arena, &command->past.found) &&
+               copy_bytes(arena, &command->past.reason.values);
     case CMD_CREDENTIAL:
         return codec_own(&schema_credential, arena, &command->credential);
     case CMD_REVOKE:

@@ -4,6 +4,7 @@
 #define PAWL_NODE_REPLICA_REQUESTS_LOOP_QUERY_H
 
 #include "node/store/memory/memory.h"
+#include "proto/base/reason.h"
 #include "proto/messages/requests.h"
 
 struct job;
@@ -17,6 +18,7 @@ struct loop_query {
     struct bytes body;
     struct bytes answer;
     struct pawl_diag diag;
+    struct reason reason;
     struct id128 run;
     struct memory_reader reader;
     enum pawl_error error;

@@ -58,9 +58,9 @@ static void encode_response(const struct partition *partition, struct outcome *o
             ? (struct bytes){NULL, 0}
             : cluster_version_explain(partition, decision->rejection,
                                       bytes_string(decision->diag.text), &space);
-    outcome->response_bytes =
-        connection_encode_response(outcome->origin, decision->rejection, detail, decision->answer,
-                                   outcome->index, PAWL_E_UNKNOWN_OUTCOME, &outcome->frames);
+    outcome->response_bytes = connection_encode_response(
+        outcome->origin, decision->rejection, decision->reason, detail, decision->answer,
+        outcome->index, PAWL_E_UNKNOWN_OUTCOME, &outcome->frames);
 }
 
 static void encode_handout(const struct partition *partition, struct outcome *outcome,

@@ -67,15 +67,16 @@ static struct bytes body_of(const struct reading *reading)
 }
 
 static void respond(struct partition *partition, struct reading *reading, enum pawl_error error,
-                    struct bytes detail, struct bytes answer, uint64_t index)
+                    struct reason reason, struct bytes detail, struct bytes answer, uint64_t index)
 {
-    connection_respond(partition->replica, reading->origin, error, detail, answer, index);
+    connection_respond_reason(partition->replica, reading->origin, error, reason, detail, answer,
+                              index);
     reading_free(partition, reading);
 }
 
 static void refuse(struct partition *partition, struct reading *reading, enum pawl_error error)
 {
-    respond(partition, reading, error, none, none, 0);
+    respond(partition, reading, error, NO_REASON, none, none, 0);
 }
 
 void reads_take(struct partition *partition, const struct msg_request *request,
@@ -383,8 +384,8 @@ static size_t answer_from_memory(struct partition *partition, struct reading *re
     else if (error == PAWL_E_NOT_READY && waits_for_end(reading))
         watch(partition, reading, query.run);
     else
-        respond(partition, reading, error_of_query(reading, error), bytes_string(query.diag.text),
-                query.answer, index);
+        respond(partition, reading, error_of_query(reading, error), query.reason,
+                bytes_string(query.diag.text), query.answer, index);
     return query.answer.size;
 }
 
@@ -394,7 +395,7 @@ static void answer_why(struct partition *partition, struct reading *reading, con
     struct loop_query query = {
         .partition = partition, .kind = reading->kind, .body = body_of(reading)};
     const enum pawl_error error = loop_query_why(&query, job->query.answer);
-    respond(partition, reading, error, bytes_string(query.diag.text), query.answer,
+    respond(partition, reading, error, query.reason, bytes_string(query.diag.text), query.answer,
             job->query.index);
 }
 
@@ -405,8 +406,8 @@ static void answer_events(struct partition *partition, struct reading *reading,
     feeds_answered(partition, job);
     const bool is_idle = job->error == PAWL_OK && job->query.is_idle;
     if (!is_idle || !feeds_wait(partition, reading, job->query.index))
-        respond(partition, reading, job->error, bytes_string(job->diag.text), job->query.answer,
-                job->query.index);
+        respond(partition, reading, job->error, job->reason, bytes_string(job->diag.text),
+                job->query.answer, job->query.index);
 }
 
 struct reading *reads_found(struct partition *partition)
@@ -450,7 +451,7 @@ void reads_queried(struct partition *partition, struct job *job)
     } else if (reading != NULL && job->error == PAWL_OK && reading->kind == REQUEST_WHY) {
         answer_why(partition, reading, job);
     } else if (reading != NULL) {
-        respond(partition, reading, error_of_query(reading, job->error),
+        respond(partition, reading, error_of_query(reading, job->error), job->reason,
                 bytes_string(job->diag.text), job->query.answer, job->query.index);
     }
     job_free(job);
@@ -479,7 +480,7 @@ static bool is_refused(struct partition *partition, struct reading *reading,
     if (error == PAWL_OK && partition->defects.count > 0)
         error = defects_screen_query(partition, reading->kind, body_of(reading), &diag);
     if (error != PAWL_OK)
-        respond(partition, reading, error, bytes_string(diag.text), none, 0);
+        respond(partition, reading, error, NO_REASON, bytes_string(diag.text), none, 0);
     return error != PAWL_OK;
 }
 
@@ -491,7 +492,7 @@ static void answer_whoami(struct partition *partition, struct reading *reading,
     const enum pawl_error error =
         wf_whoami(partition->engine, caller_committed(partition, connection),
                   caller_key(connection), scratch, &answer);
-    respond(partition, reading, error, none, answer, partition->window.applied_index);
+    respond(partition, reading, error, NO_REASON, none, answer, partition->window.applied_index);
 }
 
 static void answer_workers(struct partition *partition, struct reading *reading)
@@ -503,7 +504,7 @@ static void answer_workers(struct partition *partition, struct reading *reading)
     const enum pawl_error error = reading->kind == REQUEST_WORKER_DRAIN
                                       ? registry_drain(partition, body, scratch, &answer, &diag)
                                       : registry_answer(partition, body, scratch, &answer, &diag);
-    respond(partition, reading, error, bytes_string(diag.text), answer,
+    respond(partition, reading, error, NO_REASON, bytes_string(diag.text), answer,
             partition->window.applied_index);
 }
 
@@ -512,7 +513,7 @@ static void take_events(struct partition *partition, struct reading *reading)
     struct pawl_diag diag = {.text = ""};
     const enum pawl_error error = feeds_take(partition, reading, body_of(reading), &diag);
     if (error != PAWL_OK)
-        respond(partition, reading, error, bytes_string(diag.text), none, 0);
+        respond(partition, reading, error, NO_REASON, bytes_string(diag.text), none, 0);
 }
 
 void reads_follow(struct partition *partition)

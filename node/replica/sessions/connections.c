@@ -69,34 +69,40 @@ void connection_send(struct replica *replica, uint64_t connection, uint8_t type,
 
 /* ---- responses ---- */
 
-static size_t encode_response(struct origin origin, enum pawl_error error, struct bytes detail,
-                              struct bytes answer, uint64_t index, struct buffer *out)
+static size_t encode_response(struct origin origin, enum pawl_error error, struct reason reason,
+                              struct bytes detail, struct bytes answer, uint64_t index,
+                              struct buffer *out)
 {
     if (error != PAWL_OK && (detail.size == 0 || !utf8_is_valid(detail)))
         detail = bytes_string(pawl_error_text(error));
-    const struct msg_response response = {.correlation = origin.correlation,
-                                          .error = (uint32_t)error,
-                                          .detail =
-                                              error == PAWL_OK ? (struct bytes){NULL, 0} : detail,
-                                          .answer = answer,
-                                          .index = index};
+    struct msg_response response = {.correlation = origin.correlation,
+                                    .error = (uint32_t)error,
+                                    .detail = error == PAWL_OK ? (struct bytes){NULL, 0} : detail,
+                                    .answer = answer,
+                                    .index = index};
+    if (error != PAWL_OK) {
+        response.reason = reason.name;
+        response.values = reason.values;
+        response.states_reasons = true;
+    }
     return connection_encode(&schema_response, &response, out);
 }
 
-size_t connection_encode_response(struct origin origin, enum pawl_error error, struct bytes detail,
-                                  struct bytes answer, uint64_t index, enum pawl_error otherwise,
-                                  struct buffer *out)
+size_t connection_encode_response(struct origin origin, enum pawl_error error, struct reason reason,
+                                  struct bytes detail, struct bytes answer, uint64_t index,
+                                  enum pawl_error otherwise, struct buffer *out)
 {
     const struct bytes none = {NULL, 0};
-    const size_t bytes = encode_response(origin, error, detail, answer, index, out);
+    const size_t bytes = encode_response(origin, error, reason, detail, answer, index, out);
     if (bytes > 0)
         return bytes;
     if (error != PAWL_OK)
-        return encode_response(origin, error, none, none, index, out);
+        return encode_response(origin, error, (struct reason){.name = reason.name}, none, none,
+                               index, out);
     struct pawl_diag diag;
     (void)diag_fail(&diag, otherwise, "cannot send a response of %zu bytes; the limit is %zu MiB",
                     answer.size, FRAME_BYTES_MAX >> 20);
-    return encode_response(origin, otherwise, bytes_string(diag.text), none, index, out);
+    return encode_response(origin, otherwise, NO_REASON, bytes_string(diag.text), none, index, out);
 }
 
 static void part_store(struct reply_part *part, struct bytes frame)
@@ -133,6 +139,13 @@ void connection_respond_with(struct replica *replica, struct origin origin, stru
 void connection_respond(struct replica *replica, struct origin origin, enum pawl_error error,
                         struct bytes detail, struct bytes answer, uint64_t index)
 {
+    connection_respond_reason(replica, origin, error, NO_REASON, detail, answer, index);
+}
+
+void connection_respond_reason(struct replica *replica, struct origin origin, enum pawl_error error,
+                               struct reason reason, struct bytes detail, struct bytes answer,
+                               uint64_t index)
+{
     if (origin.connection == 0)
         return; /* an internal command */
     tally_refused(&replica->partition, error);
@@ -140,7 +153,7 @@ void connection_respond(struct replica *replica, struct origin origin, enum pawl
     if (error != PAWL_OK)
         detail = cluster_version_explain(&replica->partition, error, detail, &space);
     buffer_reset(&replica->frame);
-    (void)connection_encode_response(origin, error, detail, answer, index, PAWL_E_LIMIT,
+    (void)connection_encode_response(origin, error, reason, detail, answer, index, PAWL_E_LIMIT,
                                      &replica->frame);
     connection_respond_with(replica, origin, buffer_bytes(&replica->frame));
 }

@@ -6,6 +6,7 @@
 #include "node/replica/base/id_map.h"
 #include "node/replica/sessions/types.h"
 #include "proto/base/list.h"
+#include "proto/base/reason.h"
 #include "proto/messages/client_messages.h"
 
 struct credential_row;
@@ -54,12 +55,16 @@ void connection_send(struct replica *replica, uint64_t connection, uint8_t type,
 /* The answer of what changed nothing: one that no receiver would take becomes PAWL_E_LIMIT. */
 void connection_respond(struct replica *replica, struct origin origin, enum pawl_error error,
                         struct bytes detail, struct bytes answer, uint64_t index);
+/* The same, with the reason of an error. */
+void connection_respond_reason(struct replica *replica, struct origin origin, enum pawl_error error,
+                               struct reason reason, struct bytes detail, struct bytes answer,
+                               uint64_t index);
 /* In two parts: the frame of the response, appended to out (its bytes are returned), and its
  * leaving. In the place of one that no receiver would take there is only its error, or otherwise.
  */
-size_t connection_encode_response(struct origin origin, enum pawl_error error, struct bytes detail,
-                                  struct bytes answer, uint64_t index, enum pawl_error otherwise,
-                                  struct buffer *out);
+size_t connection_encode_response(struct origin origin, enum pawl_error error, struct reason reason,
+                                  struct bytes detail, struct bytes answer, uint64_t index,
+                                  enum pawl_error otherwise, struct buffer *out);
 void connection_respond_with(struct replica *replica, struct origin origin, struct bytes frame);
 
 #endif

@@ -544,6 +544,10 @@ components:
             turn: yielding
             workflow: child-workflow
         message: {type: string, description: The reason as a sentence., x-from: says}
+        values:
+          type: object
+          additionalProperties: true
+          description: Further values of the reason, as listed in the reference of reasons.
         visit:
           type: string
           description: This visit of the task, as a precondition of a change or a signal.

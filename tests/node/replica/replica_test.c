@@ -504,8 +504,8 @@ static void test_response_that_no_receiver_would_take_says_only_its_error(void *
         struct msg_response response;
         const struct origin origin = {.connection = 1, .correlation = 7};
         buffer_append(&out, "before", 6);
-        const size_t bytes = connection_encode_response(origin, rows[i].error, too_large(),
-                                                        too_large(), 5, rows[i].otherwise, &out);
+        const size_t bytes = connection_encode_response(
+            origin, rows[i].error, NO_REASON, too_large(), too_large(), 5, rows[i].otherwise, &out);
         assert_int_equal(out.size, 6 + bytes);
         assert_memory_equal(out.data, "before", 6);
         assert_int_equal(

@@ -1,5 +1,6 @@
 #include "workflow/definition/analysis/connector_check.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/clauses/uri.h"
 
@@ -36,7 +37,8 @@ static bool is_one_of(struct bytes text, const char *const *words)
 
 static enum pawl_error reject(struct compile *compile, struct bytes node, const char *cause)
 {
-    TRY(compile_warn(compile, node, "the connector can never run this: %s", cause));
+    TRY(compile_warn(compile, node, FINDING(compile, UNUSABLE_CALL, named_string("cause", cause)),
+                     "the connector can never run this: %s", cause));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }
@@ -132,7 +134,7 @@ static enum pawl_error unserved_check(struct compile *compile, struct bytes sour
         node = protocol;
     }
     const struct bytes name = literal_of(node);
-    TRY(compile_warn(compile, node,
+    TRY(compile_warn(compile, node, FINDING(compile, UNSERVED_CALL, named_text("call", name)),
                      "no connector of pawl serves '%.*s'; run a worker of your own for this call, "
                      "or use 'call: http'",
                      TEXT_OF(name)));

@@ -1,5 +1,6 @@
 #include "workflow/definition/analysis/dead_code.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/expression/truth.h"
 #include "workflow/time/duration.h"
 
@@ -30,7 +31,8 @@ static enum truth condition_truth(struct bytes map, const char *key)
 static enum pawl_error dead_warn(struct compile *compile, struct bytes node, const char *subject,
                                  struct bytes name, const char *cause)
 {
-    TRY(compile_warn(compile, node, "%s'%.*s' can never run: %s", subject, TEXT_OF(name), cause));
+    TRY(compile_warn(compile, node, FINDING(compile, DEAD_CODE, named_text("name", name)),
+                     "%s'%.*s' can never run: %s", subject, TEXT_OF(name), cause));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }
@@ -42,6 +44,7 @@ static enum pawl_error assignment_check(struct compile *compile, struct bytes ma
     if (condition_truth(map, key) != TRUTH_ASSIGNMENT)
         return PAWL_OK;
     TRY(compile_warn(compile, part_of(map, key),
+                     FINDING(compile, ASSIGNMENT_IN_CONDITION, named_string("key", key)),
                      "'%s' is always true, because '=' assigns; compare with '=='", key));
     compile_mark_pedantic(compile);
     return PAWL_OK;
@@ -196,14 +199,21 @@ static enum pawl_error wait_check(struct compile *compile, const struct task *ta
             return PAWL_OK;
         limited = compile->tasks[limited->owner];
     }
+    const struct reason reason = REASON_ADD(
+        compile_finding_arena(compile),
+        task->gathers ? REASON(GATHER_TIMEOUT) : REASON(WAIT_EXCEEDS_TIMEOUT),
+        named_text("task", task->name),
+        named_text("limitedBy", limited->index != 0 ? limited->name : bytes_of(NULL, 0)));
     TRY(limited->index == 0
-            ? compile_warn(compile, task->name,
+            ? compile_warn(compile, task->name, reason,
                            "'%.*s' %s: it waits longer than the workflow's timeout%s",
                            TEXT_OF(task->name), claim, remedy)
-            : compile_warn(compile, task->name,
+            : compile_warn(compile, task->name, reason,
                            "'%.*s' %s: it waits longer than the %s of '%.*s'%s",
                            TEXT_OF(task->name), claim, limit, TEXT_OF(limited->name), remedy));
-    compile_mark_code(compile, task->gathers ? "gather-timeout" : NULL);
+    compile_mark_pedantic(compile);
+    if (task->gathers)
+        compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -322,8 +332,11 @@ static enum pawl_error blocked_find(struct compile *compile)
         if (check.is_live[i] || check.blocker[i] == 0)
             continue;
         const struct bytes name = compile->tasks[i]->name;
-        TRY(compile_warn(compile, name, "'%.*s' can never run: '%.*s' never continues to it",
-                         TEXT_OF(name), TEXT_OF(compile->tasks[check.blocker[i]]->name)));
+        TRY(compile_warn(compile, name,
+                         FINDING(compile, BLOCKED_TASK, named_text("task", name),
+                                 named_text("blocker", compile->tasks[check.blocker[i]]->name)),
+                         "'%.*s' can never run: '%.*s' never continues to it", TEXT_OF(name),
+                         TEXT_OF(compile->tasks[check.blocker[i]]->name)));
         compile_mark_pedantic(compile);
     }
     return PAWL_OK;

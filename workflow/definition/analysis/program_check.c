@@ -1,5 +1,6 @@
 #include "workflow/definition/analysis/program_check.h"
 
+#include "proto/reasons/reasons.h"
 #include "proto/text/shell_command.h"
 
 static bool contains(struct bytes text, const char *part)
@@ -32,16 +33,18 @@ static enum pawl_error interpolation_check(struct compile *compile, struct bytes
     while (text_expression_find(text, end, &begin, &end)) {
         const struct bytes inside = text_expression(bytes_of(text.data + begin, end - begin));
         if (text_is_foreign(inside))
-            return compile_warn(compile, node, "'${%.*s}' is evaluated as jq; %s", TEXT_OF(inside),
-                                TEMPLATE_ESCAPE_HINT);
+            return compile_warn(
+                compile, node,
+                FINDING(compile, UNESCAPED_VARIABLE, named_text("expression", inside)),
+                "'${%.*s}' is evaluated as jq; %s", TEXT_OF(inside), TEMPLATE_ESCAPE_HINT);
         if (is_literal(inside) || contains(inside, "$secrets") ||
             contains(inside, is_shell ? "@sh" : "json"))
             continue;
-        return compile_warn(compile, node,
-                            "the value of '${%.*s}' is run as %s, which allows injection; pass it "
-                            "in 'arguments' or 'environment', or quote it with '| %s'",
-                            TEXT_OF(inside), is_shell ? "shell code" : "code",
-                            is_shell ? "@sh" : "tojson");
+        return compile_warn(
+            compile, node, FINDING(compile, CODE_INJECTION, named_text("expression", inside)),
+            "the value of '${%.*s}' is run as %s, which allows injection; pass it "
+            "in 'arguments' or 'environment', or quote it with '| %s'",
+            TEXT_OF(inside), is_shell ? "shell code" : "code", is_shell ? "@sh" : "tojson");
     }
     return PAWL_OK;
 }
@@ -61,7 +64,7 @@ static enum pawl_error command_check(struct compile *compile, struct bytes progr
     if (!node_get(program, "arguments", &arguments) || may_get_arguments(command) ||
         (node_elements_of(arguments).left == 0 && node_pairs_of(arguments).left == 0))
         return PAWL_OK;
-    return compile_warn(compile, node_key(program, "arguments"),
+    return compile_warn(compile, node_key(program, "arguments"), REASON(IGNORED_ARGUMENTS),
                         "the command ignores its arguments: the shell gets them as $1, $2 and so "
                         "on; add \"$@\" to the command to pass them on");
 }

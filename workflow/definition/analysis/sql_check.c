@@ -1,5 +1,6 @@
 #include "workflow/definition/analysis/sql_check.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/expression/fields.h"
 
 enum { FUNCTION_CHAIN_MAX = 16 };
@@ -48,7 +49,7 @@ static enum pawl_error computed_check(struct compile *compile, struct bytes node
         expression_field_origin(text_expression(text), key, "parameters");
     if (origin != FIELD_COMPUTED && origin != FIELD_UNWRITTEN)
         return PAWL_OK;
-    TRY(compile_warn(compile, node,
+    TRY(compile_warn(compile, node, FINDING(compile, SQL_INJECTION, named_string("key", key)),
                      "a computed '%s' is run as SQL, which allows injection; write it as a literal "
                      "string, and pass values in 'parameters'",
                      key));
@@ -65,6 +66,7 @@ static enum pawl_error text_check(struct compile *compile, struct bytes map, con
         return PAWL_OK;
     const struct bytes expression = bytes_of(sql.data + begin, end - begin);
     TRY(compile_warn(compile, part_of(map, key),
+                     FINDING(compile, SQL_INJECTION, named_text("expression", expression)),
                      "the value of '%.*s' is run as SQL, which allows injection; pass it in "
                      "'parameters'",
                      TEXT_OF(expression)));
@@ -113,15 +115,19 @@ static enum pawl_error statement_check(struct compile *compile, struct bytes map
     if (word_is(word, "begin") || word_is(word, "start") || word_is(word, "commit") ||
         word_is(word, "rollback"))
         TRY(compile_warn(compile, part_of(map, key),
+                         FINDING(compile, TRANSACTION_STATEMENT, named_text("statement", word)),
                          "the connector can never run '%.*s': a step is one transaction",
                          TEXT_OF(word)));
     else if (sql.size > 0 && taken >= 0 && taken != given && (is_list || list.size == 0))
         TRY(compile_warn(compile, part_of(map, key),
+                         FINDING(compile, PARAMETER_COUNT,
+                                 named_number("expected", (uint64_t)taken),
+                                 named_number("given", given)),
                          "this SQL takes %lld parameter%s, but 'parameters' has %u",
                          (long long)taken, taken == 1 ? "" : "s", given));
     else
         return text_check(compile, map, key);
-    compile_mark_code(compile, "bad-arguments");
+    compile_mark_code(compile);
     return text_check(compile, map, key);
 }
 
@@ -149,7 +155,7 @@ static enum pawl_error barrier_check(struct compile *compile, const struct task 
     const struct bytes misplaced = argument_of(compile, task->source, "barrier");
     const struct bytes barrier = argument_of(compile, compensation, "barrier");
     if (is_sql(task->call_type) && is_true(misplaced)) {
-        TRY(compile_warn(compile, misplaced,
+        TRY(compile_warn(compile, misplaced, REASON(MISPLACED_BARRIER),
                          "the connector can never run this: 'barrier' belongs in the arguments of "
                          "a compensation"));
         compile_mark_pedantic(compile);
@@ -158,11 +164,13 @@ static enum pawl_error barrier_check(struct compile *compile, const struct task 
         return PAWL_OK;
     if (!bytes_equal(task->call_type, task->compensation->type))
         TRY(compile_warn(compile, barrier,
+                         FINDING(compile, INEFFECTIVE_BARRIER, named_text("task", task->name)),
                          "this barrier always skips the compensation, because '%.*s' is not a step "
                          "of the same resource, %.*s; remove 'barrier'",
                          TEXT_OF(task->name), TEXT_OF(task->compensation->type)));
     else if (is_true(argument_of(compile, task->source, "readOnly")))
         TRY(compile_warn(compile, barrier,
+                         FINDING(compile, INEFFECTIVE_BARRIER, named_text("task", task->name)),
                          "this barrier always skips the compensation, because '%.*s' is read-only "
                          "and stores no key; remove 'barrier'",
                          TEXT_OF(task->name)));
@@ -254,8 +262,8 @@ static enum pawl_error business_key_check(struct compile *compile, const struct 
                 "'businessKey', or the compensation cannot free the key";
     if (fault == NULL)
         return PAWL_OK;
-    TRY(compile_warn(compile, key.size > 0 ? key : undo_key, "%s", fault));
-    compile_mark_code(compile, "business-key");
+    TRY(compile_warn(compile, key.size > 0 ? key : undo_key, REASON(BUSINESS_KEY), "%s", fault));
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 

@@ -5,6 +5,7 @@
  */
 #include "workflow/definition/analysis/trap.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/program_check.h"
 #include "workflow/definition/read/compile.h"
 
@@ -50,8 +51,9 @@ static enum pawl_error unreachable_find(struct compile *compile)
         const struct task *task = compile->tasks[i];
         if (is_reached[i])
             continue;
-        TRY(compile_warn(compile, task->name, "'%.*s' is unreachable: no task leads to it",
-                         TEXT_OF(task->name)));
+        TRY(compile_warn(compile, task->name,
+                         FINDING(compile, UNREACHABLE_TASK, named_text("task", task->name)),
+                         "'%.*s' is unreachable: no task leads to it", TEXT_OF(task->name)));
         reach(compile, i, is_reached); /* the rest follows from that */
         i = task->last;
     }
@@ -91,6 +93,9 @@ static enum pawl_error fall_through_find(struct compile *compile, const struct t
         if (way.flow == &choice->flow && simply_goes_on(choice) &&
             case_find(choice, choice->next, &other))
             TRY(compile_warn(compile, choice->name,
+                             FINDING(compile, MISSING_DEFAULT_CASE,
+                                     named_text("task", choice->name),
+                                     named_text("case", other.name)),
                              "if no case of '%.*s' matches, the flow falls through into the case "
                              "'%.*s'; add a case without 'when' as the default",
                              TEXT_OF(choice->name), TEXT_OF(other.name)));
@@ -99,6 +104,9 @@ static enum pawl_error fall_through_find(struct compile *compile, const struct t
             !case_find(choice, target->next, &other))
             continue;
         TRY(compile_warn(compile, target->name,
+                         FINDING(compile, FALL_THROUGH, named_text("task", target->name),
+                                 named_text("next", compile->tasks[target->next]->name),
+                                 named_text("case", other.name)),
                          "after '%.*s' the flow falls through to '%.*s', as in the case '%.*s'; if "
                          "that is intended, add a 'then'",
                          TEXT_OF(target->name), TEXT_OF(compile->tasks[target->next]->name),
@@ -138,7 +146,7 @@ static enum pawl_error export_check(struct compile *compile, const struct task *
     (void)node_get(task->source, "export", &export);
     const struct bytes key = node_key(task->source, "export");
     if (!compile->reads_context)
-        return compile_warn(compile, key,
+        return compile_warn(compile, key, REASON(UNREAD_EXPORT),
                             "'export' changes only $context, which nothing here reads; use "
                             "'output' to change what the next task receives");
     if ((task->export_as->slots & (uint64_t)1 << SLOT_CONTEXT) != 0)
@@ -146,10 +154,12 @@ static enum pawl_error export_check(struct compile *compile, const struct task *
     for (uint32_t i = task->index - 1; i > 0; i--) {
         const struct task *before = compile->tasks[i];
         if (before->export_as != NULL && may_follow(compile, before, task))
-            return compile_warn(compile, key,
-                                "this replaces all of $context, including what '%.*s' exported; "
-                                "use '$context + { ... }' to keep it",
-                                TEXT_OF(before->name));
+            return compile_warn(
+                compile, key,
+                FINDING(compile, REPLACED_CONTEXT, named_text("earlier", before->name)),
+                "this replaces all of $context, including what '%.*s' exported; "
+                "use '$context + { ... }' to keep it",
+                TEXT_OF(before->name));
     }
     return PAWL_OK;
 }
@@ -242,11 +252,13 @@ static enum pawl_error uncommitted_find(struct compile *compile)
             const bool is_child = task->awaits_child && has_saga_children;
             if ((task->compensation == NULL && !is_child) || is_committed(compile, i, first, last))
                 continue;
-            TRY(compile_warn(compile, task->name,
-                             "'%.*s' stores a compensation in each iteration%s, and the run pauses "
-                             "at %d; end the iteration with 'call: pawl.commit'",
-                             TEXT_OF(task->name), is_child ? " whose child leaves one" : "",
-                             UNDOS_PENDING_MAX));
+            TRY(compile_warn(
+                compile, task->name,
+                FINDING(compile, ACCUMULATING_COMPENSATIONS, named_text("task", task->name),
+                        named_number("limit", UNDOS_PENDING_MAX)),
+                "'%.*s' stores a compensation in each iteration%s, and the run pauses "
+                "at %d; end the iteration with 'call: pawl.commit'",
+                TEXT_OF(task->name), is_child ? " whose child leaves one" : "", UNDOS_PENDING_MAX));
             compile_mark_pedantic(compile);
             break;
         }
@@ -276,6 +288,8 @@ static enum pawl_error partial_find(struct compile *compile, const struct task *
             !is_followed(compile, call, step))
             continue;
         TRY(compile_warn(compile, call->name,
+                         FINDING(compile, UNCOMPENSATED_STEP, named_text("task", step->name),
+                                 named_text("call", call->name)),
                          "'%.*s' is not compensated if the function fails after it, because the "
                          "compensation of '%.*s' covers only a completed call; declare one on "
                          "the step",
@@ -295,6 +309,7 @@ static enum pawl_error name_find(struct compile *compile, const struct task *tas
         if (bytes_equal(task->name, bytes_string(directives[i])))
             return compile_warn(
                 compile, task->name,
+                FINDING(compile, RESERVED_TASK_NAME, named_text("task", task->name)),
                 "'then' cannot lead to a task named '%s', because that name is a flow directive",
                 directives[i]);
     return PAWL_OK;
@@ -314,8 +329,9 @@ static enum pawl_error idle_find(struct compile *compile)
             is_used = compile->tasks[i]->extension != NULL &&
                       compile->tasks[i]->extension->name.data == pair.key.data;
         if (!is_used)
-            TRY(compile_warn(compile, pair.key, "'%.*s' extends no task of this definition",
-                             TEXT_OF(pair.key)));
+            TRY(compile_warn(compile, pair.key,
+                             FINDING(compile, UNUSED_EXTENSION, named_text("extension", pair.key)),
+                             "'%.*s' extends no task of this definition", TEXT_OF(pair.key)));
     }
     return PAWL_OK;
 }
@@ -340,6 +356,7 @@ static enum pawl_error stray_options_find(struct compile *compile, struct bytes 
         if (!node_get(metadata, *names, &value))
             continue;
         TRY(compile_warn(compile, node_key(metadata, *names),
+                         FINDING(compile, MISPLACED_OPTION, named_string("key", *names)),
                          "'%s' has no effect directly under 'metadata'; put it under "
                          "metadata.pawl, or rename it if it is your own",
                          *names));
@@ -369,10 +386,15 @@ enum pawl_error traps_find(struct compile *compile)
         const bool is_covered = compile->definition->is_safe && needs_only_a_worker(task);
         if (waits_for_worker(task) && !is_covered && !has_time_limit(compile, task))
             TRY(compile_warn(
-                compile, task->name, "'%.*s' has no timeout: if no %s, it waits forever",
-                TEXT_OF(task->name), task->is_human ? "candidate decides" : "worker answers"));
+                compile, task->name,
+                FINDING(compile, NO_TIMEOUT, named_text("task", task->name),
+                        named_string("waitsFor", task->is_human ? "decision" : "worker")),
+                "'%.*s' has no timeout: if no %s, it waits forever", TEXT_OF(task->name),
+                task->is_human ? "candidate decides" : "worker answers"));
         if (task->filter_count > 0 && !has_time_limit(compile, task))
             TRY(compile_warn(compile, task->name,
+                             FINDING(compile, NO_TIMEOUT, named_text("task", task->name),
+                                     named_string("waitsFor", "event")),
                              "'%.*s' has no timeout: if no event arrives, it waits forever",
                              TEXT_OF(task->name)));
     }

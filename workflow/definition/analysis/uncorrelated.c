@@ -1,5 +1,7 @@
 #include "workflow/definition/analysis/uncorrelated.h"
 
+#include "proto/reasons/reasons.h"
+
 /* `correlate: {}` states that the filter is meant for signals or for broadcasts. */
 static bool matches_in_every_run(const struct event_filter *filter, struct bytes node)
 {
@@ -48,11 +50,12 @@ enum pawl_error uncorrelated_listens_find(struct compile *compile)
         if (shared.size == 0)
             continue;
         TRY(compile_warn(compile, shared,
+                         FINDING(compile, UNCORRELATED_LISTEN, named_text("task", task->name)),
                          "one published event can complete '%.*s' in every waiting run; add "
                          "\"correlate: { id: { from: .data.id, expect: '${ $workflow.workflowId }' "
                          "} }\", or \"correlate: {}\" if it waits for a signal or a broadcast",
                          TEXT_OF(task->name)));
-        compile_mark_code(compile, "uncorrelated-listen");
+        compile_mark_code(compile);
     }
     return PAWL_OK;
 }

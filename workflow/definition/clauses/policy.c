@@ -1,6 +1,7 @@
 #include "workflow/definition/clauses/policy.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/problem.h"
@@ -266,7 +267,7 @@ enum pawl_error compile_retry(struct compile *compile, struct bytes node,
     const bool is_right =
         compile->findings == NULL || compile->findings->error_count == error_count;
     if (is_right && !policy->has_count && !policy->total_limit.is_given)
-        TRY(compile_warn(compile, spec,
+        TRY(compile_warn(compile, spec, REASON(UNLIMITED_RETRY),
                          "this retry policy has neither limit.attempt.count nor limit.duration: it "
                          "retries forever"));
     *policy_out = policy;
@@ -300,8 +301,9 @@ static enum pawl_error type_spelling_check(struct compile *compile, struct bytes
     struct suggestion suggestion;
     if (!problem_is_misspelt(problem_type_canonical(type), &suggestion))
         return PAWL_OK;
-    return compile_warn(compile, node, "'%.*s' is not a standard error type%s", TEXT_OF(type),
-                        suggestion.text);
+    return compile_warn(compile, node,
+                        FINDING(compile, UNKNOWN_ERROR_TYPE, named_text("type", type)),
+                        "'%.*s' is not a standard error type%s", TEXT_OF(type), suggestion.text);
 }
 
 /* A URI, or the last word of one of the language's own. */
@@ -316,8 +318,9 @@ static enum pawl_error error_type_check(struct compile *compile, struct bytes no
         return type_spelling_check(compile, node, text);
     const struct bytes type = problem_type_canonical(text);
     if (problem_standard(type, &status, &title))
-        return compile_warn(compile, node, "other engines require the full type here: %.*s",
-                            TEXT_OF(type));
+        return compile_warn(compile, node,
+                            FINDING(compile, SHORT_ERROR_TYPE, named_text("type", type)),
+                            "other engines require the full type here: %.*s", TEXT_OF(type));
     return compile_fail(
         compile, node, PAWL_E_INVALID,
         "the type of an error must be a URI, like https://example.com/errors/stock");
@@ -385,7 +388,7 @@ static enum pawl_error filter_text(struct compile *compile, struct bytes with, c
     if (!compile_is_new(compile))
         return PAWL_OK;
     if (text_is_expression(*text_out))
-        return compile_warn(compile, node,
+        return compile_warn(compile, node, REASON(EXPRESSION_IN_ERROR_FILTER),
                             "an error filter is compared literally, so this expression is not "
                             "evaluated; use 'when'");
     return strcmp(key, "type") == 0 ? type_spelling_check(compile, node, *text_out) : PAWL_OK;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/time/timestamp.h"
 
@@ -79,8 +80,11 @@ static enum pawl_error zone_sign_check(struct compile *compile, struct bytes nod
              (int)utf8_cut(name, 40).size, (const char *)name.data, minutes / 60, minutes % 60,
              is_west ? "behind" : "ahead of", is_west == is_of_utc ? '+' : '-', minutes / 60,
              minutes % 60);
-    return is_of_utc ? compile_fail(compile, node, PAWL_E_INVALID, "%s", text)
-                     : compile_warn(compile, node, "%s", text);
+    return is_of_utc
+               ? compile_fail(compile, node, PAWL_E_INVALID, "%s", text)
+               : compile_warn(compile, node,
+                              FINDING(compile, REVERSED_TIME_ZONE, named_text("timeZone", name)),
+                              "%s", text);
 }
 
 static enum pawl_error zone_node_read(struct compile *compile, struct bytes node,
@@ -102,7 +106,8 @@ static enum pawl_error zone_node_read(struct compile *compile, struct bytes node
                             "Europe/Berlin, or a fixed offset such as '+02:00'",
                             TEXT_OF(schedule->zone));
     if (schedule->kind != SCHEDULE_CRON)
-        return compile_warn(compile, node, "timeZone has no effect: it applies only to 'cron'");
+        return compile_warn(compile, node, REASON(UNUSED_TIME_ZONE),
+                            "timeZone has no effect: it applies only to 'cron'");
     return PAWL_OK;
 }
 

@@ -64,11 +64,12 @@ static inline const struct task *compile_concurrent_loop(const struct compile *c
             return compile->tasks[i];
     return NULL;
 }
-/* Marks the warning that a linter has just noted as pedantic, and names its rule. */
-static inline void compile_mark_code(struct compile *compile, const char *code)
+/* Marks the warning that a linter has just noted as pedantic, and prints its reason as its code. */
+static inline void compile_mark_code(struct compile *compile)
 {
+    struct finding *finding = &compile->findings->finding[compile->findings->count - 1];
     compile_mark_pedantic(compile);
-    compile->findings->finding[compile->findings->count - 1].code = code;
+    finding->code = (const char *)finding->reason.name.data; /* a literal of the table */
 }
 /* Checks a JSON Schema. */
 MUST_USE enum pawl_error compile_schema(struct compile *compile, struct bytes schema);

@@ -9,10 +9,12 @@
 #include "proto/base/arena.h"
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
+#include "proto/base/reason.h"
 
 struct finding {
     enum pawl_error error; /* PAWL_OK: a warning, of what is allowed and probably not meant */
     struct pawl_diag diag;
+    struct reason reason;
     bool is_pedantic; /* a warning that fails a strict linter only on request */
     const char *code; /* names the rule of a warning; may be NULL */
 };

@@ -80,23 +80,41 @@ bool compile_is_new(const struct compile *compile)
     return compile->places != NULL;
 }
 
-static struct pawl_diag *warning_new(struct compile *compile)
+struct arena *compile_finding_arena(const struct compile *compile)
+{
+    return compile->findings != NULL ? compile->findings->arena : compile->arena;
+}
+
+enum pawl_error compile_explain(const struct compile *compile, struct reason reason,
+                                enum pawl_error error)
+{
+    struct findings *findings = compile->findings;
+    if (findings != NULL && !findings->is_failed)
+        findings->finding[findings->count - 1].reason = reason;
+    return error;
+}
+
+static struct pawl_diag *warning_new(struct compile *compile, struct reason reason)
 {
     if (compile->findings != NULL) {
         struct finding *finding = finding_new(compile->findings, PAWL_OK);
-        return finding != NULL ? &finding->diag : NULL;
+        if (finding == NULL)
+            return NULL;
+        finding->reason = reason;
+        return &finding->diag;
     }
     if (!ARENA_RESERVE(compile->arena, &compile->warnings, &compile->warning_capacity,
                        compile->warning_count + 1))
         return NULL;
     struct definition_warning *warning = &compile->warnings[compile->warning_count++];
-    *warning = (struct definition_warning){0};
+    *warning = (struct definition_warning){.reason = reason};
     return &warning->diag;
 }
 
-enum pawl_error compile_warn(struct compile *compile, struct bytes node, const char *format, ...)
+enum pawl_error compile_warn(struct compile *compile, struct bytes node, struct reason reason,
+                             const char *format, ...)
 {
-    struct pawl_diag *diag = warning_new(compile);
+    struct pawl_diag *diag = warning_new(compile, reason);
     if (diag == NULL)
         return PAWL_E_NO_MEMORY;
     va_list arguments;

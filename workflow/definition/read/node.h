@@ -5,6 +5,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_NODE_H
 #define PAWL_WORKFLOW_DEFINITION_NODE_H
 
+#include "proto/base/reason.h"
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
 #include "proto/value/value.h"
@@ -32,8 +33,14 @@ bool compile_is_new(const struct compile *compile);
 void compile_need_level(const struct compile *compile, uint32_t level);
 /* Note something that is allowed and probably not meant. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error compile_warn(struct compile *compile, struct bytes node,
-                                      const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+                                      struct reason reason, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+/* Gives the error that compile_fail has just returned a specific reason, and returns `error`. */
+enum pawl_error compile_explain(const struct compile *compile, struct reason reason,
+                                enum pawl_error error);
+/* REASON_WITH, with values that live as long as the finding. */
+#define FINDING(compile, id, ...) REASON_WITH(compile_finding_arena(compile), id, __VA_ARGS__)
+struct arena *compile_finding_arena(const struct compile *compile);
 /* Marks the warning that was just noted as one that `--strict` accepts. Every warning added after
  * 0.2.0 needs this, so that a definition that passed keeps passing. */
 void compile_mark_pedantic(struct compile *compile);

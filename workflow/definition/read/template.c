@@ -7,6 +7,7 @@
 #include "workflow/definition/read/template.h"
 
 #include "proto/base/array.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
 #include "workflow/expression/patterns.h"
@@ -72,7 +73,9 @@ static enum pawl_error patterns_check(struct compile *compile, struct bytes node
     struct pawl_diag diag = {.line = 0};
     if (compile->findings == NULL || !expression_has_invalid_pattern(expression, &diag))
         return PAWL_OK;
-    TRY(compile_warn(compile, node, "a regular expression here always fails: %s", diag.text));
+    TRY(compile_warn(compile, node,
+                     FINDING(compile, INVALID_PATTERN, named_string("cause", diag.text)),
+                     "a regular expression here always fails: %s", diag.text));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }
@@ -416,8 +419,9 @@ static enum pawl_error text_check(struct compile *compile, struct bytes node, st
     const bool is_name = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
     if (!is_name && (text.data[0] != '.' || c != '['))
         return PAWL_OK;
-    return compile_warn(compile, node, "'%.*s' is a literal string; write an expression in ${ }",
-                        TEXT_OF(text));
+    return compile_warn(compile, node,
+                        FINDING(compile, LITERAL_EXPRESSION, named_text("text", text)),
+                        "'%.*s' is a literal string; write an expression in ${ }", TEXT_OF(text));
 }
 
 enum pawl_error compile_text(struct compile *compile, struct bytes node, struct bytes text,

@@ -14,7 +14,12 @@ struct query {
     struct arena *arena;
     struct buffer *scratch;
     struct pawl_diag *diag;
+    struct reason reason; /* of an error */
 };
+
+/* Like diag_fail on the query's diag, with a reason. */
+#define query_fail(query, error, reason_, ...)                                                     \
+    ((query)->reason = (reason_), diag_fail((query)->diag, (error), __VA_ARGS__))
 
 /* A run that a target names. */
 struct query_run {
@@ -87,7 +92,7 @@ MUST_USE enum pawl_error query_limits(struct query *query, const struct msg_list
  * its type's limits do not hold it. type: by dispatch's name. */
 MUST_USE enum pawl_error query_hold(struct query *query, struct bytes type,
                                     const struct step_row *step, struct bytes *says_out,
-                                    uint64_t *until_us_out); /* limits.c */
+                                    uint64_t *until_us_out, bool *is_paused_out); /* limits.c */
 MUST_USE enum pawl_error query_schedules(struct query *query, struct bytes namespace_name,
                                          struct bytes *answer_out); /* schedules.c */
 MUST_USE enum pawl_error query_quotas(struct query *query, struct bytes namespace_name,

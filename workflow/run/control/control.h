@@ -18,6 +18,7 @@ struct control_probe {
     bool is_rejected;
     bool fails_again;    /* the only obstacle: the run would fail again at once with its data */
     struct bytes reason; /* of the rejection */
+    struct bytes reason_name; /* the same for programs; may be empty */
 };
 /* Tries a command on a run for a query, and changes nothing. Whatever cannot be decided
  * immediately counts as accepted. `scratch` is restored to its size. */

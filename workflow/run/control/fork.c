@@ -37,7 +37,7 @@ static enum pawl_error past_take(struct decide *decide, struct past *past_out)
     const struct command *command = decide->command;
     struct pawl_diag *diag = &decide->decision->diag;
     if (command->past.error != PAWL_OK)
-        return diag_fail(diag, (enum pawl_error)command->past.error, "%.*s",
+        return wf_reject(decide, (enum pawl_error)command->past.error, command->past.reason, "%.*s",
                          (int)command->past.detail.size, (const char *)command->past.detail.data);
     return codec_decode(&schema_past, command->past.found, decide->arena, past_out, diag);
 }

@@ -14,6 +14,7 @@ static enum pawl_error probe_decide(struct decide *decide, struct command_contex
         return error == PAWL_E_NO_MEMORY || error == PAWL_E_CORRUPT ? error : PAWL_OK;
     *probe_out = (struct control_probe){
         .is_rejected = true,
+        .reason_name = decide->decision->reason.name,
         .fails_again = run.is_reopened ? wf_has_fault(&run) : run.stopped_by.size > 0,
         .reason = arena_copy(decide->arena, bytes_string(decide->decision->diag.text))};
     return probe_out->reason.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;

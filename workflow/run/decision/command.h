@@ -12,6 +12,7 @@
 #include "workflow/rows/quota.h"
 #include "workflow/rows/state.h"
 #include "workflow/run/eval/computation.h"
+#include "proto/base/reason.h"
 
 struct engine;
 struct zones;
@@ -70,6 +71,7 @@ struct command {
     struct {              /* CMD_CONTROL, FORK and DELETE: what a reader has answered */
         uint32_t error;   /* enum pawl_error */
         struct bytes detail, found;
+        struct reason reason;
     } past;
     struct parent parent; /* CMD_START, a retry of a child: the run that wants it */
     uint64_t event_index; /* CMD_START: the log entry of the event that starts it; 0: none does */
@@ -169,6 +171,7 @@ struct decision {
     const struct computation *wanted;
     enum pawl_error rejection; /* PAWL_OK: accepted, or a repeated answer */
     struct pawl_diag diag;     /* detail of a rejection */
+    struct reason reason;      /* of a rejection, if its code is too general */
     struct bytes answer;       /* value; for the caller */
     struct row_write *writes;  /* journal rows included; none: a rejection or a repeated answer */
     size_t write_count;

@@ -140,11 +140,26 @@ enum pawl_error wf_decision_closed(struct decide *decide, struct id128 run)
     return PAWL_OK;
 }
 
+enum pawl_error wf_reject(struct decide *decide, enum pawl_error error, struct reason reason,
+                          const char *format, ...)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(diag->text, sizeof diag->text, format, arguments);
+    va_end(arguments);
+    diag_cut(diag);
+
+    decide->decision->reason = reason;
+    return error;
+}
+
 void wf_decision_forget(struct decide *decide)
 {
     struct decision *decision = decide->decision;
     *decision = (struct decision){.rejection = decision->rejection,
                                   .diag = decision->diag,
+                                  .reason = decision->reason,
                                   .answer = decision->answer,
                                   .draft = {.arena = decide->arena}};
     decide->changes = (struct changes){.view = decide->changes.view, .arena = decide->arena};

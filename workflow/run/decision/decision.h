@@ -42,5 +42,8 @@ MUST_USE enum pawl_error wf_decide_if_allowed(struct decide *decide, const struc
 MUST_USE enum pawl_error wf_decision_closed(struct decide *decide, struct id128 run);
 /* Nothing of it remains but the answer, and what is said of a rejection. */
 void wf_decision_forget(struct decide *decide);
+/* Like diag_fail on the decision's diag, with a reason. */
+enum pawl_error wf_reject(struct decide *decide, enum pawl_error error, struct reason reason,
+                          const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 #endif

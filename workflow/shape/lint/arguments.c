@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/arguments.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/shape/json_schema.h"
 #include "workflow/shape/lint/remedy.h"
@@ -132,11 +133,13 @@ static enum pawl_error call_check(struct compile *compile, const struct data_flo
     if (input == NULL || !mismatch_find(&comparison, given, input, ""))
         return PAWL_OK;
     const bool passes_input = !has_with && given->field_count > 0;
-    TRY(compile_warn(compile, comparison.node, "'%.*s' %s%s%s%s", TEXT_OF(type),
-                     comparison.mismatch.text, passes_input ? "; without 'with', it gets " : "",
+    TRY(compile_warn(compile, comparison.node,
+                     FINDING(compile, BAD_ARGUMENTS, named_text("type", type)), "'%.*s' %s%s%s%s",
+                     TEXT_OF(type), comparison.mismatch.text,
+                     passes_input ? "; without 'with', it gets " : "",
                      passes_input ? origin_phrase(flow, given, "").text : "",
                      step == NULL ? " (for a worker of your own, declare the step type)" : ""));
-    compile_mark_code(compile, "bad-arguments");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -152,9 +155,9 @@ static enum pawl_error use_check(struct compile *compile, struct bytes type)
     }
     for (uint32_t i = 1; i < compile->task_count; i++)
         suggestion_offer(&suggestion, type, compile->tasks[i]->call_type);
-    TRY(compile_warn(compile, type, "no task calls the step type '%.*s'%s", TEXT_OF(type),
-                     suggestion.text));
-    compile_mark_code(compile, "unused-schema");
+    TRY(compile_warn(compile, type, FINDING(compile, UNUSED_SCHEMA, named_text("type", type)),
+                     "no task calls the step type '%.*s'%s", TEXT_OF(type), suggestion.text));
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 

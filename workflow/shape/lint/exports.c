@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/exports.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/shape/lint/field_use.h"
 #include "workflow/shape/lint/remedy.h"
 #include "workflow/tasks/kinds.h"
@@ -317,13 +318,17 @@ static enum pawl_error field_check(const struct check *check, const struct copy 
     const struct bytes node = node_key(copy->task->source, "export");
     const struct phrase name = reader->index == 0 ? phrase_of("the workflow's output")
                                                   : phrase_of("'%.*s'", TEXT_OF(reader->name));
-    TRY(is_lost ? compile_warn(compile, node, "this export of '%s' is lost before %s reads it: %s",
-                               path, name.text, cause.text)
+    TRY(is_lost ? compile_warn(compile, node,
+                               FINDING(compile, DISCARDED_EXPORT, named_string("path", path)),
+                               "this export of '%s' is lost before %s reads it: %s", path,
+                               name.text, cause.text)
                 : compile_warn(compile, node,
+                               FINDING(compile, MERGED_EXPORT, named_string("path", path),
+                                       named_text("fork", copy->owner->name)),
                                "%s, because '%.*s' merges $context at every depth; set the member "
                                "to null, or export after the fork",
                                cause.text, TEXT_OF(copy->owner->name)));
-    compile_mark_code(compile, is_lost ? "discarded-export" : "merged-export");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 

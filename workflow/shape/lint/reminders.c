@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/reminders.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -70,17 +71,21 @@ static enum pawl_error rival_check(struct compile *compile, const struct task *a
     const struct duration *duration = delay->spec;
     if (is_constant(duration) && finishes_within(compile, asking, duration->us)) {
         TRY(compile_warn(compile, delay->name,
+                         FINDING(compile, LATE_REMINDER, named_text("branch", rival->name),
+                                 named_text("task", answer->name)),
                          "'%.*s' comes too late: the deadline of '%.*s' has passed by then; wait "
                          "less, or extend the deadline",
                          TEXT_OF(rival->name), TEXT_OF(answer->name)));
-        compile_mark_code(compile, "late-reminder");
+        compile_mark_code(compile);
     } else if (wins_unnoticed(compile, rival)) {
         TRY(compile_warn(compile, rival->name,
+                         FINDING(compile, WINNING_REMINDER, named_text("branch", rival->name),
+                                 named_text("task", answer->name), named_text("wait", delay->name)),
                          "when '%.*s' finishes, it cancels '%.*s', and the run continues without "
                          "an answer; make its last task go back to '%.*s', or write 'then: exit' "
                          "there if that is intended",
                          TEXT_OF(rival->name), TEXT_OF(answer->name), TEXT_OF(delay->name)));
-        compile_mark_code(compile, "winning-reminder");
+        compile_mark_code(compile);
     }
     return PAWL_OK;
 }

@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/retries.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/expression/syntax/compile.h"
 #include "workflow/expression/truth.h"
 #include "workflow/shape/lint/field_use.h"
@@ -74,10 +75,12 @@ static enum pawl_error pause_check(struct compile *compile, const struct task *t
                                "'try', or give that catch only a 'retry', such as '{ limit: { "
                                "attempt: { count: 0 } } }', or end its 'do' with a 'raise'";
     TRY(compile_warn(compile, node_key(task_options(task), "onFault"),
+                     FINDING(compile, UNREACHABLE_PAUSE, named_text("task", task->name),
+                             named_text("try", catching->name)),
                      "'%.*s' never pauses for a failed step under its 'try', because the catch of "
                      "'%.*s' takes every error; %s",
                      TEXT_OF(task->name), TEXT_OF(catching->name), remedy));
-    compile_mark_code(compile, "unreachable-pause");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -276,12 +279,14 @@ static enum pawl_error loop_check(const struct attempt *attempt, const struct ta
     if (attempt->has_new_list[task->index] &&
         has_later(compile, repeating, task, task->last, has_effect)) {
         TRY(compile_warn(compile, task->name,
+                         FINDING(compile, RECOMPUTED_LIST, named_text("task", task->name),
+                                 named_text("try", repeating->name)),
                          "a retry of '%.*s' computes the list of '%.*s' again; if the list has "
                          "changed, items get the idempotency keys of other items, and a worker "
                          "can skip them as done; compute the list before the 'try', or remove "
                          "the 'try' and retry each step with 'defaults: safe'",
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
-        compile_mark_code(compile, "recomputed-list");
+        compile_mark_code(compile);
     }
     return PAWL_OK;
 }
@@ -304,11 +309,13 @@ static enum pawl_error child_check(struct compile *compile, const struct task *r
         start = at->kind->has_rounds || at->kind->has_branches ? at : start;
     if (task->awaits_child || has_later(compile, repeating, start, repeating->last, can_fail)) {
         TRY(compile_warn(compile, task->name,
+                         FINDING(compile, REPEATED_CHILD, named_text("task", task->name),
+                                 named_text("try", repeating->name)),
                          "a retry of '%.*s' starts '%.*s' as a new child, which repeats completed "
                          "steps under new idempotency keys; move the child out of this 'try', and "
                          "set 'defaults: safe' in the child to retry its steps",
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
-        compile_mark_code(compile, "repeated-child");
+        compile_mark_code(compile);
     }
     return PAWL_OK;
 }

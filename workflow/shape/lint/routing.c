@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/routing.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -78,12 +79,15 @@ static enum pawl_error decision_check(struct compile *compile, const struct task
         target != 0 ? compile->tasks[target]->name
                     : bytes_string(leaving == FLOW_END ? "the end" : "the end of its list");
     TRY(compile_warn(compile, task->name,
+                     FINDING(compile, INEFFECTIVE_SWITCH, named_text("task", task->name),
+                             named_text("next", quote[0] != '\0' ? name : bytes_of(NULL, 0)),
+                             named_flag("hasDefault", count <= spec->count)),
                      "'%.*s' decides nothing: it leads to %s%.*s%s whichever case matches%s",
                      TEXT_OF(task->name), quote, TEXT_OF(name), quote,
                      count > spec->count
                          ? ", and if none does; add a default case that leads elsewhere"
                          : "; give one case another 'then'"));
-    compile_mark_code(compile, "ineffective-switch");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -93,10 +97,11 @@ static enum pawl_error child_name_check(struct compile *compile, const struct ta
     if (name.size == 0 || (name.data[0] != '.' && memchr(name.data, '$', name.size) == NULL))
         return PAWL_OK;
     TRY(compile_warn(compile, name,
+                     FINDING(compile, COMPUTED_CHILD_NAME, named_text("task", task->name)),
                      "'%.*s' always fails, because the name of a child workflow is not evaluated; "
                      "choose between literal names with a 'switch'",
                      TEXT_OF(task->name)));
-    compile_mark_code(compile, "computed-child-name");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -114,11 +119,13 @@ static enum pawl_error compensation_scope_check(struct compile *compile, const s
     if (missed == NULL)
         return PAWL_OK;
     TRY(compile_warn(compile, task->name,
+                     FINDING(compile, EMPTY_COMPENSATION_SCOPE, named_text("task", task->name),
+                             named_text("scope", scope->name), named_text("outside", missed->name)),
                      "'%.*s' compensates nothing: it covers only '%.*s', and '%.*s' is outside; "
                      "move it below '%.*s', or give it a wider scope",
                      TEXT_OF(task->name), TEXT_OF(scope->name), TEXT_OF(missed->name),
                      TEXT_OF(scope->name)));
-    compile_mark_code(compile, "empty-compensation-scope");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -197,10 +204,11 @@ enum pawl_error routing_check(struct compile *compile)
             continue;
         TRY(compile_warn(
             compile, task->name,
+            FINDING(compile, REPLY_AFTER_GATHER, named_text("task", task->name)),
             "'%.*s' answers only the last signal that '%.*s' gathers, and the other "
             "senders get no reply; listen without 'gather', and reply inside 'foreach'",
             TEXT_OF(task->name), TEXT_OF(compile->tasks[search.reached_from[i]]->name)));
-        compile_mark_code(compile, "reply-after-gather");
+        compile_mark_code(compile);
     }
     return PAWL_OK;
 }

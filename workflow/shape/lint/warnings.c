@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/warnings.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/uncorrelated.h"
 #include "workflow/definition/clauses/request_form.h"
 #include "workflow/definition/clauses/uri.h"
@@ -236,10 +237,11 @@ static enum pawl_error items_check(struct compile *compile, const struct data_fl
     if (items == NULL || (items->kinds & KIND_ARRAY) != 0 || items->kinds <= KIND_NULL)
         return PAWL_OK;
     TRY(compile_warn(compile, node_key(value_map_part(task->source, BYTES_LITERAL("for")), "in"),
+                     FINDING(compile, WRONG_KIND, named_text("task", task->name)),
                      "'for.in' must give an array, but gives %s from %s%s",
                      kinds_phrase(items).text, origin_phrase(flow, items, "").text,
                      fields_phrase(items).text));
-    compile_mark_code(compile, "wrong-kind");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -255,20 +257,21 @@ static enum pawl_error outcome_check(struct compile *compile, const struct shape
         if (!value_string(element, &name) || shape_field_find(output, name) != NULL)
             continue;
         TRY(compile_warn(compile, element,
+                         FINDING(compile, NO_SUCH_FIELD, named_text("outcome", name)),
                          "the requester never sees '%.*s', because the workflow's output has no "
                          "such field; set it in the last task",
                          TEXT_OF(name)));
-        compile_mark_code(compile, "no-such-field");
+        compile_mark_code(compile);
     }
     return PAWL_OK;
 }
 
 static enum pawl_error complexity_warn(struct compile *compile)
 {
-    TRY(compile_warn(compile, node_key(compile->document, "do"),
+    TRY(compile_warn(compile, node_key(compile->document, "do"), REASON(TOO_COMPLEX),
                      "the flow of data is too complex and was not checked; move parts of the "
                      "definition into child workflows"));
-    compile_mark_code(compile, "too-complex");
+    compile_mark_code(compile);
     return PAWL_OK;
 }
 
@@ -287,8 +290,10 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     for (size_t i = 0; i < linter.count; i++) {
         if (!holds_for_all_uses(&linter, linter.warnings[i]))
             continue;
-        TRY(compile_warn(compile, linter.warnings[i]->node, "%s", linter.warnings[i]->diag.text));
-        compile_mark_code(compile, linter.warnings[i]->code);
+        TRY(compile_warn(compile, linter.warnings[i]->node,
+                         (struct reason){.name = bytes_string(linter.warnings[i]->code)}, "%s",
+                         linter.warnings[i]->diag.text));
+        compile_mark_code(compile);
     }
     for (uint32_t i = 1; i < compile->task_count; i++)
         TRY(items_check(compile, linter.flow, compile->tasks[i]));
