@@ -7,6 +7,16 @@ bool assignment_is_at_most_once(const struct pawl_task *task)
     return task->handout.is_at_most_once;
 }
 
+bool assignment_has_compensation(const struct pawl_task *task)
+{
+    return task->handout.has_compensation;
+}
+
+bool assignment_is_in_doubt(const struct pawl_task *task)
+{
+    return task->handout.is_in_doubt;
+}
+
 const char *assignment_callback_token(const struct pawl_task *task)
 {
     const struct bytes token = task->handout.callback_token;

@@ -7,6 +7,9 @@
 /* Returns true if the step is marked atMostOnce. Its handler must not repeat a request that may
  * have had an effect, and reports an unanswered one as a final "outcome-unknown". */
 bool assignment_is_at_most_once(const struct pawl_task *task);
+bool assignment_has_compensation(const struct pawl_task *task);
+/* Returns true if an earlier attempt under the same key may have had an effect. */
+bool assignment_is_in_doubt(const struct pawl_task *task);
 /* Returns the token for the step's callback URL, or NULL if the step has none. */
 const char *assignment_callback_token(const struct pawl_task *task);
 /* Ends a task that has had no effect. The step is dispatched again, and no attempt is spent. */

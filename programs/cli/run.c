@@ -40,10 +40,10 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     else if (error == PAWL_E_CANCELLED)
         (void)pawl_task_hand_over(task);
     else if (error == PAWL_E_LIMIT) /* it was printing its result, and would print as much again */
-        outcome_undeliverable(task, diag.text, true);
+        outcome_undeliverable(task, diag.text);
     else
-        (void)pawl_task_fail(task, NULL, 0,
-                             diag.text[0] != '\0' ? diag.text : pawl_error_text(error), false);
+        outcome_unattended(task, &program,
+                           diag.text[0] != '\0' ? diag.text : pawl_error_text(error));
     directives_done(&directives);
     buffer_done(&program.output);
     buffer_done(&program.errors);

@@ -5,6 +5,7 @@
 #include "client/worker/assignment.h"
 #include "programs/common/exec/serving.h"
 #include "programs/connect/call/callback.h"
+#include "programs/connect/failure.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
@@ -16,7 +17,6 @@
 #include "programs/connect/process.h"
 #include "programs/connect/route/settings.h"
 #include "programs/connect/sql.h"
-#include "proto/messages/remote_messages.h"
 #include "proto/text/callback_token.h"
 #include "runtime/clock.h"
 
@@ -120,6 +120,10 @@ static enum step_outcome outcome_tell(struct call *call, enum pawl_error error,
         error = pawl_task_complete_msgpack(call->task, output->data, output->size, &diag);
     if (error == PAWL_OK || error == PAWL_E_CONFLICT || error == PAWL_E_CLOSED)
         return error == PAWL_OK ? STEP_COMPLETED : STEP_INTERRUPTED;
+    /* Another worker would repeat the call. */
+    if (error == PAWL_E_CANCELLED && effect_total(&call->effect) == PAWL_EFFECT_DONE)
+        error =
+            call_refuse(call, "communication", "the step was stopped before its result arrived");
     if (error == PAWL_E_CANCELLED) {
         (void)pawl_task_hand_over(call->task);
         return STEP_INTERRUPTED;
@@ -129,10 +133,7 @@ static enum step_outcome outcome_tell(struct call *call, enum pawl_error error,
                         diag.text[0] != '\0' ? diag.text : pawl_error_text(error));
         call->problem.is_final = error == PAWL_E_INVALID || error == PAWL_E_LIMIT;
     }
-    call->problem.is_final = call->problem.is_final || call->has_effect;
-    if (call->has_succeeded)
-        call->problem.title = REPORT_UNDELIVERABLE;
-    (void)pawl_task_fail_as(call->task, &call->problem, NULL);
+    failure_report(call);
     return STEP_FAILED;
 }
 
@@ -144,7 +145,8 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     struct buffer output = {.limit = 0};
     if (!running_begin(&connector->running, &call.running, task)) {
         metrics_count_step(&service->metrics, pawl_task_type(task), STEP_FAILED, 0);
-        (void)pawl_task_fail(task, NULL, 0, "no file descriptor is left", false);
+        (void)call_fail(&call, "runtime", "no file descriptor is left");
+        failure_report(&call);
         return PAWL_TASK_DONE;
     }
     const uint64_t began_us = clock_monotonic_us();

@@ -404,6 +404,8 @@ static enum pawl_error outcome_take(const struct process *process, struct progra
     const bool has_run = process->container == NULL || program->exit_code != RUNTIME_FAILED;
     if (program->exit_code == 0 ||
         (has_run && (bytes_equal(wanted, KEY("code")) || bytes_equal(wanted, KEY("all"))))) {
+        if (program->exit_code == 0)
+            effect_answer(&call->effect, PAWL_EFFECT_DONE);
         result_pack(program, wanted, output);
         return PAWL_OK;
     }
@@ -428,6 +430,8 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
                               .ending = &call->running.ending};
     struct pawl_diag diag = {.line = 0};
     enum pawl_error error = program_execute(&program, &diag);
+    if (program.has_started)
+        effect_send(&call->effect);
     if (error == PAWL_OK && call->running.ending.signal != 0 && program.exit_code != 0)
         error = PAWL_E_CANCELLED; /* we ended it */
     if (error != PAWL_OK && process->container != NULL)

@@ -8,27 +8,34 @@
 enum { CONCURRENCY = 512, POLL_MS = 1000 };
 
 static void step_fail(struct steps *steps, struct pawl_task *task, const char *type,
-                      const char *detail, bool is_final)
+                      const char *detail, enum pawl_effect effect, bool is_final)
 {
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .type = type,
+                                         .detail = detail,
+                                         .is_final = is_final,
+                                         .effect = effect,
+                                         .is_retryable = !is_final};
     steps->failed_count++;
-    (void)pawl_task_fail(task, type, 0, detail, is_final);
+    (void)pawl_task_fail_as(task, &problem, NULL);
 }
 
 static void delivery_fail(struct steps *steps, struct pawl_task *task, const char *topic,
                           rd_kafka_resp_err_t error, bool may_be_written)
 {
+    const enum pawl_effect effect = may_be_written ? PAWL_EFFECT_UNKNOWN : PAWL_EFFECT_NONE;
     struct pawl_diag diag;
     (void)diag_fail(&diag, PAWL_OK, "cannot publish to the topic %s: %s; the record %s", topic,
                     rd_kafka_err2str(error),
                     may_be_written ? "may have been written" : "was not written");
     if (may_be_written && assignment_is_at_most_once(task))
-        step_fail(steps, task, "outcome-unknown", diag.text, true);
+        step_fail(steps, task, "outcome-unknown", diag.text, effect, true);
     else if (error_is_too_large(error))
-        step_fail(steps, task, "validation", diag.text, true);
+        step_fail(steps, task, "validation", diag.text, effect, true);
     else if (error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED)
-        step_fail(steps, task, "authorization", diag.text, true);
+        step_fail(steps, task, "authorization", diag.text, effect, true);
     else
-        step_fail(steps, task, "communication", diag.text, false);
+        step_fail(steps, task, "communication", diag.text, effect, false);
 }
 
 /* librdkafka's status covers only the last attempt, so a timeout counts as unknown. */
@@ -109,7 +116,8 @@ static enum pawl_task_state step_publish(struct pawl_task *task, void *user)
     const struct bytes arguments = bytes_of(input, size);
     const char *problem = unsupported_find(arguments);
     if (problem != NULL || asyncapi_topic(asyncapi, arguments, &message.topic, &diag) != PAWL_OK) {
-        step_fail(steps, task, "configuration", problem != NULL ? problem : diag.text, true);
+        step_fail(steps, task, "configuration", problem != NULL ? problem : diag.text,
+                  PAWL_EFFECT_NONE, true);
         return PAWL_TASK_DONE;
     }
     arena_reset(&steps->scratch);

@@ -33,18 +33,23 @@ static bool is_cancelled(void *user)
     return pawl_task_is_withdrawn(running->task) || ending_now_ms() >= running->ending.at_ms;
 }
 
-static void failure_report(struct pawl_task *task, const struct failure *failure)
+/* A transaction in doubt restarts instead of failing, so a failure normally has no effect. */
+static void failure_report(struct pawl_task *task, const struct transaction *transaction)
 {
+    const struct failure *failure = &transaction->failure;
     char title[16], detail[sizeof failure->text + 200];
     snprintf(title, sizeof title, "SQLSTATE %s", failure->sqlstate);
-    snprintf(detail, sizeof detail, "%s: %s; this attempt committed nothing", pawl_task_type(task),
-             failure->text);
+    snprintf(detail, sizeof detail, "%s: %s; %s", pawl_task_type(task), failure->text,
+             transaction->is_unreadable ? "the step may have committed"
+                                        : "this attempt committed nothing");
     const struct pawl_problem problem = {
         .size = sizeof problem,
         .type = problems[failure->kind].type,
         .title = failure->sqlstate[0] != '\0' ? title : problems[failure->kind].title,
         .detail = detail,
-        .is_final = !failure_is_transient(failure)};
+        .is_final = !failure_is_transient(failure),
+        .effect = transaction->is_unreadable ? PAWL_EFFECT_UNKNOWN : PAWL_EFFECT_NONE,
+        .is_retryable = failure_is_transient(failure)};
     (void)pawl_task_fail_as(task, &problem, NULL);
 }
 
@@ -82,7 +87,8 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
     size_t size;
     const void *input = pawl_task_input_msgpack(task, &size);
     if (!running_begin(&service->running, &running, task)) {
-        (void)pawl_task_fail(task, "communication", 0, "no file descriptor is left", false);
+        (void)failure_set(&transaction.failure, FAILURE_BUSY, "no file descriptor is left");
+        failure_report(task, &transaction);
         return PAWL_TASK_DONE;
     }
     const enum step_outcome outcome =
@@ -97,7 +103,7 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
     if (transaction.is_locked_out && !transaction.is_in_doubt)
         (void)assignment_return(task);
     else if (outcome == OUTCOME_FAILED)
-        failure_report(task, &transaction.failure);
+        failure_report(task, &transaction);
     else if (outcome == OUTCOME_CANCELLED ||
              pawl_task_complete_msgpack(task, result.data, result.size, NULL) != PAWL_OK)
         (void)pawl_task_hand_over(task); /* the next worker finds the key if it has committed */

@@ -569,6 +569,9 @@ static const struct field handout_fields[] = {
     FIELD(struct msg_handout, checkpoint, 15, FIELD_VALUE, .meaning = "of an earlier attempt"),
     FIELD(struct msg_handout, callback_token, 20, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "of a step with a callback URL"),
+    FIELD(struct msg_handout, has_compensation, 21, FIELD_BOOL, .meaning = "its task has one"),
+    FIELD(struct msg_handout, is_in_doubt, 22, FIELD_BOOL,
+          .meaning = "an earlier attempt may have had an effect"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

@@ -92,6 +92,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, has_callback, 40, FIELD_BOOL),
     FIELD(struct step_row, is_shelved, 41, FIELD_BOOL),
     FIELD(struct step_row, is_workless, 42, FIELD_BOOL),
+    FIELD(struct step_row, has_compensation, 43, FIELD_BOOL),
     FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
 };

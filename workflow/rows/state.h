@@ -158,6 +158,7 @@ struct step_row {
     bool is_human;            /* it is never dispatched, but detached in an inbox */
     bool has_callback;        /* only its callback URL completes it */
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
+    bool has_compensation;    /* its own task had one when it was scheduled; from LEVEL_EFFECTS */
     bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
     bool is_workless;         /* its child has failed without leaving any work */
     struct task_name name;    /* of its task */
@@ -552,8 +553,8 @@ struct incident_row {
     struct bytes detail;
     uint64_t raised_us;
     uint32_t step;
-    uint64_t resolved_us; /* 0: it waits */
-    bool is_listed;       /* in TABLE_STOPPED, while it waits */
+    uint64_t resolved_us;                 /* 0: it waits */
+    bool is_listed;                       /* in TABLE_STOPPED, while it waits */
     struct bytes error_type, error_title; /* of the error that raised it; empty: not recorded */
     uint32_t error_status;
 };

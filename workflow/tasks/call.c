@@ -165,6 +165,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_capture_prepare(decide, run, token, &is_stopped));
         if (is_stopped)
             return PAWL_OK;
+        step.has_compensation = decide->context->level >= LEVEL_EFFECTS;
     }
     if (task->output_as != NULL)
         TRY(wf_output_filter_offer(decide, task, &arguments));

@@ -5,6 +5,7 @@
 #include <sysexits.h>
 
 #include "proto/base/utf8.h"
+#include "proto/messages/client_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
 
@@ -86,10 +87,23 @@ static bool bool_take(struct bytes object, const char *key, bool *is_out)
     return !member_get(object, key, &value) || value_boolean(value, is_out);
 }
 
+static bool effect_take(struct bytes object, enum pawl_effect *effect_out)
+{
+    struct bytes value, name;
+    if (!member_get(object, "effect", &value))
+        return true;
+    const enum step_effect effect =
+        value_string(value, &name) ? step_effect_parse(name) : EFFECT_UNSTATED;
+    *effect_out = effect != EFFECT_UNSTATED ? (enum pawl_effect)effect : PAWL_EFFECT_UNKNOWN;
+    return effect != EFFECT_UNSTATED;
+}
+
 /* The first member that is not of its kind; NULL: all are. */
 static const char *problem_read(struct bytes object, struct pawl_problem *problem,
                                 struct texts *texts)
 {
+    struct bytes value;
+    const bool is_effect_valid = effect_take(object, &problem->effect);
     if (!text_take(object, "type", &texts->type))
         return "type";
     if (!text_take(object, "title", &texts->title))
@@ -100,7 +114,32 @@ static const char *problem_read(struct bytes object, struct pawl_problem *proble
         return "status";
     if (!number_take(object, "retryAfterMs", &problem->retry_after_ms))
         return "retryAfterMs";
-    return bool_take(object, "final", &problem->is_final) ? NULL : "final";
+    if (!bool_take(object, "retryable", &problem->is_retryable))
+        return "retryable";
+    if (member_get(object, "retryable", &value))
+        problem->is_final = !problem->is_retryable;
+    if (!bool_take(object, "final", &problem->is_final))
+        return "final";
+    return is_effect_valid ? NULL : "effect (write none, unknown or done)";
+}
+
+/* Completes what the program has stated. `is_described` means that it chose its own error. */
+static void effect_complete(const struct program *program, bool is_described,
+                            struct pawl_problem *problem)
+{
+    struct pawl_problem by_code = {0};
+    problem_by_code(program->exit_code, &by_code);
+
+    if (problem->effect == PAWL_EFFECT_DONE)
+        problem->is_final = true; /* for a cluster below version 13 too */
+    else if (program->signal != 0)
+        problem->effect = PAWL_EFFECT_UNKNOWN; /* it may have continued after its output */
+    else if (problem->effect == PAWL_EFFECT_UNSTATED && !is_described)
+        problem->effect = by_code.is_final ? PAWL_EFFECT_NONE : PAWL_EFFECT_UNKNOWN;
+
+    /* The cluster infers what a described error leaves open, as for any other worker. */
+    problem->is_retryable |= !is_described && problem->status == 0;
+    problem->is_retryable &= !problem->is_final;
 }
 
 /* "exit code 3", and what the program said last. */
@@ -130,6 +169,7 @@ void outcome_fail(struct pawl_task *task, const struct program *program)
     struct buffer object = {0};
     const char *wrong = NULL;
     problem_by_code(program->exit_code, &problem);
+    const bool is_final_code = problem.is_final;
     if (json_read(buffer_bytes(&program->output), NULL, &object, NULL) == PAWL_OK &&
         value_kind_of(buffer_bytes(&object)) == VALUE_MAP)
         wrong = problem_read(buffer_bytes(&object), &problem, &texts);
@@ -141,6 +181,9 @@ void outcome_fail(struct pawl_task *task, const struct program *program)
     }
     const bool has_type = texts.type.size > 0 &&
                           !bytes_equal(buffer_bytes(&texts.type), BYTES_LITERAL("about:blank"));
+    const bool is_described =
+        wrong == NULL && (has_type || problem.status >= 400 || problem.is_final != is_final_code);
+    effect_complete(program, is_described, &problem);
     problem.type = has_type ? text_end(&texts.type) : problem.type;
     problem.title = text_end(&texts.title);
     problem.detail = text_end(&texts.detail);
@@ -172,18 +215,27 @@ static struct bytes line_of(struct bytes text, int line)
     return end == NULL ? text : bytes_of(text.data, (size_t)(end - text.data));
 }
 
-void outcome_undeliverable(struct pawl_task *task, const char *detail, bool is_final)
+void outcome_undeliverable(struct pawl_task *task, const char *detail)
 {
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .title = REPORT_UNDELIVERABLE,
                                          .detail = detail,
-                                         .is_final = is_final};
+                                         .is_final = true,
+                                         .effect = PAWL_EFFECT_DONE};
     (void)pawl_task_fail_as(task, &problem, NULL);
 }
 
-/* It ended well, and what it said cannot be taken: mostly a log among the JSON, or the page of a
- * server in trouble, and then another attempt may help. One that says too much would do its work
- * again only to say as much. */
+void outcome_unattended(struct pawl_task *task, const struct program *program, const char *detail)
+{
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .detail = detail,
+                                         .effect = program->has_started ? PAWL_EFFECT_UNKNOWN
+                                                                        : PAWL_EFFECT_NONE,
+                                         .is_retryable = true};
+    (void)pawl_task_fail_as(task, &problem, NULL);
+}
+
+/* The program has succeeded, but its output is invalid or too large. */
 static void output_refuse(struct pawl_task *task, struct bytes output, enum pawl_error error,
                           const struct pawl_diag *diag)
 {
@@ -201,7 +253,7 @@ static void output_refuse(struct pawl_task *task, struct bytes output, enum pawl
     }
     if (error == PAWL_E_INVALID)
         text_add(&detail, "; one JSON text belongs there, and logs on standard error");
-    outcome_undeliverable(task, text_end(&detail), error == PAWL_E_LIMIT);
+    outcome_undeliverable(task, text_end(&detail));
     buffer_done(&detail);
 }
 

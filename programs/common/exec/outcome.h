@@ -7,6 +7,8 @@
  * 3. A program that fails may say more with a problem object (RFC 9457) on standard output, which
  *    beats its exit code: {"type", "title", "status", "detail"}, and "final" (true: no other
  *    attempt) and "retryAfterMs". The detail is else the end of what it said on standard error.
+ * 4. That object can state "effect" and "retryable". A final exit code has no effect, and any other
+ *    exit code or a signal has an unknown one.
  */
 #ifndef PAWL_CLI_OUTCOME_H
 #define PAWL_CLI_OUTCOME_H
@@ -27,6 +29,8 @@ extern const struct outcome_code outcome_codes[];
 void outcome_report(struct pawl_task *task, const struct program *program);
 void outcome_fail(struct pawl_task *task, const struct program *program);
 /* Fails a step that took effect, but whose result is too large or invalid. */
-void outcome_undeliverable(struct pawl_task *task, const char *detail, bool is_final);
+void outcome_undeliverable(struct pawl_task *task, const char *detail);
+/* Fails a step whose program could not be started or watched. */
+void outcome_unattended(struct pawl_task *task, const struct program *program, const char *detail);
 
 #endif

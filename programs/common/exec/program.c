@@ -256,6 +256,7 @@ static enum pawl_error run_to_end(struct program *program, struct streams *strea
     if (failed != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot start %s: %s", program->words[0],
                          strerror(failed));
+    program->has_started = true;
     struct pipes pipes = {streams->output.read_end, streams->errors.read_end,
                           streams->extra.read_end};
     streams->extra.read_end = streams->output.read_end = streams->errors.read_end = -1;

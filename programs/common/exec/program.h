@@ -32,6 +32,7 @@ struct program {
     struct buffer line;   /* of its errors, until it is complete and becomes a log record */
     int exit_code;        /* 128 + n: ended by signal n */
     int signal;           /* 0: it ended by itself */
+    bool has_started;
 };
 
 /* PAWL_E_NOT_FOUND: there is no program of this name that may be run, here or in PATH. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/worker/assignment.h"
 #include "programs/connect/call/values.h"
 #include "proto/base/utf8.h"
 
@@ -26,6 +27,8 @@ static enum pawl_error note(struct call *call, const char *type, const char *for
     buffer_done(&whole);
     call->problem =
         (struct pawl_problem){.size = sizeof call->problem, .type = type, .detail = call->detail};
+    call->problem.is_retryable = strcmp(type, "communication") == 0 ||
+                                 strcmp(type, "timeout") == 0 || strcmp(type, "runtime") == 0;
     return PAWL_E_EXPRESSION;
 }
 
@@ -56,6 +59,20 @@ const char *call_quote(struct call *call, struct bytes text)
     masked.size = utf8_cut(buffer_bytes(&masked), QUOTED_BYTES_MAX).size;
     const char *quoted = (const char *)arena_take(&call->arena, &masked).data;
     return quoted != NULL ? quoted : "";
+}
+
+bool call_declares_effect(const struct call *call)
+{
+    return call->task != NULL &&
+           (assignment_is_at_most_once(call->task) || assignment_has_compensation(call->task));
+}
+
+bool call_can_repeat(const struct call *call)
+{
+    const enum pawl_effect effect = effect_total(&call->effect);
+
+    return effect == PAWL_EFFECT_NONE ||
+           (effect == PAWL_EFFECT_UNKNOWN && !assignment_is_at_most_once(call->task));
 }
 
 bool call_is_cancelled(struct call *call)

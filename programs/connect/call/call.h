@@ -6,9 +6,11 @@
 #include <stdatomic.h>
 
 #include "programs/common/exec/running.h"
+#include "programs/connect/call/effect.h"
 #include "programs/connect/call/reach.h"
 #include "programs/connect/call/secrets.h"
 
+struct answer;
 struct client;
 struct http_settings;
 struct kept;
@@ -58,14 +60,16 @@ struct call {
     bool is_returned;       /* it has had no effect, and is left to a worker that can log in */
     bool is_sealed;         /* TLS alone, but to whom the operator has named */
     bool is_resource;       /* the resource file names its address, which needs no --allow */
-    bool has_effect;        /* an at-most-once step has had its effect: no failure may be retried */
     bool has_succeeded;     /* the service or program has: only the result can still fail */
+    struct effect effect;
+    const struct answer *acceptance; /* the HTTP response by which the effect is done, or NULL */
     struct pawl_problem problem;
     char detail[4096];
 };
 
 /* Note why it fails; no secret is in the text afterwards. type: the last word of a standard one.
- * Returns PAWL_E_EXPRESSION, which here is a problem that has been noted. */
+ * Returns PAWL_E_EXPRESSION, which here is a problem that has been noted. The types communication,
+ * timeout and runtime are retryable; only a policy retries the others. */
 enum pawl_error call_fail(struct call *call, const char *type, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* The same for what no other attempt changes. */
@@ -76,5 +80,9 @@ enum pawl_error call_refuse(struct call *call, const char *type, const char *for
 const char *call_quote(struct call *call, struct bytes text);
 /* Returns true if nothing waits for the step any more, or if this worker has to stop. */
 bool call_is_cancelled(struct call *call);
+/* Returns true if the definition says that the step has an effect, even if it looks like a read. */
+bool call_declares_effect(const struct call *call);
+/* Returns false if the effect so far forbids sending the step's request again. */
+bool call_can_repeat(const struct call *call);
 
 #endif

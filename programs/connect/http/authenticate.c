@@ -83,7 +83,8 @@ enum pawl_error authenticate_and_send(struct call *call, struct bytes policy,
     enum { UNAUTHORIZED = 401 };
     struct request first = *request, second = *request;
     TRY(send_once(call, policy, &first, keeps_redirects, answer_out));
-    if (answer_out->status != UNAUTHORIZED || !authenticate_anew(call, &first) || call->has_effect)
+    if (answer_out->status != UNAUTHORIZED || !authenticate_anew(call, &first) ||
+        !call_can_repeat(call))
         return PAWL_OK;
     return send_once(call, policy, &second, keeps_redirects, answer_out);
 }

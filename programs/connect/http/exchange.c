@@ -6,8 +6,11 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "client/worker/assignment.h"
+#include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/redirect.h"
+#include "programs/connect/http/status.h"
 #include "programs/connect/http/url.h"
 #include "programs/connect/route/route.h"
 #include "proto/base/array.h"
@@ -41,10 +44,9 @@ struct exchange {
     struct url url;
     struct route route;
     bool is_sent;
-    bool is_challenged; /* the last response was a 401, so the request had no effect */
-    bool is_unsealed;   /* without TLS, which has to be allowed */
-    char blocked[64];   /* an address that it may not go to */
-    bool has_reached;   /* ... but to another one of the same host */
+    bool is_unsealed; /* without TLS, which has to be allowed */
+    char blocked[64]; /* an address that it may not go to */
+    bool has_reached; /* ... but to another one of the same host */
     bool is_too_large;
     bool has_enough; /* see request->is_enough */
     char trouble[CURL_ERROR_SIZE];
@@ -118,16 +120,38 @@ static curl_socket_t socket_open(void *user, curlsocktype purpose, struct curl_s
     return CURL_SOCKET_BAD;
 }
 
+/* Records what the response so far says about the latest transmission. */
+static void effect_note(struct exchange *exchange)
+{
+    struct call *call = exchange->call;
+    if (!exchange->request->is_write || !exchange->is_sent)
+        return;
+
+    const bool is_in_doubt =
+        call->effect.earlier == PAWL_EFFECT_UNKNOWN || assignment_is_in_doubt(call->task);
+    effect_answer(&call->effect, status_effect(&exchange->answer, is_in_doubt));
+}
+
 /* Called before each transmission. libcurl repeats a request on its own when a connection closes
  * before the response, and in digest authentication. */
 static int send_permit(void *user, char *address, char *local_address, int port, int local_port)
 {
     struct exchange *exchange = user;
     (void)address, (void)local_address, (void)port, (void)local_port;
-    if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
+    const struct request *request = exchange->request;
+
+    /* In digest authentication, libcurl first sends the request without its body. Success then does
+     * not show that the service has done the work. */
+    if (request->is_digest && request->has_body && exchange->answer.status / 100 == 2)
+        exchange->answer.status = 0;
+    effect_note(exchange);
+    if (request->is_write && exchange->is_sent && !call_can_repeat(exchange->call))
         return CURL_PREREQFUNC_ABORT;
+
+    if (request->is_write)
+        effect_send(&exchange->call->effect);
     exchange->is_sent = exchange->has_reached = true;
-    exchange->is_challenged = false;
+    exchange->answer.status = 0;
     return CURL_PREREQFUNC_OK;
 }
 
@@ -194,6 +218,16 @@ static bool header_note(struct exchange *exchange, struct bytes name, struct byt
     return header->value != NULL;
 }
 
+/* Returns the code of a line such as "HTTP/1.1 200 OK", or 0. */
+static long status_read(struct bytes line)
+{
+    char digits[4] = "";
+    const uint8_t *space = memchr(line.data, ' ', line.size);
+    if (space != NULL && line.data + line.size - space > 3)
+        memcpy(digits, space + 1, 3);
+    return strtol(digits, NULL, 10);
+}
+
 static size_t header_take(char *data, size_t size, size_t count, void *user)
 {
     struct exchange *exchange = user;
@@ -205,9 +239,8 @@ static size_t header_take(char *data, size_t size, size_t count, void *user)
     if (exchange->is_too_large)
         return 0;
     if (bytes_have_prefix(line, BYTES_LITERAL("HTTP/"))) { /* 100 Continue, 401 of a digest */
-        const char *space = memchr(data, ' ', count);
         exchange->answer.header_count = 0;
-        exchange->is_challenged = space != NULL && space == memmem(data, count, " 401", 4);
+        exchange->answer.status = status_read(line);
         return count;
     }
     if (colon != NULL && colon > line.data &&
@@ -402,7 +435,8 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
                            method, place, HEADERS_BYTES_MAX >> 10, RESPONSE_BYTES_MAX >> 20);
     if (code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL)
         return call_refuse(call, "configuration", "%s is no URI that can be asked", place);
-    if (exchange->request->is_at_most_once && exchange->is_sent && !exchange->is_challenged)
+    if (exchange->request->is_at_most_once && exchange->is_sent &&
+        call->effect.latest != PAWL_EFFECT_NONE)
         return call_refuse(call, "outcome-unknown",
                            "%s %s was sent, but no complete response arrived (%s); the step may "
                            "run at most once, so check with the service whether it took effect",
@@ -482,12 +516,12 @@ static enum pawl_error ask(struct exchange *exchange, struct client *client, con
         curl_multi_add_handle(client->many, client->one) == CURLM_OK) {
         error = attend(exchange, client, &code);
         exchange->has_reached |= code == CURLE_COULDNT_RESOLVE_HOST; /* a retry may succeed */
-        if (error == PAWL_OK && code != CURLE_OK && !exchange->has_enough)
-            error = trouble_tell(exchange, code);
-        if (exchange->is_too_large)
-            curl_easy_getinfo(client->one, CURLINFO_RESPONSE_CODE, &exchange->answer.status);
-        if (error == PAWL_OK)
+        const bool is_complete = code == CURLE_OK || exchange->has_enough;
+        if (error == PAWL_OK && (is_complete || exchange->is_too_large))
             error = answer_take(exchange, client->one, location_out);
+        effect_note(exchange);
+        if (error == PAWL_OK && !is_complete)
+            error = trouble_tell(exchange, code);
         curl_multi_remove_handle(client->many, client->one);
     }
     curl_easy_reset(client->one);
@@ -542,10 +576,16 @@ static enum pawl_error ask_one(struct call *call, struct client *client,
     call->connector->http_results[result_of(&exchange, error)]++;
     buffer_done(&exchange.body);
     *answer_out = exchange.answer;
-    /* 307, 308 and the error statuses report that the request was not carried out. */
-    if (request->is_at_most_once && exchange.is_sent && !exchange.is_challenged &&
-        answer_out->status < 307)
-        call->has_effect = true;
+
+    const enum pawl_effect effect =
+        request->is_write && exchange.is_sent ? call->effect.latest : PAWL_EFFECT_NONE;
+    answer_out->is_retryable = status_is_retryable(answer_out, effect);
+    if (effect == PAWL_EFFECT_DONE) {
+        struct answer *acceptance = ARENA_NEW(&call->arena, struct answer);
+        if (acceptance != NULL)
+            *acceptance = *answer_out;
+        call->acceptance = acceptance;
+    }
     return error;
 }
 
@@ -578,8 +618,7 @@ enum pawl_error exchange_run(struct call *call, const struct request *given, boo
     return error;
 }
 
-enum pawl_error exchange_refused(struct call *call, const struct request *request,
-                                 const struct answer *answer)
+const char *answer_excerpt(struct call *call, const struct answer *answer)
 {
     enum { EXCERPT_BYTES = 1000 };
     struct buffer text = {0}, masked = {0}, excerpt = {0};
@@ -587,13 +626,20 @@ enum pawl_error exchange_refused(struct call *call, const struct request *reques
         masks_write(&call->masks, buffer_bytes(&text), &masked);
         utf8_keep_first(buffer_bytes(&masked), EXCERPT_BYTES, &excerpt);
     }
-    const enum pawl_error error =
-        call_fail(call, "communication", "%s %s answers %ld%s%.*s", request->method,
-                  request_place(call, request), answer->status, excerpt.size > 0 ? ": " : "",
-                  (int)excerpt.size, excerpt.size > 0 ? (const char *)excerpt.data : "");
     buffer_done(&text);
     buffer_done(&masked);
-    buffer_done(&excerpt);
+    const char *kept = (const char *)arena_take(&call->arena, &excerpt).data;
+    return kept != NULL ? kept : "";
+}
+
+enum pawl_error exchange_refused(struct call *call, const struct request *request,
+                                 const struct answer *answer)
+{
+    const char *excerpt = answer_excerpt(call, answer);
+    const enum pawl_error error = call_fail(
+        call, "communication", "%s %s answers %ld%s%s", request->method,
+        request_place(call, request), answer->status, excerpt[0] != '\0' ? ": " : "", excerpt);
+    call->problem.is_retryable = answer->is_retryable;
     call->problem.status = (uint32_t)answer->status;
     call->problem.retry_after_ms = answer->retry_after_ms;
     return error;

@@ -6,6 +6,7 @@
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/result.h"
+#include "programs/connect/http/status.h"
 
 /* ---- what comes of an answer ---- */
 
@@ -86,13 +87,19 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
     const bool keeps_redirects = value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
     struct answer answer = {.status = 0};
     request->is_at_most_once = assignment_is_at_most_once(call->task);
+    request->is_write = !method_is_read(request->method) || call_declares_effect(call);
     TRY(request_path_check(call, request));
     TRY(request_sign(call, request));
     const enum pawl_error error =
         authenticate_and_send(call, authentication, request, keeps_redirects, &answer);
-    call->has_succeeded = answer.status >= 200 && answer.status <= (keeps_redirects ? 399 : 299);
+    const bool is_success = answer.status >= 200 && answer.status <= (keeps_redirects ? 399 : 299);
+    if (is_success && request->is_write && keeps_redirects) /* the definition accepts any 3xx */
+        effect_answer(&call->effect, PAWL_EFFECT_DONE);
+    /* A read that broke off has not succeeded, but one that is only too large has. */
+    call->has_succeeded = (is_success && (error == PAWL_OK || call->problem.is_final)) ||
+                          effect_total(&call->effect) == PAWL_EFFECT_DONE;
     TRY(error);
-    if (!call->has_succeeded)
+    if (!is_success)
         return exchange_refused(call, request, &answer);
     TRY(answer_pack(call, request, &answer, output));
     return result_fit(call, output);

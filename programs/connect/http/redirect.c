@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "programs/connect/http/status.h"
 #include "programs/connect/http/url.h"
 
 /* Keeps the headers that `is_dropped` does not select, in a new array. */
@@ -47,15 +48,19 @@ static enum pawl_error method_change(struct call *call, struct request *request,
                                      const char *location)
 {
     enum { SEE_OTHER = 303 };
-    if (status < SEE_OTHER && strcmp(request->method, "POST") == 0) {
+    const bool is_once = request->is_at_most_once && !method_is_read(request->method);
+    if (status < SEE_OTHER && (is_once || strcmp(request->method, "POST") == 0)) {
         (void)call_refuse(call, "communication",
-                          "POST %s answers %ld, a redirect to %s that is not followed for a POST; "
+                          "%s %s answers %ld, a redirect to %s that is not followed for %s; "
                           "use that endpoint, or set 'redirect: true' to accept the response",
-                          request_place(call, request), status,
-                          request_place(call, &(struct request){.uri = location}));
+                          request->method, request_place(call, request), status,
+                          request_place(call, &(struct request){.uri = location}),
+                          is_once ? "an atMostOnce step" : "a POST");
         call->problem.status = (uint32_t)status;
         return PAWL_E_EXPRESSION;
     }
+    if (status == SEE_OTHER) /* the work is done, and the next request only reads its result */
+        request->is_write = request->is_at_most_once = false;
     if (status != SEE_OTHER || strcmp(request->method, "HEAD") == 0)
         return PAWL_OK;
     request->method = "GET";

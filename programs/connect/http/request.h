@@ -33,6 +33,7 @@ struct request {
     const char *user, *password; /* NULL: none */
     bool is_digest;
     bool is_token_cached;    /* its access token is older than this call */
+    bool is_write;           /* it carries out the step, and counts towards call->effect */
     bool is_at_most_once;    /* it is never sent a second time */
     bool is_uninterruptible; /* it runs to its end even if the step is cancelled */
     uint64_t timeout_ms;     /* 0: the default of exchange.h */

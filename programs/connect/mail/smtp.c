@@ -4,7 +4,6 @@
 #include <curl/curl.h>
 #include <stdlib.h>
 
-#include "client/worker/assignment.h"
 #include "programs/connect/http/kept.h"
 #include "proto/base/utf8.h"
 
@@ -93,6 +92,9 @@ static bool reply_note(struct session *session, struct smtp_reply reply)
     session->refusal = reply.code >= 400 && reply.code < 600 ? reply : (struct smtp_reply){0};
     session->refused = subjects[session->stage];
     session->is_accepted |= is_sent(session) && reply.code / 100 == 2;
+    if (is_sent(session) && (session->is_accepted || session->refusal.code != 0))
+        effect_answer(&session->call->effect,
+                      session->is_accepted ? PAWL_EFFECT_DONE : PAWL_EFFECT_NONE);
     if (reply.code / 100 == 2)
         slot_release(session);
     if (session->stage == STAGE_SESSION && reply.code == 250 && submission->account->user != NULL)
@@ -144,6 +146,8 @@ static size_t content_give(char *data, size_t size, size_t count, void *user)
         return CURL_READFUNC_ABORT;
     memcpy(data, content.data + session->sent_bytes, given);
     session->sent_bytes += given;
+    if (given > 0 && is_sent(session)) /* a server discards an incomplete message */
+        effect_send(&session->call->effect);
     return given;
 }
 
@@ -260,8 +264,7 @@ static enum pawl_error failure_note(const struct session *session, CURLcode code
         why = "the server offers no STARTTLS (for a local relay, set 'tls: false')";
     if (!is_sent(session))
         return call_fail(call, "communication", "%s: %s; no mail was sent", url, why);
-    call->has_effect = assignment_is_at_most_once(call->task);
-    return call_fail(call, call->has_effect ? "outcome-unknown" : "communication",
+    return call_fail(call, "communication",
                      "the message was sent to %s, but no reply arrived (%s); it may be delivered",
                      url, why);
 }
@@ -288,9 +291,6 @@ enum pawl_error smtp_submit(struct call *call, struct submission *submission)
         session.refusal.code / 100 != 4 && submission->account->user != NULL)
         login_reject(submission->account->login, call, submission->password);
     slot_release(&session);
-    if (session.is_accepted) {
-        call->has_succeeded = true;
-        call->has_effect = assignment_is_at_most_once(call->task);
-    }
+    call->has_succeeded = session.is_accepted;
     return error;
 }

@@ -14,6 +14,7 @@
 enum {
     DEFAULT_TIMEOUT_MS = 5 * 60 * 1000, /* of a task without a timeout */
     TOOL_PAGES_MAX = 100,
+    CODE_PARSE_ERROR = -32700,
     CODE_INVALID_PARAMS = -32602,
     CODE_INVALID_REQUEST = -32600,
     CODE_HEADER_MISMATCH = -32020,
@@ -152,20 +153,52 @@ static struct bytes meta_add(const struct session *session, struct bytes params)
     return params;
 }
 
+/* Returns 0 unless the reply is an error. */
+static int64_t error_code(const struct reply *reply)
+{
+    int64_t code;
+    return value_integer(member_of(member_of(reply->message, "error"), "code"), &code) ? code : 0;
+}
+
+/* A server reports these errors before it runs a tool. */
+static bool is_rejection(int64_t code)
+{
+    return (code >= CODE_INVALID_PARAMS && code <= CODE_INVALID_REQUEST) ||
+           (code >= CODE_UNSUPPORTED_VERSION && code <= CODE_HEADER_MISMATCH);
+}
+
+static bool is_complete(struct bytes result)
+{
+    const struct bytes type = value_map_string(result, KEY("resultType"));
+    return type.size == 0 || bytes_equal(type, KEY("complete"));
+}
+
+static enum pawl_effect reply_effect(const struct reply *reply)
+{
+    const struct bytes result = member_of(reply->message, "result");
+    const int64_t code = error_code(reply);
+
+    if (is_rejection(code) || code == CODE_PARSE_ERROR)
+        return PAWL_EFFECT_NONE;
+
+    /* Servers turn any exception of a tool into one of these, also after its work. */
+    const bool has_failed = value_kind_of(member_of(reply->message, "error")) != VALUE_NULL ||
+                            (value_kind_of(result) == VALUE_MAP &&
+                             (value_map_is_true(result, KEY("isError")) || !is_complete(result)));
+    return has_failed ? PAWL_EFFECT_UNKNOWN : PAWL_EFFECT_DONE;
+}
+
 static enum pawl_error request_send(struct session *session, struct rpc rpc,
                                     struct reply *reply_out)
 {
     *reply_out = (struct reply){0};
     rpc.id = ++session->last_id;
     rpc.params = meta_add(session, rpc.params);
-    return rpc.params.data != NULL ? session->send(session, &rpc, reply_out) : PAWL_E_NO_MEMORY;
-}
+    TRY(rpc.params.data != NULL ? session->send(session, &rpc, reply_out) : PAWL_E_NO_MEMORY);
 
-/* Returns 0 unless the reply is an error. */
-static int64_t error_code(const struct reply *reply)
-{
-    int64_t code;
-    return value_integer(member_of(member_of(reply->message, "error"), "code"), &code) ? code : 0;
+    if (rpc.is_write && reply_out->status == 0) /* an HTTP error has its own effect */
+        effect_answer(&session->call->effect, reply_effect(reply_out));
+    return PAWL_OK;
 }
 
 static enum pawl_error result_take(const struct session *session, struct bytes method,
@@ -189,10 +222,10 @@ static enum pawl_error result_take(const struct session *session, struct bytes m
     call->problem.status = reply->status;
     call->problem.retry_after_ms = reply->retry_after_ms;
     /* A server that has lost its session responds with 404, and the next attempt has a new one. */
-    call->problem.is_final = (session->is_stateless || reply->status != 404) &&
-                             reply->status != 429 && reply->status < 500 &&
-                             ((code >= CODE_INVALID_PARAMS && code <= CODE_INVALID_REQUEST) ||
-                              (code >= CODE_UNSUPPORTED_VERSION && code <= CODE_HEADER_MISMATCH));
+    const bool is_transient =
+        reply->is_retryable || (!session->is_stateless && reply->status == 404);
+    call->problem.is_final = !is_transient && is_rejection(code);
+    call->problem.is_retryable = is_transient || reply->status == 0;
     return PAWL_E_EXPRESSION;
 }
 
@@ -279,7 +312,7 @@ static enum pawl_error converse(struct session *session, struct rpc rpc, struct 
         TRY(request_send(session, rpc, &reply));
     TRY(result_take(session, rpc.method, &reply, result_out));
     const struct bytes type = value_map_string(*result_out, KEY("resultType"));
-    if (type.size > 0 && !bytes_equal(type, KEY("complete")))
+    if (!is_complete(*result_out))
         return call_refuse(call, "runtime",
                            "the result of %s is '%s', but a step needs a complete one and cannot "
                            "give input",
@@ -294,6 +327,7 @@ enum pawl_error mcp_run(struct call *call, struct buffer *output)
     struct session base = {.call = call}, *session = NULL;
     struct rpc rpc = {.method = value_map_string(call->arguments, KEY("method")), .is_step = true};
     struct bytes result = {0};
+    rpc.is_write = bytes_equal(rpc.method, KEY("tools/call")) || call_declares_effect(call);
     TRY(version_read(call, &base));
     TRY(deadline_read(call, &base));
     TRY(parameters_read(call, &rpc.params));

@@ -46,9 +46,13 @@ enum pawl_error rpc_receive(const struct session *session, struct bytes text, ui
         buffer_done(&message);
     else if ((*message_out = arena_take(&call->arena, &message)).data == NULL)
         return PAWL_E_NO_MEMORY;
-    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
-        return call_fail(call, "communication", "a message of %s is not valid JSON: %s",
-                         session->server, diag.text);
+    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT) {
+        (void)call_fail(call, "communication", "a message of %s is not valid JSON: %s: %s",
+                        session->server, diag.text, call_quote(call, text));
+        /* It may be the result of a tool, which would run again only to send the same. */
+        call->problem.is_final = call->effect.latest == PAWL_EFFECT_UNKNOWN;
+        return PAWL_E_EXPRESSION;
+    }
     if (*kind_out == RPC_REQUEST)
         return call_refuse(call, "runtime", "%s asks for input (%s), which a step cannot give",
                            session->server,

@@ -11,6 +11,7 @@ struct rpc {
     struct bytes params; /* a map */
     uint32_t id;         /* 0: a notification */
     bool is_step;        /* it is the task's own request, the only one that can have an effect */
+    bool is_write;       /* it counts towards the effect of the call */
     struct bytes input_schema; /* of the called tool, if it is known */
 };
 
@@ -18,6 +19,7 @@ struct reply {
     struct bytes message; /* the JSON-RPC response; empty for a notification */
     uint32_t status;      /* an HTTP status that reports an error, or 0 */
     uint32_t retry_after_ms;
+    bool is_retryable; /* by that status */
 };
 
 /* The conversation of one step with one server. A transport has it as its first member. */

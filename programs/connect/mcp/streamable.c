@@ -154,7 +154,7 @@ static enum pawl_error answer_read(const struct session *session, const struct r
         rpc->id != 0 && rpc_classify(message, rpc->id) == RPC_RESPONSE &&
         (!has_failed || member_of(message, "error").size > 0)) {
         *reply_out = (struct reply){message, has_failed ? (uint32_t)answer->status : 0,
-                                    answer->retry_after_ms};
+                                    answer->retry_after_ms, answer->is_retryable};
         return PAWL_OK;
     }
     if (has_failed)
@@ -172,7 +172,7 @@ static enum pawl_error message_send(struct session *session, const struct rpc *r
     struct call *call = session->call;
     struct watch watch = {.id = rpc->id};
     struct request request;
-    struct answer answer;
+    struct answer answer = {0};
     const uint64_t now_ms = ending_now_ms();
     TRY(request_make(http, &request));
     TRY(request_header(call, &request, KEY("Content-Type"), KEY("application/json"), false));
@@ -185,6 +185,7 @@ static enum pawl_error message_send(struct session *session, const struct rpc *r
     request.has_body = true;
     request.body = rpc_text(call, rpc);
     request.is_at_most_once = rpc->is_step && assignment_is_at_most_once(call->task);
+    request.is_write = rpc->is_write;
     request.is_enough = has_response;
     request.user_data = &watch;
     if (session->deadline_ms != UINT64_MAX) /* libcurl may stop a millisecond early */
@@ -195,6 +196,10 @@ static enum pawl_error message_send(struct session *session, const struct rpc *r
             ? authenticate_and_send(call, http->authentication, &request, false, &answer)
             : PAWL_E_NO_MEMORY;
     buffer_done(&watch.stream.data);
+    /* A stream starts before the tool does, so its status proves nothing. */
+    if (rpc->is_write && call->effect.latest == PAWL_EFFECT_DONE &&
+        is_event_stream(bytes_string(answer_header(&answer, "Content-Type"))))
+        effect_answer(&call->effect, PAWL_EFFECT_UNKNOWN);
     TRY(error);
     if (!session->is_stateless && !http->has_responded)
         http->id = answer_header(&answer, "Mcp-Session-Id");

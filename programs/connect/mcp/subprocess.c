@@ -9,7 +9,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/worker/assignment.h"
 #include "programs/common/exec/step_program.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
@@ -173,7 +172,8 @@ static enum pawl_error message_send(struct session *session, const struct rpc *r
     buffer_append(&server->input, "\n", 1);
     if (text.data == NULL || server->input.is_failed)
         return PAWL_E_NO_MEMORY;
-    session->call->has_effect |= rpc->is_step && assignment_is_at_most_once(session->call->task);
+    if (rpc->is_write)
+        effect_send(&session->call->effect);
     while (rpc->id != 0 && reply_out->message.size == 0) {
         TRY(streams_pump(server, rpc));
         TRY(lines_take(server, rpc->id, reply_out));

@@ -224,6 +224,10 @@ static enum pawl_error response_reject(struct call *call, const struct provider 
         (status >= 300 && status < 500 && status != 408 && status != 409 && status != 429) ||
         error_has(response, "code", "insufficient_quota") ||
         error_has(response, "type", "insufficient_quota");
+    call->problem.is_retryable = status < 300 || answer->is_retryable;
+    /* The provider itself reports that it has produced nothing, which a gateway cannot know. */
+    if (request->is_write && message.size > 0 && status >= 400 && status != 502 && status != 504)
+        effect_answer(&call->effect, PAWL_EFFECT_NONE);
     return error;
 }
 
@@ -234,6 +238,7 @@ static enum pawl_error body_post(struct call *call, const struct provider *provi
                               .uri = provider->url,
                               .has_body = true,
                               .body = json_text_of(&call->arena, body),
+                              .is_write = call_declares_effect(call),
                               .is_at_most_once =
                                   call->task != NULL && assignment_is_at_most_once(call->task)};
     struct pawl_diag diag = {0};

@@ -77,6 +77,7 @@ static bool replay(struct transaction *transaction, struct buffer *result)
                          record_find(transaction, undo_key, &undo);
     /* The step has committed, so a transient failure must not be its outcome. */
     transaction->is_in_doubt = !is_read && failure_is_transient(failure);
+    transaction->is_unreadable = !is_read;
     if (!is_read)
         return false;
     if (own.state == RECORD_ABSENT)
@@ -95,7 +96,8 @@ static bool replay(struct transaction *transaction, struct buffer *result)
         return failure_set(failure, FAILURE_KEY_REUSED,
                            "an earlier attempt committed, and was compensated; to do the work "
                            "again, move the run to this task");
-    return record_result(&own, result, failure);
+    transaction->is_unreadable = !record_result(&own, result, failure);
+    return !transaction->is_unreadable;
 }
 
 /* ---- the barrier ---- */
@@ -237,7 +239,7 @@ static enum step_outcome body_run(struct transaction *transaction, struct buffer
 
 static enum step_outcome attempt_run(struct transaction *transaction, struct buffer *result)
 {
-    transaction->has_begun = transaction->is_duplicate = false;
+    transaction->has_begun = transaction->is_duplicate = transaction->is_unreadable = false;
     transaction->row = record_key_of(bytes_string(transaction->key), transaction->business_key);
     transaction->work = transaction->owner = 0;
     FAILPOINT("sql.before_begin");

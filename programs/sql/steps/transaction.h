@@ -50,7 +50,8 @@ struct transaction {
     struct record_key row; /* that gets the result */
     uint64_t work, owner;  /* stored with the result */
     bool has_begun, is_duplicate;
-    bool is_in_doubt; /* an earlier attempt may have committed */
+    bool is_in_doubt;   /* an earlier attempt may have committed */
+    bool is_unreadable; /* its key exists, but the stored result cannot be read */
 };
 
 /* Appends the step's result to `result`, unless the outcome is a failure or a cancellation. */

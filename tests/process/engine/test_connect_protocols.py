@@ -44,6 +44,7 @@ def case_an_at_most_once_request_is_never_sent_again(test):
     shop = Shop(test, {
         '/echo': echo, '/lost': hang_up, '/half': half, '/digest': challenge,
         '/garbled': lambda asked: (200, {'Content-Type': 'application/json'}, '{'),
+        '/limited': lambda asked: (429, {}, ''),
         '/accepted': redirect(303, '/busy'), '/busy': lambda asked: (503, {}, '')})
 
     def error_of(path, **endpoint):
@@ -52,7 +53,8 @@ def case_an_at_most_once_request_is_never_sent_again(test):
         return kind, len(shop.stub.of(path))
 
     shop.result(only(http('get', shop.stub.at('/echo'))))  # leaves an idle connection
-    assert error_of('/busy') == ('communication', 3), 'a reported failure may be retried'
+    assert error_of('/limited') == ('communication', 3), 'a rejection may be retried'
+    assert error_of('/busy') == ('outcome-unknown', 1)
     assert error_of('/lost') == ('outcome-unknown', 1)
     assert error_of('/half') == ('outcome-unknown', 1)
     assert error_of('/garbled') == ('communication', 1)

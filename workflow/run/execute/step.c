@@ -133,6 +133,9 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
         .attempt = step->attempt,
         .deadline_ms = step->deadline_us / 1000,
         .is_at_most_once = step->is_at_most_once,
+        .has_compensation = step->has_compensation,
+        .is_in_doubt =
+            step->outcome >= OUTCOME_UNKNOWN || step->losses > 0 || step->was_handed_over,
         .has_callback = step->has_callback,
     };
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));

@@ -1,0 +1,55 @@
+#include "programs/connect/failure.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+#include "client/worker/assignment.h"
+#include "programs/connect/http/exchange.h"
+#include "proto/base/utf8.h"
+#include "proto/messages/remote_messages.h"
+
+enum { CAUSE_BYTES_MAX = 2000 };
+
+/* An operator needs the service's answer to supply the step's result. */
+static void acceptance_append(struct call *call)
+{
+    const struct answer *answer = call->acceptance;
+    const size_t size = utf8_cut(bytes_string(call->detail), CAUSE_BYTES_MAX).size;
+    char *end = call->detail + size;
+
+    if (answer == NULL) {
+        snprintf(end, sizeof call->detail - size, "; the step has taken effect");
+        return;
+    }
+
+    const char *location = answer_header(answer, "Location");
+    const char *excerpt = answer_excerpt(call, answer);
+    snprintf(end, sizeof call->detail - size,
+             "; the service accepted the call with status %ld%s%s%s%s", answer->status,
+             location != NULL ? " and the location " : "",
+             location != NULL ? request_place(call, &(struct request){.uri = location}) : "",
+             excerpt[0] != '\0' ? ", and answered: " : "", excerpt);
+}
+
+void failure_report(struct call *call)
+{
+    struct pawl_problem *problem = &call->problem;
+    assert(problem->type != NULL && problem->detail == call->detail);
+
+    problem->effect = effect_total(&call->effect);
+    if (problem->effect == PAWL_EFFECT_DONE)
+        acceptance_append(call);
+
+    /* A cluster below version 13 ignores the effect, and goes by the type, title and finality. */
+    const bool is_unanswered =
+        strcmp(problem->type, "communication") == 0 || strcmp(problem->type, "timeout") == 0;
+    if (problem->effect == PAWL_EFFECT_UNKNOWN && is_unanswered && !problem->is_final &&
+        assignment_is_at_most_once(call->task))
+        problem->type = "outcome-unknown";
+    if (call->has_succeeded || problem->effect == PAWL_EFFECT_DONE)
+        problem->title = REPORT_UNDELIVERABLE;
+    problem->is_final |= !call_can_repeat(call);
+
+    problem->is_retryable &= !problem->is_final;
+    (void)pawl_task_fail_as(call->task, problem, NULL);
+}

@@ -1,0 +1,83 @@
+#include "programs/connect/http/status.h"
+
+#include <strings.h>
+
+enum {
+    SEE_OTHER = 303,
+    TEMPORARY_REDIRECT = 307,
+    PERMANENT_REDIRECT = 308,
+    REQUEST_TIMEOUT = 408,
+    CONFLICT = 409,
+    TOO_EARLY = 425,
+    TOO_MANY_REQUESTS = 429,
+    SEARCHED_BYTES_MAX = 4096,
+};
+
+bool method_is_read(const char *method)
+{
+    static const char *const reads[] = {"GET",   "HEAD",     "OPTIONS", "TRACE",
+                                        "QUERY", "PROPFIND", "REPORT",  "SEARCH"};
+
+    for (size_t i = 0; i < sizeof reads / sizeof reads[0]; i++)
+        if (strcmp(method, reads[i]) == 0)
+            return true;
+    return false;
+}
+
+static bool asks_for_retry(const struct answer *answer)
+{
+    const char *advice = answer_header(answer, "Stripe-Should-Retry");
+
+    return answer_header(answer, "Retry-After") != NULL ||
+           answer_header(answer, "Retry-After-Ms") != NULL ||
+           (advice != NULL && strcasecmp(advice, "true") == 0);
+}
+
+static bool mentions(struct bytes body, const char *word)
+{
+    const size_t size = strlen(word);
+
+    for (size_t at = 0; at + size <= body.size && at < SEARCHED_BYTES_MAX; at++)
+        if (strncasecmp((const char *)body.data + at, word, size) == 0)
+            return true;
+    return false;
+}
+
+/* No standard separates this 409 from an ordinary conflict. The text matters only if pawl knows of
+ * no earlier request, as when several runs share a key of the definition's own. */
+static bool is_key_in_use(const struct answer *answer, bool is_in_doubt)
+{
+    const struct bytes body = answer->body;
+
+    return is_in_doubt || asks_for_retry(answer) || mentions(body, "idempoten") ||
+           (mentions(body, "key") && mentions(body, "progress"));
+}
+
+enum pawl_effect status_effect(const struct answer *answer, bool is_in_doubt)
+{
+    const long status = answer->status;
+
+    if (status / 100 == 2 || status == SEE_OTHER)
+        return PAWL_EFFECT_DONE;
+    if (status == CONFLICT && is_key_in_use(answer, is_in_doubt))
+        return PAWL_EFFECT_UNKNOWN;
+    if (status == TEMPORARY_REDIRECT || status == PERMANENT_REDIRECT)
+        return PAWL_EFFECT_NONE;
+    if (status / 100 == 4 && status != REQUEST_TIMEOUT)
+        return PAWL_EFFECT_NONE;
+
+    /* A proxy sends 408 and 5xx, even 503, while the service behind it works. Many services use 302
+     * for 303, and others for a login page. */
+    return PAWL_EFFECT_UNKNOWN;
+}
+
+bool status_is_retryable(const struct answer *answer, enum pawl_effect effect)
+{
+    const long status = answer->status;
+
+    if (status == CONFLICT && effect == PAWL_EFFECT_UNKNOWN)
+        return true;
+    if (status == REQUEST_TIMEOUT || status == TOO_EARLY || status == TOO_MANY_REQUESTS)
+        return true;
+    return status >= 500 || (status >= 400 && asks_for_retry(answer));
+}
