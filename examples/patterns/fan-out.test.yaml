@@ -19,6 +19,13 @@ scenarios:
       compensations: [bank.refund]
       output: { billed: [a, c], failed: [{ id: b, error: No address }] }
 
+  an error without a title is a failure too:
+    input: *orders
+    steps:
+      bank.charge: [{ with: { order: b }, error: { type: 'urn:bank:declined', status: 402 } }]
+    expect:
+      output: { billed: [a, c], failed: [{ id: b, error: 'urn:bank:declined' }] }
+
   the third failure opens an incident:
     input: *orders
     steps:

@@ -5,7 +5,10 @@ do:
   - bill:
       for: { each: order, in: .orders }
       metadata:
-        pawl: { concurrency: 16, tolerate: 2, collect: '{ id: $order.id, error: $error.title }' }
+        pawl:
+          concurrency: 16
+          tolerate: 2
+          collect: '{ id: $order.id, error: ($error.title // $error.type) }'
       do:
         - charge:
             call: bank.charge
