@@ -135,11 +135,21 @@ func (c *Client) FailStep(
 	if cause == nil {
 		cause = &StepError{}
 	}
-	problem := json.RawMessage(problemOf(AsStepError(cause)))
-	return do[api.FinishedStep](ctx, c, call{
-		operation: "failStep", method: http.MethodPost, path: "steps/fail",
-		members: finishedMembers, body: map[string]any{"key": key, "error": problem},
-	}, opts...)
+	send := func(problem json.RawMessage) (*api.FinishedStep, error) {
+		return do[api.FinishedStep](ctx, c, call{
+			operation: "failStep", method: http.MethodPost, path: "steps/fail",
+			members: finishedMembers, body: map[string]any{"key": key, "error": problem},
+		}, opts...)
+	}
+
+	problem := problemOf(AsStepError(cause))
+	finished, err := send(problem)
+	if failure := (*Error)(nil); errors.As(err, &failure) && failure.Code == "INVALID" {
+		if older := withoutEffect(problem); older != nil {
+			return send(older)
+		}
+	}
+	return finished, err
 }
 
 // SearchOptions selects workflows.

@@ -54,8 +54,20 @@ func invalidBecause(message string, cause error) *Error {
 	return failure
 }
 
+// Effect states whether a failed attempt at a step did its work.
+type Effect string
+
+const (
+	// EffectNone means that nothing changed.
+	EffectNone Effect = "none"
+	// EffectUnknown means that the work may have been done.
+	EffectUnknown Effect = "unknown"
+	// EffectDone means that the work was done, so the step is not retried.
+	EffectDone Effect = "done"
+)
+
 // StepError fails a step with an error that a catch clause can match. A handler returns a pointer
-// to it, optionally wrapped. Any other error is a retryable runtime error.
+// to it, optionally wrapped. Any other error is a retryable runtime error of unknown effect.
 type StepError struct {
 	// Type is a URI, or the last segment of a standard type such as "communication".
 	// The default is "runtime".
@@ -68,6 +80,12 @@ type StepError struct {
 	NonRetryable bool
 	// RetryAfter is the minimum delay before the next attempt.
 	RetryAfter time.Duration
+	// Effect is inferred from the type and the status if it is empty. A value that is not one of
+	// the constants counts as [EffectUnknown].
+	Effect Effect
+	// Temporary states that another attempt can help, whatever the status. It makes
+	// [EffectUnknown] the default effect.
+	Temporary bool
 }
 
 func (e *StepError) Error() string {

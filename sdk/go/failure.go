@@ -20,13 +20,14 @@ const (
 
 // finalError is a failure that another attempt would repeat.
 func finalError(detail string) *StepError {
-	return &StepError{Detail: detail, NonRetryable: true}
+	return &StepError{Detail: detail, NonRetryable: true, Effect: EffectUnknown}
 }
 
-// undeliverable fails a step whose handler has succeeded. The cluster recognises the title, and
-// stores the step's compensation.
+// undeliverable fails a step whose handler has succeeded. An older cluster recognises the title.
 func undeliverable(detail string) *StepError {
-	return &StepError{Title: "Undeliverable result", Detail: detail, NonRetryable: true}
+	return &StepError{
+		Title: "Undeliverable result", Detail: detail, NonRetryable: true, Effect: EffectDone,
+	}
 }
 
 // panicError is a recovered panic.
@@ -109,6 +110,7 @@ func AsStepError(err error) (failure *StepError) {
 	// Unlike a call of Error, Sprint survives a nil pointer in the interface.
 	failure = &StepError{
 		Status: 500, Title: typeName(err), Detail: errorText(fmt.Sprint(err), messageBytesMax),
+		Effect: EffectUnknown,
 	}
 	defer func() { _ = recover() }() // Unwrap may panic on such a pointer too
 	if raised := (*StepError)(nil); errors.As(err, &raised) && raised != nil {
@@ -128,6 +130,37 @@ func AsStepError(err error) (failure *StepError) {
 	return failure
 }
 
+// effectOf returns the effect to report, which is empty if the cluster is to infer it.
+func effectOf(failure *StepError) Effect {
+	isUnstated := failure.Effect == "" && !failure.Temporary
+	if isUnstated || failure.Effect == EffectNone || failure.Effect == EffectDone {
+		return failure.Effect
+	}
+	return EffectUnknown
+}
+
+// retryableOf returns nil if the status and the retry policy are to decide.
+func retryableOf(failure *StepError) *bool {
+	// An older cluster ignores the effect, but must not repeat work that is done either.
+	isRetryable := !failure.NonRetryable && failure.Effect != EffectDone
+	if isRetryable && !failure.Temporary {
+		return nil
+	}
+	return &isRetryable
+}
+
+// withoutEffect returns a problem for gateways before 0.5.0, which reject its effect. It returns
+// nil if the problem has none.
+func withoutEffect(problem []byte) []byte {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(problem, &members) != nil || members["effect"] == nil {
+		return nil
+	}
+	delete(members, "effect")
+	text, _ := json.Marshal(members)
+	return text
+}
+
 // problemOf returns the JSON text of the problem that reports a failure.
 func problemOf(failure *StepError) []byte {
 	cut := func(text string) string { return errorText(text, errorTextBytesMax) }
@@ -136,11 +169,13 @@ func problemOf(failure *StepError) []byte {
 		Status       int    `json:"status,omitempty"`
 		Title        string `json:"title,omitempty"`
 		Detail       string `json:"detail,omitempty"`
-		Retryable    bool   `json:"retryable"`
+		Retryable    *bool  `json:"retryable,omitempty"`
 		RetryAfterMs int64  `json:"retryAfterMs,omitempty"`
+		Effect       Effect `json:"effect,omitempty"`
 	}{
 		cut(firstOf(failure.Type, "runtime")), failure.Status, cut(failure.Title),
-		cut(failure.Detail), !failure.NonRetryable, failure.RetryAfter.Milliseconds(),
+		cut(failure.Detail), retryableOf(failure), failure.RetryAfter.Milliseconds(),
+		effectOf(failure),
 	})
 	return text
 }

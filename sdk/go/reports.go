@@ -110,6 +110,9 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 	var response reportsResponse
 	request.isValid = func() bool { return response.answers(batch) }
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
+		if isRejection(failure) && len(batch) == 1 && s.dropEffect(batch[0]) {
+			return s.sendReports(ctx, batch)
+		}
 		s.noteReportFailure(ctx, batch, failure)
 		return batch, failure
 	}
@@ -127,6 +130,20 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 		return again, &Error{Retryable: true}
 	}
 	return nil, nil
+}
+
+// dropEffect removes the effect from a task's report, and reports whether it had one.
+func (ts *tasks) dropEffect(t *task) bool {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	if t.outcome != failed {
+		return false
+	}
+	problem := withoutEffect(t.value)
+	if problem != nil {
+		t.value = problem
+	}
+	return problem != nil
 }
 
 // noteReportFailure logs the first failure while reports are delayed. If the gateway has rejected a

@@ -63,7 +63,10 @@ func typed[Input, Output any](
 		step := Step[Input]{StepInfo: raw.StepInfo}
 		if err := decodeShaped(raw.Input, &step.Input, shape); err != nil {
 			detail := "the input does not match the handler's type: " + err.Error()
-			return nil, &StepError{Type: "validation", Status: 400, Detail: detail, NonRetryable: true}
+			return nil, &StepError{
+				Type: "validation", Status: 400, Detail: detail,
+				NonRetryable: true, Effect: EffectNone,
+			}
 		}
 		output, err := f(ctx, step)
 		if err != nil {

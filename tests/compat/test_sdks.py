@@ -148,3 +148,17 @@ def test_todays_sdk_works_with_a_released_gateway(test, release, language):
     assert any(str(release) in word for word in gateway.process.args)
     # Any other route is recognised by its headers alone.
     assert len(client.call('request', method='GET', path='definitions')['definitions']) == 5
+
+    # The gateway rejects the member `effect`, but the errors must arrive unchanged.
+    client.start('caught', 'done', {**DECLINED, 'retryable': True, 'effect': 'done'})
+    client.start('caught', 'none', {**DECLINED, 'retryable': True, 'effect': 'none'})
+    sdk.worker()
+    for workflow, attempts in (('done', 1), ('none', 3)):
+        assert DECLINED.items() <= client.result(workflow).items()
+        assert len(sdk.begins(workflow)) == attempts
+
+    if release != WITH_GATEWAY[0]:  # which cannot finish a step by its key
+        client.start('hold', 'by-key', {'until': test.path('never')})
+        key = sdk.wait_begin('by-key')['idempotencyKey']
+        client.call('failStep', key=key, type=DECLINED['type'], detail='late')
+        assert client.problem('by-key')['detail'] == 'late'

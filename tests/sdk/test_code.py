@@ -134,6 +134,37 @@ def test_retry_does_not_repeat_an_at_most_once_step(test, programs, language):
 
 
 @each_language
+def test_a_saga_compensates_unknown_outcomes_without_an_operator(programs, language):
+    charges = [{'id': 'paid'}, {'effect': 'unknown'}, {'effect': 'none'}, {'effect': 'done'}]
+    expected = [*(['charge', each] for each in charges),
+                ['release', {'input': {'effect': 'done'}, 'output': None}],
+                ['release', {'input': {'effect': 'unknown'}, 'output': None}],
+                ['release', {'input': {'id': 'paid'}, 'output': {'id': 'paid'}}]]
+    assert offline(language, 'saga', json.dumps(charges)) == expected
+
+    programs.worker(language)
+    wait_until('the deployment', lambda: 'saga' in str(programs.get('definitions')))
+    programs.post('workflows', definition='saga', workflowId='saga', input=charges)
+    assert (programs.output('saga'), programs.effects()) == (None, expected)
+
+
+@each_language
+def test_retry_does_not_repeat_work_that_was_accepted(programs, language):
+    programs.worker(language)
+    for step, effect, attempts in (('once', 'done', 1), ('once', 'unknown', 1), ('once', 'none', 2),
+                                   ('book', 'done', 1), ('twice', 'done', 1)):
+        before = len(programs.ledger())
+        name = programs.start(f'{step}-{effect}', [step, {'effect': effect}])
+        programs.incident(name)
+        programs.request('POST', f'workflows/{name}/retry', {})
+        programs.incident(name)
+        assert len(programs.ledger()) - before == attempts, name
+
+        programs.post(f'workflows/{name}/skip', output='by hand')
+        assert programs.output(name) == ['by hand']
+
+
+@each_language
 def test_finally_and_a_forgotten_helper_raise_incidents(test, programs, language):
     programs.worker(language, 0)
     programs.start('forgotten', ['forget', ['fail']])

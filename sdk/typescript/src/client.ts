@@ -18,7 +18,7 @@ import {
   type WriteOptions,
 } from './caller.js';
 import { type BaseConnectionOptions, resolveConnection, segment } from './connection.js';
-import { invalid, PawlError, type StepError } from './errors.js';
+import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import type { Platform } from './platform.js';
 import { type Check, checkedOutput } from './shapes.js';
@@ -164,10 +164,16 @@ export class BaseClient {
     thrown: StepError,
     options: WriteOptions = {},
   ): Promise<Schemas['FinishedStep']> {
-    const { type, status, title, message: detail, retryable } = thrown;
+    const { type, status, title, message: detail } = thrown;
     const retryAfterMs = thrown.retryAfterMs && Math.ceil(thrown.retryAfterMs);
-    const body = { key, error: { type, status, title, detail, retryable, retryAfterMs } };
-    return this.#caller.call(FAIL_STEP, 'steps/fail', { ...options, body });
+    const problem = { type, status, title, detail, retryAfterMs, ...statedFacts(thrown) };
+    const send = (error: typeof problem): Promise<Schemas['FinishedStep']> =>
+      this.#caller.call(FAIL_STEP, 'steps/fail', { ...options, body: { key, error } });
+
+    return send(problem).catch((error: unknown) => {
+      if (!(problem.effect && error instanceof PawlError && error.code === 'INVALID')) throw error;
+      return send({ ...problem, effect: undefined }); // Gateways before 0.5.0 reject it.
+    });
   }
 
   /** Yields the caller's open human tasks by due time, without `show` and `form`. */

@@ -74,6 +74,9 @@ export class WorkflowFailedError extends PawlError {
   }
 }
 
+/** Whether a failed attempt did its work. */
+export type Effect = 'none' | 'unknown' | 'done';
+
 export interface StepErrorOptions {
   /** A URI, or the last segment of a standard type such as `communication`. Default: `runtime`. */
   type?: string;
@@ -84,6 +87,10 @@ export interface StepErrorOptions {
   retryable?: boolean;
   /** The minimum delay before the next attempt. */
   retryAfterMs?: number;
+  /** A step that is `done` is not retried. Default: inferred from the type and the status. */
+  effect?: Effect;
+  /** Another attempt can help, whatever the status. This makes `unknown` the default effect. */
+  temporary?: boolean;
   cause?: unknown;
 }
 
@@ -95,6 +102,8 @@ export class StepError extends Error {
   readonly title: string | undefined;
   readonly retryable: boolean;
   readonly retryAfterMs: number | undefined;
+  readonly effect?: Effect | undefined;
+  readonly temporary?: boolean;
 
   constructor(detail: string, options: StepErrorOptions = {}) {
     super(detail, options.cause ? { cause: options.cause } : {});
@@ -103,7 +112,25 @@ export class StepError extends Error {
     this.title = options.title;
     this.retryable = options.retryable ?? true;
     this.retryAfterMs = options.retryAfterMs;
+    this.effect = options.effect;
+    this.temporary = options.temporary ?? false;
+    if (![undefined, 'none', 'unknown', 'done'].includes(this.effect)) {
+      throw new TypeError(`effect must be "none", "unknown" or "done", but is "${this.effect}"`);
+    }
   }
+}
+
+/** Returns the members of a report that state its effect, and whether a retry can help. */
+export function statedFacts({ effect, retryable, temporary }: StepError): {
+  effect: Effect | undefined;
+  retryable: boolean | undefined;
+} {
+  // An older cluster ignores the effect, but must not repeat work that is done either.
+  const isFinal = !retryable || effect === 'done';
+  return {
+    effect: effect ?? (temporary ? 'unknown' : undefined),
+    retryable: isFinal ? false : temporary || undefined,
+  };
 }
 
 brand(PawlError, 'PawlError');

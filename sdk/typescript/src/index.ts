@@ -14,7 +14,7 @@ export type {
 } from './code/declarations.js';
 export { type Operation, StepFailedError, WorkflowCodeError } from './code/operations.js';
 export * from './common.js';
-export { StepError, type StepErrorOptions } from './errors.js';
+export { type Effect, StepError, type StepErrorOptions } from './errors.js';
 export { Client, type ClientOptions } from './node/client.js';
 export type { ConnectionOptions, HttpAgent, TlsOptions } from './node/options.js';
 export { type LogFields, logFields } from './worker/context.js';

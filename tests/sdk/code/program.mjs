@@ -8,7 +8,8 @@ import { replay, run } from '../../../sdk/typescript/dist/testing.js';
 
 const [command, path, cacheSize] = process.argv.slice(2);
 
-function effect({ id = null, fails, failsUntil = '/', status = 402 }) {
+function effect({ id = null, fails, failsUntil = '/', status = 402, effect: stated }) {
+  if (stated) throw new pawl.StepError('stated', { status: 502, effect: stated });
   if (!fails && existsSync(failsUntil)) return { id };
   throw new pawl.StepError('declined', { type: 'validation', status });
 }
@@ -20,10 +21,11 @@ async function serve({ type, idempotencyKey: key, input, signal }) {
 }
 
 const request = { method: 'get', endpoint: '${ .url }', headers: { 'X-Key': '${ $secrets.key }' } };
+const release = pawl.step('release', { retries: 20 }, serve);
 const uses = [
   pawl.child('program', { name: 'nested', version: '1.0.0' }),
   pawl.child('program', { name: 'successor', wait: false }),
-  pawl.step('book', { compensate: pawl.step('release', { retries: 20 }, serve) }, serve),
+  pawl.step('book', { compensate: release }, serve),
   pawl.step('note', {}, serve),
   pawl.step('twice', { retries: 1 }, serve),
   pawl.step('once', { atMostOnce: true }, serve),
@@ -98,6 +100,22 @@ const program = pawl.workflow('program', '1.0.0', { uses, secrets: ['key'] }, in
 const options = { uses: [...uses, pawl.step('added')], also: ['1.0.0'], secrets: ['key'] };
 const newer = pawl.workflow('program', '1.1.0', options, interpret);
 
+const charge = pawl.step(
+  'charge',
+  { compensate: release, compensateUnknown: true, retries: 0 },
+  serve,
+);
+const saga = pawl.workflow('saga', '1.0.0', { uses: [charge] }, async (ctx, charges) => {
+  for (const input of charges) {
+    try {
+      await charge(input);
+    } catch (error) {
+      if (!(error instanceof pawl.StepFailedError)) throw error;
+    }
+  }
+  await ctx.compensate();
+});
+
 async function inMemory(instructions) {
   const nested = pawl.child(program, { name: 'nested', version: '1.0.0' });
   const outer = pawl.workflow('outer', '1.0.0', { uses: [nested, ...uses.slice(1)] }, interpret);
@@ -108,10 +126,13 @@ async function inMemory(instructions) {
 
 if (command === 'worker') {
   await new pawl.Worker({
-    workflows: [newer],
+    workflows: [newer, saga],
     cacheSize: Number(cacheSize),
     drainTimeoutMs: 0,
   }).run();
+} else if (command === 'saga') {
+  const { calls } = await run(saga, JSON.parse(path), { charge: effect });
+  process.stdout.write(JSON.stringify(calls));
 } else if (command === 'definition') {
   process.stdout.write(program.definition());
 } else {

@@ -1,7 +1,9 @@
 """A workflow function that interprets its input. program.mjs is the same in TypeScript.
 
-Usage: program.py definition | memory PROGRAMS | replay HISTORIES | worker LEDGER CACHE_SIZE
+Usage: program.py definition | memory PROGRAMS | replay HISTORIES | saga CHARGES
+                  | worker LEDGER CACHE_SIZE
 """
+import contextlib
 import json
 import os
 import sys
@@ -11,6 +13,8 @@ import pawl.testing
 
 
 def effect(arguments):
+    if 'effect' in arguments:
+        raise pawl.StepError('stated', status=502, effect=arguments['effect'])
     if arguments.get('fails') or not os.path.exists(arguments.get('failsUntil', '/')):
         raise pawl.StepError('declined', type='validation', status=arguments.get('status', 402))
     return {'id': arguments.get('id')}
@@ -102,6 +106,17 @@ newer = pawl.workflow('program', '1.1.0', uses=[*USES, pawl.step('added')], also
                       secrets=['key'])(interpret)
 
 
+charge = pawl.step('charge', compensate=release, compensate_unknown=True, retries=0)(serve)
+
+
+@pawl.workflow('saga', '1.0.0', uses=[charge])
+async def saga(ctx, charges):
+    for arguments in charges:
+        with contextlib.suppress(pawl.StepFailed):
+            await charge(arguments)
+    await ctx.compensate()
+
+
 def in_memory(instructions):
     uses = [use for use in USES if use is not nested]
     outer = pawl.workflow('outer', '1.0.0', uses=[
@@ -112,7 +127,9 @@ def in_memory(instructions):
 
 
 if sys.argv[1] == 'worker':
-    pawl.Worker(workflows=[newer], cache_size=int(sys.argv[3]), drain_timeout=0).run()
+    pawl.Worker(workflows=[newer, saga], cache_size=int(sys.argv[3]), drain_timeout=0).run()
+elif sys.argv[1] == 'saga':
+    print(json.dumps(pawl.testing.run(saga, json.loads(sys.argv[2]), {charge: effect}).calls))
 elif sys.argv[1] == 'definition':
     print(program.definition())
 else:

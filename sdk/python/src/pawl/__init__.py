@@ -20,7 +20,7 @@ from pawl._code.declarations import (
     workflow,
 )
 from pawl._code.operations import Operation, StepFailed, WorkflowCodeError
-from pawl._errors import FeedGap, PawlError, StepCancelled, StepError, WorkflowFailed
+from pawl._errors import Effect, FeedGap, PawlError, StepCancelled, StepError, WorkflowFailed
 from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
 from pawl._shapes import register_shapes
@@ -42,6 +42,7 @@ __all__ = [
     "DeclaredSignal",
     "DeclaredStep",
     "Definition",
+    "Effect",
     "EventFeed",
     "FeedGap",
     "Operation",

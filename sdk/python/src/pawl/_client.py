@@ -265,11 +265,18 @@ class Client:
         self, key: str, error: StepError, *, idempotency_key: str | None = None
     ) -> api.FinishedStep:
         """Fail a detached step, as if its handler had raised `error`."""
-        answer: api.FinishedStep = self._request(
-            "fail_step", "POST", "steps/fail", {"key": key, "error": problem(error)},
-            idempotency_key=idempotency_key,
-        )
-        return answer
+        members = problem(error)
+        while True:
+            try:
+                answer: api.FinishedStep = self._request(
+                    "fail_step", "POST", "steps/fail", {"key": key, "error": members},
+                    idempotency_key=idempotency_key,
+                )
+                return answer
+            except PawlError as rejection:
+                # Gateways before 0.5.0 reject the effect.
+                if rejection.code != "INVALID" or not members.pop("effect", None):
+                    raise
 
     def human_tasks(
         self, *, workflow_id: str | None = None, page_size: int = 200

@@ -1,6 +1,8 @@
 """The exceptions of the package."""
 
-from typing import Any, Literal
+from typing import Any, Literal, get_args
+
+Effect = Literal["none", "unknown", "done"]
 
 
 class PawlError(Exception):
@@ -63,7 +65,14 @@ class StepError(Exception):
 
     `type` is a URI or the name of a standard type, such as `communication`. No retry policy
     applies if `retryable` is false. `retry_after` is the minimum delay of a retry, in seconds.
+
+    `effect` states whether this attempt did its work; a step that is `"done"` is not retried. By
+    default, the cluster infers it from the type and the status. `temporary` states that another
+    attempt can help whatever the status, and makes `"unknown"` the default effect.
     """
+
+    effect: Effect | None = None
+    temporary: bool = False
 
     def __init__(
         self,
@@ -74,8 +83,14 @@ class StepError(Exception):
         title: str | None = None,
         retryable: bool = True,
         retry_after: float | None = None,
+        effect: Effect | None = None,
+        temporary: bool = False,
     ) -> None:
+        if effect not in (None, *get_args(Effect)):
+            raise ValueError(f'effect must be "none", "unknown" or "done", but is {effect!r}')
         super().__init__(detail)
+        self.effect = effect
+        self.temporary = temporary
         self.detail = detail
         self.type = type
         self.status = status

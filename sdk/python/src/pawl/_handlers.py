@@ -54,7 +54,7 @@ class Handler:
             except ValueError as error:
                 raise StepError(
                     str(error), type="validation", status=400, title="Invalid input",
-                    retryable=False,
+                    retryable=False, effect="none",
                 ) from None
         return self.function(step)
 
@@ -63,9 +63,10 @@ def invalid_result(job: Job, reason: str) -> bytes:
     """Return a report that fails the step permanently: a retry would repeat its effect in vain."""
     step = job.step
     log.error("step %s of workflow %r failed: its result %s", step.type, step.workflow_id, reason)
-    # The first title makes the cluster store the step's compensation.
+    # The first title makes an older cluster store the step's compensation.
     title = "Undeliverable result" if job.has_succeeded else "Invalid result"
-    error = StepError(f"the result {reason}", status=500, title=title, retryable=False)
+    error = StepError(f"the result {reason}", status=500, title=title, retryable=False,
+                      effect="done" if job.has_succeeded else "unknown")
     return job.encode_report("failed", error=problem(error))
 
 

@@ -7,7 +7,7 @@ import traceback
 from collections.abc import Iterator
 from typing import Any
 
-from pawl._errors import StepError
+from pawl._errors import Effect, StepError
 
 _STRING_BYTES_MAX = 8192
 _MESSAGE_BYTES_MAX = 2048
@@ -45,11 +45,25 @@ def _detail(error: BaseException) -> str:
     return "\n".join([*lines, "", "Traceback (most recent call first):", *frames[:_FRAMES_MAX]])
 
 
+def unexpected(error: BaseException, effect: Effect) -> StepError:
+    """Return the step error that describes any other exception."""
+    return StepError(_detail(error), status=500, title=type(error).__name__, effect=effect)
+
+
 def problem(error: BaseException) -> dict[str, Any]:
     """Return the `error` of a report."""
     if not isinstance(error, StepError):
-        error = StepError(_detail(error), status=500, title=type(error).__name__)
-    members: dict[str, Any] = {"type": _printable(error.type), "retryable": bool(error.retryable)}
+        error = unexpected(error, "unknown")
+
+    members: dict[str, Any] = {"type": _printable(error.type)}
+    if error.effect or error.temporary:
+        members["effect"] = error.effect or "unknown"
+    # An older cluster ignores the effect, but must not repeat work that is done either.
+    if not error.retryable or error.effect == "done":
+        members["retryable"] = False
+    elif error.temporary:
+        members["retryable"] = True
+
     if error.title:
         members["title"] = _printable(error.title)
     if error.detail:

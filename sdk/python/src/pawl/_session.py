@@ -4,6 +4,7 @@ Polls and reports have threads of their own, so that busy handlers do not delay 
 """
 
 import functools
+import json
 import os
 import socket
 import threading
@@ -259,6 +260,12 @@ class Session:
             first, second = self._send_reports(batch[:half]), self._send_reports(batch[half:])
             return first[0] + second[0], first[1] + second[1]
         job = batch[0]
+        if not job.has_succeeded or job.is_rejected:
+            report = json.loads(job.report)
+            if report.get("error", {}).pop("effect", None):  # Gateways before 0.5.0 reject it.
+                job.report = encode(report)
+                return self._send_reports(batch)
+
         if job.is_rejected:
             raise error
         job.is_rejected = True

@@ -62,6 +62,8 @@ export interface StepOptions {
   timeoutMs?: number;
   /** The step that reverses this one. It receives `{ input, output }`. */
   compensate?: string | Declaration;
+  /** Also compensates a step that may have taken effect. Its `output` is then null. */
+  compensateUnknown?: boolean;
   atMostOnce?: boolean;
   /** The `with` of the task, in whose expressions `.` is the value that the function passes. */
   arguments?: Json;
@@ -127,6 +129,9 @@ export function step<Input = unknown, Output = unknown>(
   if (compensate && (compensate.kind !== 'step' || extra)) {
     throw invalid(`the compensation of ${name} must be a step with only retries and arguments`);
   }
+  if (options.compensateUnknown && !compensate) {
+    throw invalid(`the step ${name} has compensateUnknown, but no compensate`);
+  }
   const use: Use = {
     kind: 'step',
     name,
@@ -136,6 +141,7 @@ export function step<Input = unknown, Output = unknown>(
     arguments: options.arguments,
     compensate,
     atMostOnce: options.atMostOnce || undefined,
+    compensateUnknown: options.compensateUnknown || undefined,
   };
   const handlers = [...(other?.['~handlers'] ?? [])];
   if (handler) handlers.push([handle, handler as WorkerHandler]);

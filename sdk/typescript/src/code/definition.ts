@@ -11,6 +11,7 @@ export interface Use {
   timeoutMs?: number | undefined;
   arguments?: Json | undefined;
   compensate?: Use | undefined;
+  compensateUnknown?: true | undefined;
   atMostOnce?: true | undefined;
   form?: Json | undefined;
   exceptStarter?: true | undefined;
@@ -50,11 +51,12 @@ function call(use: Use): Json {
     with: other.arguments ?? { input: '${ $input }', output: '${ $output }' },
     retry: retry(other.retries),
   };
+  const compensateOn = use.compensateUnknown && ['completed', 'unknown'];
   return {
     call: use.type,
     with: use.arguments,
     timeout: milliseconds === undefined ? undefined : { after: { milliseconds } },
-    metadata: (atMostOnce ?? compensate) && { pawl: { atMostOnce, compensate } },
+    metadata: (atMostOnce ?? compensate) && { pawl: { atMostOnce, compensate, compensateOn } },
   };
 }
 

@@ -7,7 +7,7 @@ import { segment } from '../connection.js';
 import { PawlError, StepError } from '../errors.js';
 import { parse } from '../json.js';
 import type { Schemas } from '../types.js';
-import type { Step } from '../worker/step.js';
+import { type Step, unexpected } from '../worker/step.js';
 import type { AnyWorkflow, Registration } from './declarations.js';
 import { type Entry, Execution, journal, type Outcome, problemOf } from './execution.js';
 import { StepFailedError, WorkflowCodeError } from './operations.js';
@@ -147,12 +147,13 @@ export class Host {
         } else if (use?.kind === 'child' || (use?.atMostOnce && cause.status === 408)) {
           detail += '; retry does not repeat it: skip it with a result, or fork the run';
         }
-        throw new StepError(detail, { ...problemOf(cause), retryable: false });
+        throw new StepError(detail, { ...problemOf(cause), retryable: false, effect: 'none' });
       }
-      if (!(cause instanceof WorkflowCodeError)) throw cause;
+      if (!(cause instanceof WorkflowCodeError)) throw unexpected(cause, 'none');
       throw new StepError(cause.message, {
         title: 'Error in workflow code',
         retryable: false,
+        effect: 'none',
         cause,
       });
     }

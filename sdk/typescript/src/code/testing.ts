@@ -20,6 +20,12 @@ export interface FinishedRun<Output> {
   elapsedMs: number;
 }
 
+function mayHaveEffect(error: unknown): boolean {
+  if (!(error instanceof StepError)) return false;
+  if (error.effect || error.temporary) return error.effect !== 'none';
+  return /(^|\/)(timeout|communication|outcome-unknown)$/.test(error.type);
+}
+
 /** Carries an incident past the parents of its run, which cannot catch it. */
 class Uncaught extends Error {}
 
@@ -120,7 +126,15 @@ class Driver {
     this.calls.push([name, input]);
     const mock = this.mocks.get(name);
     if (mock) {
-      const output = copied(await mock(copied(input)));
+      let output: unknown;
+      try {
+        output = copied(await mock(copied(input)));
+      } catch (error) {
+        if (use?.compensate && use.compensateUnknown && mayHaveEffect(error)) {
+          this.#compensations.push([use.compensate.name, { input, output: null }]);
+        }
+        throw error;
+      }
       if (use?.compensate) this.#compensations.push([use.compensate.name, { input, output }]);
       return output;
     }

@@ -315,6 +315,9 @@ export class Session {
         const isFirst = this.#delayed.size === 0 && this.isOpen;
         if (isFirst) this.#warn(`cannot report results, retrying: ${error.message}`);
         for (const { fence } of reports) this.#delayed.add(fence);
+      } else if (reports.length === 1 && first.ending?.withoutEffect) {
+        first.ending = first.ending.withoutEffect;
+        return this.#sendReports(reports);
       } else if (reports.length === 1 && !first.replaced) {
         const detail = `the handler's result was rejected: ${error.message}`;
         this.#warn(`step failed: run=${first.run}: ${detail}`);

@@ -1,5 +1,5 @@
 /** What a handler receives, and how its result or exception becomes a report. */
-import { isError, messageOf, nameOf, StepError } from '../errors.js';
+import { type Effect, isError, messageOf, nameOf, statedFacts, StepError } from '../errors.js';
 import { stringify } from '../json.js';
 
 export const REPORT_BYTES_MAX = 4 << 20;
@@ -104,13 +104,25 @@ export async function validate<Value>(schema: Schema<Value>, input: unknown): Pr
     const keys = path.map((part) => String(typeof part === 'object' ? part.key : part));
     return `${['input', ...keys].join('.')}: ${message}`;
   });
-  throw new StepError(lines.join('; '), { type: 'validation', status: 400, retryable: false });
+  throw invalidInput(lines.join('; '));
+}
+
+/** Fails a step whose handler has not run. */
+export function invalidInput(detail: string): StepError {
+  return new StepError(detail, {
+    type: 'validation',
+    status: 400,
+    retryable: false,
+    effect: 'none',
+  });
 }
 
 /** How a step ended. `members` is JSON text to append to its report. */
 export interface Ending {
   outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'detached' | 'revoked';
   members: string;
+  /** For gateways before 0.5.0, which reject the effect of a failure. */
+  withoutEffect?: Ending | undefined;
 }
 
 /** Returns valid Unicode without NUL of at most `size` bytes. */
@@ -150,30 +162,36 @@ function detailOf(thrown: unknown): string {
   return `${errorText(message, MESSAGE_BYTES_MAX) ?? ''}${causes.join('')}${frames ? `\n\n${frames}` : ''}`;
 }
 
+/** Returns the step error that describes any other exception. */
+export function unexpected(thrown: unknown, effect: Effect): StepError {
+  return new StepError(detailOf(thrown), { status: 500, title: nameOf(thrown), effect });
+}
+
 export function failed(thrown: unknown): Ending {
-  const error =
-    thrown instanceof StepError
-      ? thrown
-      : new StepError(detailOf(thrown), { status: 500, title: nameOf(thrown) });
+  const error = thrown instanceof StepError ? thrown : unexpected(thrown, 'unknown');
   const problem = {
     type: errorText(error.type),
     status: error.status,
     title: errorText(error.title),
     detail: errorText(error.message),
-    retryable: error.retryable,
+    ...statedFacts(error),
     retryAfterMs: error.retryAfterMs && Math.ceil(error.retryAfterMs),
   };
-  return { outcome: 'failed', members: `,"error":${JSON.stringify(problem)}` };
+  const ending = (effect?: Effect): Ending => ({
+    outcome: 'failed',
+    members: `,"error":${JSON.stringify({ ...problem, effect })}`,
+  });
+  return { ...ending(problem.effect), withoutEffect: problem.effect && ending() };
 }
 
 /** A failure that another attempt would repeat. */
 export function finalError(detail: string): StepError {
-  return new StepError(detail, { retryable: false });
+  return new StepError(detail, { retryable: false, effect: 'unknown' });
 }
 
-/** Fails a step whose handler has succeeded. The title makes the cluster store its compensation. */
+/** Fails a step whose handler has succeeded. An older cluster recognises the title. */
 export function undeliverable(detail: string): StepError {
-  return new StepError(detail, { title: 'Undeliverable result', retryable: false });
+  return new StepError(detail, { title: 'Undeliverable result', retryable: false, effect: 'done' });
 }
 
 /** Throws a `StepError` if the output cannot be sent. */

@@ -6,7 +6,7 @@ import type { Logger } from '../caller.js';
 import type { AnyWorkflow } from '../code/declarations.js';
 import { Host } from '../code/host.js';
 import { resolveConnection } from '../connection.js';
-import { invalid, PawlError, StepError } from '../errors.js';
+import { invalid, PawlError } from '../errors.js';
 import { Client } from '../node/client.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
@@ -15,6 +15,7 @@ import type { Fixed, StepType } from '../typed.js';
 import { Runner, type RunnerOptions } from './runner.js';
 import {
   type Handler,
+  invalidInput,
   type Middleware,
   type Schema,
   validate,
@@ -52,7 +53,7 @@ function withCheck(handler: WorkerHandler, check: Check | undefined): WorkerHand
   return (step) => {
     const found = mismatch(step.input, check.shape, check.records);
     if (!found) return handler(step);
-    throw new StepError(`input${found}`, { type: 'validation', status: 400, retryable: false });
+    throw invalidInput(`input${found}`);
   };
 }
 

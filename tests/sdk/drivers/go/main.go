@@ -112,7 +112,9 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	case "completeHumanTask":
 		return client.CompleteHumanTask(ctx, c.Key, raw(c.DataJSON))
 	case "failStep":
-		failure := &pawl.StepError{Type: c.Type, Detail: c.Detail, NonRetryable: true}
+		failure := &pawl.StepError{
+			Type: c.Type, Detail: c.Detail, NonRetryable: true, Effect: pawl.EffectNone,
+		}
 		return client.FailStep(ctx, c.Key, failure)
 	case "cancel":
 		return workflow.Cancel(ctx, api.ControlRequest{})

@@ -18,9 +18,10 @@ import (
 type arguments struct {
 	SleepMs, Bytes, Status              int
 	Type, Title, Detail, Message, Until string
-	Cause, Kind                         string
+	Cause, Kind, URL                    string
 	Data                                []byte
-	Retryable, Panic                    bool
+	Effect                              pawl.Effect
+	Retryable, Temporary, Panic         bool
 	Text                                string
 	Value                               json.RawMessage
 }
@@ -127,8 +128,10 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 	case "fail":
 		return nil, &pawl.StepError{
 			Type: in.Type, Status: in.Status, Title: in.Title, Detail: in.Detail,
-			NonRetryable: !in.Retryable,
+			NonRetryable: !in.Retryable, Effect: in.Effect, Temporary: in.Temporary,
 		}
+	case "ledger.post":
+		return post(in.URL, step.IdempotencyKey)
 	case "throw":
 		return nil, explode(in)
 	case "hold", "busy":
@@ -180,7 +183,7 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 	})
 	worker.Use(wrapOutput("outer"), wrapOutput("inner"))
 	const types = "record fail throw hold busy unserialisable large bytes context wrapped " +
-		"detach resume"
+		"detach resume ledger.post"
 	for _, name := range strings.Fields(types) {
 		pawl.Handle(worker, name, handle)
 	}

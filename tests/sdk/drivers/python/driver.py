@@ -1,8 +1,10 @@
 """The Python SDK behind the driver contract. Its commands alternate between the two clients."""
 import asyncio
 import atexit
+import contextlib
 import contextvars
 import datetime
+import http.client
 import inspect
 import itertools
 import json
@@ -11,6 +13,7 @@ import pathlib
 import sys
 import threading
 import time
+import urllib.parse
 from dataclasses import dataclass
 
 import pawl
@@ -27,6 +30,28 @@ UNSERIALISABLE = {'nan': float('nan'), 'set': {1}, 'cycle': CYCLE, 'date': datet
 @dataclass
 class Binary:
     data: bytes
+
+
+def post(step):
+    url = urllib.parse.urlsplit(step.input['url'])
+    with contextlib.closing(http.client.HTTPConnection(url.netloc)) as connection:
+        connection.request('POST', url._replace(scheme='', netloc='').geturl(),
+                           headers={'Idempotency-Key': step.idempotency_key, 'Connection': 'close'})
+        response = connection.getresponse()
+        response.read()
+    match status := response.status:
+        case 201:
+            return {}
+        case 202:
+            return CYCLE
+        case 203:
+            raise pawl.StepError('unreadable', effect='done')
+        case 402:
+            raise pawl.StepError('declined', status=status, effect='none', retryable=False)
+        case 403 | 409:
+            effect = 'none' if status == 403 else 'unknown'
+            raise pawl.StepError('later', status=status, effect=effect, temporary=True)
+    raise RuntimeError(f'status {status}')
 
 
 def wrapping(name):
@@ -101,6 +126,11 @@ def make_worker(ledger, concurrency, drain_ms):
     def record(step):
         time.sleep(begin(step).get('sleepMs', 0) / 1000)
         return {'fence': step.fence}
+
+    @worker.step('ledger.post')
+    def ledger_post(step):
+        begin(step)
+        return post(step)
 
     @worker.step('fail')
     def fail(step):
@@ -201,7 +231,8 @@ async def execute(client, command):
     if op == 'completeHumanTask':
         return await call(client.complete_human_task, command['key'], value)
     if op == 'failStep':
-        error = pawl.StepError(command['detail'], type=command['type'], retryable=False)
+        error = pawl.StepError(command['detail'], type=command['type'], retryable=False,
+                               effect='none')
         return await call(client.fail_step, command['key'], error)
     if op == 'search':
         found = await collect(client.search(command['query'], page_size=command['pageSize']))

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { request } from 'node:http';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { setInterval } from 'node:timers';
@@ -58,6 +59,7 @@ async function work(ledger, concurrency, drainTimeoutMs) {
       const error = await save(2).catch((thrown) => thrown);
       write({ event: 'saved', code: error?.code ?? 'OK' });
     },
+    'ledger.post': post,
     echo: ({ input }) => input,
     detach(step) {
       step.detach();
@@ -91,8 +93,11 @@ async function work(ledger, concurrency, drainTimeoutMs) {
   for (const name of ['outer', 'inner']) {
     worker.use(async (step, next) => (step.type === 'wrapped' ? { [name]: await next() } : next()));
   }
+  const validate = (value) =>
+    typeof value.data === 'string' ? { value } : { issues: [{ message: 'data is no string' }] };
   for (const [type, handler] of Object.entries(handlers)) {
-    worker.step(type, (step) => {
+    const schemas = type === 'bytes' ? [{ '~standard': { validate } }] : [];
+    worker.step(type, ...schemas, (step) => {
       const { workflowId, run, attempt, fence, idempotencyKey, traceparent } = step;
       const deadlineMs = step.deadline?.getTime() ?? null;
       const identity = { type, workflowId, run, attempt, fence, idempotencyKey };
@@ -102,6 +107,31 @@ async function work(ledger, concurrency, drainTimeoutMs) {
   }
   if (DRIVER_STATES) recordStates(worker);
   await worker.run();
+}
+
+async function post({ input, idempotencyKey }) {
+  const status = await new Promise((resolve, reject) => {
+    const options = {
+      method: 'POST',
+      agent: false,
+      headers: { 'Idempotency-Key': idempotencyKey },
+    };
+    const read = (response) =>
+      response
+        .on('error', reject)
+        .on('end', () => resolve(response.statusCode))
+        .resume();
+    request(input.url, options, read).on('error', reject).end();
+  });
+  if (status === 201) return {};
+  if (status === 202) return NaN;
+  const stated = {
+    203: { effect: 'done' },
+    402: { status, effect: 'none', retryable: false },
+    403: { status, effect: 'none', temporary: true },
+    409: { status, effect: 'unknown', temporary: true },
+  }[status];
+  throw stated ? new pawl.StepError(`status ${status}`, stated) : new Error(`status ${status}`);
 }
 
 async function execute(client, command) {
@@ -148,7 +178,7 @@ async function execute(client, command) {
     case 'completeHumanTask':
       return client.completeHumanTask(command.key, data);
     case 'failStep': {
-      const options = { type: command.type, retryable: false };
+      const options = { type: command.type, retryable: false, effect: 'none' };
       return client.failStep(command.key, new pawl.StepError(command.detail, options));
     }
     case 'request':

@@ -91,6 +91,7 @@ class _StepOptions(typing.TypedDict, total=False):
     retries: int | None
     timeout: Duration | None
     compensate: str | DeclaredStep[Any, Any] | None
+    compensate_unknown: bool
     at_most_once: bool
     arguments: Mapping[str, Any] | None
 
@@ -107,12 +108,16 @@ def step(
     type: str | StepType[Any, Any], *, name: str | None = None, retries: int | None = None,
     timeout: Duration | None = None, compensate: str | DeclaredStep[Any, Any] | None = None,
     at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
+    compensate_unknown: bool = False,
 ) -> DeclaredStep[Any, Any]:
     """Declare a step. Any worker can serve one that has no handler.
 
     The step `compensate` receives `{"input": ..., "output": ...}`. `arguments` is the `with` of the
-    task, in whose expressions `.` is the value that the function passes.
+    task, in whose expressions `.` is the value that the function passes. With
+    `compensate_unknown`, a step that may have taken effect is compensated too, with output None.
     """
+    if compensate_unknown and not compensate:
+        raise ValueError(f"the step {name_of(type)!r} has compensate_unknown, but no compensate")
     other = step(compensate) if isinstance(compensate, str) else compensate
     if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate"}:
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
@@ -120,6 +125,7 @@ def step(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
         **_timeout(timeout), arguments=arguments,
         compensate=other and other._use, atMostOnce=at_most_once or None,
+        compensateUnknown=compensate_unknown or None,
     )
     declared._type, declared._compensation = type, other
     return declared

@@ -32,6 +32,8 @@ def _call(use: Json) -> Json:
         options["compensate"] = {"call": other["type"], "with": arguments}
         if "retries" in other:
             options["compensate"]["retry"] = _retry(other["retries"])
+    if "compensateUnknown" in use:
+        options["compensateOn"] = ["completed", "unknown"]
     return task | ({"metadata": {"pawl": options}} if options else {})
 
 

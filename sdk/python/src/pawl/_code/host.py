@@ -15,6 +15,7 @@ from pawl._code.operations import StepFailed, WorkflowCodeError
 from pawl._errors import PawlError, StepError
 from pawl._gateways import segment
 from pawl._logs import log
+from pawl._problems import unexpected
 from pawl._step import Step
 
 _LONG_RUN = 10_000
@@ -109,9 +110,12 @@ class Host:
             elif use["kind"] == "child" or ("atMostOnce" in use and error.status == 408):
                 detail += "; retry does not repeat it: skip it with a result, or fork the run"
             raise StepError(detail, type=error.type, status=error.status, title=error.title,
-                            retryable=False) from None
+                            retryable=False, effect="none") from None
         except WorkflowCodeError as error:
-            raise StepError(str(error), title="Error in workflow code", retryable=False) from error
+            raise StepError(str(error), title="Error in workflow code", retryable=False,
+                            effect="none") from error
+        except PawlError as error:  # The history could not be read.
+            raise unexpected(error, "none") from error
         finally:
             self._release(key, execution, is_kept)
 

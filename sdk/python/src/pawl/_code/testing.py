@@ -29,6 +29,12 @@ class FinishedRun(Generic[Output]):
     elapsed: datetime.timedelta
 
 
+def _may_have_effect(error: StepError) -> bool:
+    if error.effect or error.temporary:
+        return error.effect != "none"
+    return error.type.rpartition("/")[2] in ("timeout", "communication", "outcome-unknown")
+
+
 class _Uncaught(Exception):
     """Carries an incident past the parents of its run, which cannot catch it."""
 
@@ -126,8 +132,14 @@ class _Driver:
         declared = self.workflow._uses[name]
         self.calls.append((name, arguments))
         if name in self.mocks:
-            output = copied(self.mocks[name](copied(arguments)))
-            if other := declared._use.get("compensate"):
+            other = declared._use.get("compensate", {})
+            try:
+                output = copied(self.mocks[name](copied(arguments)))
+            except StepError as error:
+                if "compensateUnknown" in declared._use and _may_have_effect(error):
+                    self.compensations.append((other["name"], {"input": arguments, "output": None}))
+                raise
+            if other:
                 self.compensations.append((other["name"], {"input": arguments, "output": output}))
             return output
         if declared._use.get("wait") is False:

@@ -142,9 +142,22 @@ public final class Client implements AutoCloseable {
 
   /** Fails a detached step, as if its handler had thrown the error. */
   public Api.FinishedStep failStep(String key, Throwable error) {
+    Map<String, Object> problem = Failures.problemOf(error);
+    try {
+      return sendFailure(key, problem);
+    } catch (PawlException e) {
+      // Gateways before 0.5.0 reject the effect.
+      if (!"INVALID".equals(e.code()) || problem.remove("effect") == null) {
+        throw e;
+      }
+      return sendFailure(key, problem);
+    }
+  }
+
+  private Api.FinishedStep sendFailure(String key, Map<String, Object> problem) {
     return caller.call(
         new Request("fail-step", "POST", "steps/fail", FINISHED)
-            .json(Map.of("key", key, "error", Failures.problemOf(error))),
+            .json(Map.of("key", key, "error", problem)),
         Api.FinishedStep.class);
   }
 

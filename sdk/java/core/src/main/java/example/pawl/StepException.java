@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fails a step with an error that a catch clause can match. It may be the cause of the exception
- * that the handler throws. Any other exception is a retryable runtime error.
+ * that the handler throws. Any other exception is a retryable runtime error of unknown effect.
  */
 public class StepException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -16,6 +16,8 @@ public class StepException extends RuntimeException {
   private @Nullable String title;
   private boolean isRetryable = true;
   private Duration retryAfter = Duration.ZERO;
+  private @Nullable StepEffect effect;
+  private boolean isTemporary;
 
   /** The type is a URI, or the last segment of a standard type such as "communication". */
   public StepException(String type, @Nullable String detail) {
@@ -58,6 +60,26 @@ public class StepException extends RuntimeException {
 
   public final boolean isRetryable() {
     return isRetryable;
+  }
+
+  /** States whether this attempt did its work. By default, the type and the status decide. */
+  public final StepException effect(StepEffect value) {
+    effect = Objects.requireNonNull(value);
+    return this;
+  }
+
+  public final @Nullable StepEffect effect() {
+    return effect == null && isTemporary ? StepEffect.UNKNOWN : effect;
+  }
+
+  /** States that a retry can help, whatever the status. The default effect is then UNKNOWN. */
+  public final StepException temporary() {
+    isTemporary = true;
+    return this;
+  }
+
+  public final boolean isTemporary() {
+    return isTemporary;
   }
 
   /** Sets the minimum delay before the next attempt. */

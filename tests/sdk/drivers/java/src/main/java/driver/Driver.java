@@ -15,6 +15,7 @@ import example.pawl.Event;
 import example.pawl.EventFeed;
 import example.pawl.PawlException;
 import example.pawl.StartOptions;
+import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.Worker;
 import example.pawl.Workflow;
@@ -151,7 +152,9 @@ public final class Driver {
       case "failStep" ->
           client.failStep(
               text.apply("key"),
-              new StepException(text.apply("type"), text.apply("detail")).nonRetryable());
+              new StepException(text.apply("type"), text.apply("detail"))
+                  .effect(StepEffect.NONE)
+                  .nonRetryable());
       case "humanTasks" ->
           client.humanTasks(text.apply("workflowId"), pageSize).map(Api.HumanTask::id).toList();
       case "humanTask" -> client.humanTask(text.apply("key"));

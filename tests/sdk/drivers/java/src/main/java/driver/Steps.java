@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import example.pawl.PawlException;
 import example.pawl.Step;
+import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.StepType;
 import example.pawl.Worker;
@@ -42,6 +43,9 @@ final class Steps {
       String kind,
       byte[] data,
       boolean retryable,
+      boolean temporary,
+      String effect,
+      String url,
       String text,
       String tenant,
       Object value) {}
@@ -53,12 +57,25 @@ final class Steps {
     this.ledger = ledger;
   }
 
+  private static StepException failure(Arguments in) {
+    StepException error =
+        new StepException(in.type(), in.detail()).status(in.status()).title(in.title());
+    if (in.effect() != null) {
+      error.effect(StepEffect.valueOf(in.effect().toUpperCase(Locale.ROOT)));
+    }
+    if (in.temporary()) {
+      error.temporary();
+    }
+    return in.retryable() ? error : error.nonRetryable();
+  }
+
   void serve(Worker worker) {
     for (String name : List.of("outer", "inner")) {
       worker.use(
           (step, next) ->
               "wrapped".equals(step.type()) ? Map.of(name, next.call(step)) : next.call(step));
     }
+    worker.handle(new StepType<Arguments, Object>("ledger.post") {}, this::handle);
     for (String name :
         "record fail throw hold busy unserialisable large bytes context wrapped detach resume"
             .split(" ")) {
@@ -131,17 +148,16 @@ final class Steps {
         step.traceparent());
   }
 
-  private Object handle(Arguments in, Step step) throws InterruptedException {
+  private Object handle(Arguments in, Step step) throws IOException, InterruptedException {
     begin(step);
     switch (step.type()) {
       case "record" -> {
         long end = System.nanoTime() + in.sleepMs() * 1_000_000;
         ignoreCancellationUntil(() -> System.nanoTime() >= end);
       }
-      case "fail" -> {
-        StepException error =
-            new StepException(in.type(), in.detail()).status(in.status()).title(in.title());
-        throw in.retryable() ? error : error.nonRetryable();
+      case "fail" -> throw failure(in);
+      case "ledger.post" -> {
+        return Post.send(in.url(), step.idempotencyKey());
       }
       case "throw" -> explode(in);
       case "hold" -> hold(in, step);

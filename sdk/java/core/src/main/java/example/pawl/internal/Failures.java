@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import example.pawl.Outcome;
 import example.pawl.PawlException;
+import example.pawl.StepEffect;
 import example.pawl.StepException;
 import java.lang.System.Logger;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -33,9 +35,12 @@ public final class Failures {
         "INVALID", message + ": " + messageOf(cause), Outcome.NONE, false, cause);
   }
 
-  /** The cluster recognises this title, and stores the compensation of the step. */
+  /** Fails a step whose handler has succeeded. An older cluster recognises the title. */
   static StepException undeliverable(String detail) {
-    return new StepException("runtime", detail).title("Undeliverable result").nonRetryable();
+    return new StepException("runtime", detail)
+        .title("Undeliverable result")
+        .effect(StepEffect.DONE)
+        .nonRetryable();
   }
 
   static String messageOf(Throwable error) {
@@ -96,6 +101,7 @@ public final class Failures {
         .forEach(frame -> detail.append("\nat ").append(frame));
     return new StepException("runtime", detail.toString())
         .status(500)
+        .effect(StepEffect.UNKNOWN)
         .title(error.getClass().getName());
   }
 
@@ -104,7 +110,16 @@ public final class Failures {
     StepException failure = asStepException(error);
     Map<String, Object> problem = new LinkedHashMap<>();
     problem.put("type", cut(failure.type(), TEXT_BYTES_MAX));
-    problem.put("retryable", failure.isRetryable());
+    if (failure.effect() != null) {
+      problem.put("effect", failure.effect().name().toLowerCase(Locale.ROOT));
+    }
+    // An older cluster ignores the effect, but must not repeat work that is done either.
+    if (!failure.isRetryable() || failure.effect() == StepEffect.DONE) {
+      problem.put("retryable", false);
+    } else if (failure.isTemporary()) {
+      problem.put("retryable", true);
+    }
+
     if (failure.status() != 0) {
       problem.put("status", failure.status());
     }

@@ -2,7 +2,9 @@ package example.pawl.internal;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.Outcome;
+import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.internal.Task.End;
 import java.io.ByteArrayOutputStream;
@@ -141,6 +143,10 @@ final class Reports {
               session.post("reports", encode(batch), TIMEOUT_MS, 0),
               (headers, status, body) -> resultsOf(body, batch));
     } catch (AttemptException e) {
+      if (isRejection(e) && batch.size() == 1 && dropEffect(batch.get(0))) {
+        send(batch);
+        return;
+      }
       noteFailure(batch, e);
       throw e;
     }
@@ -161,6 +167,17 @@ final class Reports {
       throw new AttemptException(
           "BUSY", "the cluster has not taken every report", Outcome.UNKNOWN, true, null);
     }
+  }
+
+  /** Removes the effect, which gateways before 0.5.0 reject. Returns whether there was one. */
+  private boolean dropEffect(Task task) {
+    if (task.end == End.FAILED
+        && Json.object(task.value) instanceof ObjectNode problem
+        && problem.remove("effect") != null) {
+      tasks.change(() -> task.value = Json.write(problem));
+      return true;
+    }
+    return false;
   }
 
   private static byte[] encode(List<Task> batch) {
@@ -212,7 +229,7 @@ final class Reports {
       StepException replacement =
           first.end == End.COMPLETED
               ? Failures.undeliverable(detail)
-              : new StepException("runtime", detail).nonRetryable();
+              : new StepException("runtime", detail).effect(StepEffect.UNKNOWN).nonRetryable();
       first.logFailure(replacement);
       tasks.change(
           () -> {

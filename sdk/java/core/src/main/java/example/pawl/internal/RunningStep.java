@@ -3,6 +3,7 @@ package example.pawl.internal;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
 import example.pawl.Step;
+import example.pawl.StepEffect;
 import example.pawl.StepException;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -94,6 +95,7 @@ public final class RunningStep implements Step {
       throw new StepException(
               "validation", "the input does not match the handler's type: " + e.getMessage(), e)
           .status(400)
+          .effect(StepEffect.NONE)
           .nonRetryable();
     }
   }
