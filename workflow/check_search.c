@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "workflow/check.h"
+#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
 
@@ -33,6 +34,15 @@ static void check_id_found(struct check *check)
         (!row->is_unnamed && !id128_equal(newest, check->run)));
 }
 
+static void check_concerns(struct check *check)
+{
+    const struct run_row *row = &check->row;
+    for (enum concern concern = 0; concern < CONCERN_COUNT; concern++)
+        assert(has_row(check, TABLE_SEARCH,
+                       key_concern(&check->arena, row->namespace_name, concern, &check->run)) ==
+               concerns_have(run_concerns(row), concern));
+}
+
 /* A run that is older than an index may have no row in it. */
 void wf_check_found(struct check *check)
 {
@@ -55,6 +65,8 @@ void wf_check_found(struct check *check)
         return;
     if (since.ids_us != 0 && check->row.started_us >= since.ids_us)
         check_id_found(check);
+    if (since.concerns_us != 0 && check->row.started_us >= since.concerns_us)
+        check_concerns(check);
     for (int status = RUN_RUNNING; status <= RUN_FORGOTTEN; status++)
         assert(has_row(check, TABLE_SEARCH,
                        key_search_status(&check->arena, space, (uint8_t)status, check->run)) ==

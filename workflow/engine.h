@@ -18,6 +18,7 @@
 
 #include "workflow/query/events.h"
 #include "workflow/query/query.h"
+#include "workflow/query/scan/attention.h"
 #include "workflow/query/scan/batching.h"
 #include "workflow/query/scan/census.h"
 #include "workflow/query/scan/deployed.h"

@@ -45,6 +45,15 @@ test('an operator decides about a step whose outcome is unknown', async ({ page,
   await expect(list).toBeHidden();
 });
 
+test('the overview leads to a finished run with an unknown outcome', async ({ page, cluster }) => {
+  await deploy(cluster, 'abandoned', '', 'wire: {call: wire}');
+  await startAndHold(cluster, 'abandoned', 'wire');
+  await cluster.api('POST', `${API}/workflows/abandoned/terminate`, {});
+  await page.goto('/n/outcomes');
+  await page.getByRole('link', { name: 'Finished with unknown outcomes' }).click();
+  await expect(page.getByRole('table', { name: 'Workflows', exact: true })).toContainText('abandoned');
+});
+
 test('a retry repeats the work of a child only with consent', async ({ page, cluster }) => {
   await deploy(cluster, 'child', '', 'mail: {call: mail}');
   const branches = `child: {run: {workflow: {namespace: outcomes, name: child, version: 1.0.0}}},

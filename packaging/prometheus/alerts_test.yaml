@@ -200,6 +200,14 @@ tests:
       - {series: 'pawl_events_budget_bytes{namespace="good"}', values: 100x30}
       - {series: 'pawl_runs_with_unknown_outcomes_total{instance="bad"}', values: 0x10 1x20}
       - {series: 'pawl_runs_with_unknown_outcomes_total{instance="good"}', values: 1x30}
+      - {series: 'pawl_unsettled_compensation_runs{namespace="bad"}', values: 1x30}
+      - {series: 'pawl_unsettled_compensation_runs{namespace="good"}', values: 0x30}
+      - {series: 'pawl_unsettled_outcome_runs{namespace="bad"}', values: 1x30}
+      - {series: 'pawl_unsettled_outcome_runs{namespace="good"}', values: 0x30}
+      - {series: 'pawl_postponed_runs{namespace="bad"}', values: 1x30}
+      - {series: 'pawl_postponed_runs{namespace="good"}', values: 0x30}
+      - {series: 'pawl_running_step_age_seconds{namespace="bad"}', values: 3601x30}
+      - {series: 'pawl_running_step_age_seconds{namespace="good"}', values: 3600x30}
       - {series: 'pawl_runs_expired_with_work_total{instance="bad"}', values: 0x10 1x20}
       - {series: 'pawl_runs_expired_with_work_total{instance="good"}', values: 1x30}
       - {series: 'pawl_defects_contained_total{instance="bad"}', values: 0x10 1x20}
@@ -214,6 +222,10 @@ tests:
           - {labels: '{alertname="PawlOpenIncidents", cluster="bad"}', value: 1}
           - {labels: '{alertname="PawlQuotaNearLimit", quota="bad"}', value: 1}
           - {labels: '{alertname="PawlUnknownOutcomes", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlCompensationsPending", namespace="bad"}', value: 1}
+          - {labels: '{alertname="PawlOutcomesUnsettled", namespace="bad"}', value: 1}
+          - {labels: '{alertname="PawlRetriesPostponed", namespace="bad"}', value: 1}
+          - {labels: '{alertname="PawlStepRunningLong", namespace="bad"}', value: 1}
           - {labels: '{alertname="PawlRunsExpiredWithWork", instance="bad"}', value: 1}
           - {labels: '{alertname="PawlEventBudgetNearLimit", namespace="bad"}', value: 1}
           - {labels: '{alertname="PawlEngineDefect", instance="bad"}', value: 1}

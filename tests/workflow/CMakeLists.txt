@@ -92,6 +92,8 @@ pawl_test(workflow_sharing_test SOURCES values/sharing_test.c support/driver.c R
   LIBRARIES support_workflow)
 pawl_test(workflow_lazy_values_test SOURCES values/lazy_values_test.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_attention_test SOURCES query/attention_test.c support/driver.c ROOMS workflow
+  LIBRARIES support_workflow)
 pawl_test(workflow_search_test SOURCES query/search_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_signal_options_test SOURCES run/signal_options_test.c ROOMS workflow

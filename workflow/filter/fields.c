@@ -10,6 +10,11 @@ static const struct name names[] = {
     {"started", OF_STARTED, TYPE_MOMENT},
     {"ended", OF_ENDED, TYPE_MOMENT},
     {"incident", OF_INCIDENT, TYPE_TRUTH},
+    {"@unsettled", OF_UNSETTLED, TYPE_TRUTH},
+    {"@pendingCompensations", OF_COMPENSATIONS, TYPE_TRUTH},
+    {"@unknownOutcomes", OF_OUTCOMES, TYPE_TRUTH},
+    {"@postponed", OF_POSTPONED, TYPE_TRUTH},
+    {"@assignedAt", OF_ASSIGNED, TYPE_MOMENT},
     {"@changed", OF_CHANGED, TYPE_CURSOR},
     {"@task", OF_TASK, TYPE_TEXT},
     {"@parent", OF_PARENT, TYPE_TEXT},
@@ -36,7 +41,7 @@ const struct name *filter_standard_field(struct bytes text)
 struct name filter_field_find(struct bytes text)
 {
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-        if (word_is(text, names[i].text))
+        if (word_is(text, names[i].text) || bytes_equal(text, bytes_string(names[i].text)))
             return names[i];
     return (struct name){NULL, OF_ATTRIBUTE, TYPE_ANY};
 }

@@ -4,6 +4,7 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
+#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
 
@@ -83,6 +84,16 @@ static bool moment_is_so(const struct filter *filter, uint64_t us)
     return us != 0 && is_so(filter->order, us < wanted ? -1 : us > wanted);
 }
 
+static bool truth_is_so(const struct filter *filter, bool truth)
+{
+    return is_so(filter->order, truth - filter->value.boolean);
+}
+
+static bool has_concern(const struct run_row *row, enum concern concern)
+{
+    return concerns_have(run_concerns(row), concern);
+}
+
 static bool has_incident(const struct run_row *row)
 {
     const struct token_row *tokens = row->tokens.elements;
@@ -147,7 +158,18 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
     case OF_ENDED:
         return moment_is_so(filter, row->ended_us);
     case OF_INCIDENT:
-        return is_so(filter->order, has_incident(row) - filter->value.boolean);
+        return truth_is_so(filter, has_incident(row));
+    case OF_UNSETTLED:
+        return truth_is_so(filter, has_concern(row, CONCERN_COMPENSATIONS) ||
+                                       has_concern(row, CONCERN_OUTCOMES));
+    case OF_COMPENSATIONS:
+        return truth_is_so(filter, has_concern(row, CONCERN_COMPENSATIONS));
+    case OF_OUTCOMES:
+        return truth_is_so(filter, row->unknown_count > 0);
+    case OF_POSTPONED:
+        return truth_is_so(filter, has_concern(row, CONCERN_POSTPONED));
+    case OF_ASSIGNED:
+        return moment_is_so(filter, run_assigned_us(row));
     case OF_CHANGED:
         return moment_is_so(filter, row->last_index);
     case OF_ATTRIBUTE:
@@ -187,6 +209,14 @@ bool filter_has_subject(const struct filter *filter, enum filter_subject subject
         return filter->subject == subject;
     return (filter->left != NULL && filter_has_subject(filter->left, subject)) ||
            (filter->right != NULL && filter_has_subject(filter->right, subject));
+}
+
+bool filter_has_concern(const struct filter *filter)
+{
+    for (enum filter_subject subject = OF_UNSETTLED; subject <= OF_ASSIGNED; subject++)
+        if (filter_has_subject(filter, subject))
+            return true;
+    return false;
 }
 
 bool filter_has_attributes(const struct filter *filter)

@@ -33,6 +33,11 @@ enum filter_subject {
     OF_STARTED,
     OF_ENDED,
     OF_INCIDENT,
+    OF_UNSETTLED, /* these five: rows/attention.h */
+    OF_COMPENSATIONS,
+    OF_OUTCOMES,
+    OF_POSTPONED,
+    OF_ASSIGNED,
     OF_CHANGED, /* the log index of the newest history event */
     OF_ATTRIBUTE,
     OF_TASK,
@@ -74,6 +79,8 @@ struct filtered {
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
 bool filter_has_subject(const struct filter *filter, enum filter_subject subject);
+/* Returns true if nodes below LEVEL_EFFECTS do not know one of its fields. */
+bool filter_has_concern(const struct filter *filter);
 /* It asks for attributes. */
 bool filter_has_attributes(const struct filter *filter);
 /* Returns true if filter_wants needs the definition of the run. */

@@ -472,8 +472,8 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
         return wrong_piece(reader, "a field such as status or an attribute");
     if (known.subject == OF_ATTRIBUTE && name.data[0] == '@')
-        return wrong_piece(
-            reader, "@workflowId, @startedAt, @finishedAt, @task, @parent, @run or @changed");
+        return wrong_piece(reader, "@workflowId, @startedAt, @finishedAt, @task, @parent, @run, "
+                                   "@unsettled or another built-in field");
     if (known.subject == OF_ATTRIBUTE && !attribute_name_is_valid(name))
         return wrong_piece(reader, "a field such as status or an attribute");
     go_on(reader);

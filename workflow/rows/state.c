@@ -95,6 +95,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, has_compensation, 43, FIELD_BOOL),
     FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
+    FIELD(struct step_row, assigned_s, 60, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);
@@ -131,6 +132,7 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, has_failed_item, 20, FIELD_BOOL),
     FIELD(struct token_row, request, 24, FIELD_BINARY),
     FIELD(struct token_row, halt, 25, FIELD_MESSAGE, .schema = &schema_halt),
+    FIELD(struct token_row, is_postponed, 60, FIELD_BOOL),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -250,6 +252,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, unknown_count, 63, FIELD_U32),
     FIELD(struct run_row, starter_subject, 64, FIELD_BINARY),
     FIELD(struct run_row, submission, 65, FIELD_BINARY),
+    FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

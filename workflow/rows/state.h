@@ -146,9 +146,10 @@ struct step_row {
     uint32_t losses;   /* leases lost */
     uint64_t ready_us; /* since when it waits for a worker */
     uint64_t deadline_us;
-    struct id128 session;     /* the last that had it */
-    struct msg_fence fence;   /* of its newest hand-out; index 0: it was never out */
-    struct bytes arguments;   /* value; gone once the step has ended, like the next */
+    uint32_t assigned_s;    /* while a worker has it: see step_assigned_s in attention.h; else 0 */
+    struct id128 session;   /* the last that had it */
+    struct msg_fence fence; /* of its newest hand-out; index 0: it was never out */
+    struct bytes arguments; /* value; gone once the step has ended, like the next */
     uint32_t arguments_value; /* they are this value of the run; 0: they are in `arguments` */
     bool has_row;             /* it has ended before, and is done again */
     bool was_handed_over;     /* a worker that stopped had begun it */
@@ -218,6 +219,7 @@ struct token_row {
     uint64_t due_us;   /* of its timer: wait, retry or going on; TOKEN_JOINED: since when */
     uint32_t timer;    /* 0: it has fired while the run was paused, and counts when that goes on */
     uint32_t incident; /* that stops it; 0: none */
+    bool is_postponed; /* it waits for a retry that its worker has put off for long */
     struct undoing undoing;
     struct halt halt;
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
@@ -368,6 +370,7 @@ struct run_row {
     bool is_scheduled;          /* it has begun by itself */
     uint8_t priority;           /* 0: the usual one */
     uint8_t work;               /* enum work_flag */
+    uint8_t indexed_concerns;   /* a bit for each enum concern that has a row (attention.h) */
     bool is_cancelling;         /* it drains, and is cancelled afterwards */
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
     struct list checkpoints;    /* struct checkpoint, oldest first */

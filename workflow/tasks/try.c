@@ -134,8 +134,7 @@ static bool has_timeout(const struct token *token)
 static enum pawl_error retry_set(struct decide *decide, struct run *run, struct token *token,
                                  struct task_frame *frame, uint64_t delay_us)
 {
-    if (delay_us < decide->fault.retry_after_us)
-        delay_us = decide->fault.retry_after_us;
+    delay_us = wf_retry_delay_us(decide, token, delay_us);
     frame->error = 0;
     if (has_timeout(token))
         TRY(wf_value_add(decide, run, decide->fault.value, &frame->error));

@@ -27,6 +27,14 @@ static uint64_t names_due_us(const struct partition *partition)
     return backlog->names_due_us;
 }
 
+static uint64_t attention_due_us(const struct partition *partition)
+{
+    const uint64_t *rows = partition->flush.row_counts;
+    const bool is_wanted = partition->replica->options.serves_metrics &&
+                           rows[TABLE_SEARCH] + rows[TABLE_HANDOUT] > 0 && role_decides(partition);
+    return is_wanted ? partition->backlog.attention_due_us : UINT64_MAX;
+}
+
 static void job_replace(struct job **place, struct job *job_take)
 {
     job_free(*place);
@@ -37,6 +45,7 @@ void backlog_done(struct partition *partition)
 {
     job_replace(&partition->backlog.seen, NULL);
     job_replace(&partition->backlog.names, NULL);
+    job_replace(&partition->backlog.attention, NULL);
 }
 
 void backlog_seen(struct partition *partition, struct job *job)
@@ -44,7 +53,7 @@ void backlog_seen(struct partition *partition, struct job *job)
     struct backlog *backlog = &partition->backlog;
     backlog->is_under_way = false;
     if (!job->backlog.wants_names) {
-        job_replace(&backlog->seen, job);
+        job_replace(job->backlog.wants_attention ? &backlog->attention : &backlog->seen, job);
         return;
     }
     backlog->are_names_valid = job->error == PAWL_OK;
@@ -60,21 +69,28 @@ void backlog_due(struct partition *partition)
     const uint64_t now_us = partition->replica->now_us;
     if (backlog->seen != NULL && !is_watched(partition))
         job_replace(&backlog->seen, NULL);
+    if (backlog->attention != NULL && attention_due_us(partition) == UINT64_MAX)
+        job_replace(&backlog->attention, NULL);
     if (backlog_deadline_us(partition) > now_us)
         return;
-    const bool wants_names = queues_due_us(partition) > now_us;
+
+    const bool wants_queues = queues_due_us(partition) <= now_us;
+    const bool wants_names = !wants_queues && names_due_us(partition) <= now_us;
     if (wants_names) {
         backlog->names_due_us = now_us + NAMES_US;
         backlog->names_sum = partition->flush.latest_sum;
         backlog->are_names_valid = false;
-    } else {
+    } else if (wants_queues) {
         backlog->due_us = now_us + LOOK_US;
+    } else {
+        backlog->attention_due_us = now_us + LOOK_US;
     }
     struct job *job = job_new(JOB_BACKLOG, partition->number);
     if (job == NULL)
         return;
     job->backlog.now_us = timekeeper_now_us(partition);
     job->backlog.wants_names = wants_names;
+    job->backlog.wants_attention = !wants_queues && !wants_names;
     backlog->is_under_way = true;
     defects_submit_scan(partition, job);
 }
@@ -84,5 +100,7 @@ uint64_t backlog_deadline_us(const struct partition *partition)
     if (partition->backlog.is_under_way)
         return UINT64_MAX;
     const uint64_t queues_us = queues_due_us(partition), names_us = names_due_us(partition);
-    return queues_us < names_us ? queues_us : names_us;
+    const uint64_t first_us = queues_us < names_us ? queues_us : names_us;
+    const uint64_t attention_us = attention_due_us(partition);
+    return first_us < attention_us ? first_us : attention_us;
 }

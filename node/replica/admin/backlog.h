@@ -1,5 +1,6 @@
 /* Queues and gates, for those who watch: while there are any, the leader has a reader look at them
  * in the store every few seconds. So neither a step nor whoever asks for metrics pays for it.
+ * Another scan finds the runs that need attention, if the leader serves metrics.
  * Likewise, every node that serves metrics lists the deployed names when they have changed.
  */
 #ifndef PAWL_NODE_REPLICA_BACKLOG_H

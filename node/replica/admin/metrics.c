@@ -269,6 +269,55 @@ static void write_busy_slots(const char *name, const struct partition *partition
     write_demand(name, partition, DEMAND_BUSY_SLOTS, out);
 }
 
+static void write_running_age(const char *name, const struct partition *partition,
+                              struct buffer *out)
+{
+    const struct job *seen = partition->backlog.attention;
+    for (size_t i = 0; seen != NULL && i < seen->backlog.attention.type_count; i++) {
+        const struct running_type *oldest = &seen->backlog.attention.types[i];
+        const uint64_t now_us = seen->backlog.now_us;
+        const uint64_t age_s =
+            now_us > oldest->assigned_us ? (now_us - oldest->assigned_us) / 1000000 : 0;
+
+        print(out, "pawl_%s{namespace=", name);
+        print_quoted(out, oldest->namespace_name);
+        print(out, ",type=");
+        print_quoted(out, oldest->type);
+        print(out, "}");
+        print_value(out, (double)age_s);
+    }
+}
+
+static void write_concern(const char *name, const struct partition *partition, enum concern concern,
+                          struct buffer *out)
+{
+    const struct job *seen = partition->backlog.attention;
+    for (size_t i = 0; seen != NULL && i < seen->backlog.attention.namespace_count; i++) {
+        const struct concern_counts *counts = &seen->backlog.attention.namespaces[i];
+        print(out, "pawl_%s{namespace=", name);
+        print_quoted(out, counts->namespace_name);
+        print(out, "}");
+        print_value(out, counts->runs[concern]);
+    }
+}
+
+static void write_owed_compensations(const char *name, const struct partition *partition,
+                                     struct buffer *out)
+{
+    write_concern(name, partition, CONCERN_COMPENSATIONS, out);
+}
+
+static void write_owed_outcomes(const char *name, const struct partition *partition,
+                                struct buffer *out)
+{
+    write_concern(name, partition, CONCERN_OUTCOMES, out);
+}
+
+static void write_postponed(const char *name, const struct partition *partition, struct buffer *out)
+{
+    write_concern(name, partition, CONCERN_POSTPONED, out);
+}
+
 static void write_queue_age(const char *name, const struct partition *partition, struct buffer *out)
 {
     write_types(name, queues_of(partition), "seconds", out);

@@ -58,6 +58,8 @@ struct backlog {
     uint64_t names_sum;    /* flush.latest_sum when the last scan was submitted */
     bool are_names_valid;  /* that scan has not failed */
     uint64_t names_due_us; /* no scan is submitted before this time */
+    struct job *attention; /* the last scan of the runs that need it; NULL: none */
+    uint64_t attention_due_us;
 };
 
 struct batches {

@@ -401,6 +401,8 @@ static enum pawl_error find_ended(const struct view *view, struct job *job)
 
 static enum pawl_error find_backlog(struct engine *engine, const struct view *view, struct job *job)
 {
+    if (job->backlog.wants_attention)
+        return wf_attention_find(view, &job->arena, &job->backlog.attention);
     if (job->backlog.wants_names)
         return wf_deployed_find(engine, view, &job->arena, &job->backlog.names);
     const struct msg_list all = {.asked_us = job->backlog.now_us};

@@ -158,6 +158,8 @@ struct job {
             struct bytes steps, limits; /* brought back: as STEPS and LIMIT_LIST answer; or empty */
             bool wants_names;           /* instead of those */
             struct deployed names;      /* brought back */
+            bool wants_attention;       /* instead of either */
+            struct attention attention; /* brought back */
         } backlog;
         struct {
             enum row_table table;

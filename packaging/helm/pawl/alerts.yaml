@@ -205,6 +205,34 @@ groups:
         annotations:
           summary: Runs finished on {{ $labels.instance }} with steps that may have taken effect
           runbook: docs/operating/alerts.md#pawlunknownoutcomes
+      - alert: PawlCompensationsPending
+        expr: max by (cluster, namespace) (pawl_unsettled_compensation_runs) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Failed runs in {{ $labels.namespace }} have pending compensations
+          runbook: docs/operating/alerts.md#pawlcompensationspending
+      - alert: PawlOutcomesUnsettled
+        expr: max by (cluster, namespace) (pawl_unsettled_outcome_runs) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Finished runs in {{ $labels.namespace }} have unknown outcomes
+          runbook: docs/operating/alerts.md#pawloutcomesunsettled
+      - alert: PawlRetriesPostponed
+        expr: max by (cluster, namespace) (pawl_postponed_runs) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Workers in {{ $labels.namespace }} have put off retries by over an hour
+          runbook: docs/operating/alerts.md#pawlretriespostponed
+      - alert: PawlStepRunningLong
+        expr: max by (cluster, namespace, type) (pawl_running_step_age_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A step of {{ $labels.namespace }}/{{ $labels.type }} has run for over an hour
+          runbook: docs/operating/alerts.md#pawlsteprunninglong
       - alert: PawlQuotaNearLimit
         expr: max by (cluster, namespace, quota) (pawl_quota_used / pawl_quota_allowed) > 0.9
         for: 5m

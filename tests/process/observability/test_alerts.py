@@ -106,6 +106,43 @@ def case_a_run_that_blocks_its_schedule_raises_an_alert(test: Test) -> None:
     check_alert(test, 'PawlScheduleBlocked', {}, after, definition='stuck')
 
 
+def case_runs_without_an_incident_raise_alerts_until_they_are_repaired(test: Test) -> None:
+    [node] = test.watched(1).form().nodes
+    tasks = {
+        'owing': [{'call': 'reserve', 'metadata': {'pawl': {'compensate': {'call': 'release'}}}},
+                  {'raise': {'error': {'type': 'validation', 'status': 400}}}],
+        'doubtful': [{'call': 'hang'}], 'hung': [{'call': 'hang'}], 'late': [{'call': 'later'}],
+    }
+    for name, steps in tasks.items():
+        test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({
+            'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0',
+                         'metadata': {'pawl': {'defaults': 'safe'}}},
+            'use': {'functions': {'reserve': {'set': {'seat': 1}}}},
+            'do': [{f'task{number}': step} for number, step in enumerate(steps)]}))
+        test.pawl('wf', 'start', name, '--id', name)
+    later = json.dumps({'type': 'communication', 'status': 429, 'retryAfterMs': 46_000 * DAY_S})
+    for step_type, script in (('hang', 'exec sleep 600'), ('later', f"echo '{later}'; exit 1")):
+        test.spawn(step_type, test.words('-n', 'default', 'run', '--type', step_type,
+                                         '--concurrency', '2', '--', 'sh', '-c', script))
+    wait_until('both assignments', lambda: test.pawl_ok(
+        'wf', 'count', '@assignedAt > 1h ago and definition != late').out.strip() == '2')
+    test.pawl_ok('wf', 'terminate', 'doubtful')
+
+    for alert, metric in (('CompensationsPending', 'unsettled_compensation'),
+                          ('OutcomesUnsettled', 'unsettled_outcome'),
+                          ('RetriesPostponed', 'postponed')):
+        after = scrape_when(node.http, f'pawl_{metric}_runs{{namespace="default"}}')
+        check_alert(test, f'Pawl{alert}', {}, after, namespace='default')
+    age = 'pawl_running_step_age_seconds{namespace="default",type="hang"}'
+    before = scrape_when(node.http, age)
+    check_alert(test, 'PawlStepRunningLong', before, {age: before[age] + 3600}, type='hang')
+
+    for words in ('cancel owing', 'delete doubtful', 'skip hung', 'skip late'):
+        test.pawl_ok('wf', *words.split())
+    wait_until('the series to end', lambda: not re.search(
+        r'^pawl_(unsettled_comp|postponed|running_step)\S+ [1-9]', node.metrics(), re.M))
+
+
 def case_one_lost_webhook_raises_an_alert(test: Test) -> None:
     test.cluster(1).form()
     hooks = hooks_start(test)

@@ -4,6 +4,7 @@
 
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
+#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
@@ -228,8 +229,10 @@ static enum pawl_error attribute_source(struct search *search, const struct filt
 
 /* ---- statuses ---- */
 
-/* Runs that started before statuses, or reused IDs, were indexed. */
-static enum pawl_error early_source(struct search *search, bool is_of_ids,
+enum index { INDEX_STATUSES, INDEX_IDS, INDEX_CONCERNS };
+
+/* Runs that started before the index existed. */
+static enum pawl_error early_source(struct search *search, enum index index,
                                     struct source **source_out)
 {
     const struct view *view = search->view;
@@ -244,10 +247,12 @@ static enum pawl_error early_source(struct search *search, bool is_of_ids,
     TRY(error);
     if (!search_since_read(value, &since))
         return PAWL_E_CORRUPT;
-    if (is_of_ids && since.ids_us == 0)
+    const uint64_t since_us[] = {[INDEX_STATUSES] = since.statuses_us,
+                                 [INDEX_IDS] = since.ids_us,
+                                 [INDEX_CONCERNS] = since.concerns_us};
+    if (since_us[index] == 0)
         return scan_new(search, source_out);
-    const struct id128 newest =
-        run_id_bound((is_of_ids ? since.ids_us : since.statuses_us) - 1, 0xff);
+    const struct id128 newest = run_id_bound(since_us[index] - 1, 0xff);
     TRY(view->scan(view->self, TABLE_INSTANCE, none, none, 1, &eldest, &count));
     if (count == 0 || bytes_compare(eldest.key, id128_bytes(&newest)) > 0)
         return source_new(search, SOURCE_NOTHING, source_out);
@@ -262,7 +267,7 @@ static enum pawl_error status_source(struct search *search, uint8_t status,
     const struct value_head value = {.kind = VALUE_STRING,
                                      .bytes = bytes_string(run_status_name(status))};
     struct source *early, *found;
-    TRY(early_source(search, false, &early));
+    TRY(early_source(search, INDEX_STATUSES, &early));
     TRY(value_source(search, SEARCH_STATUS, &value, &found));
     return either_of(search, early, found, source_out);
 }
@@ -344,7 +349,7 @@ static enum pawl_error id_source(struct search *search, const struct filter *fil
     TRY(error);
     picked_sort(newest);
     TRY(value_source(search, SEARCH_ID, &filter->value, &earlier));
-    TRY(early_source(search, true, &early));
+    TRY(early_source(search, INDEX_IDS, &early));
     TRY(either_of(search, early, earlier, source_out));
     return either_of(search, *source_out, newest, source_out);
 }
@@ -415,6 +420,70 @@ static enum pawl_error run_source(struct search *search, const struct filter *fi
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
+/* ---- runs that need attention ---- */
+
+static enum pawl_error concern_source(struct search *search, enum concern concern,
+                                      struct source **source_out)
+{
+    const struct value_head value = concern_value(concern);
+    struct source *early, *found;
+    TRY(value_source(search, SEARCH_CONCERN, &value, &found));
+    if (concern == CONCERN_POSTPONED) { /* no header had it before the index existed */
+        *source_out = found;
+        return PAWL_OK;
+    }
+
+    TRY(early_source(search, INDEX_CONCERNS, &early));
+    if (concern == CONCERN_COMPENSATIONS && early->kind != SOURCE_NOTHING)
+        return status_source(search, RUN_FAULTED, source_out);
+    return either_of(search, early, found, source_out);
+}
+
+static enum pawl_error unsettled_source(struct search *search, struct source **source_out)
+{
+    struct source *compensations, *outcomes;
+    TRY(concern_source(search, CONCERN_COMPENSATIONS, &compensations));
+    TRY(concern_source(search, CONCERN_OUTCOMES, &outcomes));
+    return either_of(search, compensations, outcomes, source_out);
+}
+
+/* The runs that have a step on a worker. */
+static enum pawl_error assigned_source(struct search *search, struct source **source_out)
+{
+    enum { PAGE = 128 };
+    const struct view *view = search->view;
+    const struct bytes none = {NULL, 0};
+    struct bytes begin = none;
+    struct row rows[PAGE];
+    size_t count = PAGE;
+    TRY(picked_new(search, PICKED_MAX, source_out));
+    struct source *picked = *source_out;
+
+    while (count == PAGE) {
+        TRY(view->scan(view->self, TABLE_HANDOUT, begin, none, PAGE, rows, &count));
+        search->looked_at++;
+        if (picked->run_count + count > PICKED_MAX)
+            return scan_new(search, source_out);
+
+        for (size_t i = 0; i < count; i++) {
+            struct handout_row assignment;
+            if (codec_decode(&schema_handout_row, rows[i].value, search->arena, &assignment,
+                             NULL) != PAWL_OK)
+                return PAWL_E_CORRUPT;
+            picked->runs[picked->run_count++] = assignment.run;
+        }
+        if (count > 0 && (begin = arena_next(search->arena, rows[count - 1].key)).data == NULL)
+            return PAWL_E_NO_MEMORY;
+    }
+    picked_sort(picked);
+    return PAWL_OK;
+}
+
+static bool wants_true(const struct filter *filter)
+{
+    return filter->order == IS_EQUAL && filter->value.boolean;
+}
+
 /* ---- the tree ---- */
 
 static enum pawl_error comparison_source(struct search *search, const struct filter *filter,
@@ -427,9 +496,23 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
     case OF_STATUS:
         return status_comparison_source(search, filter, source_out);
     case OF_INCIDENT: /* it pauses a run */
-        if (filter->order == IS_EQUAL && filter->value.boolean)
+        if (wants_true(filter))
             return status_source(search, RUN_PAUSED, source_out);
         break;
+    case OF_UNSETTLED:
+        if (wants_true(filter))
+            return unsettled_source(search, source_out);
+        break;
+    case OF_COMPENSATIONS:
+        if (wants_true(filter))
+            return concern_source(search, CONCERN_COMPENSATIONS, source_out);
+        break;
+    case OF_POSTPONED:
+        if (wants_true(filter))
+            return concern_source(search, CONCERN_POSTPONED, source_out);
+        break;
+    case OF_ASSIGNED:
+        return assigned_source(search, source_out);
     case OF_ATTRIBUTE:
         return attribute_source(search, filter, source_out);
     case OF_ID:
@@ -438,6 +521,7 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
         return run_source(search, filter, source_out);
     case OF_PARENT:
         return parent_source(search, filter, source_out);
+    case OF_OUTCOMES: /* open runs have them too */
     case OF_DEFINITION:
     case OF_VERSION:
     case OF_CHANGED:

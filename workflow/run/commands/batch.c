@@ -146,10 +146,11 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
             diag, PAWL_E_INVALID,
             "the rate of a batch must be between one run per day and 10000 per second");
     TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
-    const int level = filter_has_subject(filter, OF_RUN) ? LEVEL_RUN_SEARCH
-                      : filter->has_standard_field       ? LEVEL_STANDARD_FIELDS
-                      : filter->is_extended              ? LEVEL_WIDER_INPUT
-                                                         : 0;
+    const int level = filter_has_concern(filter)           ? LEVEL_EFFECTS
+                      : filter_has_subject(filter, OF_RUN) ? LEVEL_RUN_SEARCH
+                      : filter->has_standard_field         ? LEVEL_STANDARD_FIELDS
+                      : filter->is_extended                ? LEVEL_WIDER_INPUT
+                                                           : 0;
     if (decide->context->level < (uint32_t)level)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the query uses syntax that needs cluster version %d; no batch was "

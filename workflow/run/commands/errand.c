@@ -12,6 +12,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/retention.h"
 #include "workflow/run/storage/unknown.h"
 
 static const struct msg_fault cancelled = {.type = BYTES_INITIAL(PROBLEM_TYPE_CANCELLED),
@@ -365,6 +366,7 @@ static enum pawl_error outcomes_take(struct decide *decide, const struct errand 
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     TRY(wf_unknown_of_child(decide, &parent, errand));
     TRY(wf_unknowns_store(decide, &parent));
+    TRY(wf_expiry_renew(decide, parent.id, &parent.row));
     return wf_header_put(decide, parent.id, &parent.row, false);
 }
 

@@ -71,7 +71,7 @@ enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct ru
     row->status = RUN_FORGOTTEN;
     row->input = row->result = row->context = 0;
     row->values = row->tokens = row->undos = row->checkpoints = (struct list){NULL, 0};
-    return PAWL_OK;
+    return wf_search_concerns(decide, run, row);
 }
 
 /* All of it goes, or a piece. */

@@ -5,6 +5,7 @@
 #include "proto/value/value_merge.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
@@ -248,12 +249,19 @@ enum pawl_error wf_search_begin(struct decide *decide)
         TRY(error);
         if (!search_since_read(row, &since))
             return PAWL_E_CORRUPT;
-        if (since.ids_us != 0 || !are_ids_indexed(decide))
-            return PAWL_OK;
     }
+
+    const bool starts_ids = since.ids_us == 0 && are_ids_indexed(decide);
+    const bool starts_concerns = since.concerns_us == 0 && decide->context->level >= LEVEL_EFFECTS;
+    if (error == PAWL_OK && !starts_ids && !starts_concerns)
+        return PAWL_OK;
+
     /* A run of an earlier entry can have started in this very microsecond. */
-    if (are_ids_indexed(decide))
-        since.ids_us = error == PAWL_OK ? decide->context->now_us + 1 : decide->begun_us;
+    const uint64_t from_us = error == PAWL_OK ? decide->context->now_us + 1 : decide->begun_us;
+    if (starts_ids)
+        since.ids_us = from_us;
+    if (starts_concerns)
+        since.concerns_us = from_us;
     row = search_since_pack(decide->arena, since);
     return row.data != NULL ? changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, row)
                             : PAWL_E_NO_MEMORY;
@@ -292,4 +300,22 @@ enum pawl_error wf_search_move(struct decide *decide, struct id128 run, struct b
         return PAWL_OK;
     return changes_put(&decide->changes, TABLE_SEARCH,
                        key_search_status(decide->arena, namespace_name, to, run), bytes_of("", 0));
+}
+
+enum pawl_error wf_search_concerns(struct decide *decide, struct id128 run, struct run_row *row)
+{
+    const uint8_t concerns = run_concerns(row), changed = concerns ^ row->indexed_concerns;
+    if (changed == 0 || decide->context->level < LEVEL_EFFECTS)
+        return PAWL_OK;
+
+    for (enum concern concern = 0; concern < CONCERN_COUNT; concern++) {
+        if (!concerns_have(changed, concern))
+            continue;
+        const struct bytes key = key_concern(decide->arena, row->namespace_name, concern, &run);
+        TRY(concerns_have(concerns, concern)
+                ? changes_put(&decide->changes, TABLE_SEARCH, key, bytes_of("", 0))
+                : changes_delete(&decide->changes, TABLE_SEARCH, key));
+    }
+    row->indexed_concerns = concerns;
+    return PAWL_OK;
 }

@@ -5,6 +5,8 @@
  * the input. */
 #include "workflow/run/eval/retry.h"
 
+#include "proto/messages/peer_messages.h"
+#include "workflow/rows/attention.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/time/duration.h"
 
@@ -105,4 +107,12 @@ struct retry_choice wf_retry_default(struct decide *decide, uint32_t retries)
     const uint64_t delay_us =
         wf_backoff_us(BACKOFF_EXPONENTIAL, DELAY_US, 2, DELAY_US_MAX, retries + 1);
     return (struct retry_choice){true, delay_us + wf_random(decide) % (delay_us / 4)};
+}
+
+uint64_t wf_retry_delay_us(const struct decide *decide, struct token *token, uint64_t policy_us)
+{
+    const uint64_t asked_us = decide->fault.retry_after_us;
+    token->row.is_postponed =
+        asked_us > policy_us && asked_us > POSTPONED_US && decide->context->level >= LEVEL_EFFECTS;
+    return asked_us > policy_us ? asked_us : policy_us;
 }

@@ -21,6 +21,9 @@ MUST_USE enum pawl_error wf_retry_choose(struct decide *decide, struct run *run,
                                          uint64_t began_us, struct retry_choice *choice_out);
 /* The policy of compensations, and of steps under `defaults: safe`. */
 struct retry_choice wf_retry_default(struct decide *decide, uint32_t retries);
+/* Returns the delay of the token's retry: the policy's, or a longer one that the worker asks for.
+ * Marks the token as postponed if the worker's delay is very long. */
+uint64_t wf_retry_delay_us(const struct decide *decide, struct token *token, uint64_t policy_us);
 /* The backoff alone: retry number `count` from 1, the jitter left out. Exposed for tests. */
 uint64_t wf_backoff_us(enum backoff_kind kind, uint64_t delay_us, double factor, uint64_t max_us,
                        uint32_t count);

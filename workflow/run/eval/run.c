@@ -12,6 +12,7 @@
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/eval/heavy.h"
+#include "workflow/run/state/retention.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/unknown.h"
 
@@ -170,6 +171,8 @@ static enum pawl_error tokens_finish(struct decide *decide, struct run *run)
     run->row.tokens = (struct list){rows, count};
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
         *rows = token->row;
+        if (rows->is_postponed) /* the mark ends with the wait, however that ends */
+            rows->is_postponed = rows->state == TOKEN_RETRY || rows->halt.kind == HALT_BACKOFF;
         rows++->frames = (struct list){token->frames, token->frame_count};
     }
     return PAWL_OK;
@@ -189,9 +192,11 @@ static enum pawl_error status_settle(struct decide *decide, struct run *run)
     return was_paused && !is_paused ? wf_journal(decide, run, &event) : PAWL_OK;
 }
 
-enum pawl_error wf_header_put(struct decide *decide, struct id128 id, const struct run_row *row,
+enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run_row *row,
                               bool is_new)
 {
+    TRY(wf_search_concerns(decide, id, row));
+
     struct run_row stored = *row;
     if (row->is_unnamed)
         stored.workflow_id = bytes_of(NULL, 0);
@@ -217,8 +222,11 @@ enum pawl_error wf_run_tell(struct decide *decide, struct run *run)
 
 enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
 {
-    if (run->unknowns != NULL)
+    if (run->unknowns != NULL) {
         TRY(wf_unknowns_store(decide, run));
+        if (run->row.status == run->status_before)
+            TRY(wf_expiry_renew(decide, run->id, &run->row));
+    }
     TRY(wf_values_finish(decide, run));
     TRY(status_settle(decide, run));
     TRY(wf_search_move(decide, run->id, run->row.namespace_name, run->status_before,

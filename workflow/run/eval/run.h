@@ -91,9 +91,9 @@ MUST_USE enum pawl_error wf_run_begin(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_run_finish(struct decide *decide, struct run *run);
 /* What happened to it is told, and more is to come in the same decision. */
 MUST_USE enum pawl_error wf_run_tell(struct decide *decide, struct run *run);
-/* The header alone, as it is. */
-MUST_USE enum pawl_error wf_header_put(struct decide *decide, struct id128 id,
-                                       const struct run_row *row, bool is_new);
+/* Stores only the header, and the index rows that follow from it. */
+MUST_USE enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run_row *row,
+                                       bool is_new);
 /* Clears the timeouts of the tasks around the token, for every token inside them. */
 MUST_USE enum pawl_error wf_timeouts_stop(struct decide *decide, struct run *run,
                                           struct token *token);

@@ -375,8 +375,7 @@ enum pawl_error wf_undo_failed(struct decide *decide, struct run *run, struct to
     TRY(error);
     if (!choice.is_retried)
         return undo_exhausted(decide, run, token, &undo);
-    if (choice.delay_us < decide->fault.retry_after_us)
-        choice.delay_us = decide->fault.retry_after_us;
+    choice.delay_us = wf_retry_delay_us(decide, token, choice.delay_us);
     token->row.undoing.retries++;
     TRY(wf_token_wait_until(decide, run, token, TIMER_RETRY,
                             decide->context->now_us + choice.delay_us));

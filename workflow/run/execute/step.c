@@ -11,6 +11,7 @@
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
+#include "workflow/rows/attention.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/loop.h"
@@ -177,12 +178,25 @@ static enum pawl_error handout_put(struct decide *decide, struct run *run, uint3
     return handout_add(decide, run, number, step);
 }
 
+/* A child or a subscription may rightly take any time. Dispatch loads no definition, so a
+ * subscription is recognised by the path that tasks/subscription.c gives its step. */
+static bool is_timed(const struct decide *decide, const struct step_row *step)
+{
+    const struct bytes path = step->pointer, end = BYTES_LITERAL("/call/0/subscription");
+    const bool is_subscription =
+        path.size > end.size &&
+        bytes_equal(bytes_of(path.data + path.size - end.size, end.size), end);
+    return decide->context->level >= LEVEL_EFFECTS && !step->is_child && !is_subscription;
+}
+
 enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct token *token,
                                  struct step_row *step, struct id128 session)
 {
     const uint32_t number = token->row.step;
     step->state = STEP_OUT;
     step->ready_us = 0;
+    step->assigned_s =
+        is_timed(decide, step) ? step_assigned_s(&run->row, decide->context->now_us) : 0;
     step->session = session;
     step->fence = (struct msg_fence){
         .partition = decide->context->partition,
@@ -377,6 +391,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
         return wf_human_close(decide, run, step);
     if (step->is_child)
         return wf_child_withdraw(decide, run, step);
+    step->assigned_s = 0;
     TRY(changes_delete(&decide->changes, TABLE_HANDOUT,
                        key_handout(decide->arena, step->session, &step->fence)));
     TRY(wf_verdict_end(decide, run, step));

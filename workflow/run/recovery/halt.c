@@ -45,9 +45,7 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     TRY(wf_value_add(decide, run, decide->fault.value, &frame->error)); /* a timeout quotes it */
     wf_step_shelve(token, decide->fault.step);
     token->row.halt.kind = HALT_BACKOFF;
-    const uint64_t asked_us = decide->fault.retry_after_us;
-    token->row.due_us =
-        decide->context->now_us + (choice.delay_us > asked_us ? choice.delay_us : asked_us);
+    token->row.due_us = decide->context->now_us + wf_retry_delay_us(decide, token, choice.delay_us);
     TRY(wf_timer_set(decide, run, TIMER_RETRY, token->row.due_us, &token->row.timer));
     const struct journal_event event = {.kind = EV_RETRY_SCHEDULED,
                                         .task = step->pointer,

@@ -1,22 +1,13 @@
 #include "workflow/run/state/retention.h"
 
 #include "proto/messages/peer_messages.h"
-
-/* A fork that has marked no compensation as inherited has taken over all of them. */
-static uint32_t own_compensation_count(const struct run_row *row)
-{
-    const struct pending_undo *undos = row->undos.elements;
-    uint32_t count = 0;
-    for (size_t i = 0; i < row->undos.count; i++)
-        count += !undos[i].is_inherited;
-    return count == row->undos.count && !id128_is_none(row->heir) ? 0 : count;
-}
+#include "workflow/rows/attention.h"
 
 struct owed_work wf_owed_work(const struct run_row *row)
 {
     struct owed_work owed = {.counts[OWED_OUTCOMES] = row->unknown_count};
-    if (row->status == RUN_FAULTED) { /* a completed child keeps compensations for its parent */
-        owed.counts[OWED_COMPENSATIONS] = own_compensation_count(row);
+    if (row->status == RUN_FAULTED) {
+        owed.counts[OWED_COMPENSATIONS] = run_owed_compensations(row);
         owed.counts[OWED_SIGNALS] = id128_is_none(row->heir) ? (uint32_t)row->arrivals.count : 0;
     }
     for (size_t i = 0; i < OWED_KINDS; i++)
@@ -103,6 +94,15 @@ enum pawl_error wf_expiry_put(struct decide *decide, struct id128 run, uint64_t 
         return PAWL_OK;
     return changes_put(&decide->changes, TABLE_EXPIRY, key_expiry(decide->arena, until_us, run),
                        bytes_of("", 0));
+}
+
+enum pawl_error wf_expiry_renew(struct decide *decide, struct id128 run, const struct run_row *row)
+{
+    uint64_t until_us;
+    if (run_status_is_open(row->status) || row->unknown_count > 0)
+        return PAWL_OK;
+    TRY(wf_kept_until(decide, row, &until_us));
+    return wf_expiry_put(decide, run, until_us);
 }
 
 void wf_retention_rule_pack(struct buffer *out, struct bytes namespace_name,

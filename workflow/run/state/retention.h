@@ -27,6 +27,10 @@ MUST_USE enum pawl_error wf_kept_until(struct decide *decide, const struct run_r
                                        uint64_t *until_us_out);
 /* The run is looked at again then; UINT64_MAX: never. */
 MUST_USE enum pawl_error wf_expiry_put(struct decide *decide, struct id128 run, uint64_t until_us);
+/* Call this when a run's unknown outcomes have changed. A finished run that has none left is no
+ * longer kept like a failed one. */
+MUST_USE enum pawl_error wf_expiry_renew(struct decide *decide, struct id128 run,
+                                         const struct run_row *row);
 /* {namespace, rules: [{definition, keepSeconds}], inForce}; definition null: all others;
  * keepSeconds null: for ever. */
 void wf_retention_pack(struct buffer *out, struct bytes namespace_name,

@@ -11,6 +11,7 @@ import { CauseLink, useIncidentCauses } from '../namespace/IncidentsPage';
 import { useLimits } from '../namespace/LimitsPage';
 import { useWorkers } from '../namespace/WorkersPage';
 import { workflowColumns } from '../search/columns';
+import { useConcerns } from './concerns';
 import { Throughput } from './Throughput';
 
 const FAILED_QUERY = 'status = failed and started > 1d ago';
@@ -24,15 +25,28 @@ interface Item {
   detail: ReactNode;
 }
 
-/** Lists what an operator should look at: incidents, open breakers and queues without workers. */
+/** Lists what an operator should look at. */
 function Attention({ namespace }: { namespace: string }) {
   const causes = useIncidentCauses(namespace);
   const { queues } = useWorkers(namespace);
   const limits = useLimits(namespace);
+  const concerns = useConcerns(namespace);
+  // Older nodes reject these searches, which must not hide the other items.
+  const runs: Item[] | undefined = concerns.error
+    ? [{ key: 'runs', tone: 'warning', kind: 'Unknown', subject: 'Cannot count unsettled runs', detail: concerns.error.message }]
+    : concerns.data?.map(({ q, title, advice, count, isCapped }) => ({
+        key: q,
+        tone: 'warning',
+        kind: isCapped ? `${formatCapped(count, true)} runs` : plural(count, 'run'),
+        subject: <Link to={searchLink(namespace, q)}>{title}</Link>,
+        detail: advice,
+      }));
+  const shown = ITEMS_MAX + (runs?.length ?? 0);
   const link = (page: string, text: string) => <Link to={pageLink(namespace, page)}>{text}</Link>;
   const data: Item[] | undefined = causes.data &&
     queues.data &&
-    limits.data && [
+    runs && limits.data && [
+...runs,
       ...limits.data.limits
         .filter(({ breaker, paused }) => paused || (breaker && breaker !== 'closed'))
         .map((limit): Item => ({
@@ -73,11 +87,11 @@ function Attention({ namespace }: { namespace: string }) {
         {(items) =>
           items.length === 0 ? (
             <Empty icon="success" title="Nothing needs attention">
-              There are no incidents, open breakers or queues without a worker.
+              There are no incidents, unsettled runs, stalled steps, open breakers or queues without a worker.
             </Empty>
           ) : (
             <ul className="attention">
-              {items.slice(0, ITEMS_MAX).map(({ key, tone, kind, subject, detail }) => (
+              {items.slice(0, shown).map(({ key, tone, kind, subject, detail }) => (
                 <li key={key}>
                   <div className="grow">
                     <div className="truncate">{subject}</div>
@@ -86,8 +100,8 @@ function Attention({ namespace }: { namespace: string }) {
                   <Badge tone={tone}>{kind}</Badge>
                 </li>
               ))}
-              {items.length > ITEMS_MAX && (
-                <li className="muted">and {items.length - ITEMS_MAX} more</li>
+              {items.length > shown && (
+                <li className="muted">and {items.length - shown} more</li>
               )}
             </ul>
           )

@@ -26,6 +26,7 @@ const PRESETS = {
   Waiting: 'status = waiting',
   Failed: 'status = faulted',
   'With an incident': 'incident = true',
+  Unsettled: '@unsettled = true',
   'Last hour': '@startedAt > 1h ago',
 };
 

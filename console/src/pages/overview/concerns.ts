@@ -1,0 +1,39 @@
+import { useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { api } from '../../api/client';
+
+/** A reason why runs need an operator although they have no incident. */
+export interface Concern {
+  q: string;
+  title: string;
+  advice: string;
+  count: number;
+  isCapped: boolean;
+}
+
+const SEARCHES = [
+  { q: '@pendingCompensations = true', title: 'Failed with pending compensations', advice: 'Retry to continue, or cancel to compensate.' },
+  { q: '@unsettled = true and @unknownOutcomes = true', title: 'Finished with unknown outcomes', advice: 'Look up the keys, and state what happened.' },
+  { q: '@assignedAt < 1h ago', title: 'Steps running for over an hour', advice: 'Restart the worker if its handler hangs.' },
+  { q: '@postponed = true', title: 'Retries put off by over an hour', advice: 'A worker asked for the delay. Retry to end it.' },
+];
+
+/** Returns the concerns that at least one run has. */
+export function useConcerns(namespace: string): UseQueryResult<Concern[]> {
+  return useQuery({
+    queryKey: ['api', 'concerns', namespace],
+    async queryFn({ signal }) {
+      const concerns: Concern[] = [];
+      for (const search of SEARCHES) {
+        const { count, next } = await api.get('/v1/namespaces/{namespace}/workflow-count', {
+          path: { namespace },
+          query: { q: search.q },
+          signal,
+          slow: true,
+        });
+        if (count > 0) concerns.push({ ...search, count, isCapped: next !== null });
+      }
+      return concerns;
+    },
+    refetchInterval: 30_000,
+  });
+}

@@ -1,0 +1,258 @@
+/* Searches and counts of the runs that need an operator although they have no incident. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "proto/messages/peer_messages.h"
+#include "tests/workflow/support/driver.h"
+
+#define D(name, tasks) DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
+#define WORK           "{ work: { call: work } }"
+#define CHARGE         "{ charge: { call: work, metadata: { pawl: { compensate: { call: undo } } } } }"
+#define CHILD          "{ child: { run: { workflow: { namespace: test, name: leaf, version: latest } } } }"
+#define TRIED(catch)   "{ guard: { try: [ " WORK " ], catch: { " catch " } } }"
+
+enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };
+
+static const struct msg_fault declined = {.status = 402, .effect = EFFECT_NONE};
+static const struct msg_fault unanswered = {.type = BYTES_INITIAL("timeout"),
+                                            .effect = EFFECT_UNKNOWN};
+
+static const char *find(const char *query, const char *program)
+{
+    const struct msg_list list = {.namespace_name = BYTES_LITERAL("test"),
+                                  .query = bytes_string(query),
+                                  .asked_us = driven.now_us};
+    return driver_ask(REQUEST_FIND, &schema_list, &list, program);
+}
+
+#define assert_found(query, ids)                                                                   \
+    assert_string_equal(find(query, "[.instances[].workflowId] | sort | join(\" \")"),             \
+                        "\"" ids "\"")
+#define assert_indexed(query) assert_string_equal(find(query, ".scans"), "false")
+
+static struct attention attention(void)
+{
+    const struct view view = world_view(&driven);
+    struct attention found;
+    assert_int_equal(wf_attention_find(&view, &driven.lasting, &found), PAWL_OK);
+    return found;
+}
+
+static uint32_t counted(enum concern concern)
+{
+    const struct attention found = attention();
+    return found.namespace_count > 0 ? found.namespaces[0].runs[concern] : 0;
+}
+
+static void start(const char *definition, const char *id)
+{
+    driver_advance_ms(1);
+    driver_start(definition, id, "{}");
+}
+
+static void control(const char *id, enum control_act act)
+{
+    assert_int_equal(driver_control(id, (struct msg_control){.act = (uint8_t)act}), PAWL_OK);
+}
+
+static void step_fail(struct msg_fault fault)
+{
+    const struct world_handout *out = &driven.handouts[driven.handout_count - 1];
+    const struct command command = {.kind = CMD_STEP_REPORT,
+                                    .session = out->session,
+                                    .report = {.run = out->handout.run,
+                                               .step = out->handout.step,
+                                               .fence = out->handout.fence,
+                                               .outcome = REPORT_FAILED,
+                                               .fault = fault}};
+    assert_int_equal(driver_decide(command), PAWL_OK);
+}
+
+static void step_postpone(uint64_t ms)
+{
+    step_fail((struct msg_fault){.status = 429, .retry_after_ms = ms});
+}
+
+static void sweep(void)
+{
+    const struct view view = world_view(&driven);
+    struct command command = {.kind = CMD_FORGET};
+    struct bytes after;
+    assert_int_equal(wf_expired(&view, driven.now_us, bytes_of(NULL, 0), &driven.lasting,
+                                &command.expired, &after),
+                     PAWL_OK);
+    assert_int_equal(driver_decide(command), PAWL_OK);
+}
+
+static void fail_after_charge(const char *id)
+{
+    start("order", id);
+    driver_complete();
+    step_fail(declined);
+}
+
+static void test_pending_compensations_are_found_until_the_run_is_repaired(void **state)
+{
+    (void)state;
+    driver_deploy(D("order", CHARGE ", " WORK));
+    start("order", "uncharged");
+    step_fail(declined);
+    start("order", "open");
+    driver_complete();
+    fail_after_charge("cancelled");
+    fail_after_charge("deleted");
+    fail_after_charge("forked");
+    fail_after_charge("retried");
+
+    assert_found("@pendingCompensations = true", "cancelled deleted forked retried");
+    assert_found("@unsettled = false", "open uncharged");
+    assert_indexed("@unsettled = true");
+    assert_int_equal(counted(CONCERN_COMPENSATIONS), 4);
+
+    const struct msg_control fork = {
+        .act = CONTROL_FORK, .task = BYTES_LITERAL("work"), .new_id = BYTES_LITERAL("heir")};
+    assert_int_equal(driver_control("forked", fork), PAWL_OK);
+    control("cancelled", CONTROL_CANCEL);
+    control("deleted", CONTROL_DELETE);
+    control("retried", CONTROL_RETRY);
+    assert_found("@unsettled = true", "");
+    assert_int_equal(counted(CONCERN_COMPENSATIONS), 0);
+
+    step_fail(declined);
+    assert_found("@unsettled = true", "retried");
+}
+
+static void test_unknown_outcomes_are_unsettled_once_the_run_has_finished(void **state)
+{
+    (void)state;
+    driver_deploy(D("d", TRIED("") ", " WORK));
+    start("d", "w");
+    step_fail(unanswered);
+    assert_found("@unknownOutcomes = true", "w");
+    assert_found("@unsettled = true", "");
+
+    driver_complete();
+    assert_found("@unsettled = true and @unknownOutcomes = true", "w");
+    assert_found("@pendingCompensations = true", "");
+    assert_int_equal(counted(CONCERN_OUTCOMES), 1);
+
+    control("w", CONTROL_DELETE);
+    sweep();
+    assert_null(world_first(&driven, TABLE_SEARCH));
+}
+
+static void test_runs_of_an_older_cluster_version_are_found_without_new_rows(void **state)
+{
+    (void)state;
+    driven.level = LEVEL_EFFECTS - 1;
+    driver_deploy(D("order", CHARGE ", " WORK));
+    fail_after_charge("charged");
+    start("order", "doubtful");
+    control("doubtful", CONTROL_TERMINATE);
+    start("order", "running");
+    assert_found("@unsettled = true", "charged doubtful");
+    assert_int_equal(attention().namespace_count + attention().type_count, 0);
+
+    const struct command batch = {.kind = CMD_BATCH,
+                                  .batch = {.namespace_name = BYTES_LITERAL("test"),
+                                            .act = BATCH_BEGIN,
+                                            .query = BYTES_LITERAL("@unsettled = true"),
+                                            .control = {.act = CONTROL_CANCEL}}};
+    assert_int_equal(driver_decide(batch), PAWL_E_VERSION);
+
+    driven.level = LEVEL_EFFECTS;
+    fail_after_charge("new");
+    assert_found("@unsettled = true", "charged doubtful new");
+    assert_found("@pendingCompensations = true", "charged new");
+    assert_int_equal(driver_decide(batch), PAWL_OK);
+}
+
+static void test_only_a_long_delay_that_a_worker_asks_for_is_postponed(void **state)
+{
+    (void)state;
+    driver_deploy(
+        DRIVER_HEAD("safe", "1.0.0", ", metadata: { pawl: { defaults: safe } }") "do: [ " CHARGE
+                                                                                 ", " WORK " ]");
+    driver_deploy(D("daily", TRIED("retry: { delay: P1D }")));
+    start("safe", "soon");
+    step_postpone(HOUR_MS);
+    start("daily", "as-planned");
+    step_postpone(DAY_MS);
+    start("daily", "policy");
+    step_postpone((uint64_t)2 * DAY_MS);
+    start("safe", "default");
+    step_postpone((uint64_t)46 * DAY_MS);
+    start("safe", "compensation");
+    driver_complete();
+    step_fail(declined);
+    control("compensation", CONTROL_CANCEL);
+    step_postpone((uint64_t)46 * DAY_MS);
+
+    assert_found("@postponed = true", "compensation default policy");
+    assert_indexed("@postponed = true");
+    assert_int_equal(counted(CONCERN_POSTPONED), 3);
+
+    control("default", CONTROL_RETRY);
+    step_postpone(0);
+    control("compensation", CONTROL_TERMINATE);
+    assert_found("@postponed = true", "policy");
+    driver_advance_ms((uint64_t)2 * DAY_MS);
+    assert_int_equal(counted(CONCERN_POSTPONED), 0);
+}
+
+static void test_the_age_of_a_step_counts_from_its_assignment(void **state)
+{
+    (void)state;
+    driver_deploy(D("d", WORK ", " CHARGE));
+    driver_deploy(D("leaf", "{ rest: { wait: P1D } }"));
+    driver_deploy(D("parent", CHILD));
+    start("parent", "parent");
+    start("d", "hung");
+    const uint64_t hung_us = driven.now_us;
+    start("d", "hung-too");
+    start("d", "moving");
+    driver_advance_ms((uint64_t)2 * HOUR_MS);
+    driver_complete();
+
+    assert_found("@assignedAt < 1h ago", "hung hung-too");
+    assert_found("@assignedAt > 1h ago", "moving");
+    assert_indexed("@assignedAt < 1h ago");
+    assert_int_equal(attention().type_count, 1);
+    assert_int_equal(attention().types[0].assigned_us, hung_us);
+
+    control("hung", CONTROL_TERMINATE);
+    control("hung-too", CONTROL_TERMINATE);
+    assert_found("@assignedAt < 1h ago", "");
+    assert_int_equal(attention().types[0].assigned_us, driven.now_us);
+}
+
+static void test_a_subscription_has_no_age(void **state)
+{
+    (void)state;
+    const struct bytes type = world_type(&driven.lasting, "test", "asyncapi");
+    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(77), &type, 1, 1), PAWL_OK);
+    driver_deploy(D("d", "{ read: { call: asyncapi, with: { document: { endpoint: 'file:///a' },"
+                         " operation: read, subscription: { consume: { amount: 1 } } } } }"));
+    start("d", "w");
+    assert_int_equal(driven.handout_count, 1);
+    assert_int_equal(attention().type_count, 0);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_pending_compensations_are_found_until_the_run_is_repaired),
+        TEST(test_unknown_outcomes_are_unsettled_once_the_run_has_finished),
+        TEST(test_runs_of_an_older_cluster_version_are_found_without_new_rows),
+        TEST(test_only_a_long_delay_that_a_worker_asks_for_is_postponed),
+        TEST(test_the_age_of_a_step_counts_from_its_assignment),
+        TEST(test_a_subscription_has_no_age),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
