@@ -296,7 +296,8 @@ static void check_halt(struct check *check, const struct token_row *token)
     bool is_awaiting = check->row.is_quarantined, is_led = check->row.is_cancelling;
     assert(has_value(check, halt->error));
     assert(halt->kind != HALT_INCIDENT || (token->incident != 0 && halt->frozen == 0));
-    assert(halt->kind <= HALT_INCIDENT || halt->frozen != 0);
+    assert(halt->kind == HALT_NONE || halt->kind == HALT_BACKOFF || halt->kind == HALT_INCIDENT ||
+           halt->frozen != 0);
     assert(halt->scope == 0 || halt->scope == halt->frozen);
     assert(!token->awaited.is_shelved || halt->kind != HALT_NONE || halt->frozen != 0);
     assert(token->awaited.state != STEP_HELD || token->awaited.is_shelved ||
@@ -387,7 +388,7 @@ static void check_apart(const struct check *check, const struct token_row *a,
         assert(check->definition->tasks[left[i].task]->concurrency >
                (check->row.past_versions.count > 0 ? 0u : 1u));
         assert(left[i].items == right[i].items);
-        assert((left[i].round < right[i].round) == (left[i].at < right[i].at));
+        assert((left[i].round < right[i].round) == (left[i].item_offset < right[i].item_offset));
         return;
     }
     /* One is directly inside their last common task, so they are two branches and not one lane. */

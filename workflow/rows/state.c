@@ -33,7 +33,7 @@ static const struct field frame_fields[] = {
     FIELD(struct task_frame, attempt_timer, 14, FIELD_U32),
     FIELD(struct task_frame, items, 15, FIELD_U32),
     FIELD(struct task_frame, round, 16, FIELD_U32),
-    FIELD(struct task_frame, at, 17, FIELD_U32),
+    FIELD(struct task_frame, item_offset, 17, FIELD_U32),
     FIELD(struct task_frame, forgiven, 18, FIELD_U32),
     FIELD(struct task_frame, branch, 19, FIELD_U32),
     FIELD(struct task_frame, context, 20, FIELD_U32),

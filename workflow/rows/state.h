@@ -53,16 +53,24 @@ struct task_frame {
     uint64_t attempt_us; /* limit of the attempt of a try */
     uint32_t attempt_timer;
     /* of a task that runs its list in rounds: */
-    uint32_t items; /* value: what the rounds are for; of a listen: what it hands on so far; of the
-                       workflow: its corrections (run/state/correction.h) */
+    union {                      /* a value; the task's kind selects the member, here and below */
+        uint32_t items;          /* what the rounds are for; of a listen: what it hands on so far */
+        uint32_t corrections;    /* of the workflow: run/state/correction.h */
+        uint32_t context_before; /* of a fork: $context when its branches started */
+        uint32_t extended_output; /* of an extension: the output of its task */
+    };
     uint32_t round; /* that runs now, from 0; of a try: of its catch */
-    uint32_t at;    /* where its item begins in that value; of a function: 1 after a step */
+    union {
+        uint32_t item_offset;        /* where the round's item starts in `items`, in bytes */
+        uint32_t exit_way;           /* of an extension: how its task was left, for task_way */
+        uint32_t has_completed_step; /* of the call of a function with a compensation: 0 or 1 */
+    };
     union {
         uint32_t round_mark; /* undos with higher numbers were captured in this round; 0: all */
         /* of a task with branches, in each token its own, like the next: */
         uint32_t branch; /* from 0 */
     };
-    uint32_t context;       /* value: $context there; 0: {}. `items` is what it was before them */
+    uint32_t context;       /* value: $context there; 0: {} */
     uint32_t collected;     /* value, of a batch: run/state/collected.h; the same in all lanes */
     struct bytes listening; /* of a listen: struct listening, encoded */
 };
@@ -70,7 +78,7 @@ struct task_frame {
 /* Of a task that collects events or messages: `items` has only the newest of several. */
 static inline bool frame_has_discarded(const struct task_frame *frame)
 {
-    return frame->at == 1 && frame->round + (frame->phase == PHASE_ROUND) > 1;
+    return frame->item_offset == 1 && frame->round + (frame->phase == PHASE_ROUND) > 1;
 }
 
 enum token_state {
@@ -204,7 +212,7 @@ struct halt {
     uint32_t error, step, retry_after_ms;
 };
 
-/* One place where a run is. */
+/* One place where a run is. branch_state.h decodes its state. */
 struct token_row {
     uint8_t state;
     struct list frames; /* struct task_frame, outermost first; [0] is the workflow itself */
@@ -216,7 +224,10 @@ struct token_row {
     bool is_settled;      /* TOKEN_STOPPED: see token_row_lacks_arguments */
     bool has_failed_item; /* in a failed run: the error arose here, inside a batch */
     uint32_t step;
-    uint64_t due_us;   /* of its timer: wait, retry or going on; TOKEN_JOINED: since when */
+    union {
+        uint64_t due_us;    /* of its timer: wait, retry or going on */
+        uint64_t joined_us; /* TOKEN_JOINED: since when */
+    };
     uint32_t timer;    /* 0: it has fired while the run was paused, and counts when that goes on */
     uint32_t incident; /* that stops it; 0: none */
     bool is_postponed; /* it waits for a retry that its worker has put off for long */

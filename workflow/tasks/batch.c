@@ -148,7 +148,7 @@ static enum pawl_error item_find(struct decide *decide, struct run *run, const s
     *next_out = *wf_token_top(token);
     TRY(for_item_next(decide, run, last, next_out));
     TRY(wf_value_get_lazily(decide, run, next_out->items, &items));
-    *exists_out = next_out->at < items.size;
+    *exists_out = next_out->item_offset < items.size;
     return PAWL_OK;
 }
 
@@ -254,7 +254,7 @@ static uint32_t busy_count(const struct run *run, const struct token *token)
 static void lane_idle(const struct decide *decide, struct token *token)
 {
     wf_token_wait(token, TOKEN_JOINED);
-    token->row.due_us = decide->context->now_us;
+    token->row.joined_us = decide->context->now_us;
 }
 
 /* Starts as many items as `concurrency` allows now. A surplus lane stays idle until another one has

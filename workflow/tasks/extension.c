@@ -2,8 +2,8 @@
  *
  * 1. A task that one extends is compiled with another one around it, which has both lists.
  * 2. What both lists hand on is nobody's: the extended task gets the input that the extension got,
- * and its output goes on, where it leads to. The frame keeps both while `after` runs: `items` is
- * the output, `at` the number of the way.
+ * and its output goes on, where it leads to. The frame keeps both while `after` runs:
+ * `extended_output` is the output, `exit_way` the number of the way.
  * 3. `then: exit` in `before` gives the task its result: it does not run, and neither does `after`.
  * All else is done with that result as with its own.
  * 4. A `when` that fails on a task does not hold for it.
@@ -250,8 +250,8 @@ static enum pawl_error extension_resume(struct decide *decide, struct run *run, 
         wf_token_enter(token, inner->index, frame->input);
         return PAWL_OK;
     }
-    const bool is_known = task_way(inner, frame->at, &way);
-    wf_token_leave(token, frame->items, is_known ? *way.flow : inner->flow);
+    const bool is_known = task_way(inner, frame->exit_way, &way);
+    wf_token_leave(token, frame->extended_output, is_known ? *way.flow : inner->flow);
     return PAWL_OK;
 }
 
@@ -284,8 +284,8 @@ static enum pawl_error extension_follow(struct decide *decide, struct run *run, 
     }
     frame->phase = PHASE_AFTER;
     frame->loops = 0;
-    frame->items = move.value;
-    frame->at = task_way_find(spec->inner, &move.flow);
+    frame->extended_output = move.value;
+    frame->exit_way = task_way_find(spec->inner, &move.flow);
     wf_list_begin(token, spec->after, move.value);
     return PAWL_OK;
 }
@@ -302,7 +302,8 @@ static void extension_check(const struct task *task, const struct token_row *tok
     const bool is_top = token_row_top(token) == frame;
     const bool is_in_lists = frame->phase == PHASE_BEFORE || frame->phase == PHASE_AFTER;
     assert(is_in_lists || frame->phase == PHASE_EXTENDED || frame->phase == PHASE_BODY);
-    assert(frame->phase == PHASE_AFTER || frame->items == 0); /* a skipped step may give none */
+    assert(frame->phase == PHASE_AFTER ||
+           frame->extended_output == 0); /* a skipped step may give none */
     assert(is_top || is_in_lists == (inside->task != task->extension->inner->index));
 }
 

@@ -19,7 +19,7 @@ enum pawl_error for_items_open(struct decide *decide, struct run *run, struct to
         return wf_fault(decide, PROBLEM_EXPRESSION, "for.in gave %s; it must give an array",
                         head.kind == VALUE_NULL ? "null" : "something else");
     TRY(wf_value_add(decide, run, items, &frame->items));
-    frame->at = (uint32_t)(cursor.at - items.data);
+    frame->item_offset = (uint32_t)(cursor.at - items.data);
     return PAWL_OK;
 }
 
@@ -32,7 +32,7 @@ enum pawl_error for_continues(struct decide *decide, struct run *run, const stru
     struct place place = {.token = token, .frame = frame};
     struct bytes items;
     TRY(wf_value_get_lazily(decide, run, frame->items, &items));
-    *continues_out = frame->at < items.size && task->first != 0;
+    *continues_out = frame->item_offset < items.size && task->first != 0;
     if (!*continues_out || spec->condition == NULL)
         return PAWL_OK;
     TRY(wf_place_dot(decide, run, value, &place));
@@ -43,8 +43,8 @@ enum pawl_error for_item_next(struct decide *decide, struct run *run, const stru
                               struct task_frame *frame)
 {
     struct bytes item;
-    TRY(wf_value_element(decide, run, last->items, last->at, &item));
-    frame->at = last->at + (uint32_t)item.size;
+    TRY(wf_value_element(decide, run, last->items, last->item_offset, &item));
+    frame->item_offset = last->item_offset + (uint32_t)item.size;
     frame->round = last->round + 1;
     frame->round_mark = run->row.undo_last;
     frame->loops = 0;
@@ -57,9 +57,9 @@ enum pawl_error for_item_is_last(struct decide *decide, struct run *run,
     struct task_frame next = *frame;
     struct bytes items;
     TRY(wf_value_get_lazily(decide, run, frame->items, &items));
-    if (frame->at < items.size)
+    if (frame->item_offset < items.size)
         TRY(for_item_next(decide, run, frame, &next));
-    *is_last_out = next.at >= items.size;
+    *is_last_out = next.item_offset >= items.size;
     return PAWL_OK;
 }
 
@@ -69,7 +69,7 @@ enum pawl_error for_variable(struct decide *decide, struct run *run, const struc
     const struct for_spec *spec = wf_run_task(run, frame)->spec;
     *is_given_out = slot == spec->item_slot || slot == spec->round_slot;
     if (slot == spec->item_slot)
-        return wf_value_element(decide, run, frame->items, frame->at, value_out);
+        return wf_value_element(decide, run, frame->items, frame->item_offset, value_out);
     if (slot != spec->round_slot)
         return PAWL_OK;
     const size_t begin = decide->scratch->size;

@@ -114,7 +114,7 @@ static enum pawl_error elements_find(const struct task_frame *frame, struct byte
     if (count > 0 && count == head.count)
         cursor.at = cursor.end;
     else if (count > 0 && count + 1 == head.count && frame->phase == PHASE_ROUND)
-        cursor.at = items.data + frame->at;
+        cursor.at = items.data + frame->item_offset;
     else
         for (uint32_t i = 0; i < count; i++)
             TRY(value_skip(&cursor));
@@ -162,14 +162,14 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
 
     pack_array(decide->scratch, kept_count + 1);
     TRY(wf_scratch_take(decide, begin, &head));
-    frame->at = (uint32_t)(head.size + kept.size);
-    uint8_t *list = arena_room(decide->arena, frame->at + value.size);
+    frame->item_offset = (uint32_t)(head.size + kept.size);
+    uint8_t *list = arena_room(decide->arena, frame->item_offset + value.size);
     if (list == NULL)
         return PAWL_E_NO_MEMORY;
     memcpy(list, head.data, head.size);
     memcpy(list + head.size, kept.data, kept.size);
-    memcpy(list + frame->at, value.data, value.size);
-    items = bytes_of(list, frame->at + value.size);
+    memcpy(list + frame->item_offset, value.data, value.size);
+    items = bytes_of(list, frame->item_offset + value.size);
     TRY(list_check(decide, items, node_count, value));
     TRY(wf_value_add(decide, run, items, &frame->items));
     wf_value_nodes_set(run, node_count);
@@ -233,7 +233,7 @@ enum pawl_error foreach_variable(struct decide *decide, struct run *run,
     if (!*is_given_out)
         return PAWL_OK;
     if (slot == spec->item_slot)
-        return wf_value_element(decide, run, frame->items, frame->at, value_out);
+        return wf_value_element(decide, run, frame->items, frame->item_offset, value_out);
     const size_t begin = decide->scratch->size;
     pack_unsigned(decide->scratch, frame->round);
     return wf_scratch_take(decide, begin, value_out);

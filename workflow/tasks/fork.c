@@ -67,7 +67,7 @@ static enum pawl_error fork_run(struct decide *decide, struct run *run, struct t
 {
     struct task_frame *frame = wf_token_top(token);
     const uint32_t input = frame->input;
-    frame->items = frame->context = *wf_token_context(run, token, frame);
+    frame->context_before = frame->context = *wf_token_context(run, token, frame);
     if (task->first == 0) {
         wf_token_resume(token, 0);
         return PAWL_OK;
@@ -146,11 +146,11 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
     struct bytes merged;
     bool is_changed = false;
     for (uint32_t i = 0; i < ends->count; i++)
-        is_changed |= context_of(ends->branch[i]) != frame->items;
+        is_changed |= context_of(ends->branch[i]) != frame->context_before;
     if (!is_changed)
         return PAWL_OK;
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* the branches have spent theirs */
-    TRY(wf_value_get(decide, run, frame->items, &both[0].value));
+    TRY(wf_value_get(decide, run, frame->context_before, &both[0].value));
     TRY(array_make(decide, run, &place, ends, context_of, &both[1].value));
     TRY(wf_render(decide, run, &place, &question, &place.dot));
     TRY(wf_render(decide, run, &place, &spec->merged, &merged));
@@ -172,7 +172,7 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
         TRY(ends_find(decide, run, token, &ends, &are_all));
     if (!are_all) {
         wf_token_wait(token, TOKEN_JOINED);
-        token->row.due_us = decide->context->now_us;
+        token->row.joined_us = decide->context->now_us;
         return PAWL_OK;
     }
     TRY(context_merge(decide, run, token, &ends));

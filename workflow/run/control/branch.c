@@ -164,7 +164,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     for (token = run->tokens; token != NULL; token = token->next)
         if (token->row.state == TOKEN_STOPPED) /* another version has restarted its timeouts */
             TRY(wf_timeouts_stop(decide, run, token));
-        else if (token->row.halt.kind == HALT_INCIDENT)
+        else if (wf_token_state(token).tag == BRANCH_FAILED)
             TRY(wf_halt_timeout_stop(decide, run, token));
     run->row.is_held = true;
     TRY(wf_unpause(decide, run));

@@ -54,7 +54,7 @@ bool wf_is_meant(const struct decide *decide, const struct run *run, const struc
 static bool is_meant(const struct decide *decide, const struct run *run, const struct token *token)
 {
     const uint32_t incident = decide->command->control.incident;
-    if (token_row_is_frozen(&token->row) && !token_row_is_draining(&token->row))
+    if (wf_token_state(token).tag == BRANCH_FROZEN)
         return false;
     return (incident == 0 || token->row.incident == incident || WF_MUTANT(INCIDENT_UNNAMED)) &&
            wf_is_meant(decide, run, &token->row, top_of(token));
@@ -63,8 +63,8 @@ static bool is_meant(const struct decide *decide, const struct run *run, const s
 /* The innermost task, a try, has failed and lets a person say what becomes of it. */
 static bool is_asking(const struct token *token)
 {
-    return token->row.state == TOKEN_STOPPED && !token->row.undoing.is_on && token->row.task == 0 &&
-           wf_token_top(token)->phase == PHASE_RETRY;
+    const struct branch_state state = wf_token_state(token);
+    return state.tag == BRANCH_STOPPED && state.cause == STOP_IN_TRY;
 }
 
 /* Nothing there, or not any more. */
@@ -103,7 +103,7 @@ static enum pawl_error try_retry(struct decide *decide, const struct run *run, s
     frame->started_us = decide->begun_us;
     frame->held_ms = 0;
     frame->error = 0;
-    token->row.state = TOKEN_RETRY;
+    wf_token_wait(token, TOKEN_RETRY);
     return PAWL_OK;
 }
 
@@ -148,7 +148,7 @@ static enum pawl_error policy_renew(struct decide *decide, struct run *run, stru
 static enum pawl_error halted_retry(struct decide *decide, struct run *run, struct token *token)
 {
     struct task_frame *top = wf_token_top(token);
-    token->row.halt = (struct halt){.kind = HALT_NONE};
+    wf_token_unhalt(token);
     for (uint32_t i = 1; i < token->frame_count; i++)
         TRY(policy_renew(decide, run, token, i));
     if (token->row.state == TOKEN_STEP || (top->timeout_us != 0 && top->timeout_timer == 0)) {
@@ -166,20 +166,28 @@ static enum pawl_error halted_retry(struct decide *decide, struct run *run, stru
 
 static enum pawl_error token_retry(struct decide *decide, struct run *run, struct token *token)
 {
-    const bool is_stopped = token->row.state == TOKEN_STOPPED;
-    const bool was_asking = is_asking(token);
+    const struct branch_state state = wf_token_state(token);
     TRY(wf_incident_resolve(decide, run, token));
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
-    if (token->row.halt.kind == HALT_INCIDENT)
+
+    if (state.tag == BRANCH_FAILED)
         return halted_retry(decide, run, token);
-    if (token->row.undoing.is_on)
+    if (state.tag != BRANCH_STOPPED)
+        return token->row.undoing.is_on ? undo_retry(decide, run, token)
+                                        : wf_token_fire(decide, run, token);
+
+    switch (state.cause) {
+    case STOP_COMPENSATING:
         return undo_retry(decide, run, token);
-    if (token_row_lacks_arguments(&token->row))
+    case STOP_AFTER_TASK:
         return wf_leave_retry(decide, run, token);
-    if (was_asking)
+    case STOP_IN_TRY:
         TRY(try_retry(decide, run, token));
-    else if (is_stopped) /* before a task */
-        token->row.state = TOKEN_ENTER;
+        break;
+    case STOP_BEFORE_TASK:
+        wf_token_wait(token, TOKEN_ENTER);
+        break;
+    }
     return wf_token_fire(decide, run, token);
 }
 
@@ -205,7 +213,7 @@ static enum pawl_error repetition_check(struct decide *decide, const struct run 
     for (const struct token *token = run->tokens; token != NULL && run->reliving == NULL;
          token = token->next)
         if (run->is_reopened ||
-            (token->row.halt.kind == HALT_INCIDENT && is_meant(decide, run, token)))
+            (wf_token_state(token).tag == BRANCH_FAILED && is_meant(decide, run, token)))
             TRY(wf_repeated_find(decide, run->id, &token->row.awaited, &found));
     if (found.count == 0)
         return PAWL_OK;
@@ -276,7 +284,7 @@ static enum pawl_error step_drop(struct decide *decide, struct run *run, struct 
     TRY(wf_step_put(decide, run, token, &step));
     TRY(wf_effect_unknown(decide, run, token, &step));
     token->row.step = 0;
-    token->row.state = 0;
+    wf_token_release(token);
     return PAWL_OK;
 }
 
@@ -302,21 +310,22 @@ static bool is_kept_back(const struct decide *decide, const struct run *run,
 
 static bool has_failed_to_start(const struct token *token)
 {
-    return token->row.halt.kind == HALT_INCIDENT && token->row.state == TOKEN_ENTER;
+    return wf_token_state(token).tag == BRANCH_FAILED && token->row.state == TOKEN_ENTER;
 }
 
 static enum pawl_error token_skip(struct decide *decide, struct run *run, struct token *token)
 {
+    const enum branch_tag tag = wf_token_state(token).tag;
     const bool is_unstarted = has_failed_to_start(token);
     struct id128 child;
-    if (token_row_is_draining(&token->row))
+    if (tag == BRANCH_DRAINING)
         return wf_step_revoke(decide, run, token);
     if (token->row.awaited.is_undo && run->definition->is_safe)
         TRY(wf_child_incident_check(decide, run, &token->row.awaited));
     if (token->row.awaited.is_shelved)
         TRY(wf_step_reopen(decide, run, token));
-    if (token->row.halt.frozen == 0)
-        token->row.halt = (struct halt){.kind = HALT_NONE};
+    if (tag == BRANCH_FAILED || tag == BRANCH_BACKOFF)
+        wf_token_unhalt(token);
     TRY(wf_child_at_work(decide, run, &token->row.awaited, &child));
     const struct journal_event event = {.kind = EV_STEP_SKIPPED,
                                         .task = task_of(run, token)->pointer,
@@ -339,7 +348,7 @@ static enum pawl_error token_skip(struct decide *decide, struct run *run, struct
     if (is_unstarted || is_kept_back(decide, run, token)) {
         TRY(wf_frame_push(decide, run, token, token->row.task, token->row.value));
         token->row.task = token->row.value = 0;
-        token->row.state = 0;
+        wf_token_release(token);
     }
     TRY(output_take(decide, run, token, &output));
     if (was_asking)
@@ -370,7 +379,8 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
             count++;
         }
     for (const struct token *token = run->tokens; count == 1 && token != NULL; token = token->next)
-        if (token != found && token->row.halt.kind == HALT_INCIDENT && is_meant(decide, run, token))
+        if (token != found && wf_token_state(token).tag == BRANCH_FAILED &&
+            is_meant(decide, run, token))
             count++; /* the operator is more likely to mean this one */
     if (count == 1)
         return token_skip(decide, run, found);
@@ -391,7 +401,7 @@ enum pawl_error wf_give_up(struct decide *decide, struct run *run)
         token = token->next;
     if (token == NULL)
         return refuse_nothing(decide, "the run has no open incident there");
-    return is_asking(token) || token->row.halt.kind == HALT_INCIDENT
+    return is_asking(token) || wf_token_state(token).tag == BRANCH_FAILED
                ? wf_fault_let_go(decide, run, token)
                : wf_terminate(decide, run);
 }

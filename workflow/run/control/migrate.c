@@ -307,7 +307,7 @@ static const struct flow *flow_extended(const struct migration *migration,
 {
     const struct task *inner = task_from(migration, frame->task)->extension->inner;
     struct way_on way;
-    return counterpart_flow(inner, task_way(inner, frame->at, &way) ? *way.flow : inner->flow,
+    return counterpart_flow(inner, task_way(inner, frame->exit_way, &way) ? *way.flow : inner->flow,
                             counterpart(migration, frame->task));
 }
 
@@ -499,8 +499,8 @@ static void place_carry(const struct migration *migration, struct place *place)
         if (is_limit_asked(migration, place, frame->task))
             frame->timeout_us = 0;
         if (frame->phase == PHASE_AFTER)
-            frame->at = task_way_find(counterpart(migration, frame->task)->extension->inner,
-                                      flow_extended(migration, frame));
+            frame->exit_way = task_way_find(counterpart(migration, frame->task)->extension->inner,
+                                            flow_extended(migration, frame));
         frame->task = there[frame->task];
     }
     row->task = place->task;

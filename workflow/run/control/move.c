@@ -139,7 +139,8 @@ static enum pawl_error token_move(struct decide *decide, struct run *run, const 
         TRY(children_check(decide, run, goal));
     }
     TRY(input_choose(decide, run, token, &input));
-    const bool was_halted = token->row.halt.kind == HALT_INCIDENT && token->frame_count == inside;
+    const bool was_halted =
+        wf_token_state(token).tag == BRANCH_FAILED && token->frame_count == inside;
     TRY(wf_others_end(decide, run, token, inside));
     TRY(wf_token_interrupt(decide, run, token));
     while (token->frame_count > inside)

@@ -38,7 +38,6 @@ enum pawl_error wf_unpause(struct decide *decide, struct run *run)
     run->row.is_held = false;
     for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
          token = token->next)
-        if (token->row.halt.kind != HALT_INCIDENT && !token_row_is_frozen(&token->row))
-            TRY(wf_token_continue(decide, run, token));
+        TRY(wf_token_continue(decide, run, token));
     return wf_coming_expect(decide, run); /* a run that had failed, or is new, has not looked */
 }

@@ -304,9 +304,9 @@ static enum pawl_error branches_set(struct decide *decide, struct run *run,
         TRY(wf_value_get(decide, run, frames[i].context, &before));
         TRY(wf_lay_over(decide, before, given, &after));
         TRY(wf_value_add(decide, run, after, &frames[i].context));
-        TRY(wf_value_get(decide, run, frames[i].items, &before));
+        TRY(wf_value_get(decide, run, frames[i].context_before, &before));
         TRY(wf_lay_over(decide, before, given, &after));
-        TRY(wf_value_add(decide, run, after, &frames[i].items));
+        TRY(wf_value_add(decide, run, after, &frames[i].context_before));
     }
     return PAWL_OK;
 }

@@ -1,5 +1,7 @@
 #include "workflow/run/execute/drain.h"
 
+#include <assert.h>
+
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/coming.h"
@@ -21,31 +23,37 @@
 
 enum pawl_error wf_token_continue(struct decide *decide, struct run *run, struct token *token)
 {
-    if (token->row.state == 0) /* a command has given it its next move */
-        return PAWL_OK;
-    switch ((enum token_state)token->row.state) {
-    case TOKEN_STEP:
-        if (token->row.halt.kind == HALT_BACKOFF)
+    const struct branch_state state = branch_state_of(&token->row);
+
+    switch (state.tag) {
+    case BRANCH_QUEUED:
+        return wf_id_queue_resume(decide, run);
+    case BRANCH_CALLING:
+        return state.is_held ? wf_step_repeat(decide, run, token) : PAWL_OK;
+    case BRANCH_PARKED:
+        if (token->row.state == TOKEN_ENTER) /* it may have yielded, with a timer */
             break;
-        return token->row.awaited.state == STEP_HELD ? wf_step_repeat(decide, run, token) : PAWL_OK;
-    case TOKEN_ENTER:
-    case TOKEN_WAIT:
-    case TOKEN_RETRY:
-        break;
-    case TOKEN_LEAVE:
-    case TOKEN_RESUME:
         wf_move_restore(token);
         return PAWL_OK;
-    case TOKEN_QUEUED:
-        return wf_id_queue_resume(decide, run);
-    case TOKEN_LISTEN:
-        if (wf_token_is_gathering(token))
-            break;
-        return PAWL_OK;
-    case TOKEN_STOPPED:
-    case TOKEN_JOINED:
+    case BRANCH_LISTENING:
+        if (!wf_token_is_gathering(token))
+            return PAWL_OK;
+        break;
+    case BRANCH_SLEEPING:
+    case BRANCH_RETRYING:
+    case BRANCH_BACKOFF:
+        break;
+    case BRANCH_JOINED:
+    case BRANCH_STOPPED:
+    case BRANCH_FAILED:
+    case BRANCH_DRAINING:
+    case BRANCH_FROZEN:
+    case BRANCH_THAWED:
+    case BRANCH_MOVING:
         return PAWL_OK;
     }
+
+    /* A timer that came due during a pause or a drain was only cleared. */
     return token->row.timer == 0 ? wf_token_fire(decide, run, token) : PAWL_OK;
 }
 
@@ -53,12 +61,17 @@ enum pawl_error wf_token_continue(struct decide *decide, struct run *run, struct
 static enum pawl_error token_thaw(struct decide *decide, struct run *run, struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
-    token->is_thawed = false;
+    const struct branch_state state = wf_token_state(token);
+    assert(state.tag == BRANCH_THAWED);
+
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     if (token->row.halt.error != 0)
         return wf_fault_resume(decide, run, token);
-    if (token->row.halt.kind != HALT_BACKOFF)
-        token->row.halt = (struct halt){.kind = HALT_NONE};
+
+    wf_token_unhalt(token);
+    if (state.sequel == HALT_BACKOFF)
+        wf_token_back_off(token);
+
     if (step->is_shelved &&
         (wf_child_is_former(step) || (step->is_at_most_once && step_was_out(step)))) {
         (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN,
@@ -76,24 +89,27 @@ static enum pawl_error token_thaw(struct decide *decide, struct run *run, struct
 static enum pawl_error drain_finish(struct decide *decide, struct run *run, struct token *token)
 {
     const uint32_t scope = token->row.halt.scope;
+    assert(scope != 0 && scope == token->row.halt.frozen);
+
     if (token->row.halt.kind == HALT_COMPENSATE) { /* the drain then waits for this token */
-        token->row.halt.kind = HALT_MOVE;
+        wf_token_compensate_last(token);
         wf_move_restore(token);
         for (const struct token *other = run->tokens; other != NULL; other = other->next)
             TRY(wf_functions_interrupt(decide, run, other, wf_frames_shared(token, other)));
         return wf_compensate_begin(decide, run, token, wf_run_task(run, wf_token_top(token)),
                                    RUN_RUNNING);
     }
+
     for (struct token *other = run->tokens; other != NULL; other = other->next)
-        if (wf_is_in_scope(other, token, scope)) {
-            other->row.halt.frozen = 0;
-            other->is_thawed = true;
-        }
+        if (wf_is_in_scope(other, token, scope))
+            wf_token_thaw(other);
     return token_thaw(decide, run, token);
 }
 
 static enum pawl_error cancel_finish(struct decide *decide, struct run *run)
 {
+    assert(run->row.is_cancelling);
+
     TRY(wf_run_unwind(decide, run));
     run->row.is_cancelling = false;
     if (run->undo_count == 0 || WF_MUTANT(CANCEL_FORGETS_TO_UNDO))
@@ -119,25 +135,40 @@ static enum pawl_error frozen_settle(struct decide *decide, struct run *run, str
     return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
 }
 
+/* Returns the thawed token that continues next, or NULL. A token that was about to end others goes before them, so that they start nothing in vain. */
+static struct token *thawed_choose(const struct run *run)
+{
+    static const enum halt_kind precedence[] = {
+        HALT_COMPENSATE, HALT_MOVE,                /* these end their scope for certain */
+        HALT_ATTEMPT,    HALT_TIMEOUT, HALT_ERROR, /* these may end it */
+        HALT_BACKOFF,    HALT_NONE,
+    };
+
+    for (size_t i = 0; i < sizeof precedence / sizeof precedence[0]; i++)
+        for (struct token *token = run->tokens; token != NULL; token = token->next)
+            if (token->is_thawed && wf_token_state(token).sequel == precedence[i])
+                return token;
+    return NULL;
+}
+
 enum pawl_error wf_drain_step(struct decide *decide, struct run *run, bool *has_moved_out)
 {
-    struct token *thawed = NULL;
     *has_moved_out = true;
-    for (struct token *token = run->tokens; token != NULL; token = token->next) {
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.halt.frozen != 0)
             TRY(frozen_settle(decide, run, token));
-        /* A token that was about to end others goes before them. */
-        if (token->is_thawed && (thawed == NULL || token->row.halt.kind > thawed->row.halt.kind))
-            thawed = token;
-    }
+
+    struct token *thawed = thawed_choose(run);
     if (thawed != NULL)
         return token_thaw(decide, run, thawed);
+
     if (run->row.is_cancelling && wf_draining_count(run) == 0)
         return cancel_finish(decide, run);
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.halt.scope != 0 &&
             !wf_drain_is_needed(decide, run, token, token->row.halt.scope, 0))
             return drain_finish(decide, run, token);
+
     *has_moved_out = false;
     return PAWL_OK;
 }

@@ -116,14 +116,13 @@ enum pawl_error wf_steps_revoke(struct decide *decide, struct run *run, const st
 enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struct token *token)
 {
     if (token->row.state == TOKEN_JOINED) /* the others may have waited since */
-        TRY(wf_limit_extend(decide, run, token, token->row.due_us));
+        TRY(wf_limit_extend(decide, run, token, token->row.joined_us));
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
     TRY(wf_incident_resolve(decide, run, token));
     token->row.task = token->row.value = token->row.flow_task = 0;
     token->row.flow = 0;
     token->row.is_settled = false;
     bool is_step = token->row.state == TOKEN_STEP && token->row.step != 0;
-    token->row.state = 0;
     enum pawl_error error = token->row.awaited.is_shelved ? shelved_drop(decide, run, token)
                             : is_step                     ? step_abandon(decide, run, token)
                                                           : PAWL_OK;
@@ -136,8 +135,7 @@ enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struc
         wf_undos_mark_overdue(run, token);
     }
     token->row.undoing = (struct undoing){.is_on = false};
-    token->row.halt = (struct halt){.kind = HALT_NONE};
-    token->is_thawed = false;
+    wf_token_reset(token);
     return error;
 }
 

@@ -34,8 +34,8 @@ enum pawl_error wf_token_fire(struct decide *decide, struct run *run, struct tok
         return fired(decide, run, token, frame, "gather");
     }
     TRY(fired(decide, run, token, frame, token->row.state == TOKEN_WAIT ? "wait" : "retry"));
-    if (token->row.halt.kind == HALT_BACKOFF) {
-        token->row.halt.kind = HALT_NONE;
+    if (wf_token_state(token).tag == BRANCH_BACKOFF) {
+        wf_token_unhalt(token);
         return wf_step_repeat(decide, run, token);
     }
     if (token->row.undoing.is_on)

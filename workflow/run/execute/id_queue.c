@@ -138,7 +138,7 @@ enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run)
     if (run->tokens->row.state != TOKEN_QUEUED || run->row.is_held)
         return PAWL_OK;
     run->row.ahead = none;
-    run->tokens->row.state = 0;
+    wf_token_release(run->tokens);
     wf_token_enter(run->tokens, 0, run->row.input);
     return wf_journal(decide, run, &event);
 }

@@ -44,7 +44,7 @@ static enum pawl_error lease_fault(struct decide *decide, struct run *run, struc
     TRY(wf_step_put(decide, run, token, step));
     decide->fault.step = token->row.step;
     token->row.step = 0;
-    token->row.state = 0;
+    wf_token_release(token);
     TRY(wf_effect_unknown(decide, run, token, step));
     TRY(wf_undo_capture_unknown(decide, run, token));
     TRY(wf_fault_raise(decide, run, token));

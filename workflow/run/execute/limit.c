@@ -100,7 +100,7 @@ static uint64_t stood_us(const struct decide *decide, const struct run *run,
         const struct token_row *row = &other->row;
         if (other == token || !is_inside(other, token, depth))
             continue;
-        const uint64_t own_us = row->state == TOKEN_JOINED ? row->due_us
+        const uint64_t own_us = row->state == TOKEN_JOINED ? row->joined_us
                                 : is_queued(&row->awaited) ? row->awaited.ready_us
                                                            : now_us;
         since_us = own_us > since_us ? own_us : since_us;

@@ -284,7 +284,7 @@ static enum pawl_error fault_continue(struct decide *decide, struct run *run, st
     struct fault_plan plan;
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
     if (plan.course == FAULT_DROPPED) {
-        token->is_thawed = true;
+        wf_token_thaw(token);
         return limit_replace(decide, run, token, kind, depth, &(uint64_t){0});
     }
     if (plan.course != FAULT_UNWINDS)
@@ -297,7 +297,7 @@ enum pawl_error wf_fault_resume(struct decide *decide, struct run *run, struct t
 {
     const struct halt halt = token->row.halt;
     TRY(wf_halt_fault_get(decide, run, token));
-    token->row.halt = (struct halt){.kind = HALT_NONE};
+    wf_token_unhalt(token);
     token->over = NULL;
     if (halt.kind == HALT_TIMEOUT || halt.kind == HALT_ATTEMPT)
         return fault_continue(decide, run, token, (enum halt_kind)halt.kind, halt.depth);
@@ -311,9 +311,11 @@ enum pawl_error wf_fault_resume(struct decide *decide, struct run *run, struct t
 enum pawl_error wf_fault_let_go(struct decide *decide, struct run *run, struct token *token)
 {
     const struct task_frame *frame = wf_token_top(token);
-    if (token->row.state == TOKEN_STOPPED) {
-        token->row.state = TOKEN_RETRY;
-        token->row.halt = (struct halt){.error = frame->error, .step = frame->retried_step};
+    if (wf_token_state(token).tag == BRANCH_STOPPED) { /* the `try` has kept the error */
+        wf_token_wait(token, TOKEN_RETRY);
+        wf_token_halt(token, (struct halt){.kind = HALT_INCIDENT,
+                                           .error = frame->error,
+                                           .step = frame->retried_step});
     }
     token->row.halt.is_deliberate = true;
     TRY(wf_incident_resolve(decide, run, token));

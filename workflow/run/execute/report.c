@@ -137,7 +137,7 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
     step->state = (uint8_t)state;
     TRY(wf_step_put(decide, run, token, step));
     token->row.step = 0;
-    token->row.state = 0;
+    wf_token_release(token);
     return PAWL_OK;
 }
 

@@ -169,9 +169,9 @@ enum pawl_error wf_capture_confirm(struct decide *decide, struct run *run, struc
 static void result_resume(struct token *token)
 {
     assert(token_row_lacks_arguments(&token->row));
+    wf_token_release(token);
     wf_token_resume(token, token->row.value);
     token->move.is_settled = true;
-    token->row.state = 0;
     token->row.value = 0;
     token->row.is_settled = false;
 }

@@ -88,7 +88,7 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
     for (const struct token *other = run->tokens;
          call > 0 && call < token->frame_count && other != NULL; other = other->next)
         if (run->definition->is_safe && wf_frames_shared(token, other) >= call)
-            other->frames[call - 1].at = 1;
+            other->frames[call - 1].has_completed_step = true;
     if (!is_reversible(run, token))
         wf_work_lasts(run);
     if (run->row.unknown_count == 0)
@@ -104,7 +104,7 @@ enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
     while ((call.frame_count = wf_compensated_frames(run, &call)) > kept) {
         const struct pending_undo *pending;
         struct undo_row undo;
-        if (wf_token_top(&call)->at == 1 &&
+        if (wf_token_top(&call)->has_completed_step &&
             !wf_run_task(run, wf_token_top(&call))->compensation->is_explicit &&
             wf_undo_of_call(run, &call) == 0) {
             TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));

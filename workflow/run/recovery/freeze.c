@@ -58,21 +58,16 @@ enum pawl_error wf_drain_start(struct decide *decide, struct run *run, struct to
                                uint32_t scope, const char *sequel)
 {
     assert(scope >= 1 && scope <= token->frame_count);
-    token->row.halt.scope = run->row.is_cancelling ? 0 : (uint8_t)scope;
+
     for (struct token *other = run->tokens; other != NULL; other = other->next) {
-        struct halt *halt = &other->row.halt;
         if (!wf_is_in_scope(other, token, scope))
             continue;
-        assert(halt->frozen == 0 || halt->frozen >= scope);
-        halt->frozen = (uint8_t)scope;
-        other->is_thawed = false;
-        if (other != token)
-            halt->scope = 0;
-        if (halt->kind == HALT_INCIDENT) {
-            halt->kind = HALT_ERROR;
+        if (wf_token_state(other).tag == BRANCH_FAILED)
             TRY(wf_incident_resolve(decide, run, other));
-        }
+        /* No branch continues after a cancel, so its drain has no leader. */
+        wf_token_freeze(other, scope, other == token && !run->row.is_cancelling);
     }
+
     const struct token around = {.frames = token->frames, .frame_count = scope - 1};
     return wf_journal_task(decide, run, &around, EV_DRAIN_STARTED,
                            wf_run_task(run, &token->frames[scope - 1]), bytes_string(sequel));
@@ -98,7 +93,7 @@ enum pawl_error wf_drain_before_move(struct decide *decide, struct run *run, str
     if (!wf_drain_is_needed(decide, run, token, scope, 0))
         return PAWL_OK;
     wf_move_park(token);
-    token->row.halt.kind = HALT_MOVE;
+    wf_token_halt(token, (struct halt){.kind = HALT_MOVE});
     return wf_drain_start(decide, run, token, scope, scope == 1 ? "end" : "winner");
 }
 

@@ -44,7 +44,7 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     TRY(wf_fault_pack(decide, step->pointer));
     TRY(wf_value_add(decide, run, decide->fault.value, &frame->error)); /* a timeout quotes it */
     wf_step_shelve(token, decide->fault.step);
-    token->row.halt.kind = HALT_BACKOFF;
+    wf_token_back_off(token);
     token->row.due_us = decide->context->now_us + wf_retry_delay_us(decide, token, choice.delay_us);
     TRY(wf_timer_set(decide, run, TIMER_RETRY, token->row.due_us, &token->row.timer));
     const struct journal_event event = {.kind = EV_RETRY_SCHEDULED,
@@ -60,20 +60,21 @@ enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *run, struc
                                    enum halt_kind kind, uint32_t depth)
 {
     const struct fault *fault = &decide->fault;
-    struct halt *halt = &token->row.halt;
-    if (halt->kind == HALT_BACKOFF)
+    if (token->row.halt.kind == HALT_BACKOFF) /* its timer also runs while it is frozen */
         TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
-    if (halt->kind == HALT_INCIDENT)
+    if (wf_token_state(token).tag == BRANCH_FAILED)
         TRY(wf_incident_resolve(decide, run, token));
     TRY(wf_failure_park(decide, run, token));
-    *halt = (struct halt){.kind = (uint8_t)kind,
-                          .frozen = halt->frozen,
-                          .depth = (uint8_t)depth,
-                          .is_final = fault->is_final,
-                          .is_deliberate = fault->is_deliberate,
-                          .step = fault->step,
-                          .retry_after_ms = (uint32_t)(fault->retry_after_us / 1000)};
-    return wf_value_add(decide, run, fault->value, &halt->error);
+
+    struct halt halt = {.kind = (uint8_t)kind,
+                        .depth = (uint8_t)depth,
+                        .is_final = fault->is_final,
+                        .is_deliberate = fault->is_deliberate,
+                        .step = fault->step,
+                        .retry_after_ms = (uint32_t)(fault->retry_after_us / 1000)};
+    TRY(wf_value_add(decide, run, fault->value, &halt.error));
+    wf_token_halt(token, halt);
+    return PAWL_OK;
 }
 
 /* The frame keeps `timeout_us`, from which a retry derives the duration. */

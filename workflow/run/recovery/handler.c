@@ -59,7 +59,7 @@ static enum pawl_error handler_find(struct decide *decide, struct run *run, stru
 static bool has_incident(const struct run *run, const struct token *token, uint32_t scope)
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
-        if (other->row.halt.kind == HALT_INCIDENT && wf_is_in_scope(other, token, scope))
+        if (wf_token_state(other).tag == BRANCH_FAILED && wf_is_in_scope(other, token, scope))
             return true;
     return false;
 }

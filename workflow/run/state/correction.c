@@ -258,23 +258,23 @@ static enum pawl_error note(struct decide *decide, struct run *run, const struct
     struct bytes all = value_empty_map;
     struct correction_key key;
     uint32_t number;
-    if (at.around_count == 0 || (at.around[0].items == 0 && !is_kept))
+    if (at.around_count == 0 || (at.around[0].corrections == 0 && !is_kept))
         return PAWL_OK;
     memcpy(frames, at.around, at.around_count * sizeof *frames);
     frames[at.around_count] = (struct task_frame){.task = at.task};
     TRY(key_make(decide, run, &there, said->what, &key));
     if (key.whole.size == 0)
         return PAWL_OK;
-    if (frames[0].items != 0)
-        TRY(wf_value_get(decide, run, frames[0].items, &all));
+    if (frames[0].corrections != 0)
+        TRY(wf_value_get(decide, run, frames[0].corrections, &all));
     TRY(keys_yield(decide, key, said, &all));
     if (is_kept || value_map_part(all, key.whole).size > 0)
         TRY(one_put(decide, key.whole, said->given, &all));
     TRY(wf_value_add(decide, run, all, &number));
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        token->frames[0].items = number;
+        token->frames[0].corrections = number;
     for (size_t i = 0; i < run->failed.count; i++)
-        ((struct task_frame *)failed[i].frames.elements)->items = number;
+        ((struct task_frame *)failed[i].frames.elements)->corrections = number;
     return PAWL_OK;
 }
 
@@ -310,7 +310,7 @@ static enum pawl_error correction_find(struct decide *decide, struct run *run,
     struct correction_key key;
     struct bytes all;
     TRY(key_make(decide, run, token, what, &key));
-    TRY(wf_value_get(decide, run, token->frames[0].items, &all));
+    TRY(wf_value_get(decide, run, token->frames[0].corrections, &all));
     *given_out = value_map_part(all, key.whole);
     if (bytes_equal(*given_out, value_empty_map))
         *given_out = bytes_of(NULL, 0);

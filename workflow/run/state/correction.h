@@ -58,7 +58,7 @@ MUST_USE enum pawl_error wf_correction_check(struct decide *decide, struct run *
 
 static inline bool wf_has_corrections(const struct token *token)
 {
-    return token->frames[0].items != 0;
+    return token->frames[0].corrections != 0;
 }
 
 /* Only if it has any. The innermost task of the token has come to its input, or to the arguments of

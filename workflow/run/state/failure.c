@@ -97,25 +97,26 @@ enum pawl_error wf_failure_note(struct decide *decide, struct run *run, const st
 void wf_step_shelve(struct token *token, uint32_t number)
 {
     step_keep(&token->row, number, token->over);
-    token->row.awaited.is_shelved = true;
+    wf_token_shelve(token);
 }
 
 void wf_move_park(struct token *token)
 {
     move_keep(&token->row, &token->move);
-    token->move = (struct move){.kind = MOVE_NONE};
+    wf_token_wait(token, (enum token_state)token->row.state);
 }
 
 void wf_move_restore(struct token *token)
 {
     struct token_row *row = &token->row;
-    token->move = (struct move){.kind = row->state == TOKEN_ENTER   ? MOVE_ENTER
-                                        : row->state == TOKEN_LEAVE ? MOVE_LEAVE
-                                                                    : MOVE_RESUME,
-                                .task = row->task,
-                                .value = row->value,
-                                .flow = {.kind = (enum flow_kind)row->flow, .task = row->flow_task},
-                                .is_settled = row->is_settled};
+    const struct move move = {.kind = row->state == TOKEN_ENTER   ? MOVE_ENTER
+                                      : row->state == TOKEN_LEAVE ? MOVE_LEAVE
+                                                                  : MOVE_RESUME,
+                              .task = row->task,
+                              .value = row->value,
+                              .flow = {.kind = (enum flow_kind)row->flow, .task = row->flow_task},
+                              .is_settled = row->is_settled};
+    wf_token_move(token, &move);
     row->task = row->value = row->flow_task = 0;
     row->flow = 0;
     row->is_settled = false;
@@ -124,7 +125,7 @@ void wf_move_restore(struct token *token)
 enum pawl_error wf_failure_park(struct decide *decide, struct run *run, struct token *token)
 {
     if (token->move.kind == MOVE_NONE) {
-        if (token->row.state == 0)
+        if (wf_token_state(token).tag == BRANCH_MOVING) /* its step has just failed */
             wf_step_shelve(token, decide->fault.step);
         return PAWL_OK;
     }

@@ -11,23 +11,17 @@
 
 void wf_token_enter(struct token *token, uint32_t task, uint32_t value)
 {
-    token->move = (struct move){.kind = MOVE_ENTER, .task = task, .value = value};
+    wf_token_move(token, &(struct move){.kind = MOVE_ENTER, .task = task, .value = value});
 }
 
 void wf_token_leave(struct token *token, uint32_t value, struct flow flow)
 {
-    token->move = (struct move){.kind = MOVE_LEAVE, .value = value, .flow = flow};
+    wf_token_move(token, &(struct move){.kind = MOVE_LEAVE, .value = value, .flow = flow});
 }
 
 void wf_token_resume(struct token *token, uint32_t value)
 {
-    token->move = (struct move){.kind = MOVE_RESUME, .value = value};
-}
-
-void wf_token_wait(struct token *token, enum token_state state)
-{
-    token->row.state = (uint8_t)state;
-    token->move = (struct move){.kind = MOVE_NONE};
+    wf_token_move(token, &(struct move){.kind = MOVE_RESUME, .value = value});
 }
 
 enum pawl_error wf_token_wait_until(struct decide *decide, struct run *run, struct token *token,
@@ -124,7 +118,7 @@ void wf_frame_adopt(const struct run *run, struct task_frame *frame,
     if (wf_run_task(run, frame)->concurrency == 0)
         return;
     frame->round = own.round;
-    frame->at = own.at;
+    frame->item_offset = own.item_offset;
     frame->loops = own.loops;
     frame->phase = own.phase;
     frame->error = own.error;

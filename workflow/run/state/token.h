@@ -9,6 +9,7 @@
 
 #include "workflow/definition/clauses/task.h"
 #include "workflow/run/decision/decide.h"
+#include "workflow/run/state/transition.h"
 
 enum { FRAMES_MAX = TASK_DEPTH_MAX + 2 };
 
@@ -65,8 +66,6 @@ void wf_token_enter(struct token *token, uint32_t task, uint32_t value);
 void wf_token_leave(struct token *token, uint32_t value, struct flow flow);
 /* The output of its step has come, or its input after a time. */
 void wf_token_resume(struct token *token, uint32_t value);
-/* None: it waits for what the state says. */
-void wf_token_wait(struct token *token, enum token_state state);
 /* It waits for a timer of its own: TIMER_WAIT, TIMER_RETRY or TIMER_CONTINUE. */
 MUST_USE enum pawl_error wf_token_wait_until(struct decide *decide, struct run *run,
                                              struct token *token, enum timer_kind kind,

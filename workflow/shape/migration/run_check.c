@@ -82,13 +82,13 @@ static enum pawl_error items_seed(struct run_check *check, const struct token *f
          token = token->next) {
         const struct task_frame *lane = &token->frames[depth];
         const bool is_idle = lane == wf_token_top(token) && is_idle_lane(check->run, token);
-        last = lane->at > last->at ? lane : last;
-        cursor.at = items.data + lane->at;
+        last = lane->item_offset > last->item_offset ? lane : last;
+        cursor.at = items.data + lane->item_offset;
         if (!is_idle && value_take(&cursor, &item) == PAWL_OK)
             all = shape_union(shapes, all, shape_of_value(shapes, item, ORIGIN_STORED));
     }
     loop->is_last_item |= loop->items == NULL;
-    cursor.at = items.data + last->at;
+    cursor.at = items.data + last->item_offset;
     for (size_t i = 0; !shapes->is_exhausted && value_take(&cursor, &item) == PAWL_OK; i++) {
         if (i == 0)
             continue;
