@@ -46,3 +46,4 @@ do:
         to: ${ $workflow.input.employee }
         subject: Your expenses were ${ if .value.approved then "approved" else "rejected" end }
         text: Decided by ${ .by }. ${ .value.comment // "" }
+      metadata: { pawl: { atMostOnce: false } }

@@ -10,3 +10,4 @@ do:
   - send:
       call: mail.send
       with: { to: '${ .customer }', subject: Your refund }
+      metadata: { pawl: { atMostOnce: false } }

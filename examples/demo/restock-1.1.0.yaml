@@ -13,3 +13,4 @@ do:
   - report:
       call: mail.send
       with: { to: purchasing, subject: Stock report }
+      metadata: { pawl: { atMostOnce: false } }

@@ -22,6 +22,7 @@ do:
             print(json.dumps({"amounts": re.findall(r"[0-9]+[.][0-9][0-9]", t)}))'
           stdin: ${ .text }
           lifetime: { cleanup: always }
+      metadata: { pawl: { atMostOnce: false } }
       output: { as: fromjson }
   - check:
       switch:

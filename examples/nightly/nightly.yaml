@@ -24,6 +24,7 @@ do:
         shell:
           command: find "$1" -name '*.csv' -mtime -1 | sort
           arguments: ['${ .folder }']
+      metadata: { pawl: { atMostOnce: false } }
       timeout: patient
       output: { as: 'split("\n") | map(select(. != ""))' }
   - begin: { set: { files: '${ . }', sums: [], broken: [] } }
@@ -37,6 +38,7 @@ do:
                     shell:
                       command: awk -F, 'NR > 1 { s += $3 } END { print s + 0 }' "$1"
                       arguments: ['${ $file }']
+                  metadata: { pawl: { atMostOnce: false } }
                   timeout: patient
                   output: { as: "{ file: $file, sum: (trim | tonumber) }" }
             catch:

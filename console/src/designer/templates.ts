@@ -74,6 +74,7 @@ export const APPROVAL = template(
 const RESOURCES: Record<Resource, Template> = {
   mail: template('Mail', 'call', 'mail', 'Send a mail', {
     with: { to: ['recipient@example.com'], subject: 'Subject', text: 'Text' },
+    metadata: { pawl: { atMostOnce: false } },
   }),
   sql: template('SQL', 'call', 'query', 'Read or change a database', {
     with: { statements: [{ sql: 'select 1' }] },
@@ -97,7 +98,7 @@ function resourceTemplate(resource: Resource, stepTypes: readonly string[]): Tem
 }
 
 export function reminderMail(title: string, stepTypes: readonly string[]): Members {
-  const { call, with: example } = resourceTemplate('mail', stepTypes).body;
+  const { call, with: example, metadata } = resourceTemplate('mail', stepTypes).body;
   // From the second reminder on, `.` is the receipt of the one before.
   const subject = /\$\{(?! \$(workflow|context|item))/.test(title)
     ? 'Reminder'
@@ -105,6 +106,7 @@ export function reminderMail(title: string, stepTypes: readonly string[]): Membe
   return {
     call,
     with: { ...(example as Members), subject, text: 'We are waiting for your answer.' },
+    metadata,
   };
 }
 
@@ -117,12 +119,13 @@ export function undoCalls(body: Members, stepTypes: readonly string[]): Record<s
   )?.[0];
   const uri = `${origin ?? 'https://example.com'}/example-path`;
   const authentication = origin && valueAt(endpoint, ['authentication']);
+  const mail = resourceTemplate('mail', types).body;
   return {
     http: {
       call: 'http',
       with: { method: 'delete', endpoint: authentication ? { uri, authentication } : uri },
     },
-    mail: resourceTemplate('mail', types).body,
+    mail: { call: mail.call, with: mail.with },
     sql: resourceTemplate('sql', types).body,
     step: { call: 'step.type' },
   };
@@ -196,6 +199,7 @@ const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroup
   Advanced: [
     template('Shell', 'run', 'command', 'Run a shell command', {
       run: { shell: { command: 'echo hello' } },
+      metadata: { pawl: { atMostOnce: true } },
     }),
     template('Workflow', 'run', 'child', 'Run a child workflow', {
       run: { workflow: { namespace, name: 'example-workflow', version: 'latest' } },

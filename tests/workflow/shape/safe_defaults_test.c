@@ -119,14 +119,59 @@ static void test_only_steps_need_no_timeout(void **state)
 {
     static const struct example rows[] = {
         {DO(TASK("a", "call: a")), WARNING, CLEAN, "no timeout"},
-        {DO(TASK("a", "run: { shell: { command: ls } }")), WARNING, CLEAN, "no timeout"},
+        {DO(TASK("a", "run: { shell: { command: ls } }" PAWL("atMostOnce: false"))), WARNING, CLEAN,
+         "no timeout"},
         {DO(TASK("a", HEAR)), WARNING, WARNING, "no timeout"},
         {DO(TASK("a", "call: pawl.human, with: { title: t, groups: [g] }")), WARNING, WARNING,
          "no timeout"},
         {"use: { secrets: [s] }\n" DO(
              TASK("a", "call: http, with: { method: post, endpoint: 'https://example.com', body: "
-                       "'${ $secrets.s }' }" PAWL("callback: { secret: s }"))),
+                       "'${ $secrets.s }' }" PAWL("callback: { secret: s }, atMostOnce: false"))),
          WARNING, WARNING, "no timeout"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+/* clang-format off */
+#define HTTP(method) "call: http, with: { method: " method ", endpoint: 'https://example.com' }"
+#define MCP(method)                                                                                \
+    "call: mcp, with: { method: " method ", parameters: { name: t }, "                             \
+    "transport: { http: { endpoint: 'https://example.com' } } }"
+#define OPENAPI(parameters)                                                                        \
+    "call: openapi, with: { document: { endpoint: 'https://example.com' }, operationId: o, "       \
+    "parameters: { " parameters " } }"
+#define SCRIPT(more)   "run: { script: { language: python, code: pass }" more " }"
+#define MAIL           "call: mail.office, with: { to: a@example.com, subject: s, text: t }"
+#define ONLY(body)     DO(TASK("a", body MINUTE))
+#define FUNCTION(body) "use: { functions: { f: { " body " } } }\n"
+/* clang-format on */
+
+static void test_a_write_must_state_whether_it_can_repeat(void **state)
+{
+    static const struct example rows[] = {
+        {ONLY(HTTP("post")), CLEAN, WARNING, "'a' can send its request again"},
+        {ONLY(HTTP("PATCH")), CLEAN, WARNING, "its request again"},
+        {ONLY(HTTP("'${ .method }'")), CLEAN, WARNING, "its request again"},
+        {ONLY(OPENAPI("body: {}")), CLEAN, WARNING, "its request again"},
+        {ONLY(MCP("tools/call")), CLEAN, WARNING, "its tool again"},
+        {ONLY(SCRIPT("")), CLEAN, WARNING, "its program again"},
+        {ONLY(SCRIPT(", await: false")), CLEAN, WARNING, "its program again"},
+        {ONLY("run: { shell: { command: ls } }"), CLEAN, WARNING, "its program again"},
+        {ONLY(MAIL), CLEAN, WARNING, "its mail again"},
+        {FUNCTION(HTTP("post")) ONLY("call: f"), CLEAN, WARNING, "'a' can send"},
+        {FUNCTION(HTTP("post") MINUTE) DO(TASK("a", "call: f") TASK("b", "call: f")), CLEAN,
+         WARNING, "'f' can send"},
+
+        {ONLY(HTTP("post") PAWL("atMostOnce: true")), CLEAN, CLEAN, ""},
+        {ONLY(MAIL PAWL("atMostOnce: false")), CLEAN, CLEAN, ""},
+        {ONLY(SCRIPT(", await: false") PAWL("atMostOnce: true")), CLEAN, CLEAN, ""},
+        {FUNCTION(HTTP("post")) ONLY("call: f" PAWL("atMostOnce: true")), CLEAN, CLEAN, ""},
+        {FUNCTION(HTTP("get")) ONLY("call: f, with: { method: post }"), CLEAN, CLEAN, ""},
+        {ONLY(HTTP("put") PAWL("compensate: { " HTTP("post") " }")), CLEAN, CLEAN, ""},
+        {ONLY(OPENAPI("id: 1")), CLEAN, CLEAN, ""},
+        {ONLY(MCP("prompts/get")), CLEAN, CLEAN, ""},
+        {ONLY("call: mail.invoice, with: { order: 1 }"), CLEAN, CLEAN, ""},
     };
     (void)state;
     ROWS_CHECK(rows);
@@ -145,6 +190,7 @@ int main(void)
         cmocka_unit_test(test_a_try_cannot_repeat_a_child),
         cmocka_unit_test(test_constructs_without_effect_are_errors),
         cmocka_unit_test(test_only_steps_need_no_timeout),
+        cmocka_unit_test(test_a_write_must_state_whether_it_can_repeat),
         cmocka_unit_test(test_a_misplaced_setting_is_reported),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

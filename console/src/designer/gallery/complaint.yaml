@@ -25,6 +25,7 @@ do:
         to: ['${ $workflow.input.email }']
         subject: Your complaint about order ${ $workflow.input.order }
         text: Please tell us what happened.
+      metadata: { pawl: { atMostOnce: false } }
   - with reminders:
       fork:
         compete: true
@@ -63,6 +64,7 @@ do:
                             to: ['${ $workflow.input.email }']
                             subject: Reminder about your complaint
                             text: We are waiting for your answer.
+                          metadata: { pawl: { atMostOnce: false } }
                     then: interval
       export: { as: '$context + { answer: . }' }
   - deadline passed:
@@ -106,4 +108,5 @@ do:
         body:
           order: ${ $workflow.input.order }
           amount: ${ $workflow.input.amount }
+      metadata: { pawl: { atMostOnce: true } }
   - done: { set: { outcome: Refunded }, then: end }

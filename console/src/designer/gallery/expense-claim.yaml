@@ -69,4 +69,5 @@ do:
         body:
           employee: ${ $workflow.input.employee }
           amount: ${ $workflow.input.amount }
+      metadata: { pawl: { atMostOnce: true } }
   - done: { set: { outcome: Paid }, then: end }

@@ -57,6 +57,7 @@ do:
                             to: ['recipient@example.com']
                             subject: A leave request is waiting
                             text: Please decide in your inbox.
+                          metadata: { pawl: { atMostOnce: false } }
                     then: interval
       export: { as: '$context + { approval: . }' }
   - deadline passed:
@@ -80,4 +81,5 @@ do:
         to: ['recipient@example.com']
         subject: Leave for ${ $workflow.input.employee }
         text: From ${ $workflow.input.firstDay } to ${ $workflow.input.lastDay }.
+      metadata: { pawl: { atMostOnce: false } }
   - done: { set: { outcome: Approved }, then: end }

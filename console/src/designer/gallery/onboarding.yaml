@@ -77,4 +77,5 @@ do:
         to: ['${ $workflow.input.email }']
         subject: Welcome
         text: Your login is ${ $workflow.input.login }.
+      metadata: { pawl: { atMostOnce: false } }
   - done: { set: { outcome: Onboarded }, then: end }

@@ -6,6 +6,7 @@ import { MapField } from '../controls/collections';
 import type { DataField } from '../data/available';
 import { setValue, uniqueName, type Action } from '../edit/actions';
 import { applyToValue, type Change } from '../edit/changes';
+import { setMethod } from '../edit/repetition';
 import { EditError } from '../edit/source';
 import { ChoiceField, TextField, ValueField, type CallProps } from './fields';
 
@@ -157,7 +158,9 @@ export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
         label="Method"
         value={method}
         options={METHODS.map((each) => [each, each.toUpperCase()])}
-        toAction={(chosen) => setValue([...base, 'method'], chosen)}
+        toAction={(chosen) =>
+          place === 'task' ? setMethod(value, path, chosen) : setValue([...base, 'method'], chosen)
+        }
       />
       <ValueField
         label="URL"

@@ -20,11 +20,20 @@ import {
   removeWithExits,
 } from '../edit/approval';
 
+import { AT_MOST_ONCE, setAtMostOnce } from '../edit/repetition';
 import { EditError } from '../edit/source';
 import { exitOf, waitingOf } from '../edit/waiting';
 import { labelOf } from '../templates';
 import { START_FORM } from '../testing/setup';
-import { AS_ATTRIBUTE, FlagField, FormContext, Section, TextField, ValueField } from './fields';
+import {
+  AS_ATTRIBUTE,
+  ChoiceField,
+  FlagField,
+  FormContext,
+  Section,
+  TextField,
+  ValueField,
+} from './fields';
 import { HumanForm } from './HumanForm';
 import { AdvancedListenFields, KIND_FORMS } from './kinds';
 import { StepRetries, ThenField, TimeoutField } from './policies';
@@ -181,6 +190,7 @@ function TaskForm({ task }: { task: Task }) {
   const KindForm = isHuman ? HumanForm : KIND_FORMS[kind];
   const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
+  const isOnce = valueAt(body, AT_MOST_ONCE);
   const flags = ['atMostOnce', 'failFast', 'record', 'callback', 'since', 'gather'].map((flag) => [
     'metadata',
     'pawl',
@@ -292,10 +302,17 @@ function TaskForm({ task }: { task: Task }) {
         />
         {isStep && !isHuman && (
           <>
-            <FlagField
-              label="At most once: never repeat it after a lost worker"
-              base={base}
-              path={['metadata', 'pawl', 'atMostOnce']}
+            <ChoiceField
+              label="After an unknown outcome"
+              value={typeof isOnce === 'boolean' ? String(isOnce) : ''}
+              options={[
+                ['', 'Run it again (default)'],
+                ['false', 'Run it again: repeating it is safe'],
+                ['true', 'Stop: it runs at most once'],
+              ]}
+              toAction={(chosen) =>
+                setAtMostOnce(source.value, base, chosen ? chosen === 'true' : undefined)
+              }
             />
             <FlagField
               label="Fail while the circuit breaker is open"
