@@ -6,6 +6,7 @@ With --baseline, it builds the optimised programs that scripts/bench compares wi
 
 import fcntl
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -40,6 +41,11 @@ class Programs:
     def library(self):
         return self.build / 'client' / 'libpawl.so.0'
 
+    @property
+    def cluster_version(self):
+        (header,) = self.source.glob('proto/**/peer_messages.h')
+        return int(re.search(r'RELEASE_LEVEL = (\d+)', header.read_text())[1])
+
     def use(self, test):
         """Makes the test start its next nodes, commands and examples from this build."""
         test.pawld, test.examples = self.pawld, str(self.build / 'examples')
@@ -62,6 +68,7 @@ class Release:
     commit: str
     has_gateway: bool = False  # and SDKs, feed readers, the Kafka bridge, formation and a chart
     has_services: bool = False  # resource files, SQL, hooks, sign-on and the Java SDK
+    has_serve: bool = False  # and starters and workflows as code
 
     def __str__(self):
         return self.commit[:8]
@@ -121,10 +128,15 @@ RELEASES = (
     Release('6eebd39e3938a2457c19b9318ecccb6f55dec44b', has_gateway=True),  # 0.2.0
     # 0.3.0
     Release('de53bc001b699e79501d898ba5dbcf71ceeadce6', has_gateway=True, has_services=True),
+    # 0.4.0
+    Release('7c0001175aec347d6660e6770fe104df88007444', has_gateway=True, has_services=True,
+            has_serve=True),
 )
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
 WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
-VERSION_11 = RELEASES[2]  # the oldest to which max-cluster-version can return
+WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
+VERSION_11 = RELEASES[2]
+WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
 # The releases that have an SDK in each language.
 WITH_SDK = {**dict.fromkeys(('python', 'typescript', 'go'), WITH_GATEWAY), 'java': WITH_SERVICES}
 SDKS = [(release, language) for language, releases in WITH_SDK.items() for release in releases]

@@ -32,9 +32,9 @@ def upgrade(test, node, today):
     node.start()
 
 
-def hold_version(node):
-    """Holds the cluster at the version of 0.3.0, from the node's next start on."""
-    node.environment = {**os.environ, 'PAWLD_MAX_CLUSTER_VERSION': '11'}
+def hold_version(node, version):
+    """Holds the cluster at a version, from the node's next start on."""
+    node.environment = {**os.environ, 'PAWLD_MAX_CLUSTER_VERSION': str(version)}
 
 
 def metrics_at(address):

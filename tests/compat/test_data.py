@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from answers import fields, lost_values
 from cluster import Node, wait_until
-from releases import RELEASES, VERSION_11
+from releases import RELEASES, WITH_ROLLBACK
 from scenario import ask, hold_version, serve, wait_for_event, write_definitions
 
 each_release = pytest.mark.parametrize('release', RELEASES, ids=str)
@@ -25,11 +25,12 @@ do:
 """
 
 
-def _populate(test, programs):
+def _populate(test, programs, held=None):
     """Returns a node of that build that has rows of every kind, and nothing in progress."""
     programs.use(test)
     cluster = test.cluster(1)
-    hold_version(cluster.nodes[0])
+    if held:
+        hold_version(cluster.nodes[0], held)
     cluster.form()
     test.pawl_ok('def', 'deploy', *write_definitions(test, 'shop.yaml'))
     worker = serve(test, 'echo', 'cat')
@@ -117,17 +118,19 @@ def test_backup_is_restored(test, today, release):
     _assert_whole(test, before)
 
 
-def test_held_directory_and_backup_open_in_0_3(test, today):
-    node, backup = _populate(test, today), test.path('backup')
+@pytest.mark.parametrize('release', WITH_ROLLBACK, ids=str)
+def test_held_directory_and_backup_open_in_the_release(test, today, release):
+    held = release.programs().cluster_version
+    node, backup = _populate(test, today, held), test.path('backup')
     test.pawl_ok('def', 'deploy', test.write('backoff.yaml', BACKOFF))
     ask(test, 'wf start backoff --id backoff')
     retry = 'wf retry backoff --request 0b8f6f0e-6f0b-4c57-9d53-1d7d6c1f0a11'
     ask(test, f'{retry} --repeat')
     before = _read_everything(test)
     test.pawl_ok('backup', 'create', backup)
-    assert ask(test, f'backup inspect {backup}')['clusterVersion'] == 11
+    assert ask(test, f'backup inspect {backup}')['clusterVersion'] == held
     node.kill()
-    VERSION_11.programs().use(test)
+    release.programs().use(test)
     test.pawl_ok('offline', 'check', '--data', node.data)
     node.pawld = test.pawld
     for each in (node, _restore(test, backup, node)):
@@ -135,7 +138,8 @@ def test_held_directory_and_backup_open_in_0_3(test, today):
         after = _read_everything(test)
         assert after.keys() == before.keys()
         assert lost_values(after, before) == []  # today's answers have further fields
-        ask(test, retry)  # 0.3.0 skips `repeat`, and must recognise the request
+        # The release must recognise the request. 0.3.0 skips `repeat`, and has no such flag.
+        ask(test, retry if held == 11 else f'{retry} --repeat')
         if each is node:
             node.kill()
     _assert_whole(test, after)

@@ -1,13 +1,12 @@
 """A cluster of an earlier release becomes one of today's, one node at a time, and works all the
 while."""
 import os
-import re
 
 import pytest
 
 from cluster import SHIPPED, SUPPORT, Cluster, Failed, wait_until
 from gateway import Gateway
-from releases import RELEASES, VERSION_11
+from releases import RELEASES, VERSION_11, WITH_ROLLBACK
 from scenario import hold_version
 from shop import SERVICES, Shop
 
@@ -24,12 +23,6 @@ def old(request):
 @pytest.fixture
 def new(today):
     return today
-
-
-def level_of(programs):
-    """Returns the cluster version of a build."""
-    (header,) = programs.source.glob('proto/**/peer_messages.h')
-    return int(re.search(r'RELEASE_LEVEL = (\d+)', header.read_text())[1])
 
 
 def _begin(test, old, new, count=3):
@@ -136,7 +129,7 @@ def case_services_of_both(test, old, new):
 def _is_risen(node, new):
     """Its directory says that no member is of the earlier release any more."""
     with open(node.path('identity.json')) as file:
-        return f'"level": {level_of(new)}' in file.read()
+        return f'"level": {new.cluster_version}' in file.read()
 
 
 def _go_back(test, cluster, node, old, new):
@@ -155,7 +148,7 @@ def _go_back(test, cluster, node, old, new):
 def case_there_and_back(test, old, new):
     """Until the last node is upgraded each can go back; then the earlier release is refused, if it
     is of a lower level."""
-    is_lower = level_of(old) < level_of(new)
+    is_lower = old.cluster_version < new.cluster_version
     cluster, shop = _open_shop(test, old, new)
     first, second, third = test.random.sample(cluster.nodes, 3)
     for node, release in ((first, new), (first, old), (first, new), (second, new), (second, old)):
@@ -187,10 +180,11 @@ def _wait_version(test, version, holders):
     wait_until(f'cluster version {version}, held by {holders}', look)
 
 
-def case_held_upgrade_goes_back_and_forward(test, new):
+@pytest.mark.parametrize('old', WITH_ROLLBACK, ids=str, indirect=True)
+def case_held_upgrade_goes_back_and_forward(test, old, new):
     """The procedure of upgrading.md, under load. The audit compares the acknowledged orders with
     the workers' ledgers."""
-    old = VERSION_11.programs()
+    held = old.cluster_version
     cluster, shop = _open_shop(test, old, new)
     holders = {node.name: 'older-release' for node in cluster.nodes}
 
@@ -200,23 +194,23 @@ def case_held_upgrade_goes_back_and_forward(test, new):
         shop.wait_more(10)
 
     for node in cluster.nodes:
-        hold_version(node)
+        hold_version(node, held)
         restart(node, new)
         holders[node.name] = 'setting'
-        _wait_version(test, 11, holders)
+        _wait_version(test, held, holders)
     shop.wait_more(30)
     for node in cluster.nodes:
         restart(node, old, kill=node is cluster.nodes[1])
-    _wait_version(test, None, {})
+    _wait_version(test, None if held == 11 else held, {})  # 0.3.0 reports no version
     shop.wait_more(30)
     for node in cluster.nodes:
         restart(node, new)
     for node in cluster.nodes:
-        _wait_version(test, 11, holders)
+        _wait_version(test, held, holders)
         node.environment = None
         restart(node, new)
         del holders[node.name]
-    _wait_version(test, level_of(new), {})
+    _wait_version(test, new.cluster_version, {})
     shop.finish()
 
 
@@ -231,7 +225,7 @@ def case_a_standby_needs_the_new_version(test, new):
         _restart_with(node, new)
     assert 'needs cluster version 12' in test.pawl('cluster', 'standby', far.name).err
     _restart_with(far, new)
-    _wait_version(test, level_of(new), {})
+    _wait_version(test, new.cluster_version, {})
     test.pawl_ok('cluster', 'standby', far.name)
 
 

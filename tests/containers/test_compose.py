@@ -13,7 +13,7 @@ import images
 import web
 from cluster import ROOT, wait_until
 from machine import Machine
-from releases import RELEASES
+from releases import VERSION_11
 from services import FILES, SECRETS
 
 CONSOLE, PROMETHEUS, SHOP = (f'http://localhost:{port}' for port in (4780, 9090, 8080))
@@ -163,7 +163,7 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
 
 
 def case_the_volumes_of_the_released_file_get_parts_from_pawl_yaml(test):
-    released = images.run('git', 'show', f'{RELEASES[-1].commit}:compose.yaml', cwd=ROOT)
+    released = images.run('git', 'show', f'{VERSION_11.commit}:compose.yaml', cwd=ROOT)
     shipped = pathlib.Path(ROOT, 'packaging/compose/pawl.yaml').read_text()
     settings = test.write('pawl.yaml', shipped + """
 namespaces:

@@ -27,6 +27,23 @@ const RELEASED = {
     },
     changedAt: 1_600_000_000_000,
   }),
+  'pawl.draft.of-0.4.0': JSON.stringify({
+    namespace: 'shop',
+    file: 'document: { metadata: { pawl: { defaults: safe } } }\ndo: []\n',
+    setup: {
+      mode: 'mocks',
+      input: '{}',
+      events: '',
+      mocks: {},
+      tasks: {
+        paid: { outcome: 'succeed', output: '{}', error: '', after: 'PT2H' },
+        check: { outcome: 'succeed', output: '{ approved: false }', error: '', thenApproves: true },
+      },
+      file: '',
+    },
+    basedOn: 'shop/order@1.2.0',
+    changedAt: 1_500_000_000_000,
+  }),
 };
 
 const entries: Record<string, string> = { ...RELEASED };

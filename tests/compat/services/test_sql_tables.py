@@ -3,7 +3,7 @@
 import pytest
 from cluster import Outcome, Test, wait_until
 from databases import SERVERS, CommitCutter, SqlService, sql_task
-from releases import WITH_SERVICES, Programs, Release
+from releases import VERSION_11, WITH_SERVICES, Programs, Release
 from scenario import ask, metrics_at, upgrade
 
 TABLES = '''create table effects (name varchar(20));
@@ -128,13 +128,20 @@ def test_connectors_share_a_table(test: Test, today: Programs, release: Release,
         return sql.outcome(workflow)
 
     result, old = sql.result(effect('first')), commit_and_pause('old')
-    rejected = sql.begin(effect('named', businessKey='k'))
-    assert "unknown key 'businessKey'" in sql.outcome(rejected).json['detail']
+    named, has_digests = sql.begin(effect('named', businessKey='k')), release != VERSION_11
+    if has_digests:
+        assert sql.outcome(named).json == result
+    else:
+        assert "unknown key 'businessKey'" in sql.outcome(named).json['detail']
 
     switch_to(today)
+    if has_digests:
+        assert repeat(old, 'other').code == 8
+        assert 'committed with other values' in test.pawl_ok('wf', 'why', old).out
+    else:
+        test.pawl_ok('wf', 'retry', named)
     assert repeat(old, 'old').json == result
-    test.pawl_ok('wf', 'retry', rejected)
-    assert sql.outcome(rejected).json == sql.result(effect('named', businessKey='k')) == result
+    assert sql.outcome(named).json == sql.result(effect('named', businessKey='k')) == result
     new, changed = commit_and_pause('new'), commit_and_pause('before')
     assert repeat(changed, 'after').code == 8
     assert 'committed with other values' in test.pawl_ok('wf', 'why', changed).out

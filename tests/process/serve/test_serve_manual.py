@@ -1,5 +1,4 @@
 """The manual's examples of pawl.yaml, and its procedures for a cluster under pawl serve."""
-import re
 import shutil
 from pathlib import Path
 from typing import Any
@@ -7,23 +6,11 @@ from typing import Any
 import pytest
 
 from cluster import ROOT, wait_until
-from machines import Machine, Site
-from mail_server import make_certificate
+from machines import Machine, Site, check_manual_examples
 
 
 def test_every_example_is_valid(test: Any) -> None:
-    examples = [text for page in sorted(Path(ROOT, 'docs').rglob('*.md')) for text in
-                re.findall(r'^```yaml\n# pawl\.yaml\n(.*?)^```', page.read_text(), re.S | re.M)]
-    assert len(examples) >= 11
-    make_certificate(Path(test.path('tls.pem')))
-    Path(test.path('secrets')).mkdir()
-    address = test.unused_address()
-    for text in examples:
-        for name in re.findall(r'env: (\w+)', text):
-            is_url = name.endswith('_URL')
-            test.environment[name] = f'postgresql://{address}/shop' if is_url else 'abcd' * 8
-        local = re.sub(r'localhost:\d+|collector:\d+|\w+\.example\.com(:\d+|(?=/))', address, text)
-        test.pawl_ok('serve', test.write('pawl.yaml', local), '--check')
+    check_manual_examples(test, Path(ROOT))
 
 
 def set_voters(machines: list[Machine]) -> None:

@@ -2,6 +2,7 @@
 import http.client
 import json
 import os
+import re
 import signal
 from collections.abc import Sequence
 from pathlib import Path
@@ -10,6 +11,7 @@ from typing import Any
 import yaml
 
 from cluster import DEADLINE_S, Failed, free_ports, wait_until
+from mail_server import make_certificate
 
 PORTS = ('client', 'peer', 'monitor', 'http', 'webhooks')
 
@@ -17,6 +19,22 @@ PORTS = ('client', 'peer', 'monitor', 'http', 'webhooks')
 def webhook(path: str, definition: str, secret: dict[str, str]) -> dict[str, Any]:
     return {'path': path, 'verify': {'scheme': 'token', 'secret': secret},
             'start': {'definition': definition, 'workflowId': '${ .id }'}}
+
+
+def check_manual_examples(test: Any, tree: Path) -> None:
+    """Checks every pawl.yaml in the manual of a source tree."""
+    examples = [text for page in sorted((tree / 'docs').rglob('*.md')) for text in
+                re.findall(r'^```yaml\n# pawl\.yaml\n(.*?)^```', page.read_text(), re.S | re.M)]
+    assert len(examples) >= 11
+    make_certificate(Path(test.path('tls.pem')))
+    Path(test.path('secrets')).mkdir()
+    address = test.unused_address()
+    for text in examples:
+        for name in re.findall(r'env: (\w+)', text):
+            is_url = name.endswith('_URL')
+            test.environment[name] = f'postgresql://{address}/shop' if is_url else 'abcd' * 8
+        local = re.sub(r'localhost:\d+|collector:\d+|\w+\.example\.com(:\d+|(?=/))', address, text)
+        test.pawl_ok('serve', test.write('pawl.yaml', local), '--check')
 
 
 class Site:

@@ -28,8 +28,9 @@ def offline(language, *words):
 class Programs:
     """A gateway and workers. Runs use the stored definition, as those of an older SDK would."""
 
-    def __init__(self, test):
-        self.test, self.gateway, self.numbers = test, Gateway(test).start(), itertools.count()
+    def __init__(self, test, numbers=None):
+        self.test, self.gateway = test, Gateway(test).start()
+        self.numbers = numbers or itertools.count()  # for idempotency keys and the names of logs
         self.environment = test.environment | SDK | {
             'PAWL_URL': self.gateway.url, 'PAWL_TOKEN': self.gateway.token,
             'PAWL_NAMESPACE': 'default'}

@@ -1,0 +1,88 @@
+"""Today's `pawl serve` continues from a release's pawl.yaml, secret file and data directories."""
+
+import json
+
+import pytest
+from cluster import wait_until
+from interfaces.schemas import Comparison
+from machines import Site, check_manual_examples, webhook
+from releases import ROOT, WITH_SERVE
+from stub import Stub
+
+pytestmark = pytest.mark.parametrize('release', WITH_SERVE, ids=str)
+
+SCHEMA = 'packaging/pawl.schema.json'
+TOKEN = 'shop-0123456789abcdef'
+ORDERS = ('first', 'second', 'third')
+
+
+def _breaks(old, new):
+    comparison = Comparison(old, new)
+    # A definition is compared where the schema refers to it.
+    roots = ({key: value for key, value in each.items() if key != '$defs'} for each in (old, new))
+    comparison.add('pawl.yaml', *roots, is_input=True)
+    return sorted(comparison.breaks)
+
+
+def test_no_setting_is_removed_or_stricter(release):
+    old, new = (json.loads((tree / SCHEMA).read_text()) for tree in (release.build(), ROOT))
+    assert _breaks(old, new) == []
+
+    del new['properties']['node']['properties']['workerLease']
+    assert _breaks(old, new) == ['pawl.yaml.node: member workerLease is removed']
+
+
+def test_the_files_in_the_released_manual_are_valid(test, release):
+    check_manual_examples(test, release.build())
+
+
+def _start_orders(test, machine):
+    """Starts runs that wait for a callback, and returns the service that has their URLs."""
+    service = Stub({'/': lambda _: (202, {}, {})})
+    test.defer(service.close)
+    machine.deploy('shop', 'order', {
+        'call': 'http', 'metadata': {'pawl': {'callback': {'secret': 'done'}}},
+        'with': {'method': 'post', 'endpoint': service.at('/'),
+                 'body': {'id': '${ .id }', 'to': '${ $secrets.done }'}},
+    }, use={'secrets': ['done']})
+
+    for order in ORDERS:
+        machine.expect(200, 'webhooks', '/order', {'id': order}, TOKEN)
+        wait_until(f'{order} to wait for its callback', lambda order=order: 'step-detached' in [
+            row['event'] for row in machine.pawl('-n', 'shop', 'wf', 'history', order)['events']])
+    return service
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('count', [1, 3])
+def test_machines_go_forward_back_and_forward(test, today, release, count):
+    """Follows upgrading.md. Callback URLs are signed with a key that comes from the secret."""
+    old = release.programs()
+    old.use(test)
+    test.write('token', TOKEN)
+    site = Site(test, count, stats=True, webhooks={'url': 'https://hooks.example'}, namespaces={
+        'shop': {'connect': {'allow': ['127.0.0.1']}, 'retention': '30d', 'webhooks': {
+            'callbacks': True, 'in': [webhook('/order', 'order', {'file': 'token'})]}}})
+    first, *_ = machines = site.start()
+    cluster = first.pawl('node', 'status')['cluster']
+    service = _start_orders(test, first)
+
+    held = {**site.settings['node'], 'maxClusterVersion': old.cluster_version}
+    stages = ((today, held, old), (old, held, old), (today, site.settings['node'], today))
+    for request, (programs, node, version_of) in zip(service.of('/'), stages, strict=True):
+        site.settings['node'] = node
+        site.write()
+        programs.use(test)
+        for machine in machines:
+            machine.stop()
+            machine.start().wait_ready()
+        wait_until('the cluster version', lambda expected=version_of.cluster_version:
+                   first.pawl('node', 'status')['clusterVersion'] == expected)
+
+        call = json.loads(request.body)
+        path = call['to'].removeprefix('https://hooks.example')
+        machines[-1].expect(200, 'webhooks', path, {'paid': call['id']})
+        assert first.result('shop', call['id']) == {'paid': call['id']}
+
+    assert {machine.pawl('node', 'status')['cluster'] for machine in machines} == {cluster}
+    assert len(service.of('/')) == len(ORDERS)
