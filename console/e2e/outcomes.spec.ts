@@ -70,3 +70,16 @@ test('a retry repeats the work of a child only with consent', async ({ page, clu
   await submit(page, 'Retry');
   await expect(why(page)).toContainText('Waiting for a child workflow');
 });
+
+test('an operator settles the step of a finished run', async ({ page, cluster }) => {
+  await deploy(cluster, 'wire', '', 'wire: {call: wire}');
+  const key = await startAndHold(cluster, 'wire', 'wire');
+  await cluster.api('POST', `${API}/workflows/wire/terminate`, {});
+  await page.goto(workflowUrl('outcomes', 'wire'));
+  const list = page.getByRole('table', { name: 'Unknown outcomes' });
+  await button(list, 'Settle').click();
+  await expect(page.getByRole('dialog')).toContainText(key);
+  await page.getByRole('dialog').getByLabel('Outcome').selectOption('done');
+  await submit(page, 'Settle');
+  await expect(list).toBeHidden();
+});

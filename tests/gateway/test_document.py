@@ -25,6 +25,7 @@ COMMANDS = {
     'wf why': ['explainWorkflow'], 'wf result': ['getWorkflowResult'], 'wf ls': ['listWorkflows'],
     'wf count': ['countWorkflows'], 'wf history': ['getWorkflowHistory'],
     'wf skip': ['skipWorkflowTask'], 'wf set': ['setWorkflowData'],
+    'wf settle': ['settleWorkflowStep'],
     **{f'wf {verb}': [f'{verb}Workflow'] for verb in (
         'cancel', 'terminate', 'pause', 'resume', 'retry', 'signal', 'move', 'migrate', 'fork',
         'delete')},

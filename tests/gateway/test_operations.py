@@ -289,6 +289,15 @@ def leave_unknown_outcomes(api):
     second, first = api.getRun(run=run)['unknownSteps']
     assert (second['items'], second['compensated'], first['interrupted']) == ([0], True, True)
     assert api.explainRun(run=run)['unknownSteps'] == [second, first]
+    assert api.explainRun(run=run)['waits'][0]['repairs'][0]['needs'] == 'key'
+    api.settleRunStep({'effect': 'done', 'key': first['key']}, run=run)
+    assert 'unknownOutcomes' not in api.settleWorkflowStep({'effect': 'none'}, workflowId='doubt')
+
+    run = api.start('doubt', 'accepted')
+    serve(api, 'lend', error={'effect': 'done'})
+    assert api.setRunData({'input': 1}, run=run)['warning']['reason'] == 'step-accepted'
+    api.giveUpRun({}, run=run)
+    assert api.getRun(run=run)['error']['effect'] == 'done'
 
 
 def search_and_batch(api):

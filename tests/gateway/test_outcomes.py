@@ -1,5 +1,6 @@
 """Drains, unknown outcomes and repeated children, as operators and their tools see them."""
 import json
+import shlex
 import uuid
 from typing import Any
 
@@ -48,6 +49,38 @@ def test_a_cancel_drains_and_asks_about_an_unknown_outcome(test: Any) -> None:
     assert wf(test, 'why', 'b') == 'b is not waiting: it is cancelled\n'
     assert 'drain-started' in json.dumps(api.getWorkflowHistory(workflowId='b'))
     assert f'{METRIC} 0' in node.metrics().splitlines()
+
+
+def follow(test: Any, label: str) -> None:
+    """Runs the command that `why` prints after the label."""
+    [line] = (line for line in wf(test, 'why', 'p').splitlines() if line.startswith(f'  {label}'))
+    test.pawl_ok(*shlex.split(line.partition('pawl ')[2].replace('JSON', '7')))
+
+
+def test_the_commands_of_why_repair_each_effect(test: Any) -> None:
+    test.watched(1, worker_lease='10m').form()
+    api = Api(Gateway(test).start())
+    deploy(api, 'pay', f'order: {{call: order}}, {CHARGE}')
+    api.start('pay', 'p')
+
+    declined = serve(api, 'order', error=DECLINED | {'effect': 'none'})
+    assert 'warning: the variables do not reach' in wf(test, 'set', 'p', '--variables', '{"a": 1}')
+    follow(test, 'after a correction')
+    accepted = serve(api, 'order', error={'effect': 'done', 'detail': '201 OK'})
+    assert accepted['idempotencyKey'] != declined['idempotencyKey']
+    assert '--repeat' in test.pawl('wf', 'retry', 'p', namespace='shop').err
+    follow(test, 'pawl wf settle')
+
+    assert serve(api, 'charge', error=OUTAGE | {'retryable': False})['input'] == 7
+    wf(test, 'cancel', 'p')
+    assert test.pawl('wf', 'settle', 'p', namespace='shop').code == 2
+    follow(test, 'if it did not')
+    assert api.getWorkflow(workflowId='p')['status'] == 'cancelled'
+
+    events = api.getWorkflowHistory(workflowId='p')['events']
+    assert [(event['effect'], event['retryable'], event['inferred'])
+            for event in events if event['event'] == 'step-failed'] == [
+        ('none', False, False), ('done', False, False), ('unknown', False, True)]
 
 
 def test_a_child_is_named_counted_once_and_repeated_only_on_request(test: Any) -> None:

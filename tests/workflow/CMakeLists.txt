@@ -68,6 +68,8 @@ pawl_test(workflow_position_test SOURCES recovery/position_test.c recovery/steps
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_unknown_list_test SOURCES recovery/unknown_list_test.c recovery/steps.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_effects_test SOURCES recovery/effects_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_wait_test SOURCES tasks/wait_test.c support/driver.c ROOMS workflow
@@ -222,11 +224,14 @@ add_test(NAME workflow_random_migrating_batches_test
          COMMAND workflow_random_test --batches --migrating --seeds ${random_seeds})
 add_test(NAME workflow_repair_families_test
          COMMAND workflow_repair_test --families --seeds ${repair_seeds})
+add_test(NAME workflow_repair_effects_test
+         COMMAND workflow_repair_test --effects --seeds ${random_seeds})
 add_test(NAME workflow_random_safe_test
          COMMAND workflow_random_test --safe --options --seeds ${options_seeds})
 add_test(NAME workflow_random_safe_migrating_test
          COMMAND workflow_random_test --safe --batches --migrating --seeds ${options_seeds})
 set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
+  workflow_repair_effects_test
   workflow_repair_families_test workflow_random_safe_test workflow_random_safe_migrating_test
   workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried

@@ -4,9 +4,11 @@
 
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/query/repairs.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/outcome.h"
 
 /* Each dry run loads the whole run. */
 enum { RETRIES_ADVISED_MAX = 4, MOVE_LEVELS_MAX = 4 };
@@ -53,8 +55,7 @@ uint32_t advice_undo_count(const struct adviser *adviser, const struct token_row
     return count;
 }
 
-/* Sets the place at which a command helps: the pointer, followed by the items of the token. */
-static enum pawl_error place_set(const struct adviser *adviser, const struct token_row *token,
+enum pawl_error advice_place_set(const struct adviser *adviser, const struct token_row *token,
                                  struct bytes pointer, struct wait *wait)
 {
     enum { INDEX_BYTES = 13 };
@@ -89,21 +90,6 @@ static bool is_error_of_item(const struct adviser *adviser, const struct token_r
             return !is_inside || (i + 1 == place->frames.count && place->state == TOKEN_RESUME);
     }
     return place->has_failed_item;
-}
-
-/* Its step may run at most once, and nobody knows whether it has. */
-static enum pawl_error is_in_doubt(struct adviser *adviser, const struct token_row *place,
-                                   bool *is_so_out)
-{
-    struct step_row step;
-    *is_so_out = false;
-    if (!place->awaited.is_at_most_once || !step_was_out(&place->awaited))
-        return PAWL_OK;
-    TRY(changes_get_row(&adviser->query->rows, TABLE_STEP,
-                        key_run_number(adviser->query->arena, adviser->run->id, place->step),
-                        &schema_step_row, &step));
-    *is_so_out = step.state == STEP_ABANDONED;
-    return PAWL_OK;
 }
 
 /* By one that has its workflow id, or goes on with what it has done. */
@@ -147,8 +133,8 @@ static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
         return PAWL_OK;
     }
     if (places->count > 1)
-        TRY(place_set(adviser, failed, task_at(adviser, failed)->pointer, wait));
-    TRY(is_in_doubt(adviser, failed, &is_in_question));
+        TRY(advice_place_set(adviser, failed, task_at(adviser, failed)->pointer, wait));
+    TRY(wf_step_needs_consent(&adviser->query->rows, adviser->run->id, failed, &is_in_question));
     if (is_in_question)
         wait->help = HELP_NAMED;
     else if (failed->state == TOKEN_STEP || failed->state == TOKEN_WAIT)
@@ -230,11 +216,25 @@ static enum pawl_error move_confirm(struct adviser *adviser, const struct task *
     return PAWL_OK;
 }
 
+/* A retry continues all places, so each that may have had an effect is settled first. */
+static const struct token_row *unsettled_place(const struct adviser *adviser,
+                                               const struct token_row *failed)
+{
+    const struct list *list = &adviser->run->row.tokens;
+    const struct token_row *places = list->elements, *found = failed;
+    for (size_t i = 0; i < list->count && found->awaited.outcome < OUTCOME_UNKNOWN; i++)
+        if (places[i].awaited.outcome >= OUTCOME_UNKNOWN)
+            found = &places[i];
+    return found;
+}
+
 enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait)
 {
     const struct token_row *failed;
     TRY(rescue_find(adviser, wait, &failed));
     TRY(rescue_confirm(adviser, wait));
+    if (wait->help != HELP_NONE && wait->help != HELP_START && wait->help != HELP_TAKEN)
+        TRY(repairs_find(adviser, unsettled_place(adviser, failed), wait));
     if (wait->help != HELP_MOVE && wait->help != HELP_DATA && wait->help != HELP_RAISE)
         return PAWL_OK;
     return move_confirm(adviser, task_at(adviser, failed), wait);
@@ -263,7 +263,8 @@ enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row
     if (!token->undoing.is_on)
         return move_confirm(adviser, task_at(adviser, token), wait);
     if (adviser->run->row.tokens.count > 1)
-        TRY(place_set(adviser, token, compensated_pointer(adviser, token->undoing.undo), wait));
+        TRY(advice_place_set(adviser, token, compensated_pointer(adviser, token->undoing.undo),
+                             wait));
     TRY(command_probe(adviser, CONTROL_SKIP, wait->place, &skip));
     wait->accepted |= skip.is_rejected ? 0 : ACCEPTS_SKIP;
     return PAWL_OK;
@@ -280,8 +281,8 @@ enum pawl_error advice_for_incident(struct adviser *adviser, const struct token_
     if (adviser->incident_count++ >= RETRIES_ADVISED_MAX)
         return PAWL_OK;
     if (adviser->run->row.tokens.count > 1)
-        TRY(place_set(adviser, token, task->pointer, wait));
-    TRY(is_in_doubt(adviser, token, &is_doubtful));
+        TRY(advice_place_set(adviser, token, task->pointer, wait));
+    TRY(wf_step_needs_consent(&adviser->query->rows, adviser->run->id, token, &is_doubtful));
     TRY(command_probe(adviser, CONTROL_RETRY, wait->place, &retry));
     TRY(command_probe(adviser, CONTROL_SKIP, wait->place, &skip));
     wait->accepted = (retry.is_rejected ? 0 : ACCEPTS_RETRY) |

@@ -20,6 +20,10 @@ MUST_USE enum pawl_error advice_for_retry(struct adviser *adviser, const struct 
 /* Fills in the loop items that a token is running. */
 MUST_USE enum pawl_error advice_items_find(const struct adviser *adviser,
                                            const struct token_row *token, struct wait *wait);
+/* Sets the place at which a command helps: the pointer, followed by the items of the token. */
+MUST_USE enum pawl_error advice_place_set(const struct adviser *adviser,
+                                          const struct token_row *token, struct bytes pointer,
+                                          struct wait *wait);
 /* Counts the pending compensations of the run, or of the item that a token compensates. */
 uint32_t advice_undo_count(const struct adviser *adviser, const struct token_row *token);
 /* The same for a token that an uncaught error has stopped. */

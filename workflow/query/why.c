@@ -11,6 +11,7 @@
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/advice.h"
 #include "workflow/query/loops.h"
+#include "workflow/query/repairs.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/unknown.h"
 #include "workflow/rows/find.h"
@@ -56,6 +57,9 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, fence_index, 50, FIELD_U64),
     FIELD(struct wait, fence_ordinal, 51, FIELD_U32),
     FIELD(struct wait, step_count, 52, FIELD_U32),
+    FIELD(struct wait, effect, 70, FIELD_U8),
+    FIELD(struct wait, offers_new_key, 71, FIELD_BOOL),
+    FIELD(struct wait, repairs, 72, FIELD_BINARY),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -460,6 +464,8 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
     if (token->undoing.is_on)
         wait_add(search, WAIT_FOR_UNDO)->count = advice_undo_count(&search->adviser, token);
     TRY(state_tell(search, token));
+    if (search->count > first && search->waits[search->count - 1].cause == WAIT_FOR_PERSON)
+        TRY(repairs_find(&search->adviser, token, &search->waits[search->count - 1]));
     if (search->count > first)
         search->waits[search->count - 1].signals = signals_tell(&search->run->row, token);
     for (size_t i = first; i < search->count; i++)
@@ -609,8 +615,11 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
         (void)wait_add(&search, WAIT_FOR_RESUME);
     if (run->row.status == RUN_FAULTED)
         TRY(failure_tell(&search));
-    if (token_count == 0 && run->row.unknown_count > 0)
-        wait_add(&search, WAIT_FOR_INQUIRY)->step_count = run->row.unknown_count;
+    if (token_count == 0 && run->row.unknown_count > 0) {
+        struct wait *wait = wait_add(&search, WAIT_FOR_INQUIRY);
+        wait->step_count = run->row.unknown_count;
+        TRY(repairs_find(&search.adviser, NULL, wait));
+    }
     drain_tell(&search);
     for (size_t i = 0; i < token_count && !run->row.is_quarantined; i++) {
         const size_t count = search.count;

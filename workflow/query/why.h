@@ -79,6 +79,9 @@ struct wait {
     uint64_t gather_due_us; /* when it completes without another one; 0: never */
     struct bytes visit;     /* of its token (run/control/precondition.h); empty: it has none */
     struct bytes signals;   /* a clause about the signals that depend on it; may be empty */
+    uint8_t effect;         /* enum step_effect, of the step that `repairs` are about */
+    bool offers_new_key;
+    struct bytes repairs; /* the pairs `keys` and `repairs` (repairs.h); may be empty */
 };
 
 struct why {

@@ -1,6 +1,7 @@
 /* Why a run stands still, in sentences. */
 #include "workflow/query/why.h"
 
+#include "proto/messages/client_messages.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/query/unknown.h"
 #include "workflow/query/why_words.h"
@@ -386,11 +387,12 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
         say(teller, " without that task");
         break;
     case HELP_NAMED:
-        say(teller, "; it is an at-most-once step and may have run: if it did, skip");
-        say_place(teller, wait);
-        say(teller, " continues without it, otherwise retry (task %.*s) runs it again",
-            (int)wait->task.size, (const char *)wait->task.data);
-        note(teller, named_text("selector", wait->task));
+        say(teller,
+            wait->effect == EFFECT_DONE
+                ? "; it has taken effect: settle with the effect done and its result continues "
+                  "from there"
+                : "; it is an at-most-once step and may have run: if it did, settle it with the "
+                  "effect done and its result, otherwise with the effect none before you retry");
         break;
     case HELP_MOVE:
         say(teller, "; retry continues from there%s",
@@ -411,6 +413,18 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
     say(teller, ", and cancel runs its compensations");
 }
 
+static void effect_tell(struct teller *teller, const struct wait *wait)
+{
+    const bool names_retry = wait->help == HELP_SKIP || wait->help == HELP_OTHER;
+    if (wait->offers_new_key)
+        say(teller, "; it had no effect, so a corrected request can be retried under a new key");
+    else if (names_retry && wait->effect == EFFECT_UNKNOWN)
+        say(teller, "; a step may have taken effect: unless its service ignores a repeated key, "
+                    "find out and settle it first");
+    else if (names_retry && wait->effect == EFFECT_DONE)
+        say(teller, "; a step has taken effect: settle supplies its result without repeating it");
+}
+
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = REASON_WAIT_INCIDENT;
@@ -418,6 +432,7 @@ static void person_tell(struct teller *teller, const struct wait *wait)
     if (say_incident(teller, wait))
         return;
     rescue_tell(teller, wait);
+    effect_tell(teller, wait);
     if (wait->accepted != 0)
         say(teller, "; resolving the incident with give-up fails the run");
 }
@@ -439,7 +454,8 @@ static void inquiry_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = REASON_WAIT_UNKNOWN_OUTCOMES;
     note(teller, named_number("steps", wait->step_count));
-    say(teller, "%u %s not compensated afterwards; check each key in the service", wait->step_count,
+    say(teller, "%u %s not compensated afterwards; check each key in the service, and settle it",
+        wait->step_count,
         wait->step_count > 1 ? "steps may have taken effect, and were"
                              : "step may have taken effect, and was");
 }
@@ -452,6 +468,7 @@ static void failure_tell(struct teller *teller, const struct wait *wait)
     say(teller, " ago: ");
     say_bytes(teller, wait->detail);
     rescue_tell(teller, wait);
+    effect_tell(teller, wait);
 }
 
 static void wait_tell(struct teller *teller, const struct wait *wait)
@@ -488,6 +505,7 @@ static uint32_t texts_pack(struct buffer *out, const struct wait *wait)
                  {"task", wait->task},
                  {"type", wait->type},
                  {"by", wait->by},
+                 {"effect", bytes_string(step_effect_name(wait->effect))},
                  {"detail", wait->detail}};
     uint32_t pairs = 0;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -579,6 +597,8 @@ static void wait_pack(struct teller *teller, struct buffer *out, struct buffer *
     uint32_t count = texts_pack(pairs, wait);
     count += numbers_pack(pairs, wait);
     count += crew_pack(teller, pairs, wait);
+    count += wait->repairs.size > 0 ? 2 : 0;
+    buffer_append(pairs, wait->repairs.data, wait->repairs.size);
     count += progress_pack(teller->workers, wait, teller->why->waits.count, pairs);
     pack_map(out, 3 + count);
     pack_pair_string(out, "because", because_name(teller->because));

@@ -35,7 +35,7 @@ static const char schemas[] =
     "runtime: " CLOSED("name, version, metadata", "name: " STRING ", version: " STRING) "\n"
     "error: " OBJECT("type, status",
         "type: " STRING ", status: " INTEGER ", title: " STRING ", detail: " STRING ","
-        " instance: " STRING) "\n"
+        " instance: " STRING ", effect: " STRING) "\n"
     "emitted: " CLOSED(ATTRIBUTES, ATTRIBUTE_SCHEMAS) "\n"
     "envelope: " OPEN(ATTRIBUTES, ATTRIBUTE_SCHEMAS ", data: {}") "\n"
     "human: " CLOSED("value, by, at", "value: {}, by: {type: [string, 'null']}, at: " STRING) "\n"

@@ -11,6 +11,8 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/limit.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
 static enum pawl_error catch_conditions(struct compile *compile, struct bytes node,
@@ -88,6 +90,7 @@ static enum pawl_error attempt_begin(struct decide *decide, struct run *run, str
     TRY(wf_limit_attempt(decide, run, token, frame));
     frame->phase = PHASE_BODY;
     frame->loops = frame->round = 0;
+    frame->unrepeatable_count = 0;
     wf_list_begin(token, task->first, frame->input);
     return PAWL_OK;
 }
@@ -179,7 +182,7 @@ static enum pawl_error fault_match(struct decide *decide, struct run *run, struc
     TRY(wf_error_matches(decide, run, &place, spec->when, spec->except_when, &is_match));
     if (!is_match)
         return PAWL_OK;
-    if (spec->retry != NULL && !decide->fault.is_final)
+    if (spec->retry != NULL && !decide->fault.is_final && !wf_try_is_unrepeatable(run, frame))
         TRY(wf_retry_choose(decide, run, &place, spec->retry, frame->retries - frame->forgiven,
                             frame->started_us + (uint64_t)frame->held_ms * 1000, choice));
     *is_taken_out = choice->is_retried || spec->has_do || spec->retry == NULL ||
@@ -217,10 +220,8 @@ static enum pawl_error person_ask(struct decide *decide, struct run *run, struct
                                   struct task_frame *frame)
 {
     const struct task *task = wf_run_task(run, frame);
-    const struct bytes parts[] = {BYTES_LITERAL("'"), task->name, BYTES_LITERAL("' failed: "),
-                                  problem_reason(&decide->fault.problem)};
     struct bytes detail;
-    TRY(wf_text_join(decide, parts, sizeof parts / sizeof parts[0], &detail));
+    TRY(wf_fault_describe(decide, task->name, problem_reason(&decide->fault.problem), &detail));
     TRY(wf_value_add(decide, run, decide->fault.value, &frame->error));
     frame->phase = PHASE_RETRY;
     frame->retried_step = decide->fault.step;

@@ -236,6 +236,7 @@ static void why_print(struct bytes answer)
         }
         text_print(stdout, value_map_string(wait, BYTES_LITERAL("says")));
         putchar('\n');
+        repairs_print(answer, wait);
         progress_print(wait);
         hint_print(value_map_string(wait, BYTES_LITERAL("says")));
     }

@@ -19,6 +19,7 @@ enum exit_code workflow_pause(const struct arguments *arguments);
 enum exit_code workflow_resume(const struct arguments *arguments);
 enum exit_code workflow_retry(const struct arguments *arguments);
 enum exit_code workflow_skip(const struct arguments *arguments);
+enum exit_code workflow_settle(const struct arguments *arguments);
 enum exit_code workflow_move(const struct arguments *arguments);
 enum exit_code workflow_migrate(const struct arguments *arguments);
 enum exit_code workflow_fork(const struct arguments *arguments);

@@ -11,6 +11,7 @@
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/target.h"
 #include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
@@ -124,11 +125,33 @@ static void cancel_print(struct bytes answer)
     result_print(answer, true);
 }
 
+static void settle_print(struct bytes answer)
+{
+    const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
+    fputs("settled; ", stdout);
+    told(answer);
+    if (bytes_equal(status, BYTES_LITERAL("paused")) ||
+        bytes_equal(status, BYTES_LITERAL("faulted")))
+        puts("pawl wf why names the next repair");
+}
+
+static void set_warning_print(struct bytes answer)
+{
+    const struct bytes message = value_map_string(value_map_part(answer, BYTES_LITERAL("warning")),
+                                                  BYTES_LITERAL("message"));
+    if (message.size == 0)
+        return;
+    fputs("warning: ", stdout);
+    text_print(stdout, message);
+    putchar('\n');
+}
+
 static void set_stopped_print(struct bytes answer)
 {
     fputs("changed the data of ", stdout);
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
     puts("; pawl wf retry continues it");
+    set_warning_print(answer);
 }
 
 /* A change of data leaves the status as it is. */
@@ -138,6 +161,7 @@ static void set_print(struct bytes answer)
     fputs("changed the data of ", stdout);
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
     printf(", which is %.*s\n", (int)status.size, (const char *)status.data);
+    set_warning_print(answer);
 }
 
 static void told_change(struct bytes answer, const char *key)
@@ -188,6 +212,7 @@ static void told_dry(struct bytes answer)
     told(answer);
     told_change(answer, "variables");
     told_change(answer, "input");
+    set_warning_print(answer);
     told_tasks(answer);
     collected_print(answer);
 }
@@ -200,6 +225,8 @@ static printer *printer_of(struct session *session, const struct pawl_control *c
         return told_dry;
     if (control->act == PAWL_ACT_SET && !wants_json(session->arguments))
         return run_needs_retry(session) ? set_stopped_print : set_print;
+    if (control->act == PAWL_ACT_SETTLE)
+        return settle_print;
     return control->act == PAWL_ACT_CANCEL ? cancel_print : told;
 }
 
@@ -332,6 +359,12 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         .new_id = arguments->values[OPTION_ID],
         .repeat = arguments->values[OPTION_REPEAT] != NULL,
         .signals = arguments->values[OPTION_SIGNALS],
+        .key = arguments->values[OPTION_KEY],
+        .effect =
+            (enum pawl_effect)step_effect_parse(bytes_string(arguments->values[OPTION_EFFECT])),
+        .all = arguments->values[OPTION_ALL] != NULL,
+        .new_key = arguments->values[OPTION_NEW_KEY] != NULL,
+        .incident = option_number(arguments, OPTION_INCIDENT),
         .output_json = given->output,
         .variables_json = given->variables,
         .input_json = given->input,
@@ -447,18 +480,29 @@ static enum pawl_error json_take(struct session *session, enum option option, st
     return json_given_text(name, session->arguments->values[option], text, &session->diag);
 }
 
-static enum exit_code skip(struct session *session, const struct pawl_target *target)
+static enum exit_code result_ask(struct session *session, const struct pawl_target *target,
+                                 enum pawl_act act)
 {
     struct buffer text = {0};
     const enum pawl_error error = json_take(session, OPTION_RESULT, &text);
     const struct given given = {.output = (const char *)text.data};
     const enum exit_code code =
         error == PAWL_OK
-            ? ask(session, target, PAWL_ACT_SKIP, &given)
+            ? ask(session, target, act, &given)
             : session_fail(session, error,
                            json_given_advice(session->arguments->values[OPTION_RESULT]));
     buffer_done(&text);
     return code;
+}
+
+static enum exit_code skip(struct session *session, const struct pawl_target *target)
+{
+    return result_ask(session, target, PAWL_ACT_SKIP);
+}
+
+static enum exit_code settle(struct session *session, const struct pawl_target *target)
+{
+    return result_ask(session, target, PAWL_ACT_SETTLE);
 }
 
 static enum exit_code data_ask(struct session *session, const struct pawl_target *target,
@@ -585,4 +629,16 @@ enum exit_code workflow_set(const struct arguments *arguments)
 enum exit_code workflow_skip(const struct arguments *arguments)
 {
     return with_target(arguments, skip);
+}
+
+enum exit_code workflow_settle(const struct arguments *arguments)
+{
+    const enum step_effect effect =
+        step_effect_parse(bytes_string(arguments->values[OPTION_EFFECT]));
+    if (effect == EFFECT_DONE || effect == EFFECT_NONE)
+        return with_target(arguments, settle);
+    (void)error_print(arguments, PAWL_E_INVALID,
+                      "pass --effect done if the step happened, or --effect none if it did not",
+                      NULL);
+    return EXIT_USAGE;
 }

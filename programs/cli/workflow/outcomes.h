@@ -8,5 +8,7 @@
 void unknown_outcomes_print(struct bytes answer);
 /* Returns whether the run in the session's answer has failed or has an incident. */
 bool run_needs_retry(struct session *session);
+/* Prints the commands for the repairs of one wait of `why` that settle a step or renew its key. */
+void repairs_print(struct bytes why, struct bytes wait);
 
 #endif

@@ -19,7 +19,7 @@ static const struct {
      "or remove them; no node can be downgraded afterwards"},
     {"to lift the quarantine",
      "pawl wf retry lifts the quarantine; pawl wf terminate ends the run"},
-    {"accept the repetition", "--repeat starts a new child, which repeats the work of the old one"},
+    {"accept the repetition", "--repeat accepts that the work may be done twice"},
     {"several tasks; specify one", "select the task with --task"},
     {"map it to its replacement", map},
     {"map it to another task", map},

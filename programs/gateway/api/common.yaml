@@ -165,6 +165,9 @@ components:
         title: {type: string}
         detail: {type: string}
         instance: {type: string, description: The path of the task that failed.}
+        effect:
+          type: string
+          description: '`done` or `unknown`, if only an operator may send the failed step again.'
     ExceededQuota:
       type: object
       description: The quota that rejected a request.

@@ -59,6 +59,18 @@ paths:
       summary: Skip the step, wait or compensation that blocks a workflow
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/SkipRequest'}}}
+  /v1/namespaces/{namespace}/workflows/{workflowId}/settle:
+    parameters: *workflow
+    post: &settle
+      <<: *control
+      operationId: settleWorkflowStep
+      summary: State whether a step has taken effect
+      description: >-
+        Removes the step from `unknownSteps`, and keeps or discards its compensation. It never sends
+        the step again. The run can be open, failed or finished.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/SettleRequest'}}}
   /v1/namespaces/{namespace}/workflows/{workflowId}/give-up:
     parameters: *workflow
     post: &giveUp
@@ -133,6 +145,9 @@ paths:
   /v1/namespaces/{namespace}/runs/{run}/skip:
     parameters: *run
     post: {<<: *skip, operationId: skipRunTask}
+  /v1/namespaces/{namespace}/runs/{run}/settle:
+    parameters: *run
+    post: {<<: *settle, operationId: settleRunStep}
   /v1/namespaces/{namespace}/runs/{run}/give-up:
     parameters: *run
     post: {<<: *giveUp, operationId: giveUpRun}
@@ -187,7 +202,11 @@ components:
           type: boolean
           description: >-
             Accept that a new child workflow repeats work that the old one did and that was not
-            compensated, under new idempotency keys.
+            compensated, under new idempotency keys. In a retry, also accept that a step is sent
+            again although its service accepted it, or although it may run at most once.
+        newKey:
+          type: boolean
+          description: Give the step a new idempotency key. It must not have taken effect.
       example: {reason: the bank is back}
     SkipRequest:
       type: object
@@ -203,6 +222,26 @@ components:
           maxLength: 1024
           description: Discard the unconsumed signals of this type, and skip no task.
       example: {output: {paid: true}, reason: paid by phone}
+    SettleRequest:
+      type: object
+      additionalProperties: false
+      required: [effect]
+      properties:
+        effect:
+          type: string
+          enum: [done, none]
+          description: Whether the step happened. `done` keeps its compensation.
+        key:
+          type: string
+          minLength: 1
+          maxLength: 1024
+          description: The idempotency key of a step of the run or of one of its descendants.
+        task: *task
+        incident: *incident
+        all: {type: boolean, description: 'Settle every unknown outcome that matches, not just one.'}
+        output: {description: 'With `done`, the result with which a stopped step completes.'}
+        <<: *common
+      example: {effect: done, reason: the bank has the charge}
     GiveUpRequest:
       type: object
       additionalProperties: false
@@ -315,12 +354,22 @@ components:
         unknownOutcomes:
           type: integer
           description: The number of steps with an unknown outcome so far. `why` lists them.
+        warning: {$ref: '#/components/schemas/SetWarning'}
       example:
         workflowId: order-17
         run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42
         status: paused
         pendingCompensations: 0
         timeoutAt: null
+    SetWarning:
+      type: object
+      description: The data was changed, but the change does not reach the step.
+      required: [reason, message]
+      properties:
+        reason:
+          type: string
+          description: '`unknown-argument`, `arguments-computed` or `step-accepted`.'
+        message: {type: string}
     ChildWorkflow:
       type: object
       required: [namespace, workflowId]

@@ -224,6 +224,11 @@ components:
           type: array
           items: {type: integer}
           description: The index of the item in each `for` around the task, outermost first.
+        effect:
+          type: string
+          description: 'What a failed attempt did: `none`, `unknown` or `done`.'
+        retryable: {type: boolean, description: Another attempt can help after this failure.}
+        inferred: {type: boolean, description: The worker did not state `effect`.}
     History:
       type: object
       required: [workflowId, run, status, events, previous, next, truncated]

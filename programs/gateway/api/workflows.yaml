@@ -573,3 +573,30 @@ components:
           type: array
           description: Up to 20 workers that serve the step type.
           items: {$ref: '#/components/schemas/Worker'}
+        effect:
+          type: string
+          description: 'What all attempts of the step did: `none`, `unknown` or `done`.'
+        keys:
+          type: array
+          items: {type: string}
+          description: The idempotency keys to look up. The work happened if the service has any.
+        repairs:
+          type: array
+          description: Take the first one whose `when` holds, and then call `why` again.
+          items: {$ref: '#/components/schemas/Repair'}
+    Repair:
+      type: object
+      description: A request that repairs a run.
+      required: [operation, when, request]
+      properties:
+        operation: {type: string, description: 'The last segment of its path, such as `settle`.'}
+        when:
+          type: string
+          description: >-
+            `always`, `happened`, `not-happened`, or `corrected` if you have changed the data.
+        needs:
+          type: string
+          description: >-
+            A member that you must add to the request: the step's `output`, the compensation's
+            `input`, or a `key` from `unknownSteps`.
+        request: {description: The body of the request.}

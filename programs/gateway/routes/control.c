@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "programs/gateway/routes/route.h"
+#include "proto/messages/client_messages.h"
 #include "workflow/time/timestamp.h"
 
 /* Returns 0 for a name that is not in the table. */
@@ -17,6 +18,7 @@ static enum pawl_act operation_named(const char *name)
         {"give-up", PAWL_ACT_GIVE_UP}, {"set", PAWL_ACT_SET},
         {"move", PAWL_ACT_MOVE},       {"migrate", PAWL_ACT_MIGRATE},
         {"fork", PAWL_ACT_FORK},       {"delete", PAWL_ACT_DELETE},
+        {"settle", PAWL_ACT_SETTLE},
     };
     for (size_t i = 0; i < sizeof operations / sizeof operations[0]; i++)
         if (strcmp(operations[i].name, name) == 0)
@@ -45,6 +47,10 @@ static struct pawl_control control_of(struct request *request, const char *opera
         .visit = body_text(request, "visit"),
         .repeat = value_map_is_true(request->body, BYTES_LITERAL("repeat")),
         .signals = body_text(request, "signals"),
+        .key = body_text(request, "key"),
+        .effect = (enum pawl_effect)step_effect_parse(bytes_string(body_text(request, "effect"))),
+        .all = value_map_is_true(request->body, BYTES_LITERAL("all")),
+        .new_key = value_map_is_true(request->body, BYTES_LITERAL("newKey")),
         .new_id = body_text(request, "workflowId")};
 }
 

@@ -107,8 +107,9 @@ type ControlResult struct {
 	UnknownOutcomes int64        `json:"unknownOutcomes,omitempty"`
 	Variables       *ValueChange `json:"variables,omitempty"`
 	// The version after a migration.
-	Version    string `json:"version,omitempty"`
-	WorkflowID string `json:"workflowId"`
+	Version    string      `json:"version,omitempty"`
+	Warning    *SetWarning `json:"warning,omitempty"`
+	WorkflowID string      `json:"workflowId"`
 }
 
 // DefinitionFinding is a schema of the HTTP API. An error or a warning in the text of a
@@ -196,21 +197,27 @@ type FeedEvent struct {
 	// The credential that made the request.
 	Actor string `json:"actor,omitempty"`
 	// The "sessionId" of the step's worker, or the ID of its child workflow.
-	Assignee   string           `json:"assignee,omitempty"`
-	Attempt    int64            `json:"attempt,omitempty"`
-	Attributes Attributes       `json:"attributes,omitempty"`
-	Definition string           `json:"definition,omitempty"`
-	Detail     string           `json:"detail,omitempty"`
-	DueAt      *time.Time       `json:"dueAt,omitempty"`
-	Event      HistoryEventType `json:"event"`
+	Assignee   string     `json:"assignee,omitempty"`
+	Attempt    int64      `json:"attempt,omitempty"`
+	Attributes Attributes `json:"attributes,omitempty"`
+	Definition string     `json:"definition,omitempty"`
+	Detail     string     `json:"detail,omitempty"`
+	DueAt      *time.Time `json:"dueAt,omitempty"`
+	// What a failed attempt did: "none", "unknown" or "done".
+	Effect string           `json:"effect,omitempty"`
+	Event  HistoryEventType `json:"event"`
 	// The fence of a dispatch.
 	Fence string `json:"fence,omitempty"`
 	// Unique among all history events of the cluster.
 	ID string `json:"id"`
+	// The worker did not state "effect".
+	Inferred bool `json:"inferred,omitempty"`
 	// The index of the item in each "for" around the task, outermost first.
 	Items     []int64 `json:"items,omitempty"`
 	Namespace string  `json:"namespace,omitempty"`
-	Run       string  `json:"run,omitempty"`
+	// Another attempt can help after this failure.
+	Retryable bool   `json:"retryable,omitempty"`
+	Run       string `json:"run,omitempty"`
 	// Present at the end of a run.
 	StartedAt *time.Time `json:"startedAt,omitempty"`
 	Step      int64      `json:"step,omitempty"`
@@ -318,16 +325,22 @@ type HistoryEvent struct {
 	// The credential that made the request.
 	Actor string `json:"actor,omitempty"`
 	// The "sessionId" of the step's worker, or the ID of its child workflow.
-	Assignee string           `json:"assignee,omitempty"`
-	Attempt  int64            `json:"attempt,omitempty"`
-	Detail   string           `json:"detail,omitempty"`
-	DueAt    *time.Time       `json:"dueAt,omitempty"`
-	Event    HistoryEventType `json:"event"`
+	Assignee string     `json:"assignee,omitempty"`
+	Attempt  int64      `json:"attempt,omitempty"`
+	Detail   string     `json:"detail,omitempty"`
+	DueAt    *time.Time `json:"dueAt,omitempty"`
+	// What a failed attempt did: "none", "unknown" or "done".
+	Effect string           `json:"effect,omitempty"`
+	Event  HistoryEventType `json:"event"`
 	// The fence of a dispatch.
 	Fence string `json:"fence,omitempty"`
+	// The worker did not state "effect".
+	Inferred bool `json:"inferred,omitempty"`
 	// The index of the item in each "for" around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`
-	Step  int64   `json:"step,omitempty"`
+	// Another attempt can help after this failure.
+	Retryable bool  `json:"retryable,omitempty"`
+	Step      int64 `json:"step,omitempty"`
 	// The path of the task.
 	Task string     `json:"task,omitempty"`
 	Time *time.Time `json:"time"`
@@ -457,7 +470,8 @@ type MigrateRequest struct {
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
 	// Accept that a new child workflow repeats work that the old one did and that was not
-	// compensated, under new idempotency keys.
+	// compensated, under new idempotency keys. In a retry, also accept that a step is sent again
+	// although its service accepted it, or although it may run at most once.
 	Repeat  bool    `json:"repeat,omitempty"`
 	TaskMap TaskMap `json:"taskMap,omitempty"`
 	// The target version.
@@ -542,6 +556,19 @@ type RemainingChild struct {
 	WorkflowID string         `json:"workflowId"`
 }
 
+// Repair is a schema of the HTTP API. A request that repairs a run.
+type Repair struct {
+	// A member that you must add to the request: the step's "output", the compensation's "input",
+	// or a "key" from "unknownSteps".
+	Needs string `json:"needs,omitempty"`
+	// The last segment of its path, such as "settle".
+	Operation string `json:"operation"`
+	// The body of the request.
+	Request json.RawMessage `json:"request"`
+	// "always", "happened", "not-happened", or "corrected" if you have changed the data.
+	When string `json:"when"`
+}
+
 // RetryRequest is a schema of the HTTP API.
 type RetryRequest struct {
 	// The user on whose behalf you act, recorded after your credential's name.
@@ -550,10 +577,13 @@ type RetryRequest struct {
 	DryRun bool `json:"dryRun,omitempty"`
 	// Apply the operation only to the incident with this number.
 	Incident int64 `json:"incident,omitempty"`
+	// Give the step a new idempotency key. It must not have taken effect.
+	NewKey bool `json:"newKey,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
 	// Accept that a new child workflow repeats work that the old one did and that was not
-	// compensated, under new idempotency keys.
+	// compensated, under new idempotency keys. In a retry, also accept that a step is sent again
+	// although its service accepted it, or although it may run at most once.
 	Repeat bool `json:"repeat,omitempty"`
 	// The name or path of the task, if the workflow is at several tasks. Append the index to
 	// select an item of a batch loop, as in "charge[3]".
@@ -579,6 +609,14 @@ type SetRequest struct {
 	Variables any `json:"variables,omitempty"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
 	Visit string `json:"visit,omitempty"`
+}
+
+// SetWarning is a schema of the HTTP API. The data was changed, but the change does not reach
+// the step.
+type SetWarning struct {
+	Message string `json:"message"`
+	// "unknown-argument", "arguments-computed" or "step-accepted".
+	Reason string `json:"reason"`
 }
 
 // SignalWithStartRequest is a schema of the HTTP API.
@@ -696,10 +734,14 @@ type Wait struct {
 	// The last error, the reason for a pause, or the expected event types.
 	Detail string     `json:"detail,omitempty"`
 	DueAt  *time.Time `json:"dueAt,omitempty"`
+	// What all attempts of the step did: "none", "unknown" or "done".
+	Effect string `json:"effect,omitempty"`
 	// The number of the incident in its run.
 	Incident int64 `json:"incident,omitempty"`
 	// The index of the item in each batch loop around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`
+	// The idempotency keys to look up. The work happened if the service has any.
+	Keys []string `json:"keys,omitempty"`
 	// The end of the log of a running step's handler.
 	Log string `json:"log,omitempty"`
 	// The reason as a sentence.
@@ -708,11 +750,15 @@ type Wait struct {
 	// The latest progress value of a running step's handler.
 	Progress json.RawMessage `json:"progress,omitempty"`
 	Reason   string          `json:"reason"`
-	Since    *time.Time      `json:"since,omitempty"`
-	Step     int64           `json:"step,omitempty"`
-	Task     string          `json:"task,omitempty"`
+	// Take the first one whose "when" holds, and then call "why" again.
+	Repairs []Repair   `json:"repairs,omitempty"`
+	Since   *time.Time `json:"since,omitempty"`
+	Step    int64      `json:"step,omitempty"`
+	Task    string     `json:"task,omitempty"`
 	// The step type.
 	Type string `json:"type,omitempty"`
+	// Further values of the reason, as listed in the reference of reasons.
+	Values map[string]any `json:"values,omitempty"`
 	// This visit of the task, as a precondition of a change or a signal.
 	Visit string `json:"visit,omitempty"`
 	// Up to 20 workers that serve the step type.
@@ -796,6 +842,8 @@ type Workflow struct {
 // additional fields.
 type WorkflowError struct {
 	Detail string `json:"detail,omitempty"`
+	// "done" or "unknown", if only an operator may send the failed step again.
+	Effect string `json:"effect,omitempty"`
 	// The path of the task that failed.
 	Instance string `json:"instance,omitempty"`
 	// An HTTP-like status code.

@@ -32,6 +32,7 @@ ASKING = {
     'wf cancel': ('kept --by id', 'control'), 'wf terminate': ('kept --by id', 'control'),
     'wf pause': ('kept --by id', 'control'), 'wf resume': ('kept --by id', 'control'),
     'wf retry': ('kept --by id', 'control'), 'wf skip': ('kept --by id', 'control'),
+    'wf settle': ('kept --by id --effect none', 'control'),
     'wf set': ('kept --by id --variables {{"a":1}}', 'control'),
     'wf signal': ('kept approved --by id', 'signal'), 'event publish': ('order.paid', 'signal'),
     'step complete': (f'{SOME_BATCH}/do/0/a/0', 'serve'),

@@ -122,12 +122,14 @@ def _steps(story):
     story(f'def deploy {source}')
     story.begin('scanner', 'run --type file.scan --concurrency 2 --grace 1s -- sh -c '
                 f"'touch {keys}-$PAWL_WORKFLOW_ID; exec sleep 60'")
-    for name, words in (('clean', 'complete {} --result 7'), ('infected', 'fail {} --final')):
+    for name, words in (('clean', 'complete {} --result 7'),
+                        ('infected', 'fail {} --final --effect unknown')):
         run = json.loads(story(f'wf start scan --id {name} -o json').out)['run']
         wait_until('the step to start', lambda name=name: os.path.exists(f'{keys}-{name}'))
         story('step ' + words.format(f'{run}/do/0/scan/0'), f'outcome of the step in {name}')
     story('wf result clean', '7')
     story('wf show infected', 'faulted')
+    story('wf settle infected --effect none', 'settled')
 
 
 def _tasks(story):

@@ -1,12 +1,28 @@
 /* What the handler of a step does, attempt by attempt. */
 #include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/workload.h"
+#include "tests/workflow/support/effects.h"
 
 static uint32_t duration_us(struct random *random, struct bytes type)
 {
     if (bytes_equal(type, BYTES_LITERAL("f.slow")))
         return (uint32_t)random_between(random, 200000, 4000000);
     return (uint32_t)random_between(random, 500, random_chance(random, 100000) ? 3000000 : 300000);
+}
+
+/* The effect changes from attempt to attempt, and is always true. Only the steps of families, which
+ * the ledger alone judges, fail after they were accepted. */
+static enum step_effect effect_draw(struct random *random, const struct step_script *script,
+                                    const struct msg_handout *handout)
+{
+    const uint64_t kind = (random_below(random, 6) + handout->attempt) % 6;
+    const bool is_of_family = bytes_equal(handout->type, BYTES_LITERAL(EFFECT_APPLY)) &&
+                              value_map_part(handout->input, BYTES_LITERAL("work")).size > 0;
+    if (kind < 2)
+        return EFFECT_UNSTATED;
+    if (script->is_undeliverable || (kind == 2 && is_of_family))
+        return EFFECT_DONE;
+    return kind == 3 || script->performs_early ? EFFECT_UNKNOWN : EFFECT_NONE;
 }
 
 struct step_script step_script_of(const struct random *root, const struct plan *plan,
@@ -32,16 +48,20 @@ struct step_script step_script_of(const struct random *root, const struct plan *
         script.is_undeliverable = script.is_final = true;
     }
     script.performs_early = random_chance(&random, 500000);
+    script.effect = (uint8_t)effect_draw(&random, &script, handout);
     return script;
 }
 
 struct msg_fault step_script_fault(const struct step_script *script)
 {
     if (script->is_undeliverable)
-        return (struct msg_fault){.title = BYTES_LITERAL(REPORT_UNDELIVERABLE), .is_final = true};
+        return (struct msg_fault){.title = BYTES_LITERAL(REPORT_UNDELIVERABLE),
+                                  .is_final = true,
+                                  .effect = script->effect};
     return (struct msg_fault){.type = BYTES_LITERAL("communication"),
                               .title = BYTES_LITERAL("no luck"),
-                              .is_final = script->is_final};
+                              .is_final = script->is_final,
+                              .effect = script->effect};
 }
 
 bool step_draw_detached(struct random *random, const struct plan *plan, struct bytes type)

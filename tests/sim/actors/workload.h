@@ -105,6 +105,7 @@ struct step_script { /* what becomes of one attempt */
     bool is_final;
     bool performs_early;   /* it takes effect when it starts, even if it then fails or is lost */
     bool is_undeliverable; /* it takes effect, and fails because of its result */
+    uint8_t effect;        /* enum step_effect, that a failure states */
 };
 
 /* Depends on the seed, the step's idempotency key and the attempt, so every worker would do the

@@ -47,11 +47,13 @@ void books_perform(struct books *books, struct id128 run, const struct msg_fence
 
 void books_report(struct books *books, const struct msg_report *report)
 {
-    const struct book_assignment *assignment = assignment_find(books, report->run, &report->fence);
+    struct book_assignment *assignment = assignment_find(books, report->run, &report->fence);
     if (assignment == NULL)
         return;
     assignment->entry->had_final_error |= report->fault.is_final;
-    if (report->outcome == REPORT_COMPLETED ||
+    if (report->outcome == REPORT_FAILED)
+        assignment->stated = report->fault.effect;
+    if (report->outcome == REPORT_COMPLETED || report->fault.effect == EFFECT_DONE ||
         bytes_equal(report->fault.title, BYTES_LITERAL(REPORT_UNDELIVERABLE)))
         assignment_perform(books, assignment);
 }
@@ -63,6 +65,18 @@ void books_straggle(struct books *books, uint64_t odds)
         for (const struct book_assignment *each = run->assignments; each != NULL; each = each->next)
             if (each->may_straggle && random_next(&books->random) % odds == 0)
                 assignment_perform(books, each);
+}
+
+bool books_look_up(struct books *books, struct bytes key)
+{
+    bool has_happened = false;
+    for (const struct book_run *run = books->runs; run != NULL; run = run->next)
+        for (struct book_assignment *each = run->assignments; each != NULL; each = each->next)
+            if (bytes_equal(each->entry->key, key)) {
+                each->may_straggle = false;
+                has_happened = each->entry->is_performed;
+            }
+    return has_happened;
 }
 
 /* ---- runs ---- */

@@ -21,6 +21,10 @@
  *   miscounted     `show` counts as many unknown outcomes as it lists.
  *   failed         With `defaults: safe`, a run fails only where its author or `give-up` says so.
  *   unretried      With `defaults: safe`, a brief outage does not fail a task.
+ *   misrecorded    The history has the effect that the worker stated.
+ *   resent         A step that its worker reported as done, and an at-most-once step that may have
+ *                  happened, are dispatched again only if an operator has allowed that.
+ *   phantom        An effect that an operator has ruled out is not compensated.
  *
  * The ledger reads definitions, assignments, history events and the answers of `show`. It never
  * reads a run's tokens, stored compensations or unknown outcomes. */
@@ -49,6 +53,9 @@ void books_report(struct books *books, const struct msg_report *report);
 /* Performs some of the assignments that ended without a certain outcome, each with a chance of one
  * in `odds`. It stands in for the handlers of tests that have none. */
 void books_straggle(struct books *books, uint64_t odds);
+/* Returns whether the effect under the key has happened, as an operator would find out. The answer
+ * is final: no earlier assignment performs it afterwards. */
+bool books_look_up(struct books *books, struct bytes key);
 
 /* Follows one history record. `view` holds the rows after the entry that wrote the record. Returns
  * false if there is a violation, as does the next function. */

@@ -33,6 +33,8 @@ struct book_entry {
     bool is_waived;     /* by a commit, a skip or a fork */
     bool is_forked;     /* a fork has copied its history */
     bool may_be_repeated;
+    bool is_unrepeatable; /* it may not be dispatched again */
+    bool is_ruled_out;    /* an operator has stated that it did not happen */
 };
 
 struct book_assignment {
@@ -41,6 +43,8 @@ struct book_assignment {
     struct msg_fence fence;
     uint32_t step;
     bool is_compensation, is_held;
+    bool is_at_most_once;
+    uint8_t stated;    /* enum step_effect, in its worker's report */
     bool is_drained;   /* its scope is ending, so a failure is only recorded */
     bool may_straggle; /* it has ended, and its handler may still be running */
 };

@@ -1,6 +1,7 @@
 /* Follows what definitions and operators ask for: which effects must be compensated, which are
  * final, and which may be repeated. History events name tasks, and work IDs name iterations. */
 #include "tests/workflow/ledger/entries.h"
+#include "workflow/definition/read/node.h"
 
 static bool contains(struct bytes text, const char *part)
 {
@@ -68,6 +69,8 @@ void book_compensation_follow(struct books *books, struct book_entry *entry)
     const struct bytes iteration = iteration_of(entry->work, entry->scope);
     if (!entry->is_in_scope && !run->compensates_widely && !run->is_migrated)
         book_violation(books, "unprovoked: no compensated scope has the effect", entry->key);
+    if (entry->is_ruled_out && bytes_equal(entry->holder, entry->task) && !entry->is_forked)
+        book_violation(books, "phantom: the step was settled as not happened", entry->key);
     entry->is_undoing = true;
     if (!entry->is_due || iteration.size == 0)
         return;
@@ -157,6 +160,23 @@ static void independence_follow(struct book_run *run)
         run->origin = NULL;
 }
 
+static void settlement_follow(const struct book_page *page, const struct journal_event *event)
+{
+    const bool has_happened =
+        bytes_equal(value_map_string(event->value, BYTES_LITERAL("effect")), BYTES_LITERAL("done"));
+    struct node_elements steps =
+        node_elements_of(value_map_part(event->value, BYTES_LITERAL("steps")));
+    for (struct bytes step; node_element_next(&steps, &step);)
+        for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
+            if (!bytes_equal(entry->key, value_map_string(step, BYTES_LITERAL("key"))))
+                continue;
+            entry->is_decided = true;
+            entry->had_final_error |= has_happened;
+            entry->is_unrepeatable &= has_happened;
+            entry->is_ruled_out = !has_happened && !entry->is_undoing;
+        }
+}
+
 static void command_follow(const struct book_page *page, const struct journal_event *event)
 {
     const bool is_from_parent = contains(event->detail, "the workflow that runs this one");
@@ -165,7 +185,13 @@ static void command_follow(const struct book_page *page, const struct journal_ev
         independence_follow(page->run);
     if (book_is_command(event, "cancel") && !is_from_parent && page->run->origin != NULL)
         page->run->origin->may_be_repeated = true;
+    if (book_is_command(event, "settle"))
+        settlement_follow(page, event);
+
+    const bool allows_resending =
+        repeats || (book_is_command(event, "retry") && event->task.size > 0);
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
+        entry->is_unrepeatable &= !allows_resending;
         entry->may_be_repeated |= repeats && book_is_child(entry);
         entry->is_in_scope |= book_is_command(event, "cancel");
         if (!book_is_command(event, "move"))
@@ -182,7 +208,7 @@ void book_scope_follow(const struct book_page *page, const struct journal_event 
         page->run->owes_all = true;
     else if (event->kind == EV_CONTROLLED)
         command_follow(page, event);
-    else if (event->kind == EV_STEP_SKIPPED)
+    else if (event->kind == EV_STEP_SKIPPED && !book_is_command(page->events, "settle"))
         skip_follow(page, event);
     else if (event->kind == EV_INCIDENT_RAISED)
         incident_follow(page, event);

@@ -94,6 +94,7 @@ static void worker_assign(const struct book_page *page, const struct journal_eve
         return;
     }
     assignment->entry = entry_get(page, key);
+    assignment->is_at_most_once = handout.is_at_most_once;
     assignment->entry->work =
         arena_copy(&page->books->arena, value_map_string(handout.input, BYTES_LITERAL("work")));
 }
@@ -132,6 +133,9 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
         return;
     page->run->assignments = assignment;
     if (!assignment->is_compensation) {
+        if (entry->is_unrepeatable)
+            book_violation(page->books, "resent: no operator has allowed that", entry->key);
+        entry->is_ruled_out = false;
         if (!entry->is_recorded)
             entry_describe(page, entry, event->task);
         entry->is_current = entry->is_due = entry->is_decided = entry->had_incident = false;
@@ -190,9 +194,22 @@ static void failure_follow(const struct book_page *page, const struct journal_ev
     struct book_entry *entry = assignment->entry;
     struct problem error;
     problem_unpack(event->value, &error);
-    assignment->may_straggle = is_ambiguous(&error);
+
+    /* A cluster below version 13 records no effect, and goes by the error. */
+    const bool is_recorded = event->effect != EFFECT_UNSTATED;
+    const uint8_t stated =
+        is_recorded && event->fence.index != 0 ? assignment->stated : EFFECT_UNSTATED;
+    if (stated != EFFECT_UNSTATED && (event->effect != stated || event->is_inferred))
+        book_violation(page->books, "misrecorded: the worker stated another effect", entry->key);
+
+    assignment->may_straggle =
+        stated != EFFECT_UNSTATED ? stated == EFFECT_UNKNOWN : is_ambiguous(&error);
     entry->is_doubtful |= assignment->may_straggle;
-    if (bytes_equal(error.title, BYTES_LITERAL(REPORT_UNDELIVERABLE)) ||
+    entry->had_final_error |= stated == EFFECT_DONE;
+    entry->is_unrepeatable |=
+        stated == EFFECT_DONE ||
+        (is_recorded && assignment->is_at_most_once && assignment->may_straggle);
+    if (stated == EFFECT_DONE || bytes_equal(error.title, BYTES_LITERAL(REPORT_UNDELIVERABLE)) ||
         problem_is(error.type, PROBLEM_QUOTA))
         completion_follow(page, event, entry); /* only the result has failed */
     else if (!assignment->is_drained)

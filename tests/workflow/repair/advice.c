@@ -2,6 +2,8 @@
 #include <assert.h>
 
 #include "tests/workflow/repair/scenario.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/run/control/control.h"
 
 /* Returns the reason of `why` at that position; empty if there are fewer. */
 static struct bytes why_ask(struct scenario *scenario, struct id128 run, size_t position)
@@ -75,12 +77,10 @@ void repair_advice_check(struct scenario *scenario)
         const char *words;
         uint8_t act;
     } advice[] = {{"; retry continues from there, ", CONTROL_RETRY},
-                  {"otherwise retry (task ", CONTROL_RETRY},
                   {" skip (task ", CONTROL_SKIP},
                   {"; skip continues without that", CONTROL_SKIP},
                   {"; retry continues from there;", CONTROL_RETRY},
                   {", skip without", CONTROL_SKIP},
-                  {", skip continues", CONTROL_SKIP},
                   {"cancel runs its compensations", CONTROL_CANCEL}};
     const struct id128 run = scenario->runs[repair_draw(scenario, scenario->run_count)];
     const uint64_t random = scenario->world.random;
@@ -99,5 +99,69 @@ void repair_advice_check(struct scenario *scenario)
             control.task = bytes_of(task, strcspn(task, " )"));
         if (!repair_control(scenario, control))
             repair_fail(scenario, "a recommended command is rejected", says);
+    }
+}
+
+/* ---- an operator who reads only the fields ---- */
+
+static bool has_member(struct bytes map, const char *key, const char *text)
+{
+    return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
+}
+
+static void repair_send(struct scenario *scenario, struct id128 run, struct bytes repair,
+                        struct bytes key)
+{
+    const struct bytes request = value_map_part(repair, BYTES_LITERAL("request"));
+    struct buffer result = {0};
+    int64_t incident = 0;
+    (void)value_integer(value_map_part(request, BYTES_LITERAL("incident")), &incident);
+    if (has_member(repair, "needs", "output"))
+        effect_result_pack(&result, key);
+
+    const struct msg_control control = {
+        .run = run,
+        .act = wf_control_named(value_map_string(repair, BYTES_LITERAL("operation"))),
+        .effect = (uint8_t)step_effect_parse(value_map_string(request, BYTES_LITERAL("effect"))),
+        .key = value_map_string(request, BYTES_LITERAL("key")),
+        .task = value_map_string(request, BYTES_LITERAL("task")),
+        .renews_key = value_map_is_true(request, BYTES_LITERAL("newKey")),
+        .incident = (uint32_t)incident,
+        .output = buffer_bytes(&result)};
+    /* `why` cannot know whether the run can continue with the operator's result. */
+    if (!repair_control(scenario, control) &&
+        (result.size == 0 ||
+         strstr(scenario->world.decision.diag.text, "would fail again") == NULL))
+        repair_fail(scenario, "a repair of why is rejected", scenario->world.decision.diag.text);
+    buffer_done(&result);
+}
+
+void repair_advice_follow(struct scenario *scenario)
+{
+    const struct id128 run = scenario->runs[repair_draw(scenario, scenario->run_count)];
+    struct bytes wait, key = {NULL, 0};
+    size_t position = 0;
+    do
+        wait = why_ask(scenario, run, position++);
+    while (wait.size > 0 && value_map_part(wait, BYTES_LITERAL("repairs")).size == 0);
+    if (wait.size == 0)
+        return;
+
+    bool has_happened = false;
+    struct node_elements keys = node_elements_of(value_map_part(wait, BYTES_LITERAL("keys")));
+    for (struct bytes each; node_element_next(&keys, &each) && value_string(each, &key);)
+        has_happened |= books_look_up(&scenario->books, key);
+
+    const char *finding = key.size == 0 ? "" : has_happened ? "happened" : "not-happened";
+    const bool has_corrected = key.size > 0 && repair_draw(scenario, 2) == 0;
+    struct node_elements repairs = node_elements_of(value_map_part(wait, BYTES_LITERAL("repairs")));
+    for (struct bytes repair; node_element_next(&repairs, &repair);) {
+        const bool holds = has_member(repair, "when", "always") ||
+                           has_member(repair, "when", finding) ||
+                           (has_corrected && has_member(repair, "when", "corrected"));
+        if (holds && !has_member(repair, "needs", "input")) {
+            repair_send(scenario, run, repair, key);
+            return;
+        }
     }
 }

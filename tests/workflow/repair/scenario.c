@@ -146,6 +146,12 @@ bool repair_step_finish(struct scenario *scenario, bool may_fail)
         command.report.fault.is_final = outcome == 4;
         if (scenario->has_families)
             failure_vary(scenario, out->handout.type, &command.report);
+        if (scenario->states_effects && command.report.outcome == REPORT_FAILED &&
+            command.report.fault.title.size == 0) {
+            /* The statement is true, whatever the error suggests. */
+            command.report.fault.effect = (uint8_t)repair_draw(scenario, EFFECT_DONE + 1);
+            command.report.fault.is_retryable = repair_draw(scenario, 4) == 0;
+        }
     } else {
         command.report.outcome = REPORT_COMPLETED;
         command.report.output = buffer_bytes(&result);

@@ -19,12 +19,13 @@ struct scenario {
     size_t run_count;
     uint64_t outcome_count; /* of a step; five of them are failures */
     bool is_shown, has_batches, is_padded;
-    bool has_families; /* see shapes.h; workers and the operator also have more choices */
+    bool has_families;   /* see shapes.h; workers and the operator also have more choices */
+    bool states_effects; /* of a family: workers do, and the operator also follows `why` */
     bool rejects_retried_children;    /* see books.h */
     bool has_defects;                 /* in every fifth seed */
     bool is_fragile;                  /* see shapes.h; in every 13th seed */
     bool is_migrating, is_restrained; /* of a family: the operator also migrates; rarely acts */
-    uint64_t accepted[CONTROL_GIVE_UP + 1], compensated_count, quarantined_count;
+    uint64_t accepted[CONTROL_SETTLE + 1], compensated_count, quarantined_count;
     uint64_t effect_count, named_count;
 };
 
@@ -50,6 +51,8 @@ void repair_signal(struct scenario *scenario);
 
 /* advice.c: checks the advice for a random run. */
 void repair_advice_check(struct scenario *scenario);
+/* advice.c: sends a repair that `why` gives for a random run, which must be accepted. */
+void repair_advice_follow(struct scenario *scenario);
 /* settle.c: retries whatever has stopped, so that many runs complete. */
 void repair_recover(struct scenario *scenario);
 /* settle.c: cancels every run, and checks that nothing is left. */

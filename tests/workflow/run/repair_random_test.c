@@ -3,9 +3,10 @@
  * effects.h and books.h check the outcome.
  *
  *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--batches]
- *                        [--families]
+ *                        [--families] [--effects]
  *
  * With --families, definitions have work IDs and every shape, and some have `defaults: safe`.
+ * With --effects, their workers also state effects, and the operator also follows `why` blindly.
  * With a mutant, the test succeeds if a seed detects it. */
 #include <assert.h>
 #include <inttypes.h>
@@ -222,6 +223,8 @@ static void action_take(struct scenario *scenario)
     books_straggle(&scenario->books, 8);
     if (scenario->has_families && repair_draw(scenario, 8) == 0)
         repair_finish_by_key(scenario);
+    if (scenario->states_effects && repair_draw(scenario, 2) == 0)
+        repair_advice_follow(scenario);
     if (kind < 10)
         (void)repair_step_finish(scenario, true);
     else if (kind < 13)
@@ -312,6 +315,8 @@ int main(int argc, char **argv)
             scenario.has_batches = true;
         else if (strcmp(argv[i], "--families") == 0)
             scenario.has_families = true;
+        else if (strcmp(argv[i], "--effects") == 0)
+            scenario.has_families = scenario.states_effects = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--seed") == 0 && has_value)
@@ -334,9 +339,10 @@ int main(int argc, char **argv)
         failure_count++;
     }
     printf("%" PRIu64 " seeds: %" PRIu64 " retries, %" PRIu64 " moves, %" PRIu64 " forks, %" PRIu64
-           " quarantines, %" PRIu64 " effects, %" PRIu64 " compensated, %" PRIu64 " named\n",
+           " quarantines, %" PRIu64 " effects, %" PRIu64 " compensated, %" PRIu64 " named, %" PRIu64
+           " settled\n",
            count, scenario.accepted[CONTROL_RETRY], scenario.accepted[CONTROL_MOVE],
            scenario.accepted[CONTROL_FORK], scenario.quarantined_count, scenario.effect_count,
-           scenario.compensated_count, scenario.named_count);
+           scenario.compensated_count, scenario.named_count, scenario.accepted[CONTROL_SETTLE]);
     return is_mutant || failure_count > 0;
 }

@@ -384,6 +384,8 @@ static void keys_release(struct effects *ledger, const struct effect_run *run,
             effect->may_be_replaced |= is_renewed_by_compensation(effect->duty.task, event->task);
         else if (is_reached_by_compensation(event))
             effect->may_be_replaced |= bytes_equal(effect->duty.task, event->task);
+        else if (is_command(event, "retry") && !effect->is_applied)
+            effect->may_be_replaced |= value_map_is_true(event->value, BYTES_LITERAL("newKey"));
         else if (is_command(event, "move"))
             effect->may_be_replaced |= is_moved_over(effect->duty.task, event->task);
         else if (is_retry)
@@ -457,7 +459,8 @@ static void event_follow(struct effects *ledger, const struct view *view, struct
 {
     if (event->kind == EV_STEP_HANDED_OUT)
         assignment_follow(ledger, view, run, event);
-    else if (event->kind == EV_STEP_COMPLETED || is_undeliverable(event))
+    else if (event->kind == EV_STEP_COMPLETED || event->effect == EFFECT_DONE ||
+             is_undeliverable(event))
         completion_follow(ledger, event);
     else if (event->kind == EV_STEP_SKIPPED)
         skip_follow(ledger, run, event->task);

@@ -233,6 +233,18 @@ bool connector_is_served(struct bytes type)
     return found != NULL && found->is_served;
 }
 
+bool connector_ignores(struct bytes type, struct bytes argument)
+{
+    const struct connector *found = connector_find(type);
+    if (found == NULL)
+        return false;
+
+    const struct shape_field *field = found->arguments->fields;
+    while (field->name != NULL && !bytes_equal(argument, bytes_string(field->name)))
+        field++;
+    return field->name == NULL;
+}
+
 struct bytes connector_subscription(struct bytes task)
 {
     if (!bytes_equal(value_map_string(task, BYTES_LITERAL("call")), BYTES_LITERAL("asyncapi")))

@@ -14,6 +14,8 @@ bool connector_is_named(struct bytes type);
 bool connector_is_called(struct bytes type);
 /* There is a program for steps of the type: pawl connect. */
 bool connector_is_served(struct bytes type);
+/* Returns true if the type is a connector's, and has no argument of this name. */
+bool connector_ignores(struct bytes type, struct bytes argument);
 /* Of a task that is `call: asyncapi` and has one; else empty. */
 struct bytes connector_subscription(struct bytes task);
 /* The arguments of a step of such a type: `with`, or all that stands under `run`. */

@@ -162,6 +162,7 @@ void problem_unpack(struct bytes value, struct problem *problem_out)
         .instance = value_map_string(value, BYTES_LITERAL("instance")),
         .title = value_map_string(value, BYTES_LITERAL("title")),
         .detail = value_map_string(value, BYTES_LITERAL("detail")),
+        .effect = value_map_string(value, BYTES_LITERAL("effect")),
     };
     if (value_map_get(value, BYTES_LITERAL("status"), &status))
         (void)value_integer(status, &problem_out->status);
@@ -170,11 +171,12 @@ void problem_unpack(struct bytes value, struct problem *problem_out)
 void problem_pack(const struct problem *problem, struct buffer *out)
 {
     pack_map(out, 2u + (problem->instance.size > 0) + (problem->title.size > 0) +
-                      (problem->detail.size > 0));
+                      (problem->detail.size > 0) + (problem->effect.size > 0));
     pack_pair_string(out, "type", problem->type);
     pack_text(out, "status");
     pack_integer(out, problem->status);
     field_pack(out, "instance", problem->instance);
     field_pack(out, "title", problem->title);
     field_pack(out, "detail", problem->detail);
+    field_pack(out, "effect", problem->effect);
 }

@@ -34,6 +34,7 @@ struct problem {
     int64_t status;
     struct bytes instance; /* pointer of the task */
     struct bytes title, detail;
+    struct bytes effect; /* "unknown" or "done", if its step must not be sent again */
 };
 
 /* A standard problem without instance and detail. */

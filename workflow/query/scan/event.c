@@ -71,6 +71,14 @@ static uint32_t optional_pack(struct buffer *out, const struct journal_event *ev
 static uint32_t more_optional_pack(struct buffer *out, const struct journal_event *event)
 {
     uint32_t pairs = 0;
+    if (step_effect_name(event->effect) != NULL) {
+        pack_pair_string(out, "effect", bytes_string(step_effect_name(event->effect)));
+        pack_text(out, "retryable");
+        pack_bool(out, event->is_retryable);
+        pack_text(out, "inferred");
+        pack_bool(out, event->is_inferred);
+        pairs += 3;
+    }
     if (!id128_is_none(event->session)) {
         pack_pair_id(out, "session", event->session);
         pairs++;

@@ -26,7 +26,7 @@ static const struct bytes terminated = BYTES_INITIAL("the workflow was terminate
  * operator has ended, or an at-most-once step that may have run. */
 static bool is_final_above(const struct problem *problem)
 {
-    return bytes_equal(problem->type, cancelled.type) ||
+    return bytes_equal(problem->type, cancelled.type) || problem->effect.size > 0 ||
            problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN) ||
            (problem_is(problem->type, PROBLEM_RUNTIME) && bytes_equal(problem->detail, terminated));
 }
@@ -40,6 +40,7 @@ static struct msg_fault fault_of(const struct errand *errand)
                                   .status = (uint32_t)problem.status,
                                   .title = problem.title,
                                   .detail = problem.detail,
+                                  .effect = (uint8_t)step_effect_parse(problem.effect),
                                   .is_final = is_final_above(&problem)};
     }
     if (errand->status == RUN_CANCELLED)

@@ -10,6 +10,7 @@
 #include "workflow/run/control/children.h"
 #include "workflow/run/control/precondition.h"
 #include "workflow/run/control/quarantine.h"
+#include "workflow/run/control/settle.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -45,7 +46,16 @@ static const struct act {
     [CONTROL_GIVE_UP] = {"give up", wf_give_up, 0, FAILED_REFUSED},
     [CONTROL_DELETE_WITH_CHILDREN] = {"delete", NULL, RUN_FORGOTTEN, FAILED_REFUSED},
     [CONTROL_SKIP_SIGNALS] = {SKIP_SIGNALS_NAME, wf_skip_signals, 0, FAILED_STAYS},
+    [CONTROL_SETTLE] = {"settle", wf_settle, 0, FAILED_STAYS},
 };
+
+/* Returns whether the command continues a run that has failed. */
+static bool reopens(const struct msg_control *control, const struct run *run)
+{
+    const bool has_result = control->act == CONTROL_SETTLE && control->output.size > 0;
+    return run->row.status == RUN_FAULTED &&
+           (acts[control->act].when_failed == FAILED_GOES_ON || has_result);
+}
 
 static enum pawl_error control_check(struct decide *decide)
 {
@@ -119,6 +129,14 @@ static void setting_pack(struct buffer *out, const char *key, const struct setti
     pack_value(out, setting->after);
 }
 
+static void warning_pack(struct buffer *out, const struct run *run)
+{
+    pack_text(out, "warning");
+    pack_map(out, 2);
+    pack_pair_string(out, "reason", bytes_string(run->warning.reason));
+    pack_pair_string(out, "message", run->warning.message);
+}
+
 static bool is_child_running(const struct token *token)
 {
     return token->row.awaited.is_child && token->row.awaited.state == STEP_OUT;
@@ -164,7 +182,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children +
                       (run->discarded_signal_count > 0) + (run->discarded_compensation_count > 0) +
                       (unpaused > 0) + (draining > 0) + (unknown > 0) + (run->collected.size > 0) +
-                      run->is_unchecked + (decide->descendants != NULL ? DESCENDANTS_PAIRS : 0u));
+                      run->is_unchecked + (run->warning.reason != NULL) +
+                      (decide->descendants != NULL ? DESCENDANTS_PAIRS : 0u));
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_text(out, "status");
@@ -203,6 +222,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
         pack_text(out, "collected");
         pack_value(out, run->collected);
     }
+    if (run->warning.reason != NULL)
+        warning_pack(out, run);
     if (run->is_unchecked) {
         pack_text(out, "dataUnchecked");
         pack_bool(out, true);
@@ -270,10 +291,11 @@ static enum pawl_error failed_mend(struct decide *decide, struct run *run, const
          token = token->next)
         if (token->may_have_run && token->row.state == TOKEN_STEP)
             return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                             "'%.*s' may run at most once, and may have: skip it first, or have "
-                             "it tried again by its name",
-                             (int)token->row.awaited.pointer.size,
-                             (const char *)token->row.awaited.pointer.data);
+                             "'%.*s' %s: skip it first, or have it tried again by its name",
+                             TEXT_OF(token->row.awaited.pointer),
+                             token->row.awaited.is_at_most_once
+                                 ? "may run at most once, and may have"
+                                 : "has taken effect");
     if (run->row.is_held) {
         TRY(wf_repeated_stop(decide, run));
         TRY(wf_unpause(decide, run));
@@ -304,6 +326,9 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     } pairs[] = {{"variables", control->variables},
                  {"input", control->input},
                  {"map", control->map},
+                 {"newKey", control->renews_key ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
+                 {"sparesUnknown",
+                  wf_retry_spares_unknown(decide, run) ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
                  {"repeat", control->repeats ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)}};
     const bool has_version = control->act == CONTROL_MIGRATE;
     struct buffer *out = decide->scratch;
@@ -348,7 +373,7 @@ static enum pawl_error drain_check(struct decide *decide, const struct run *run,
 enum pawl_error wf_control_again(struct decide *decide, struct run *run)
 {
     const struct act *act = &acts[decide->command->control.act];
-    const bool goes_on = run->row.status == RUN_FAULTED && act->when_failed == FAILED_GOES_ON;
+    const bool goes_on = reopens(&decide->command->control, run);
     TRY(drain_check(decide, run, act));
     TRY(goes_on ? failed_mend(decide, run, act) : act->carry_out(decide, run));
     return wf_advance(decide, run);
@@ -391,9 +416,12 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         TRY(wf_quarantine_with_version(decide, run));
     if (run->row.is_quarantined)
         return wf_quarantine_control(decide, run, &event);
+    if (control->act == CONTROL_SETTLE && !run_status_is_open(run->row.status) &&
+        run->failed.count == 0)
+        return wf_settle_finished(decide, run, &event);
     const bool has_failed = run->row.status == RUN_FAULTED &&
                             (run->failed.count > 0 || control->act == CONTROL_SKIP_SIGNALS);
-    const bool goes_on = run->row.status == RUN_FAULTED && act->when_failed == FAILED_GOES_ON;
+    const bool goes_on = reopens(&decide->command->control, run);
     if (!run_status_is_open(run->row.status) && !goes_on &&
         !(has_failed && act->when_failed == FAILED_STAYS))
         return wf_refuse_ended(decide, run);
@@ -434,7 +462,7 @@ static bool names_incident(const struct msg_control *control)
 {
     return control->incident != 0 &&
            (control->act == CONTROL_GIVE_UP || control->act == CONTROL_RETRY ||
-            control->act == CONTROL_SKIP);
+            control->act == CONTROL_SKIP || control->act == CONTROL_SETTLE);
 }
 
 /* Records a termination, and the resolution of an incident by its number, which is how clients
@@ -514,6 +542,8 @@ enum pawl_error wf_control(struct decide *decide)
     if (!has_work)
         return answer_again(decide, &request);
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+    if (control->act == CONTROL_SETTLE && control->key.size > 0)
+        TRY(wf_settle_owner_find(decide, &run));
     const uint32_t incident_last = names_incident(control) ? run.row.incident_last : 0;
     struct token *token;
     if (control->visit.size > 0)

@@ -56,6 +56,12 @@ MUST_USE enum pawl_error wf_run_rename(struct decide *decide, struct run *run,
 /* mend.c */
 MUST_USE enum pawl_error wf_retry(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_skip(struct decide *decide, struct run *run);
+/* The same for one token that can be retried or skipped. */
+MUST_USE enum pawl_error wf_token_retry(struct decide *decide, struct run *run,
+                                        struct token *token);
+MUST_USE enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct token *token);
+/* Returns whether the command is a retry that leaves `outcome-unknown` incidents open. */
+bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run);
 /* What an incident stops fails for good: a try with its error, anything else with the run. */
 MUST_USE enum pawl_error wf_give_up(struct decide *decide, struct run *run);
 /* The command names no task, or the one there. top: the innermost frame; NULL: none has begun. */

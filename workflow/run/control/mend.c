@@ -1,7 +1,10 @@
 /* Helping a run on that waits: for a person, for its next attempt, or for a step that nobody will
  * do. */
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/new_key.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
@@ -20,6 +23,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
 static const struct task *task_at(const struct run *run, const struct token_row *row,
@@ -79,19 +83,29 @@ static enum pawl_error refuse_nothing(struct decide *decide, const char *what)
 
 /* ---- retry ---- */
 
+static struct reason repeats_step(struct decide *decide)
+{
+    return REASON_WITH(decide->arena, REPEATS_STEP, named_flag("needsRepeat", true));
+}
+
 /* Nobody knows whether it took effect, and it may run at most once. */
 static enum pawl_error refuse_unknown(struct decide *decide, const struct run *run,
                                       const struct task_frame *frame)
 {
-    struct step_row step;
-    if (frame->retried_step == 0)
+    struct step_row step = {.state = 0};
+    if (run->reliving != NULL || decide->command->control.repeats)
         return PAWL_OK;
-    TRY(wf_step_get(decide, run, frame->retried_step, &step));
-    if (!step.is_at_most_once || step.state != STEP_ABANDONED || !step_was_out(&step))
+    if (frame->retried_step != 0)
+        TRY(wf_step_get(decide, run, frame->retried_step, &step));
+
+    /* Below LEVEL_EFFECTS, the `try` did not count the step. */
+    const bool is_uncounted = step.outcome == OUTCOME_UNRECORDED && step.is_at_most_once &&
+                              step.state == STEP_ABANDONED && step_was_out(&step);
+    if (frame->unrepeatable_count == 0 && !is_uncounted)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "its step may run at most once, and may have taken effect: find out, then "
-                     "skip it with its result, or give up");
+    return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
+                     "its step was accepted, or may run at most once, and may have taken effect: "
+                     "find out, then settle it, skip it with its result, or accept the repetition");
 }
 
 /* It begins as if for the first time, but for what it may have done before. */
@@ -116,12 +130,26 @@ static enum pawl_error undo_retry(struct decide *decide, struct run *run, struct
     return wf_undo_again(decide, run, token);
 }
 
-static enum pawl_error refuse_unnamed(struct decide *decide, const struct task *task)
+/* An operator accepts that an unrepeatable step is sent again with `repeat`, or by naming it. */
+static enum pawl_error consent_check(struct decide *decide, const struct run *run,
+                                     const struct token *token, bool is_selected)
 {
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "'%.*s' may run at most once, and may have: find out; if it has not, "
-                     "name it to have it tried again, otherwise skip it",
-                     (int)task->name.size, (const char *)task->name.data);
+    const struct msg_control *control = &decide->command->control;
+    const struct bytes name = task_of(run, token)->name;
+    if (!token->may_have_run && !wf_outcome_is_unrepeatable(&token->row.awaited))
+        return PAWL_OK;
+    if (run->reliving != NULL || control->repeats || (is_selected && control->task.size > 0))
+        return PAWL_OK;
+
+    if (wf_outcome_rule(token->row.awaited.outcome)->effect == EFFECT_DONE)
+        return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
+                         "'%.*s' has taken effect; nothing was changed; settle it with its result, "
+                         "cancel the run to compensate it, or accept the repetition",
+                         (int)name.size, (const char *)name.data);
+    return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
+                     "'%.*s' may run at most once, and may have: find out and settle it, or accept "
+                     "the repetition",
+                     (int)name.size, (const char *)name.data);
 }
 
 /* Restarts the attempts and the durations of the retry policy of a frame, for all of its tokens. */
@@ -159,12 +187,10 @@ static enum pawl_error halted_retry(struct decide *decide, struct run *run, stru
     }
     token->is_repeating = token->row.state != TOKEN_STEP;
     TRY(wf_token_continue(decide, run, token));
-    return token->may_have_run && decide->command->control.task.size == 0
-               ? refuse_unnamed(decide, task_of(run, token))
-               : PAWL_OK;
+    return consent_check(decide, run, token, true);
 }
 
-static enum pawl_error token_retry(struct decide *decide, struct run *run, struct token *token)
+enum pawl_error wf_token_retry(struct decide *decide, struct run *run, struct token *token)
 {
     const struct branch_state state = wf_token_state(token);
     TRY(wf_incident_resolve(decide, run, token));
@@ -194,12 +220,11 @@ static enum pawl_error token_retry(struct decide *decide, struct run *run, struc
 /* Of a run that has failed. What may run at most once, and may have, has to be named. */
 static enum pawl_error failed_retry(struct decide *decide, struct run *run)
 {
-    const bool is_named = decide->command->control.task.size > 0;
     bool is_found = false;
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
-        const struct task *task = task_of(run, token);
-        if (token->may_have_run && (!is_named || !is_meant(decide, run, token)))
-            return refuse_unnamed(decide, task);
+        TRY(consent_check(decide, run, token, is_meant(decide, run, token)));
+        if (token->row.state == TOKEN_RETRY && wf_token_top(token)->unrepeatable_count > 0)
+            TRY(refuse_unknown(decide, run, wf_token_top(token)));
         is_found |= is_meant(decide, run, token);
     }
     if (is_found)
@@ -229,21 +254,58 @@ static bool can_retry(const struct token_row *row)
            row->halt.kind == HALT_BACKOFF;
 }
 
+bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    if (run->reliving != NULL)
+        return value_map_is_true(run->reliving->event->value, BYTES_LITERAL("sparesUnknown"));
+    if (control->act != CONTROL_RETRY || control->task.size > 0 || control->incident != 0 ||
+        decide->context->level < LEVEL_EFFECTS)
+        return false;
+
+    /* In a run without other branches, the retry can mean nothing but that compensation. */
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        if (wf_undo_undecided(run, token) != NULL)
+            return run->tokens->next != NULL;
+    return false;
+}
+
+static enum pawl_error key_renew(struct decide *decide, struct run *run)
+{
+    struct token *found = NULL;
+    for (struct token *token = run->tokens; token != NULL; token = token->next) {
+        if (!(run->is_reopened || can_retry(&token->row)) || !is_meant(decide, run, token))
+            continue;
+        if (found != NULL)
+            return refuse_nothing(decide, "a new key applies to one step; specify its task");
+        found = token;
+    }
+    return found != NULL ? wf_key_renew(decide, run, found) : PAWL_OK;
+}
+
 enum pawl_error wf_retry(struct decide *decide, struct run *run)
 {
     size_t count = 0;
+    const bool spares_unknown = wf_retry_spares_unknown(decide, run);
     TRY(repetition_check(decide, run));
+    if (decide->command->control.renews_key)
+        TRY(key_renew(decide, run));
     if (run->is_reopened)
         return failed_retry(decide, run);
     for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
          token = token->next) {
         if (!can_retry(&token->row) || !is_meant(decide, run, token))
             continue;
-        TRY(token_retry(decide, run, token));
+        if (spares_unknown && wf_undo_undecided(run, token) != NULL)
+            continue;
+        TRY(wf_token_retry(decide, run, token));
         count++;
     }
     if (count > 0)
         return PAWL_OK;
+    if (spares_unknown)
+        return refuse_nothing(decide, "only steps with an unknown outcome are waiting; nothing was "
+                                      "changed; find out whether each happened, and settle it");
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (is_meant(decide, run, token))
             TRY(wf_child_incident_check(decide, run, &token->row.awaited));
@@ -313,7 +375,7 @@ static bool has_failed_to_start(const struct token *token)
     return wf_token_state(token).tag == BRANCH_FAILED && token->row.state == TOKEN_ENTER;
 }
 
-static enum pawl_error token_skip(struct decide *decide, struct run *run, struct token *token)
+enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct token *token)
 {
     const enum branch_tag tag = wf_token_state(token).tag;
     const bool is_unstarted = has_failed_to_start(token);
@@ -383,7 +445,7 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
             is_meant(decide, run, token))
             count++; /* the operator is more likely to mean this one */
     if (count == 1)
-        return token_skip(decide, run, found);
+        return wf_token_skip(decide, run, found);
     if (count > 1 && wf_item_depth(run, found) != 0)
         return refuse_nothing(decide, "the run is waiting at several tasks or loop items; specify "
                                       "one, as in 'charge[3]'");

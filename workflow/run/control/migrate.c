@@ -23,6 +23,7 @@
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/renewals.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
@@ -235,7 +236,7 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     const bool is_listening = place->row->state == TOKEN_LISTEN && frame->items == 0;
     const bool is_begun = (!is_step && !is_listening) || step->state == STEP_OUT ||
                           (step->state == STEP_DETACHED && !step->is_human) ||
-                          (step->is_at_most_once && step_was_out(step));
+                          wf_step_is_unrepeatable(step);
     if (is_step && !is_begun && place->token != NULL && to->is_at_most_once && step_was_out(step))
         return meet(migration, IS_BEGUN, frame->task);
     if (is_begun && entry != to->index)

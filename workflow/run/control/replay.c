@@ -152,6 +152,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
                                           .status = (uint32_t)problem.status,
                                           .title = problem.title,
                                           .detail = problem.detail,
+                                          .effect = (uint8_t)step_effect_parse(problem.effect),
                                           .is_final = retried_by(lived).size == 0};
     } else {
         report.output = event->value;
@@ -364,6 +365,9 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
         return otherwise(replay, event);
     control.version = value_map_string(event->value, BYTES_LITERAL("to"));
     control.signals = value_map_string(event->value, BYTES_LITERAL("signals"));
+    control.effect =
+        (uint8_t)step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect")));
+    control.renews_key = value_map_is_true(event->value, BYTES_LITERAL("newKey"));
     if (value_map_get(event->value, BYTES_LITERAL("incident"), &named) &&
         value_integer(named, &incident))
         control.incident = (uint32_t)incident;
@@ -495,6 +499,7 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
                                          .last_task = is_last ? task : bytes_of(NULL, 0),
                                          .retried = retried_by(&replay->lived[at]),
                                          .record = replay->lived[at].record,
+                                         .event = replay->lived[at].event,
                                          .records_end = records + past->records.count};
     replay->run->workflow_variable = bytes_of(NULL, 0);
 }

@@ -1,12 +1,16 @@
 /* Changing the data of a run: its variables (`$context`), and what the task at hand works on. An
  * object is laid over the one that is there, key by key; anything else takes its place. */
+#include "workflow/definition/calls/connector.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/queue.h"
 
@@ -257,6 +261,53 @@ static enum pawl_error expecting_follow(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
+/* ---- changes that do not reach the step ---- */
+
+static void arguments_warn(struct decide *decide, struct run *run, const struct step_row *step,
+                           struct bytes given)
+{
+    if (step->outcome == OUTCOME_DONE) {
+        run->warning.reason = "step-accepted";
+        run->warning.message =
+            BYTES_LITERAL("the change does not reach the step, because the service has accepted "
+                          "the old request; settle the step with its result, or cancel the run");
+        return;
+    }
+    if (value_kind_of(given) != VALUE_MAP)
+        return;
+
+    struct node_pairs pairs = node_pairs_of(given);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
+        if (!connector_ignores(step->type, pair.key))
+            continue;
+        run->warning.reason = "unknown-argument";
+        run->warning.message =
+            wf_text(decide,
+                    "'%.*s' does not reach the step, because %.*s has no such argument; change the "
+                    "argument that contains it, as show prints it",
+                    TEXT_OF(pair.key), TEXT_OF(step->type));
+        return;
+    }
+}
+
+/* A retry in place sends the arguments that the step already has. */
+static void variables_warn(struct decide *decide, struct run *run, const struct token *token)
+{
+    const struct token_row *failed = run->failed.elements;
+    for (size_t i = 0; token != NULL; token = token->next, i++) {
+        const struct step_row *step =
+            i < run->failed.count ? &failed[i].awaited : &token->row.awaited;
+        if (!wf_step_has_outcome(step) || (step->state != STEP_HELD && step->state != STEP_READY))
+            continue;
+        run->warning.reason = "arguments-computed";
+        run->warning.message = wf_text(decide,
+                                       "the variables do not reach '%.*s', because its arguments "
+                                       "are already computed; to change those, set its input",
+                                       TEXT_OF(run->definition->tasks[step->task]->name));
+        return;
+    }
+}
+
 /* ---- both ---- */
 
 static enum pawl_error input_set(struct decide *decide, struct run *run, struct token *first,
@@ -268,6 +319,8 @@ static enum pawl_error input_set(struct decide *decide, struct run *run, struct 
     TRY(wf_lay_over(decide, setting->before, given, &setting->after));
     TRY(data_spread(decide, run, &data, setting->before, given));
     TRY(data_put(decide, run, &data, setting->after));
+    if (data.step != NULL)
+        arguments_warn(decide, run, data.step, given);
     return queue_follow(decide, run, &data);
 }
 
@@ -340,5 +393,7 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
         TRY(variables_set(decide, run, control->variables, &run->variables_set));
     if (control->input.size > 0)
         TRY(input_set(decide, run, first, control->input, &run->input_set));
+    else
+        variables_warn(decide, run, first);
     return expecting_follow(decide, run, expecting);
 }

@@ -33,6 +33,11 @@ static uint64_t control_sum(uint64_t sum, const struct msg_control *control)
     const struct bytes parts[] = {
         bytes_of(act, sizeof act),  control->namespace_name, control->workflow_id,
         id128_bytes(&control->run), control->task,           control->version};
+    if (control->act == CONTROL_SETTLE) { /* the opposite statement is another request */
+        const uint8_t flags[] = {control->effect, control->settles_all};
+        const struct bytes statement[] = {bytes_of(flags, sizeof flags), control->key};
+        sum = sum_of(sum, statement, sizeof statement / sizeof statement[0]);
+    }
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
 

@@ -24,6 +24,7 @@ struct reliving {
     struct bytes last_task; /* pointer: it stops before this one; empty: it goes on */
     struct bytes retried;   /* pointer: this one is tried again; empty: none */
     const struct journal_record *record, *records_end; /* the one at hand, and those to come */
+    const struct journal_event *event;                 /* the input of that record */
     bool has_come;                                     /* to the last task */
     size_t read_count, replayed_count; /* events of the record that are passed, and the run's own */
 };
@@ -46,6 +47,10 @@ struct run {
     struct expression_series *series; /* of evaluations over large values; NULL: none so far */
     struct bytes stopped_by;          /* what the newest incident of this decision says */
     struct setting variables_set, input_set;
+    struct {
+        const char *reason; /* NULL: there is none */
+        struct bytes message;
+    } warning;                 /* that a `set` does not reach the step */
     struct bytes mapping;      /* its tasks under another version, as a value; empty: nobody asks */
     struct bytes collected;    /* likewise, the results of its batch loops */
     struct unknowns *unknowns; /* storage/unknown.h; NULL: not loaded */

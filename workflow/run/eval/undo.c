@@ -28,6 +28,14 @@ enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, uint32_t 
                           key_run_number(decide->arena, run->id, number));
 }
 
+struct pending_undo *wf_undo_undecided(const struct run *run, const struct token *token)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].number == token->row.undoing.undo && run->undos[i].is_unknown)
+            return &run->undos[i];
+    return NULL;
+}
+
 const struct task *wf_undo_task(const struct run *run, uint32_t number)
 {
     for (size_t i = 0; i < run->undo_count; i++)
@@ -261,7 +269,9 @@ enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct run *run
                                           struct token *token, struct undo_row *undo)
 {
     const struct fault fault = decide->fault;
-    TRY(wf_undo_compute(decide, run, token, bytes_of(NULL, 0), undo));
+    /* With a null result, an operator has to set only the arguments that read it. */
+    const bool is_drafted = decide->context->level >= LEVEL_EFFECTS;
+    TRY(wf_undo_compute(decide, run, token, is_drafted ? value_null : bytes_of(NULL, 0), undo));
     decide->fault = fault;
     if (wf_undo_reads_output(wf_run_task(run, wf_token_top(token))->compensation))
         undo->error = BYTES_LITERAL("they need the result, which is unknown");

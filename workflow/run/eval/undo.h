@@ -52,6 +52,8 @@ MUST_USE enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct
 /* Returns the idempotency key of the work that a compensation reverses. */
 MUST_USE enum pawl_error wf_undo_work_key(struct decide *decide, const struct run *run,
                                           const struct undo_row *undo, struct bytes *key_out);
+/* Returns the compensation about which the token's `outcome-unknown` incident asks, or NULL. */
+struct pending_undo *wf_undo_undecided(const struct run *run, const struct token *token);
 /* Whose work it undoes; NULL: there is no such one. */
 const struct task *wf_undo_task(const struct run *run, uint32_t number);
 MUST_USE enum pawl_error wf_undo_get(struct decide *decide, const struct run *run, uint32_t number,

@@ -29,6 +29,7 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/unknown.h"
 
@@ -250,13 +251,13 @@ static enum pawl_error doubt_check(struct decide *decide, const struct step_row 
 {
     const struct token_row *places = child->failed.elements;
     for (size_t i = 0; i < child->failed.count; i++) {
-        struct step_row over;
-        if (!places[i].awaited.is_at_most_once || !step_was_out(&places[i].awaited))
-            continue;
-        TRY(changes_get_row(&decide->changes, TABLE_STEP,
-                            key_run_number(decide->arena, child->id, places[i].step),
-                            &schema_step_row, &over));
-        if (over.state == STEP_ABANDONED)
+        bool needs_consent;
+        TRY(wf_step_needs_consent(&decide->changes, child->id, &places[i], &needs_consent));
+        if (needs_consent && !places[i].awaited.is_at_most_once)
+            return refuse_child(decide, step,
+                                "has a step that its service accepted: settle that step first, "
+                                "then retry this workflow");
+        if (needs_consent)
             return refuse_child(decide, step,
                                 "has a step that may run at most once, and may have: help that "
                                 "workflow on first, then retry this one");

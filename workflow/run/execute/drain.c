@@ -18,6 +18,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 
 #define DRAIN_US ((uint64_t)600000000) /* for a step without any timeout */
 
@@ -72,8 +73,7 @@ static enum pawl_error token_thaw(struct decide *decide, struct run *run, struct
     if (state.sequel == HALT_BACKOFF)
         wf_token_back_off(token);
 
-    if (step->is_shelved &&
-        (wf_child_is_former(step) || (step->is_at_most_once && step_was_out(step)))) {
+    if (step->is_shelved && (wf_child_is_former(step) || wf_step_is_unrepeatable(step))) {
         (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN,
                        "an error of another branch interrupted it");
         decide->fault.is_final = true;

@@ -23,6 +23,7 @@
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
 /* Told once, where it happened. */
@@ -73,7 +74,7 @@ static enum pawl_error others_fail(struct decide *decide, struct run *run, struc
         if (other == token || wf_frames_shared(token, other) < token->frame_count)
             continue;
         decide->fault.is_final |= ends_item_compensation(run, other, token->frame_count - 1);
-        if (!step->is_at_most_once || !step_was_out(step))
+        if (!wf_step_is_unrepeatable(step))
             continue;
         decide->fault.is_final = true;
         decide->fault.step = other->row.step;
@@ -187,16 +188,12 @@ enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct to
 
 /* The step that the fault ends. One that may run at most once is not tried again by any policy: it
  * may have run. */
-static enum pawl_error step_blame(struct decide *decide, struct run *run, struct token *token,
-                                  struct fault *fault)
+static void step_blame(const struct token *token, struct fault *fault)
 {
-    struct step_row step;
     if (token->row.state != TOKEN_STEP || token->row.undoing.is_on)
-        return PAWL_OK;
+        return;
     fault->step = token->row.step;
-    TRY(wf_step_get(decide, run, fault->step, &step));
-    fault->is_final = step.is_at_most_once && step_was_out(&step);
-    return PAWL_OK;
+    fault->is_final = wf_step_is_unrepeatable(&token->row.awaited);
 }
 
 /* A fault that ends the tasks from frame number `depth` inwards names the newest error that they
@@ -261,7 +258,7 @@ enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struc
     struct fault_plan plan;
     uint64_t due_us = 0;
     TRY(inner_error_recall(decide, run, token, depth + (kind == HALT_ATTEMPT)));
-    TRY(step_blame(decide, run, token, &decide->fault));
+    step_blame(token, &decide->fault);
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
     if (plan.course == FAULT_UNWINDS) {
         TRY(inside_end(decide, run, token, kind, depth));

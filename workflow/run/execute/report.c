@@ -4,7 +4,6 @@
  * their own. */
 #include "workflow/run/execute/report.h"
 #include "proto/messages/peer_messages.h"
-#include "proto/messages/remote_messages.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -17,9 +16,11 @@
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/attempt.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
 static const struct msg_report *report_of(const struct decide *decide)
@@ -108,28 +109,6 @@ static void fault_take(struct decide *decide, const struct msg_fault *reported)
                                    .step = report_of(decide)->step};
 }
 
-static bool is_outcome_unknown(const struct problem *problem)
-{
-    return problem_is(problem->type, PROBLEM_TIMEOUT) ||
-           problem_is(problem->type, PROBLEM_COMMUNICATION) ||
-           problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN);
-}
-
-/* A server that answers with a 4xx other than 408 has rejected the request. */
-static bool is_ambiguous(const struct problem *problem)
-{
-    const bool is_rejection = problem_is(problem->type, PROBLEM_COMMUNICATION) &&
-                              problem->status / 100 == 4 && problem->status != 408;
-    return is_outcome_unknown(problem) && !is_rejection;
-}
-
-/* This SQLSTATE means that the client could not connect to the database. */
-static bool is_unsent(const struct problem *problem, struct bytes step_type)
-{
-    return bytes_have_prefix(step_type, BYTES_LITERAL("sql.")) &&
-           bytes_equal(problem->title, BYTES_LITERAL("SQLSTATE 08001"));
-}
-
 static enum pawl_error step_end(struct decide *decide, struct run *run, struct token *token,
                                 struct step_row *step, enum step_state state)
 {
@@ -188,67 +167,23 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     return error == PAWL_E_EXPRESSION ? wf_fault_raise(decide, run, token) : error;
 }
 
-/* The step has taken effect, and fails only because its result is too large or invalid. */
-static bool is_result_lost(const struct problem *problem)
-{
-    return (problem_is(problem->type, PROBLEM_QUOTA) &&
-            problem->status == pawl_error_http(PAWL_E_QUOTA_PAYLOAD)) ||
-           (bytes_equal(problem->title, BYTES_LITERAL(REPORT_UNDELIVERABLE)) &&
-            !WF_MUTANT(CAPTURE_NEEDS_RESULT));
-}
-
-/* The SDKs report an exception that the handler did not expect, such as a socket's timeout, with
- * the name of its class as the title. The history does not say whether an error was final. */
-static bool is_unexpected(const struct decide *decide, const struct run *run,
-                          const struct token *token)
-{
-    const struct problem *problem = &decide->fault.problem;
-    const uint32_t call = wf_compensated_frames(run, token);
-    if (call == 0 || !problem_is(problem->type, PROBLEM_RUNTIME) || problem->status != 500 ||
-        memchr(problem->title.data, ' ', problem->title.size) != NULL)
-        return false;
-    return run->reliving == NULL
-               ? !decide->fault.is_final
-               : wf_undo_rule_applies(decide, run, wf_run_task(run, &token->frames[call - 1]),
-                                      EV_COMPENSATION_CAPTURED);
-}
-
-/* Stores the compensation of a worker's step that has failed, if it has or may have an effect. The
- * error of this attempt says nothing about an earlier one whose worker was lost or stopped. */
-static enum pawl_error failed_undo_keep(struct decide *decide, struct run *run, struct token *token,
-                                        const struct step_row *step)
-{
-    const struct task *task = wf_run_task(run, wf_token_top(token));
-    const struct compensation_spec *spec = task->compensation;
-    const struct problem *problem = &decide->fault.problem;
-    const bool has_completed = is_result_lost(problem);
-    const bool was_interrupted = step->losses > 0 || step->was_handed_over;
-    decide->fault.completed_task = has_completed ? task->index : 0;
-    if (has_completed)
-        TRY(wf_effect_known(decide, run, token, step));
-    else if (was_interrupted || is_unexpected(decide, run, token) ||
-             (is_ambiguous(problem) && !is_unsent(problem, step->type) &&
-              !wf_fault_is_mail_reply(&decide->fault, step->type)))
-        TRY(wf_effect_unknown(decide, run, token, step));
-    if (spec == NULL)
-        return PAWL_OK;
-    if (spec->on_unknown &&
-        (is_outcome_unknown(problem) || problem_is(problem->type, PROBLEM_QUOTA)))
-        return wf_undo_capture_unknown(decide, run, token);
-    if (!wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
-        return PAWL_OK;
-    if (spec->on_unknown && (has_completed || was_interrupted))
-        return wf_undo_capture_unknown(decide, run, token);
-    return spec->on_completed && has_completed
-               ? wf_undo_capture(decide, run, token, bytes_of(NULL, 0))
-               : PAWL_OK;
-}
-
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
                                      struct step_row *step)
 {
     fault_take(decide, &report_of(decide)->fault);
     struct journal_event event = event_of(decide, step, EV_STEP_FAILED);
+    struct failed_attempt attempt = {.is_retryable = false};
+    if (step->is_child) /* its error passes on that one of its steps is unrepeatable */
+        decide->fault.problem.effect =
+            bytes_string(step_effect_name(report_of(decide)->fault.effect));
+    else
+        attempt = wf_attempt_judge(decide, run, token, step);
+    if (attempt.is_recorded) {
+        event.effect = (uint8_t)wf_outcome_rule(attempt.outcome)->effect;
+        event.is_retryable = attempt.is_retryable;
+        event.is_inferred = attempt.is_inferred;
+    }
+
     size_t begin = decide->scratch->size;
     problem_pack(&decide->fault.problem, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &event.value));
@@ -259,15 +194,18 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     if (step->is_undo)
         return wf_undo_failed(decide, run, token);
     if (!step->is_child)
-        TRY(failed_undo_keep(decide, run, token, step));
+        TRY(wf_attempt_account(decide, run, token, step, &attempt));
     const struct fault fault = decide->fault;
     const enum pawl_error error = child_undo_keep(decide, run, token, step);
     if (error == PAWL_E_EXPRESSION)
         TRY(wf_fault_replace(decide, &fault));
     else
         TRY(error);
-    bool is_retried;
-    TRY(wf_halt_for_retry(decide, run, token, &is_retried));
+
+    /* An at-most-once step is retried only on its worker's word that nothing happened. */
+    bool is_retried = false;
+    if (attempt.is_retryable && !(step->is_at_most_once && attempt.is_inferred))
+        TRY(wf_halt_for_retry(decide, run, token, &is_retried));
     return is_retried ? PAWL_OK : wf_fault_raise(decide, run, token);
 }
 
@@ -390,12 +328,11 @@ static enum pawl_error report_check(struct decide *decide)
     return PAWL_OK;
 }
 
-/* The worker of a step with a callback URL only hands that URL over. Its result is ignored. */
-static enum pawl_error report_as_detached(struct decide *decide)
+static enum pawl_error report_as(struct decide *decide, uint8_t outcome)
 {
     const struct command *asked = decide->command;
     struct command instead = *asked;
-    instead.report.outcome = REPORT_DETACHED;
+    instead.report.outcome = outcome;
     decide->command = &instead;
     const enum pawl_error error = wf_report(decide);
     decide->command = asked;
@@ -415,8 +352,13 @@ enum pawl_error wf_report(struct decide *decide)
     if (error == PAWL_E_NOT_FOUND)
         return report_stale(decide, &run);
     TRY(error);
+    /* The worker of a step with a callback URL only hands that URL over. Its result is ignored. */
     if (step.has_callback && report->outcome == REPORT_COMPLETED && !WF_MUTANT(CALLBACK_BY_WORKER))
-        return report_as_detached(decide);
+        return report_as(decide, REPORT_DETACHED);
+    /* Nothing reads the result of a compensation, so one that was accepted has completed. */
+    if (step.is_undo && report->outcome == REPORT_FAILED && report->fault.effect == EFFECT_DONE &&
+        decide->context->level >= LEVEL_EFFECTS)
+        return report_as(decide, REPORT_COMPLETED);
     TRY(repeated_find(decide, &run, &step, &is_repeated));
     if (is_repeated && !WF_MUTANT(REQUEST_FORGOTTEN)) {
         decide->decision->answer = value_empty_map;

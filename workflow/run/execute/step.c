@@ -23,6 +23,7 @@
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/name.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/throttle/queue.h"
@@ -52,12 +53,15 @@ enum pawl_error wf_step_get(struct decide *decide, const struct run *run, uint32
 }
 
 /* It may be what the run fails of. */
-static enum pawl_error over_keep(struct decide *decide, struct token *token,
-                                 const struct step_row *step)
+static enum pawl_error over_keep(struct decide *decide, const struct run *run, struct token *token,
+                                 struct step_row *step)
 {
     struct step_row *over = ARENA_NEW(decide->arena, struct step_row);
     if (over == NULL)
         return PAWL_E_NO_MEMORY;
+    wf_outcome_record(decide, step);
+    if (wf_outcome_is_unrepeatable(step))
+        wf_unrepeatable_count(run, token, 1);
     *over = *step;
     token->over = over;
     return PAWL_OK;
@@ -72,12 +76,12 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     }
     if (token->row.timer != 0) /* the deadline of a drain */
         TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    struct step_row over = *step;
     if (step->state != STEP_COMPLETED)
-        TRY(over_keep(decide, token, step));
+        TRY(over_keep(decide, run, token, &over));
     token->ended_task = step->is_undo ? 0 : step->task;
     token->ended_visit = step->visit;
     token->row.awaited = (struct step_row){.state = 0};
-    struct step_row over = *step;
     /* Else the definition does not say it, or nobody knows which of them it is of. */
     if (run->row.past_versions.count == 0 && !step->is_child)
         over.pointer = over.type = bytes_of(NULL, 0);
@@ -419,7 +423,9 @@ enum pawl_error wf_step_reopen(struct decide *decide, struct run *run, struct to
                         &over));
     TRY(wf_attempt_keep(decide, run, token->row.step, &over));
     const bool is_another = step->is_at_most_once && step_was_out(step);
-    token->may_have_run = is_another && over.state == STEP_ABANDONED;
+    TRY(wf_step_needs_consent(&decide->changes, run->id, &token->row, &token->may_have_run));
+    if (wf_outcome_is_unrepeatable(step)) /* it counts again unless this attempt completes */
+        wf_unrepeatable_count(run, token, -1);
     step->is_shelved = false;
     step->fence = (struct msg_fence){.index = 0};
     step->deadline_us = wf_limit_first_us(token);
@@ -456,6 +462,7 @@ static enum pawl_error retried_find(struct decide *decide, struct run *run, stru
         *number_out = frame->retried_step;
         frame->retried_step = 0;
         fresh->attempt = step.attempt + 1;
+        fresh->outcome = step.outcome;
         fresh->has_row = true;
         return wf_attempt_keep(decide, run, *number_out, &step);
     }

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
@@ -207,16 +208,47 @@ enum pawl_error wf_capture_demand(struct decide *decide, struct run *run, struct
     return incident_raise(decide, run, token, INCIDENT_ARGUMENTS, undo->pointer, detail);
 }
 
+/* No service has seen the key of a function, so this names those of its steps. */
+static enum pawl_error function_describe(struct decide *decide, struct run *run,
+                                         struct bytes call_key, struct bytes *text_out)
+{
+    struct list listed;
+    struct bytes first = {NULL, 0};
+    size_t count = 0;
+    TRY(wf_unknown_list(decide, run, &listed));
+    const struct unknown_step *steps = listed.elements;
+    for (size_t i = 0; i < listed.count; i++)
+        if (bytes_equal(steps[i].covered_by, call_key) && count++ == 0)
+            first = steps[i].key;
+
+    const struct bytes parts[] = {bytes_string(count > 0 ? " under the key " : ""), first,
+                                  bytes_string(count > 1 ? " and others that why lists" : "")};
+    return wf_text_join(decide, parts, sizeof parts / sizeof parts[0], text_out);
+}
+
 enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct token *token,
                                const struct undo_row *undo)
 {
     const struct task *task = wf_undo_task(run, token->row.undoing.undo);
+    const char *state = "' may have taken effect under the key ";
+    const char *remedy =
+        decide->context->level >= LEVEL_EFFECTS
+            ? "; find out, then settle it: the effect done compensates it, and none does not"
+            : "; find out: retry compensates it, and skip states that nothing happened";
     struct bytes key;
     TRY(wf_undo_work_key(decide, run, undo, &key));
-    const struct bytes parts[] = {
-        BYTES_LITERAL("'"), task->name, BYTES_LITERAL("' may have taken effect under the key "),
-        key,
-        BYTES_LITERAL("; find out: retry compensates it, and skip states that nothing happened")};
+
+    if (wf_undo_undecided(run, token)->is_partial) {
+        state = "' may have taken effect only in part: some of its steps have completed";
+        remedy = "; settling it with the effect done compensates it, and skip keeps their work";
+        key = bytes_of(NULL, 0);
+    } else if (task->first != 0) {
+        state = "' may have taken effect";
+        TRY(function_describe(decide, run, key, &key));
+    }
+
+    const struct bytes parts[] = {BYTES_LITERAL("'"), task->name, bytes_string(state), key,
+                                  bytes_string(remedy)};
     struct bytes detail;
     TRY(wf_text_join(decide, parts, sizeof parts / sizeof parts[0], &detail));
     return incident_raise(decide, run, token, "outcome-unknown", undo->pointer, detail);

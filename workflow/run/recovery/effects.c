@@ -42,6 +42,16 @@ static enum pawl_error items_find(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
+/* Notes on the undecided compensation of the innermost call that a step of it has completed. */
+static void partial_note(const struct decide *decide, struct run *run, const struct token *call)
+{
+    if (decide->context->level < LEVEL_EFFECTS || !wf_token_top(call)->has_completed_step)
+        return;
+    const uint32_t number = wf_undo_of_call(run, call);
+    for (size_t i = 0; i < run->undo_count; i++)
+        run->undos[i].is_partial |= run->undos[i].number == number && run->undos[i].is_unknown;
+}
+
 enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct token *token,
                                   const struct step_row *step)
 {
@@ -61,6 +71,7 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         if (pending == NULL && run->definition->is_safe && !run->is_terminated &&
             !spec->is_explicit)
             TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
+        partial_note(decide, run, &call);
         TRY(wf_undo_work_key(decide, run, &undo, &unknown.covered_by));
     }
     if (!is_naming(decide, run))
@@ -89,6 +100,8 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
          call > 0 && call < token->frame_count && other != NULL; other = other->next)
         if (run->definition->is_safe && wf_frames_shared(token, other) >= call)
             other->frames[call - 1].has_completed_step = true;
+    if (call > 0 && call < token->frame_count)
+        partial_note(decide, run, &(struct token){.frames = token->frames, .frame_count = call});
     if (!is_reversible(run, token))
         wf_work_lasts(run);
     if (run->row.unknown_count == 0)
@@ -110,6 +123,7 @@ enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
             TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
             if (pending == NULL)
                 TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
+            partial_note(decide, run, &call);
         }
         call.frame_count--;
     }

@@ -9,13 +9,6 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 
-static bool is_transient(const struct fault *fault, struct bytes type)
-{
-    const int64_t status = fault->problem.status;
-    return !fault->is_final &&
-           (status == 408 || status == 429 || status >= 500 || wf_fault_is_mail_reply(fault, type));
-}
-
 static bool has_retry_policy(const struct run *run, const struct token *token)
 {
     for (uint32_t i = 1; i < token->frame_count; i++) {
@@ -33,8 +26,7 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     struct task_frame *frame = wf_token_top(token);
     *is_retried_out = false;
     if (!run->definition->is_safe || WF_MUTANT(STEP_NOT_RETRIED) || token->row.halt.frozen != 0 ||
-        step->is_child || step->is_human || step->is_at_most_once ||
-        !is_transient(&decide->fault, step->type) || has_retry_policy(run, token))
+        step->is_human || decide->fault.is_final || has_retry_policy(run, token))
         return PAWL_OK;
     const struct retry_choice choice = wf_retry_default(decide, frame->retries - frame->forgiven);
     if (!choice.is_retried)
@@ -94,11 +86,9 @@ enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run, st
                                       struct bytes reason)
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
-    const struct bytes parts[] = {BYTES_LITERAL("'"), task->name, BYTES_LITERAL("' failed: "),
-                                  reason};
     const struct bytes stopped_by = run->stopped_by;
     struct bytes detail;
-    TRY(wf_text_join(decide, parts, sizeof parts / sizeof parts[0], &detail));
+    TRY(wf_fault_describe(decide, task->name, reason, &detail));
     TRY(wf_halt_with_fault(decide, run, token, HALT_INCIDENT, token->frame_count - 1));
     TRY(wf_halt_timeout_stop(decide, run, token));
     TRY(wf_incident_raise(decide, run, token, "fault", task->pointer, detail));

@@ -6,7 +6,7 @@
 #include "workflow/run/eval/run.h"
 
 /* Under `defaults: safe`, schedules another attempt of the step that has just failed with
- * decide->fault, if that is transient. */
+ * decide->fault, which is retryable. */
 MUST_USE enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run,
                                            struct token *token, bool *is_retried_out);
 /* Halts the token with decide->fault, which is packed. `depth` is that of the frame that failed. */

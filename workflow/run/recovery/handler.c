@@ -3,13 +3,14 @@
 #include "workflow/rows/mutant.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 
 /* No policy retries a scope in which an at-most-once step of another branch may have run. */
 static bool has_unrepeatable_step(const struct run *run, const struct token *token)
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
-        if (other != token && other->row.awaited.is_at_most_once &&
-            step_was_out(&other->row.awaited) && wf_is_in_scope(other, token, token->frame_count))
+        if (other != token && wf_step_is_unrepeatable(&other->row.awaited) &&
+            wf_is_in_scope(other, token, token->frame_count))
             return true;
     return false;
 }

@@ -3,6 +3,7 @@
 #include "workflow/run/state/failure.h"
 
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/outcome.h"
 
 /* The move that the token was about to make, or could not make. */
 static void move_keep(struct token_row *place, const struct move *move)
@@ -33,6 +34,15 @@ static void step_keep(struct token_row *place, uint32_t number, const struct ste
     place->awaited.queued = bytes_of(NULL, 0);
 }
 
+/* The failure of another branch is about to revoke the step. */
+static void running_keep(const struct decide *decide, struct token_row *place)
+{
+    struct step_row step = place->awaited;
+    if (step.fence.index != decide->context->index) /* else no worker has seen it */
+        wf_outcome_record(decide, &step);
+    step_keep(place, place->step, &step);
+}
+
 static void place_keep(const struct decide *decide, const struct token *token, bool has_failed,
                        struct token_row *place)
 {
@@ -46,7 +56,7 @@ static void place_keep(const struct decide *decide, const struct token *token, b
     else if (has_failed && token->over != NULL)
         step_keep(place, decide->fault.step, token->over);
     else if (token->row.state == TOKEN_STEP)
-        step_keep(place, token->row.step, &token->row.awaited);
+        running_keep(decide, place);
     else if (token_row_lacks_arguments(&token->row))
         place->state = TOKEN_RESUME;
     else if (token->row.state == TOKEN_STOPPED)

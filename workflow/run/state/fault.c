@@ -41,6 +41,7 @@ enum pawl_error wf_fault_replace(struct decide *decide, const struct fault *earl
     const struct problem problem = decide->fault.problem;
     decide->fault = *earlier; /* whether and when its step may run again stays as it is */
     decide->fault.problem = problem;
+    decide->fault.problem.effect = earlier->problem.effect;
     return wf_fault_recall(decide, &earlier->problem);
 }
 
@@ -51,10 +52,13 @@ enum pawl_error wf_refuse_fault(struct decide *decide, const char *what)
                      (const char *)reason.data);
 }
 
-bool wf_fault_is_mail_reply(const struct fault *fault, struct bytes step_type)
+enum pawl_error wf_fault_describe(struct decide *decide, struct bytes task, struct bytes reason,
+                                  struct bytes *detail_out)
 {
-    return bytes_have_prefix(step_type, BYTES_LITERAL("mail.")) &&
-           problem_is(fault->problem.type, PROBLEM_COMMUNICATION) &&
-           (fault->is_final ? fault->problem.status >= 550
-                            : fault->problem.status == 421 || fault->problem.status / 10 == 45);
+    const bool is_accepted = step_effect_parse(decide->fault.problem.effect) == EFFECT_DONE;
+    const struct bytes parts[] = {
+        BYTES_LITERAL("'"), task, BYTES_LITERAL("' failed: "),
+        bytes_string(is_accepted ? "the service accepted the call, so it is not sent again: " : ""),
+        reason};
+    return wf_text_join(decide, parts, sizeof parts / sizeof parts[0], detail_out);
 }

@@ -17,7 +17,8 @@ MUST_USE enum pawl_error wf_fault_replace(struct decide *decide, const struct fa
 
 /* What a person asks for comes to decide->fault: PAWL_E_CONFLICT, which says what and why. */
 enum pawl_error wf_refuse_fault(struct decide *decide, const char *what);
-/* The status of a mail step's error is the server's reply: 4xx is temporary and 5xx final. */
-bool wf_fault_is_mail_reply(const struct fault *fault, struct bytes step_type);
+/* Writes the text of the incident that decide->fault raises at the task with this name. */
+MUST_USE enum pawl_error wf_fault_describe(struct decide *decide, struct bytes task,
+                                           struct bytes reason, struct bytes *detail_out);
 
 #endif

@@ -5,6 +5,7 @@
 #include "proto/base/array.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
+#include "workflow/rows/find.h"
 #include "workflow/run/decision/timer_rows.h"
 
 struct unknowns {
@@ -82,6 +83,31 @@ enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct
         run->row.unknown_count--;
         list_remove(list, i);
     }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_unknown_list(struct decide *decide, struct run *run, struct list *steps_out)
+{
+    TRY(list_load(decide, run));
+    *steps_out = (struct list){run->unknowns->steps, run->unknowns->count};
+    return PAWL_OK;
+}
+
+enum pawl_error wf_unknown_clear_unlisted(struct decide *decide, struct run *run)
+{
+    TRY(list_load(decide, run));
+    struct unknowns *list = run->unknowns;
+    for (size_t i = 0; i < list->count; i++) {
+        struct run_row child;
+        if (id128_is_none(list->steps[i].child))
+            return PAWL_OK;
+        const enum pawl_error error = find_run(&decide->changes, list->steps[i].child, &child);
+        if (error != PAWL_E_NOT_FOUND)
+            return error;
+    }
+
+    list->count = 0;
+    run->row.unknown_count = 0;
     return PAWL_OK;
 }
 

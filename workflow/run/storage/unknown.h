@@ -17,6 +17,12 @@ MUST_USE enum pawl_error wf_unknown_add(struct decide *decide, struct run *run,
                                         const struct unknown_step *step);
 MUST_USE enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct bytes key,
                                            enum unknown_change change);
+/* Returns the entries (struct unknown_step). They are valid until the list changes. */
+MUST_USE enum pawl_error wf_unknown_list(struct decide *decide, struct run *run,
+                                         struct list *steps_out);
+/* Resets the count if no step that it includes can be listed: they exceeded the list, or their
+ * child was deleted. */
+MUST_USE enum pawl_error wf_unknown_clear_unlisted(struct decide *decide, struct run *run);
 /* Finds whether the list has a step of the run itself, and not only children. */
 MUST_USE enum pawl_error wf_unknown_has_own(struct decide *decide, struct run *run, bool *has_out);
 /* Applies an ERRAND_OUTCOMES to the parent. */

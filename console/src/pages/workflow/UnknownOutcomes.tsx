@@ -4,6 +4,7 @@ import { plural, taskName } from '../../lib/format';
 import { workflowLink } from '../../shell/links';
 import { Notice, Table, type Column } from '../../ui';
 import { isOpen } from '../common';
+import { SettleButton } from './actions/Settle';
 
 type Step = Schemas['UnknownStep'];
 
@@ -31,6 +32,7 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
     { header: 'Type', cell: ({ type }) => type },
     { header: 'Idempotency key', cell: ({ key }) => <code>{key}</code> },
     { header: 'Compensation', cell: compensationOf },
+    { header: 'Action', cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} /> },
   ];
   return (
     <Notice
@@ -38,8 +40,8 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
       title={`${plural(count, 'step')} may have taken effect`}
     >
       {isOpen(status)
-        ? 'A step leaves this list when a later attempt completes.'
-        : 'Check each key in its service.'}
+        ? 'A step leaves this list when a later attempt completes, or when you settle it.'
+        : 'Check each key in its service, and settle the step.'}
       <details open={count <= EXPANDED_MAX}>
         <summary>{steps.length < count ? `${steps.length} of these steps` : 'Steps'}</summary>
         <Table label="Unknown outcomes" rows={steps} rowKey={({ key }) => key} columns={columns} />

@@ -6,6 +6,7 @@ import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
 import { Candidates } from './HumanTasks';
 import { needsVerdict, OPERATIONS, VERDICTS, type Operation } from './actions/operations';
+import { SettleButton } from './actions/Settle';
 import { StepProgress } from './StepProgress';
 
 type Wait = Schemas['Wait'];
@@ -69,6 +70,8 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
     const child = workflow.steps.find(({ step }) => step === wait.step);
     const isVerdict = needsVerdict(workflow, wait);
     const offered = operations.filter((operation) => !isVerdict || operation in VERDICTS);
+    const takesOutput = wait.repairs?.some(({ operation, needs }) => operation === 'settle' && needs === 'output');
+    const stepKey = takesOutput ? wait.keys?.[0] : undefined;
     const actions = (
       <>
         {page && (
@@ -89,6 +92,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
             Open in the inbox
           </Link>
         )}
+        {stepKey && <SettleButton workflow={workflow} stepKey={stepKey} takesOutput />}
         {offered.map((operation) => (
           <Button
             key={operation}

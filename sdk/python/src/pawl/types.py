@@ -40,6 +40,11 @@ class CollectedResults(TypedDict):
     remainingNodes: int
 
 
+class SetWarning(TypedDict):
+    reason: str
+    message: str
+
+
 class ControlResult(TypedDict):
     workflowId: str
     run: str
@@ -61,6 +66,7 @@ class ControlResult(TypedDict):
     dataUnchecked: NotRequired[bool]
     draining: NotRequired[int]
     unknownOutcomes: NotRequired[int]
+    warning: NotRequired[SetWarning]
 
 
 class DefinitionWarning(TypedDict):
@@ -105,6 +111,13 @@ class Worker(TypedDict):
     connectedAt: str
 
 
+class Repair(TypedDict):
+    operation: str
+    when: str
+    needs: NotRequired[str]
+    request: Any
+
+
 class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
@@ -113,6 +126,7 @@ class Wait(TypedDict):
         "draining", "unknown-outcomes",
     ]
     message: str
+    values: NotRequired[dict[str, Any]]
     visit: NotRequired[str]
     task: NotRequired[str]
     type: NotRequired[str]
@@ -128,6 +142,9 @@ class Wait(TypedDict):
     log: NotRequired[str]
     pendingCompensations: NotRequired[int]
     workers: NotRequired[list[Worker]]
+    effect: NotRequired[str]
+    keys: NotRequired[list[str]]
+    repairs: NotRequired[list[Repair]]
 
 
 class LoopProgress(TypedDict):
@@ -201,6 +218,9 @@ class FeedEvent(TypedDict):
     traceparent: NotRequired[str]
     fence: NotRequired[str]
     items: NotRequired[list[int]]
+    effect: NotRequired[str]
+    retryable: NotRequired[bool]
+    inferred: NotRequired[bool]
     valueOmitted: NotRequired[bool]
 
 
@@ -225,6 +245,9 @@ class HistoryEvent(TypedDict):
     traceparent: NotRequired[str]
     fence: NotRequired[str]
     items: NotRequired[list[int]]
+    effect: NotRequired[str]
+    retryable: NotRequired[bool]
+    inferred: NotRequired[bool]
 
 
 class HumanTask(TypedDict):
@@ -274,6 +297,7 @@ class WorkflowError(TypedDict):
     title: NotRequired[str]
     detail: NotRequired[str]
     instance: NotRequired[str]
+    effect: NotRequired[str]
 
 
 class PendingEvent(TypedDict):

@@ -101,7 +101,7 @@ function useDryRun(workflow: Workflow, operation: Operation, body: ControlBody |
 }
 
 const TASK_HINTS: Partial<Record<Operation, string>> = {
-  retry: 'An at-most-once step that may have run is repeated only if you choose it.',
+  retry: 'A step that was accepted, or an at-most-once step that may have run, is repeated only if you choose it.',
   skip: 'The task to continue without.',
   set: 'The task whose input you edit.',
   move: 'A task in the current list or in an enclosing one.',
@@ -155,12 +155,14 @@ export function ControlDialog({
   const choosesTask = isSet ? hasBranches || hasItems : !verdict && operation in TASK_HINTS;
   // Naming a failed at-most-once step is the consent to run it again, so the user has to do that.
   const initialTask = operation === 'skip' && !hasBranches ? current[0] : task;
+  const mayHaveHappened = waits.some((wait) => taskSelector(wait) === task && (wait.effect === 'done' || wait.effect === 'unknown'));
   const [form, setForm] = useState<Form>({
-    task: choosesTask && (operation !== 'retry' || hasBranches) ? initialTask : undefined,
+    task: choosesTask && (operation !== 'retry' || (hasBranches && !mayHaveHappened)) ? initialTask : undefined,
   });
   const [reason, setReason] = useState('');
   const [isAnywhere, setAnywhere] = useState(false);
   const [repeat, setRepeat] = useState(false);
+  const [newKey, setNewKey] = useState(false);
   const [taskMap, setTaskMap] = useState<TaskMap>();
   const variables = workflow.variables ?? {};
   const at = visitOf(opened, live, isMove ? undefined : verdict ? task : form.task);
@@ -178,12 +180,16 @@ export function ControlDialog({
     const { value, error } = tryParseJson(text);
     return { name, label, hint, text, error, value: patchOf(initial[name], value) };
   });
+  // Unlike the name of the task, the number of its incident selects a step without that consent.
+  const pointedAt = operation === 'retry' && mayHaveHappened && !form.task ? meant[0]?.incident : undefined;
+  const offersNewKey = operation === 'retry' && waits.some(({ repairs }) => repairs?.some(({ request }) => (request as ControlBody).newKey));
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
     task: form.task,
     taskMap,
-    incident: verdict && asked.incident,
+    incident: verdict ? asked.incident : pointedAt,
     repeat: repeat || undefined,
+    newKey: newKey || undefined,
     visit: isAnywhere ? undefined : at.visit,
     version: isMigrate ? (form.version ?? versions[0]) : undefined,
   };
@@ -276,6 +282,9 @@ export function ControlDialog({
           />
         ))
       )}
+      {offersNewKey && (
+        <Checkbox label="Use a new idempotency key for the corrected request" checked={newKey} onChange={(event) => setNewKey(event.target.checked)} />
+      )}
       <ReasonField value={reason} onChange={setReason} />
       <section className="dry-run stack" aria-label="Dry run" aria-live="polite">
         <h3>Dry run</h3>
@@ -286,7 +295,7 @@ export function ControlDialog({
       {(operation === 'retry' || isMigrate) &&
         (repeat || dryRun?.error?.message.includes('accept the repetition')) && (
           <Checkbox
-            label="Repeat the uncompensated work of child workflows"
+            label="Repeat the uncompensated work of steps and child workflows"
             checked={repeat}
             onChange={(event) => setRepeat(event.target.checked)}
           />

@@ -35,6 +35,7 @@ export function DryRun({
     <Facts
       items={[
         ['Status', status],
+        ['Warning', result.warning?.message],
         ['Version', result.version && `${workflow.version} → ${result.version}`],
         [
           'Compensations',

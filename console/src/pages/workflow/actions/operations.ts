@@ -130,13 +130,13 @@ export const needsVerdict = ({ incidents }: Workflow, wait: Schemas['Wait']) =>
   incidents.some(({ kind, detail }) => kind === 'outcome-unknown' && detail === wait.detail);
 
 export type ControlBody = Partial<
-  Schemas['SkipRequest'] & Schemas['SetRequest'] & Schemas['MigrateRequest']
+  Schemas['RetryRequest'] & Schemas['SettleRequest'] & Schemas['SkipRequest'] & Schemas['SetRequest'] & Schemas['MigrateRequest']
 >;
 
 /** All operations have the same answer, but the typed client cannot express their union. */
 export function control(
   { namespace, run }: Pick<Workflow, 'namespace' | 'run'>,
-  operation: Operation,
+  operation: Operation | 'settle',
   body: ControlBody,
   requestId?: string,
 ): Promise<Schemas['ControlResult']> {

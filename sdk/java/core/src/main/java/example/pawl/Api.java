@@ -32,7 +32,8 @@ public final class Api {
       @Nullable String version, @Nullable ValueChange variables, @Nullable ValueChange input,
       @Nullable List<TaskMigration> tasks, @Nullable Long discardedSignals,
       @Nullable Long discardedCompensations, @Nullable List<CollectedResults> collected,
-      boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes) {
+      boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes,
+      @Nullable SetWarning warning) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -42,7 +43,22 @@ public final class Api {
         @Nullable List<TaskMigration> tasks) {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
-          variables, input, tasks, null, null, null, false, null, null);
+          variables, input, tasks, null, null, null, false, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public ControlResult(String workflowId, String run, String status, long pendingCompensations,
+        @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
+        @Nullable List<ChildWorkflow> awaitedChildren, @Nullable Long deletedChildCount,
+        @Nullable Long remainingChildCount, @Nullable List<RemainingChild> remainingChildren,
+        @Nullable String version, @Nullable ValueChange variables, @Nullable ValueChange input,
+        @Nullable List<TaskMigration> tasks, @Nullable Long discardedSignals,
+        @Nullable Long discardedCompensations, @Nullable List<CollectedResults> collected,
+        boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes) {
+      this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
+          awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
+          variables, input, tasks, discardedSignals, discardedCompensations, collected,
+          dataUnchecked, draining, unknownOutcomes, null);
     }
   }
 
@@ -90,7 +106,7 @@ public final class Api {
       @Nullable Long attempt, @Nullable String actor, @Nullable String detail,
       @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
       @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
-      @Nullable List<Long> items) {
+      @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
     /** Sets the components of later releases to null or false. */
     public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
         @Nullable String run, @Nullable String definition, @Nullable String version,
@@ -101,7 +117,21 @@ public final class Api {
         @Nullable String traceparent, @Nullable String fence, boolean valueOmitted) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, null);
+          valueOmitted, null, null, false, false);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
+        @Nullable String run, @Nullable String definition, @Nullable String version,
+        @Nullable Map<String, Object> attributes, @Nullable Instant startedAt, String event,
+        Instant time, @Nullable String task, @Nullable String type, @Nullable Long step,
+        @Nullable Long attempt, @Nullable String actor, @Nullable String detail,
+        @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
+        @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
+        @Nullable List<Long> items) {
+      this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
+          task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
+          valueOmitted, items, null, false, false);
     }
   }
 
@@ -125,14 +155,24 @@ public final class Api {
       @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
       @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
       @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
-      @Nullable List<Long> items) {
+      @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
     /** Sets the components of later releases to null or false. */
     public HistoryEvent(String event, Instant time, @Nullable String task, @Nullable String type,
         @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
         @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
         @Nullable String assignee, @Nullable String traceparent, @Nullable String fence) {
       this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
-          traceparent, fence, null);
+          traceparent, fence, null, null, false, false);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public HistoryEvent(String event, Instant time, @Nullable String task, @Nullable String type,
+        @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
+        @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
+        @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
+        @Nullable List<Long> items) {
+      this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
+          traceparent, fence, items, null, false, false);
     }
   }
 
@@ -185,6 +225,13 @@ public final class Api {
   public record RemainingChild(String namespace, String workflowId, String run,
       @Nullable String status) {}
 
+  /** The schema Repair. */
+  public record Repair(String operation, String when, @Nullable String needs,
+      @Nullable Object request) {}
+
+  /** The schema SetWarning. */
+  public record SetWarning(String reason, String message) {}
+
   /** The schema StartedWorkflow. */
   public record StartedWorkflow(String namespace, String workflowId, String run, String status,
       @Nullable Object output, boolean existing, boolean queued, @Nullable WorkflowError error,
@@ -220,7 +267,19 @@ public final class Api {
       @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
       @Nullable List<Long> items, @Nullable Instant since, @Nullable Instant dueAt,
       @Nullable String actor, @Nullable String detail, @Nullable Object progress,
-      @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {}
+      @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers,
+      @Nullable Map<String, Object> values, @Nullable String effect, @Nullable List<String> keys,
+      @Nullable List<Repair> repairs) {
+    /** Sets the components of later releases to null or false. */
+    public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
+        @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
+        @Nullable List<Long> items, @Nullable Instant since, @Nullable Instant dueAt,
+        @Nullable String actor, @Nullable String detail, @Nullable Object progress,
+        @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
+      this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
+          detail, progress, log, pendingCompensations, workers, null, null, null, null);
+    }
+  }
 
   /** The schema Worker. */
   public record Worker(String sessionId, @Nullable String workerId, String program, String version,
@@ -263,7 +322,13 @@ public final class Api {
 
   /** The schema WorkflowError. */
   public record WorkflowError(@Nullable String type, @Nullable Long status, @Nullable String title,
-      @Nullable String detail, @Nullable String instance) {}
+      @Nullable String detail, @Nullable String instance, @Nullable String effect) {
+    /** Sets the components of later releases to null or false. */
+    public WorkflowError(@Nullable String type, @Nullable Long status, @Nullable String title,
+        @Nullable String detail, @Nullable String instance) {
+      this(type, status, title, detail, instance, null);
+    }
+  }
 
   /** The schema WorkflowIncident. */
   public record WorkflowIncident(String kind, String task, String detail, Instant raisedAt,

@@ -1,0 +1,87 @@
+import { useState } from 'react';
+import type { Schemas } from '../../../api/client';
+import { ActionDialog } from '../../../forms/ActionDialog';
+import { JsonField } from '../../../forms/JsonField';
+import { tryParseJson } from '../../../lib/json';
+import { useDenial } from '../../../shell/session';
+import { Button, Field, Select, toast } from '../../../ui';
+import { ReasonField } from '../../common';
+import { andReload } from '../live';
+import { control } from './operations';
+
+type Effect = Schemas['SettleRequest']['effect'];
+
+interface SettleProps {
+  workflow: Schemas['Workflow'];
+  stepKey: string;
+  /** The run has stopped at the step, and can continue with its result. */
+  takesOutput?: boolean;
+}
+
+function SettleDialog({
+  workflow,
+  stepKey,
+  takesOutput,
+  onClose,
+}: SettleProps & { onClose: () => void }) {
+  const [effect, setEffect] = useState<Effect | ''>('');
+  const [text, setText] = useState('');
+  const [reason, setReason] = useState('');
+  const hasOutput = takesOutput && effect === 'done';
+  const { value: output, error } = tryParseJson(hasOutput ? text : '');
+  const body = { key: stepKey, effect: effect || undefined, output, reason: reason || undefined };
+
+  let missing: string | undefined;
+  if (!effect) missing = 'State whether the step happened.';
+  else if (error) missing = 'Correct the JSON first.';
+
+  return (
+    <ActionDialog
+      title={`Settle a step: ${workflow.workflowId}`}
+      submitLabel="Settle"
+      disabledReason={missing}
+      values={[body]}
+      send={(requestId) => andReload(workflow.run, control(workflow, 'settle', body, requestId))}
+      onClose={onClose}
+      onDone={() => {
+        toast('The step was settled.');
+        onClose();
+      }}
+    >
+      <p>
+        Look up the key <code>{stepKey}</code> in the service. Settling does not send the step again.
+      </p>
+      <Field label="Outcome">
+        <Select value={effect} onChange={(event) => setEffect(event.target.value as Effect | '')}>
+          <option value="">Not specified</option>
+          <option value="done">It happened: keep its compensation</option>
+          <option value="none">It did not happen: discard its compensation</option>
+        </Select>
+      </Field>
+      {hasOutput && (
+        <JsonField
+          label="Output (optional)"
+          hint="The workflow continues with this result. Without one, it stays stopped."
+          text={text}
+          onChange={setText}
+        />
+      )}
+      <ReasonField value={reason} onChange={setReason} />
+    </ActionDialog>
+  );
+}
+
+/** Lets an operator state whether a step has taken effect. */
+export function SettleButton(props: SettleProps) {
+  // The dialog keeps the step that the operator saw, even if the run moves on to another.
+  const [opened, setOpened] = useState<SettleProps>();
+  const denial = useDenial('control');
+  return (
+    <>
+      <Button disabledReason={denial} onClick={() => setOpened(props)}>
+        Settle
+      </Button>
+      {opened && <SettleDialog {...opened} onClose={() => setOpened(undefined)} />}
+    </>
+  );
+}

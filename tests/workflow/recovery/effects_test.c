@@ -1,0 +1,405 @@
+/* What a worker states about a failed attempt, and the repairs that follow from it. */
+#include "tests/workflow/recovery/steps.h"
+
+#define ONCE(name)                                                                                 \
+    TASK(name, "call: work, metadata: { pawl: { atMostOnce: true, compensate: { call: undo } } }")
+#define POLICY "retry: { delay: PT1S, limit: { attempt: { count: 3 } } }"
+#define PAUSING(tasks)                                                                             \
+    TASK("ask", "try: [ " tasks " ], catch: { do: [ " RAISE                                        \
+                " ] }, metadata: { pawl: { onFault: pause } }")
+#define FUNCTION(tasks)                                                                            \
+    "use: { functions: { f: { do: [ " tasks " ] } } }\n" DO(TASK("pay", "call: f, " UNDO))
+#define RESULT       .output = BYTES_LITERAL("\x07")
+#define HAPPENED     CONTROL_SETTLE, .effect = EFFECT_DONE
+#define NOT_HAPPENED CONTROL_SETTLE, .effect = EFFECT_NONE
+#define FORKS_FROM(name)                                                                           \
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL(name), .new_id = BYTES_LITERAL("copy"))
+#define FAILS(part, ...)                                                                           \
+    assert_int_equal(                                                                              \
+        step_report(part, (struct msg_report){.outcome = REPORT_FAILED, .fault = {__VA_ARGS__}}),  \
+        PAWL_OK)
+#define REPAIRS(text)                                                                              \
+    assert_string_equal(                                                                           \
+        driver_why("w", "[.waits[].repairs[]? | .operation + \":\" + .when] | join(\" \")"),       \
+        "\"" text "\"")
+
+static void fails(const char *part, enum step_effect effect, uint32_t status)
+{
+    FAILS(part, .effect = (uint8_t)effect, .status = status, .detail = BYTES_LITERAL("201 OK"));
+    driver_advance_ms(5000);
+}
+
+static struct bytes key_of(const char *part)
+{
+    return arena_copy(&driven.lasting, step_find(part)->handout.idempotency_key);
+}
+
+static const char *warning(void)
+{
+    const struct bytes found = value_map_part(driven.decision.answer, BYTES_LITERAL("warning"));
+    return arena_string(&driven.lasting, value_map_string(found, BYTES_LITERAL("reason")));
+}
+
+static void test_an_accepted_step_waits_for_its_result(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(SAGA("a") WORK("b")));
+    fails("/a/", EFFECT_DONE, 500);
+    SAYS("the service accepted the call, so it is not sent again: 201 OK");
+    REPAIRS("settle:always cancel:always");
+    REJECTED("has taken effect", CONTROL_RETRY);
+    REJECTED("has taken effect", CONTROL_RETRY, .incident = 1);
+    REJECTED("no such step", NOT_HAPPENED, .settles_all = true);
+    ACCEPTED(HAPPENED, RESULT);
+    assert_true(bytes_equal(step_find("/b/")->handout.input, BYTES_LITERAL("\x07")));
+    DISPATCHED("a b");
+    FORKS_FROM("b");
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/a/");
+    DISPATCHED("b -a");
+    STATUS("cancelled");
+}
+
+static void test_an_accepted_step_and_its_compensation_are_sent_once(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(SAGA("a")));
+    fails("/a/", EFFECT_DONE, 500);
+    ACCEPTED(CONTROL_CANCEL);
+    fails("/a/", EFFECT_DONE, 500);
+    DISPATCHED("a -a");
+    STATUS("cancelled");
+}
+
+static void test_no_policy_repeats_a_step_whose_error_was_handled(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(
+        TASK("outer", "try: [ " GUARD(WORK("a"), "") WORK("b") " ], catch: { " POLICY " }")));
+    fails("/a/", EFFECT_DONE, 500);
+    fails("/b/", EFFECT_NONE, 503);
+    DISPATCHED("a b");
+    STATUS("faulted");
+}
+
+static void test_no_parent_repeats_an_accepted_step(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(WORK("a")));
+    steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), POLICY)));
+    fails("/a/", EFFECT_DONE, 500);
+    SHOWS(".fault.effect", "\"done\"");
+    REJECTED("accepted", CONTROL_RETRY);
+    ACCEPTED(HAPPENED, .key = key_of("/a/"), RESULT);
+    ACCEPTED(CONTROL_RETRY);
+    DISPATCHED("a");
+    STATUS("completed");
+}
+
+static void test_an_at_most_once_step_without_an_effect_is_retried(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(ONCE("a") WORK("b")));
+    fails("/a/", EFFECT_NONE, 429);
+    FAILS("/a/", .effect = EFFECT_NONE, .status = 403, .is_retryable = true);
+    driver_advance_ms(5000);
+    DISPATCHED("a a a");
+    fails("/a/", EFFECT_UNSTATED, 503);
+    INCIDENTS("fault");
+    ACCEPTED(CONTROL_RETRY);
+    step_complete("/a/");
+    FORKS_FROM("b");
+    DISPATCHED("a b b");
+}
+
+static void test_an_unknown_at_most_once_step_needs_an_operator(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(ONCE("a"), POLICY) WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN, 504);
+    REPAIRS("settle:happened settle:not-happened");
+    REJECTED("at most once", CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    fails("/a/", EFFECT_NONE, 503);
+    REJECTED("at most once", CONTROL_RETRY);
+    ACCEPTED(NOT_HAPPENED);
+    DISPATCHED("a a");
+    REPAIRS("retry:always");
+    ACCEPTED(CONTROL_RETRY);
+    fails("/a/", EFFECT_NONE, 503);
+    step_complete("/a/");
+    FORKS_FROM("b");
+    DISPATCHED("a a b b");
+}
+
+static void test_a_paused_try_does_not_repeat_its_step(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(PAUSING(ONCE("a")) WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN, 504);
+    REJECTED("at most once", CONTROL_RETRY);
+    REPAIRS("settle:happened settle:not-happened");
+    ACCEPTED(NOT_HAPPENED);
+    ACCEPTED(CONTROL_RETRY);
+    fails("/a/", EFFECT_DONE, 500);
+    REJECTED("was accepted", CONTROL_RETRY);
+    REPAIRS("skip:always cancel:always");
+    ACCEPTED(CONTROL_SKIP, RESULT);
+    FORKS_FROM("b");
+    DISPATCHED("a a b b");
+}
+
+static void test_a_later_failure_clears_no_doubt(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(SAGA("a"), POLICY ", errors: { with: { status: 503 } }")));
+    fails("/a/", EFFECT_UNKNOWN, 503);
+    fails("/a/", EFFECT_NONE, 402);
+    REPAIRS("settle:happened settle:not-happened");
+    REJECTED("may have taken effect", CONTROL_RETRY, .renews_key = true);
+    ACCEPTED(CONTROL_CANCEL);
+    INCIDENTS("outcome-unknown");
+}
+
+static void test_a_stated_effect_overrules_the_error(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(FORK(SAGA("a") WORK("b") WORK("c"))));
+    FAILS("/a/", .type = BYTES_LITERAL("communication"), .status = 503, .effect = EFFECT_NONE);
+    FAILS("/b/", .status = 409, .effect = EFFECT_UNKNOWN);
+    FAILS("/c/", .status = 400, .effect = 200);
+    ACCEPTED(CONTROL_CANCEL);
+    STATUS("cancelled");
+    SHOWS("[.unknownSteps[].task[-1:]]", "[\"b\",\"c\"]");
+}
+
+static void test_an_older_cluster_ignores_effects_and_its_history_replays(void **state)
+{
+    (void)state;
+    driven.level = 12;
+    steps_start(SAFE DO(GUARD(ONCE("a"), POLICY) WORK("b")));
+    fails("/a/", EFFECT_DONE, 503);
+    step_fail_to_communicate("/a/", 504);
+    driver_advance_ms(5000);
+    step_complete("/a/");
+    driven.level = 13;
+    FORKS_FROM("b");
+    DISPATCHED("a a a b b");
+}
+
+static void test_a_bare_retry_of_mixed_incidents_compensates_nothing(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(FORK(GUARD(SAGA("a"), "do: [ " COMPENSATE " ]") WORK("x")) WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN, 400);
+    fails("/x/", EFFECT_NONE, 400);
+    INCIDENTS("outcome-unknown fault");
+    ACCEPTED(CONTROL_RETRY);
+    step_complete("/x/");
+    REJECTED("settle it", CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .incident = 1, .is_dry_run = true);
+    ACCEPTED(CONTROL_RETRY, .task = BYTES_LITERAL("a"), .is_dry_run = true);
+    ACCEPTED(NOT_HAPPENED, .incident = 1);
+    FORKS_FROM("b");
+    DISPATCHED("a x x b b");
+}
+
+static void test_only_what_happened_is_compensated(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(FORK(SAGA("a") SAGA("b") SAGA("c"))));
+    const struct bytes key = key_of("/a/");
+    ACCEPTED(CONTROL_CANCEL);
+    step_lose("/a/");
+    step_lose("/b/");
+    step_lose("/c/");
+    REJECTED("3 steps match", HAPPENED);
+    REJECTED("no such step", HAPPENED, .key = BYTES_LITERAL("typo"));
+    REJECTED("no longer waits", HAPPENED, .key = key, RESULT);
+    assert_int_equal(CONTROL(CONTROL_SETTLE, .effect = EFFECT_UNKNOWN), PAWL_E_INVALID);
+    ACCEPTED(HAPPENED, .key = key);
+    REJECTED("no such step", NOT_HAPPENED, .key = key);
+    ACCEPTED(NOT_HAPPENED, .settles_all = true);
+    step_complete("/a/");
+    DISPATCHED("a b c -a");
+    SHOWS("[.status, .unknownOutcomes]", "[\"cancelled\",null]");
+}
+
+static void test_a_running_attempt_cannot_be_settled(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(SAGA("a")));
+    fails("/a/", EFFECT_UNKNOWN, 503);
+    REJECTED("is running", NOT_HAPPENED);
+    FAILS("/a/", .effect = EFFECT_UNKNOWN);
+    REJECTED("specify its result", HAPPENED);
+    ACCEPTED(HAPPENED, RESULT);
+    SHOWS("[.status, .unknownOutcomes]", "[\"completed\",null]");
+}
+
+static void test_a_failed_run_is_settled_step_by_step(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(FORK(ONCE("a") ONCE("b") ONCE("c")) WORK("d")));
+    fails("/a/", EFFECT_UNKNOWN, 504);
+    ACCEPTED(NOT_HAPPENED, .task = BYTES_LITERAL("c"));
+    STATUS("faulted");
+    ACCEPTED(HAPPENED, .task = BYTES_LITERAL("a"), RESULT);
+    REJECTED("at most once", CONTROL_RETRY);
+    ACCEPTED(HAPPENED, RESULT);
+    step_complete("/c/");
+    FORKS_FROM("d");
+    DISPATCHED("a b c c d d");
+}
+
+static void test_a_failed_run_compensates_what_happened(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(SAGA("a")));
+    fails("/a/", EFFECT_UNKNOWN, 504);
+    ACCEPTED(HAPPENED);
+    REJECTED("has taken effect", CONTROL_RETRY);
+    ACCEPTED(CONTROL_CANCEL);
+    DISPATCHED("a -a");
+}
+
+static void test_a_finished_family_is_settled(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(FORK(WORK("a") WORK("b"))));
+    steps_start(PLAIN DO(FORK(CHILD("k", "kid") WORK("x"))));
+    ACCEPTED(CONTROL_TERMINATE);
+    REPAIRS("settle:happened settle:not-happened");
+    ACCEPTED(HAPPENED, .key = key_of("/a/"));
+    SHOWS(".unknownOutcomes", "2");
+    ACCEPTED(CONTROL_DELETE, .run = step_find("/b/")->handout.run);
+    ACCEPTED(NOT_HAPPENED, .settles_all = true);
+    SHOWS("[.status, .unknownOutcomes]", "[\"terminated\",null]");
+    REJECTED("no such step", NOT_HAPPENED, .settles_all = true);
+}
+
+static void test_a_function_is_asked_about_by_the_keys_of_its_steps(void **state)
+{
+    (void)state;
+    steps_start(SAFE FUNCTION(WORK("a") WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN, 400);
+    ACCEPTED(CONTROL_CANCEL);
+    SAYS(arena_string(&driven.lasting, key_of("/a/")));
+    ACCEPTED(NOT_HAPPENED, .key = key_of("/a/"));
+    STATUS("cancelled");
+}
+
+static void test_a_partly_completed_function_has_happened(void **state)
+{
+    (void)state;
+    steps_start(SAFE FUNCTION(WORK("a") WORK("b")));
+    step_complete("/a/");
+    fails("/b/", EFFECT_UNKNOWN, 400);
+    ACCEPTED(CONTROL_CANCEL);
+    REPAIRS("settle:always");
+    ACCEPTED(NOT_HAPPENED);
+    REJECTED("has completed", NOT_HAPPENED);
+    ACCEPTED(HAPPENED);
+    DISPATCHED("a b -pay");
+}
+
+static void test_a_compensation_asks_only_for_the_result(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TASK("a", "call: work, metadata: { pawl: { compensate: { call: undo, with: "
+                                  "{ n: 1, o: '${ $output }' } } } }")));
+    fails("/a/", EFFECT_UNKNOWN, 400);
+    ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(HAPPENED);
+    REPAIRS("set:always");
+    ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1o\x07"));
+    REPAIRS("retry:always");
+    ACCEPTED(CONTROL_RETRY);
+    assert_true(
+        bytes_equal(step_find("/undo")->handout.input, BYTES_LITERAL("\x82\xa1n\x01\xa1o\x07")));
+}
+
+static void test_only_a_request_renews_the_key(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(SAGA("a") WORK("b"), POLICY ", errors: { with: { status: 503 } }")
+                            WORK("c")));
+    const struct bytes first = key_of("/a/");
+    fails("/a/", EFFECT_NONE, 402);
+    REPAIRS("retry:corrected retry:always");
+    ACCEPTED(CONTROL_RETRY);
+    assert_true(bytes_equal(key_of("/a/"), first));
+    fails("/a/", EFFECT_UNSTATED, 402);
+    REPAIRS("retry:always");
+
+    ACCEPTED(CONTROL_RETRY, .renews_key = true);
+    const struct bytes second = key_of("/a/");
+    assert_false(bytes_equal(second, first));
+    step_complete("/a/");
+    fails("/b/", EFFECT_NONE, 503);
+    assert_true(bytes_equal(key_of("/a/"), second));
+
+    fails("/a/", EFFECT_NONE, 402);
+    REJECTED("may have taken effect", CONTROL_RETRY, .renews_key = true);
+    ACCEPTED(CONTROL_RETRY);
+    step_complete("/a/");
+    step_complete("/b/");
+    FORKS_FROM("c");
+}
+
+static void test_a_new_key_spares_other_iterations(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(TASK("each", "for: { in: '[1, 2]' }, do: [ " WORK("a") " ]"),
+                              POLICY ", errors: { with: { status: 503 } }")));
+    step_complete("/a/");
+    fails("/a/", EFFECT_NONE, 402);
+    REPAIRS("retry:always");
+    REJECTED("other iterations", CONTROL_RETRY, .renews_key = true);
+}
+
+static void test_set_says_what_does_not_reach_the_step(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(WORK("a") TASK(
+        "b", "call: http, with: { method: post, endpoint: 'http://bank.example' }")));
+    fails("/a/", EFFECT_DONE, 500);
+    ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1x\x07"));
+    assert_string_equal(warning(), "step-accepted");
+    ACCEPTED(HAPPENED, RESULT);
+    ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1x\x07"));
+    assert_string_equal(warning(), "unknown-argument");
+    ACCEPTED(CONTROL_SET, .variables = BYTES_LITERAL("\x81\xa1x\x07"));
+    assert_string_equal(warning(), "arguments-computed");
+    ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa5query\x80"));
+    assert_string_equal(warning(), "");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(test_an_accepted_step_waits_for_its_result),
+        CASE(test_an_accepted_step_and_its_compensation_are_sent_once),
+        CASE(test_no_policy_repeats_a_step_whose_error_was_handled),
+        CASE(test_no_parent_repeats_an_accepted_step),
+        CASE(test_an_at_most_once_step_without_an_effect_is_retried),
+        CASE(test_an_unknown_at_most_once_step_needs_an_operator),
+        CASE(test_a_paused_try_does_not_repeat_its_step),
+        CASE(test_a_later_failure_clears_no_doubt),
+        CASE(test_a_stated_effect_overrules_the_error),
+        CASE(test_an_older_cluster_ignores_effects_and_its_history_replays),
+        CASE(test_a_bare_retry_of_mixed_incidents_compensates_nothing),
+        CASE(test_only_what_happened_is_compensated),
+        CASE(test_a_running_attempt_cannot_be_settled),
+        CASE(test_a_failed_run_is_settled_step_by_step),
+        CASE(test_a_failed_run_compensates_what_happened),
+        CASE(test_a_finished_family_is_settled),
+        CASE(test_a_function_is_asked_about_by_the_keys_of_its_steps),
+        CASE(test_a_partly_completed_function_has_happened),
+        CASE(test_a_compensation_asks_only_for_the_result),
+        CASE(test_only_a_request_renews_the_key),
+        CASE(test_a_new_key_spares_other_iterations),
+        CASE(test_set_says_what_does_not_reach_the_step),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

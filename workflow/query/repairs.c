@@ -1,0 +1,324 @@
+#include "workflow/query/repairs.h"
+
+#include <assert.h>
+
+#include "workflow/rows/branch_state.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/state/outcome.h"
+#include "workflow/run/state/visit.h"
+
+enum { REPAIRS_MAX = 3, KEYS_MAX = 16 };
+
+struct repair {
+    const char *operation, *when;
+    const char *needs; /* the member of the request that only the operator knows; may be NULL */
+    enum step_effect effect;
+    struct bytes key, task;
+    uint32_t incident;
+    bool renews_key;
+};
+
+struct plan {
+    const struct adviser *adviser;
+    const struct token_row *token;
+    struct wait *wait;
+    struct bytes keys[KEYS_MAX];
+    struct repair repairs[REPAIRS_MAX];
+    uint32_t key_count, repair_count;
+};
+
+static void repair_add(struct plan *plan, struct repair repair)
+{
+    assert(plan->repair_count < REPAIRS_MAX);
+    plan->repairs[plan->repair_count++] = repair;
+}
+
+static void retry_add(struct plan *plan, const char *when)
+{
+    repair_add(plan, (struct repair){
+                         .operation = "retry", .when = when, .incident = plan->token->incident});
+}
+
+/* Adds both answers to the question whether the work that `selector` names has happened. */
+static void question_add(struct plan *plan, struct repair selector, bool needs_output)
+{
+    struct repair done = selector, none = selector;
+    done.operation = none.operation = "settle";
+    done.when = "happened";
+    done.effect = EFFECT_DONE;
+    done.needs = needs_output ? "output" : selector.needs;
+    none.when = "not-happened";
+    none.effect = EFFECT_NONE;
+
+    plan->wait->effect = EFFECT_UNKNOWN;
+    repair_add(plan, done);
+    repair_add(plan, none);
+}
+
+static enum pawl_error listed_get(const struct plan *plan, struct unknown_row *row_out)
+{
+    struct query *query = plan->adviser->query;
+    const struct query_run *run = plan->adviser->run;
+    *row_out = (struct unknown_row){{NULL, 0}};
+    if (run->row.unknown_count == 0)
+        return PAWL_OK;
+    return changes_get_row(&query->rows, TABLE_ATTEMPT, key_run_number(query->arena, run->id, 0),
+                           &schema_unknown_row, row_out);
+}
+
+/* ---- a failed step ---- */
+
+static enum pawl_error new_key_offer(struct plan *plan)
+{
+    struct query *query = plan->adviser->query;
+    const struct msg_control control = {.run = plan->adviser->run->id,
+                                        .act = CONTROL_RETRY,
+                                        .task = plan->wait->place,
+                                        .renews_key = true};
+    struct control_probe probe;
+    TRY(wf_control_probe(query->engine, &query->rows, query->scratch, &control, &probe));
+    if (probe.is_rejected)
+        return PAWL_OK;
+
+    plan->wait->offers_new_key = true;
+    repair_add(plan, (struct repair){.operation = "retry",
+                                     .when = "corrected",
+                                     .task = control.task,
+                                     .incident = plan->token->incident,
+                                     .renews_key = true});
+    return PAWL_OK;
+}
+
+/* A parent or a child can keep a failed run from continuing, whatever the result is. */
+static enum pawl_error result_probe(const struct plan *plan, bool *takes_result_out)
+{
+    struct query *query = plan->adviser->query;
+    const struct msg_control control = {.run = plan->adviser->run->id,
+                                        .act = CONTROL_SETTLE,
+                                        .effect = EFFECT_DONE,
+                                        .key = plan->keys[0],
+                                        .output = value_null};
+    struct control_probe probe = {.is_rejected = false};
+    if (plan->adviser->run->row.status == RUN_FAULTED)
+        TRY(wf_control_probe(query->engine, &query->rows, query->scratch, &control, &probe));
+    *takes_result_out = !probe.is_rejected || probe.fails_again;
+    return PAWL_OK;
+}
+
+static enum pawl_error step_plan(struct plan *plan, bool can_retry)
+{
+    const struct step_row *step = &plan->token->awaited;
+    const struct outcome_rule *rule = wf_outcome_rule(step->outcome);
+    struct query *query = plan->adviser->query;
+    bool needs_consent;
+    TRY(wf_step_needs_consent(&query->rows, plan->adviser->run->id, plan->token, &needs_consent));
+    TRY(wf_idempotency_key(query->arena, plan->adviser->run->id, step,
+                           &plan->keys[plan->key_count++]));
+    plan->wait->effect = (uint8_t)rule->effect;
+
+    bool takes_result;
+    if (rule->effect == EFFECT_DONE) {
+        TRY(result_probe(plan, &takes_result));
+        if (!takes_result)
+            return PAWL_OK;
+        repair_add(plan, (struct repair){.operation = "settle",
+                                         .when = "always",
+                                         .needs = "output",
+                                         .effect = EFFECT_DONE,
+                                         .key = plan->keys[0]});
+        repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
+        return PAWL_OK;
+    }
+    if (rule->effect == EFFECT_UNKNOWN || needs_consent) {
+        TRY(result_probe(plan, &takes_result));
+        question_add(plan, (struct repair){.key = plan->keys[0]}, takes_result);
+        return PAWL_OK;
+    }
+
+    /* Only the first few incidents of a run get dry runs. */
+    if (rule->renewal == RENEWAL_OFFERED && plan->wait->help != HELP_NONE)
+        TRY(new_key_offer(plan));
+    if (can_retry)
+        retry_add(plan, "always");
+    return PAWL_OK;
+}
+
+/* ---- a `try` that has paused ---- */
+
+static enum pawl_error try_plan(struct plan *plan)
+{
+    const struct list *frames = &plan->token->frames;
+    struct unknown_row listed;
+    TRY(listed_get(plan, &listed));
+
+    const struct unknown_step *steps = listed.steps.elements;
+    for (size_t i = listed.steps.count; i-- > 0;) {
+        if (steps[i].is_interrupted ||
+            !wf_unknown_is_inside(plan->adviser->definition, frames->elements,
+                                  (uint32_t)frames->count - 1, &steps[i]))
+            continue;
+        plan->keys[plan->key_count++] = steps[i].key;
+        question_add(plan, (struct repair){.key = steps[i].key}, false);
+        return PAWL_OK;
+    }
+
+    if (token_row_top(plan->token)->unrepeatable_count == 0) {
+        retry_add(plan, "always");
+        return PAWL_OK;
+    }
+    plan->wait->effect = EFFECT_DONE;
+    repair_add(plan, (struct repair){.operation = "skip",
+                                     .when = "always",
+                                     .needs = "output",
+                                     .incident = plan->token->incident});
+    repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
+    return PAWL_OK;
+}
+
+/* ---- a compensation ---- */
+
+static enum pawl_error undecided_plan(struct plan *plan, const struct pending_undo *pending,
+                                      const struct undo_row *undo)
+{
+    const struct step_row call = {
+        .task = undo->task, .pointer = undo->pointer, .visit = undo->visit, .name = undo->name};
+    struct repair selector = {.incident = plan->token->incident};
+    struct unknown_row listed;
+    struct bytes key;
+    if (pending->is_partial) {
+        plan->wait->effect = EFFECT_DONE;
+        repair_add(plan, (struct repair){.operation = "settle",
+                                         .when = "always",
+                                         .effect = EFFECT_DONE,
+                                         .incident = selector.incident});
+        return PAWL_OK;
+    }
+
+    TRY(wf_idempotency_key(plan->adviser->query->arena, plan->adviser->run->id, &call, &key));
+    TRY(listed_get(plan, &listed));
+    const struct unknown_step *steps = listed.steps.elements;
+    for (size_t i = 0; i < listed.steps.count && selector.key.size == 0; i++) {
+        if (!bytes_equal(steps[i].covered_by, key))
+            continue;
+        if (plan->key_count < KEYS_MAX) {
+            plan->keys[plan->key_count++] = steps[i].key;
+        } else { /* too many for one answer, so they are settled one by one */
+            selector.key = plan->keys[0];
+            plan->key_count = 1;
+        }
+    }
+
+    /* No service has seen the key of a function, or of work that a fork has inherited. */
+    const bool is_inherited =
+        undo->visit.size > 0 && memchr(undo->visit.data, '@', undo->visit.size) != NULL;
+    if (plan->key_count == 0 && plan->adviser->definition->tasks[pending->task]->first == 0 &&
+        !is_inherited)
+        plan->keys[plan->key_count++] = key;
+    question_add(plan, selector, false);
+    return PAWL_OK;
+}
+
+static enum pawl_error compensation_plan(struct plan *plan)
+{
+    const struct query_run *run = plan->adviser->run;
+    struct query *query = plan->adviser->query;
+    const struct pending_undo *undos = run->row.undos.elements;
+    for (size_t i = 0; i < run->row.undos.count; i++) {
+        struct undo_row undo;
+        struct wait at;
+        if (undos[i].number != plan->token->undoing.undo)
+            continue;
+        TRY(changes_get_row(&query->rows, TABLE_COMPENSATION,
+                            key_run_number(query->arena, run->id, undos[i].number),
+                            &schema_undo_row, &undo));
+        if (!id128_is_none(undo.child)) /* the obstacle is in the child */
+            return PAWL_OK;
+        if (undos[i].is_unknown)
+            return undecided_plan(plan, &undos[i], &undo);
+        if (undo.error.size == 0) {
+            retry_add(plan, "always");
+            continue;
+        }
+
+        TRY(advice_place_set(plan->adviser, plan->token,
+                             plan->adviser->definition->tasks[undos[i].task]->pointer, &at));
+        repair_add(plan,
+                   (struct repair){
+                       .operation = "set", .when = "always", .needs = "input", .task = at.place});
+    }
+    return PAWL_OK;
+}
+
+/* ---- all of them ---- */
+
+static enum pawl_error plan_make(struct plan *plan)
+{
+    const struct token_row *token = plan->token;
+    const struct wait *wait = plan->wait;
+    if (token == NULL) {
+        question_add(plan, (struct repair){.needs = "key"}, false);
+        return PAWL_OK;
+    }
+
+    const struct branch_state state = branch_state_of(token);
+    if (state.tag == BRANCH_STOPPED && state.cause == STOP_COMPENSATING)
+        return compensation_plan(plan);
+    if (state.tag == BRANCH_STOPPED && state.cause == STOP_IN_TRY)
+        return try_plan(plan);
+
+    const bool is_confirmed =
+        (wait->accepted & ACCEPTS_RETRY) != 0 || wait->help == HELP_SKIP || wait->help == HELP_MOVE;
+    if (wf_step_has_outcome(&token->awaited))
+        return step_plan(plan, is_confirmed || wait->help == HELP_NONE);
+    if (is_confirmed)
+        retry_add(plan, "always");
+    else if (wait->help == HELP_SET || wait->help == HELP_DATA || state.tag == BRANCH_STOPPED)
+        retry_add(plan, "corrected");
+    return PAWL_OK;
+}
+
+static void repair_pack(struct buffer *out, const struct repair *repair)
+{
+    pack_map(out, 3u + (repair->needs != NULL));
+    pack_pair_string(out, "operation", bytes_string(repair->operation));
+    pack_pair_string(out, "when", bytes_string(repair->when));
+    if (repair->needs != NULL)
+        pack_pair_string(out, "needs", bytes_string(repair->needs));
+
+    pack_text(out, "request");
+    pack_map(out, 0u + (repair->effect != EFFECT_UNSTATED) + (repair->key.size > 0) +
+                      (repair->task.size > 0) + (repair->incident != 0) + repair->renews_key);
+    if (repair->effect != EFFECT_UNSTATED)
+        pack_pair_string(out, "effect", bytes_string(step_effect_name(repair->effect)));
+    if (repair->key.size > 0)
+        pack_pair_string(out, "key", repair->key);
+    if (repair->task.size > 0)
+        pack_pair_string(out, "task", repair->task);
+    if (repair->incident != 0)
+        pack_pair_unsigned(out, "incident", repair->incident);
+    if (repair->renews_key) {
+        pack_text(out, "newKey");
+        pack_bool(out, true);
+    }
+}
+
+enum pawl_error repairs_find(const struct adviser *adviser, const struct token_row *token,
+                             struct wait *wait)
+{
+    struct plan plan = {.adviser = adviser, .token = token, .wait = wait};
+    struct buffer *out = adviser->query->scratch;
+    TRY(plan_make(&plan));
+    if (plan.repair_count == 0)
+        return PAWL_OK;
+
+    const size_t begin = out->size;
+    pack_text(out, "keys");
+    pack_array(out, plan.key_count);
+    for (uint32_t i = 0; i < plan.key_count; i++)
+        pack_string(out, plan.keys[i]);
+    pack_text(out, "repairs");
+    pack_array(out, plan.repair_count);
+    for (uint32_t i = 0; i < plan.repair_count; i++)
+        repair_pack(out, &plan.repairs[i]);
+    return query_answer_take(adviser->query, begin, &wait->repairs);
+}

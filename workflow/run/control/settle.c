@@ -1,0 +1,299 @@
+#include "workflow/run/control/settle.h"
+
+#include <assert.h>
+
+#include "workflow/definition/read/node.h"
+#include "workflow/run/control/branch.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/halt.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
+
+static bool has_happened(const struct decide *decide)
+{
+    return decide->command->control.effect == EFFECT_DONE;
+}
+
+/* ---- the history ---- */
+
+static enum pawl_error selection_record(struct decide *decide, struct run *run,
+                                        struct list selected)
+{
+    const struct settlement *settlements = selected.elements;
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    pack_map(out, 2);
+    pack_pair_string(out, "effect",
+                     bytes_string(step_effect_name(decide->command->control.effect)));
+    pack_text(out, "steps");
+    pack_array(out, (uint32_t)selected.count);
+    for (size_t i = 0; i < selected.count; i++) {
+        pack_map(out, 1u + (settlements[i].compensation.size > 0));
+        pack_pair_string(out, "key", settlements[i].key);
+        if (settlements[i].compensation.size > 0)
+            pack_pair_string(out, "compensationOf", settlements[i].compensation);
+    }
+
+    assert(run->event_count > 0 && run->events[0].kind == EV_CONTROLLED);
+    run->event_bytes += out->size - begin;
+    return wf_scratch_take(decide, begin, &run->events[0].value);
+}
+
+static enum pawl_error selection_recall(struct decide *decide, const struct run *run,
+                                        struct list *selected_out)
+{
+    struct node_elements steps =
+        node_elements_of(value_map_part(run->reliving->event->value, BYTES_LITERAL("steps")));
+    struct settlement *settlements =
+        arena_array(decide->arena, steps.left + 1, sizeof *settlements);
+    if (settlements == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *selected_out = (struct list){settlements, 0};
+    for (struct bytes step; node_element_next(&steps, &step);)
+        settlements[selected_out->count++] = (struct settlement){
+            .key = value_map_string(step, BYTES_LITERAL("key")),
+            .compensation = value_map_string(step, BYTES_LITERAL("compensationOf"))};
+    return PAWL_OK;
+}
+
+/* ---- the list ---- */
+
+static bool is_unrepeatable_inside(const struct run *run, const struct token *token, uint32_t depth,
+                                   const struct unknown_step *step)
+{
+    return !step->is_interrupted &&
+           wf_unknown_is_inside(run->definition, token->frames, depth, step) &&
+           task_extended(run->definition->tasks[wf_task_at(run, step->task)])->is_at_most_once;
+}
+
+/* A listed at-most-once step that no token awaits did not happen, so each `try` around it may run
+ * again. If the list has more such steps than a `try` counts, this one may be of an older visit. */
+static void tries_release(const struct run *run, struct list listed, struct bytes key)
+{
+    const struct unknown_step *steps = listed.elements;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        for (uint32_t depth = 1; depth < token->frame_count; depth++) {
+            uint8_t *count = &token->frames[depth].unrepeatable_count;
+            size_t inside_count = 0;
+            bool has_key = false;
+            for (size_t i = 0; i < listed.count && *count > 0; i++) {
+                const bool is_inside = is_unrepeatable_inside(run, token, depth, &steps[i]);
+                inside_count += is_inside;
+                has_key |= is_inside && bytes_equal(steps[i].key, key);
+            }
+            if (has_key && inside_count <= *count && *count < UINT8_MAX)
+                --*count;
+        }
+}
+
+static enum pawl_error step_unlist(struct decide *decide, struct run *run, struct bytes key)
+{
+    struct list listed;
+    struct token *token;
+    TRY(wf_unknown_list(decide, run, &listed));
+    TRY(wf_settle_token_find(decide, run, key, &token));
+
+    if (token == NULL && !has_happened(decide))
+        tries_release(run, listed, key);
+    return wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED);
+}
+
+/* ---- a step that a token awaits ---- */
+
+static void outcome_replace(const struct run *run, struct token *token, enum work_outcome outcome)
+{
+    struct step_row *step = &token->row.awaited;
+    const bool is_counted = step->is_shelved || run->row.status == RUN_FAULTED;
+    const bool was_unrepeatable = wf_outcome_is_unrepeatable(step);
+
+    step->outcome = (uint8_t)outcome;
+    step->losses = 0;
+    step->was_handed_over = false;
+    if (!is_counted) /* or revoking the next attempt before its dispatch would list it again */
+        step->fence = (struct msg_fence){.index = 0};
+    else if (was_unrepeatable != wf_outcome_is_unrepeatable(step))
+        wf_unrepeatable_count(run, token, was_unrepeatable ? -1 : 1);
+}
+
+/* A failed run continues everywhere at once, so other steps with an effect get incidents. */
+static enum pawl_error others_stop(struct decide *decide, struct run *run)
+{
+    for (struct token *token = run->tokens; token != NULL; token = token->next) {
+        if (wf_outcome_rule(token->row.awaited.outcome)->accounting == ACCOUNTS_NOTHING)
+            continue;
+        token->may_have_run = false;
+        (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN,
+                       "it may have taken effect before the run failed");
+        decide->fault.is_final = true;
+        TRY(wf_fault_pack(decide, token->row.awaited.pointer));
+        TRY(wf_halt_with_incident(decide, run, token, decide->fault.problem.detail));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error step_complete(struct decide *decide, struct run *run, struct token *token)
+{
+    TRY(wf_token_skip(decide, run, token));
+    token->move.is_settled = false; /* unlike a skipped step, it stores its compensation */
+    return run->is_reopened ? others_stop(decide, run) : PAWL_OK;
+}
+
+/* Without `defaults: safe`, an unknown outcome has not stored one. */
+static enum pawl_error compensation_store(struct decide *decide, struct run *run,
+                                          struct token *token, struct bytes key)
+{
+    const struct compensation_spec *spec = wf_run_task(run, wf_token_top(token))->compensation;
+    struct pending_undo *pending;
+    TRY(wf_settle_undo_find(decide, run, key, &pending));
+    if (pending != NULL || spec == NULL || !spec->on_completed)
+        return PAWL_OK;
+
+    token->ended_task = token->row.awaited.task;
+    token->ended_visit = token->row.awaited.visit;
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    return wf_undo_capture(decide, run, token, bytes_of(NULL, 0));
+}
+
+static enum pawl_error step_settle(struct decide *decide, struct run *run,
+                                   const struct settlement *settlement)
+{
+    const bool has_result = decide->command->control.output.size > 0;
+    struct token *token;
+    TRY(wf_settle_token_find(decide, run, settlement->key, &token));
+    if (has_result && (token == NULL || token_row_is_frozen(&token->row)))
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run no longer waits for the result of that step; nothing was "
+                         "changed; settle it without one");
+    if (token == NULL) {
+        if (has_happened(decide) && settlement->compensation.size == 0)
+            wf_work_lasts(run);
+        return PAWL_OK;
+    }
+
+    outcome_replace(run, token, has_happened(decide) ? OUTCOME_DONE : OUTCOME_PRESUMED_NONE);
+    if (!has_happened(decide))
+        return PAWL_OK;
+    TRY(wf_effect_known(decide, run, token, &token->row.awaited));
+    return has_result ? step_complete(decide, run, token)
+                      : compensation_store(decide, run, token, settlement->key);
+}
+
+/* ---- its compensation ---- */
+
+/* Acts only if `is_asked` says whether an incident asks about the compensation. */
+static enum pawl_error compensation_decide(struct decide *decide, struct run *run, struct bytes key,
+                                           bool is_asked)
+{
+    struct pending_undo *pending;
+    TRY(wf_settle_undo_find(decide, run, key, &pending));
+    if (pending == NULL)
+        return PAWL_OK;
+
+    struct token *asking = run->tokens;
+    while (asking != NULL && !(pending->is_unknown && asking->row.undoing.undo == pending->number))
+        asking = asking->next;
+    if (is_asked != (asking != NULL))
+        return PAWL_OK;
+
+    if (is_asked)
+        return has_happened(decide) ? wf_token_retry(decide, run, asking)
+                                    : wf_token_skip(decide, run, asking);
+    if (!has_happened(decide))
+        return wf_undo_drop(decide, run, pending->number);
+    pending->is_unknown = false;
+    return PAWL_OK;
+}
+
+/* ---- the command ---- */
+
+static enum pawl_error selection_make(struct decide *decide, struct run *run,
+                                      struct list *selected_out)
+{
+    const struct msg_control *control = &decide->command->control;
+    const uint32_t count_before = run->row.unknown_count;
+    TRY(wf_settle_select(decide, run, selected_out));
+
+    const struct settlement *settlements = selected_out->elements;
+    for (size_t i = 0; i < selected_out->count; i++)
+        TRY(step_unlist(decide, run, settlements[i].key));
+    if (control->settles_all && control->task.size + control->key.size + control->incident == 0 &&
+        !run_status_is_open(run->row.status))
+        TRY(wf_unknown_clear_unlisted(decide, run));
+
+    if (selected_out->count == 0 && run->row.unknown_count == count_before)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run has no such step to settle; nothing was changed%s",
+                         count_before > 0 ? "; specify one of the keys that why lists" : "");
+    return selection_record(decide, run, *selected_out);
+}
+
+static enum pawl_error steps_settle(struct decide *decide, struct run *run)
+{
+    struct list selected;
+    TRY(run->reliving != NULL ? selection_recall(decide, run, &selected)
+                              : selection_make(decide, run, &selected));
+
+    const struct settlement *settlements = selected.elements;
+    for (size_t i = 0; i < selected.count; i++) {
+        TRY(compensation_decide(decide, run, settlements[i].compensation, false));
+        TRY(step_settle(decide, run, &settlements[i]));
+    }
+
+    /* Incidents come last, because a compensation that continues would ask about the others. */
+    for (size_t i = 0; i < selected.count; i++)
+        TRY(compensation_decide(decide, run, settlements[i].compensation, true));
+    return PAWL_OK;
+}
+
+/* The places of a failed run act as its tokens meanwhile. */
+static enum pawl_error failed_settle(struct decide *decide, struct run *run)
+{
+    struct token_row *places = run->failed.elements;
+    struct token *tokens = arena_array(decide->arena, run->failed.count, sizeof *tokens);
+    if (tokens == NULL)
+        return PAWL_E_NO_MEMORY;
+    assert(run->tokens == NULL);
+
+    for (size_t i = run->failed.count; i-- > 0;) {
+        tokens[i] = (struct token){.row = places[i],
+                                   .frames = places[i].frames.elements,
+                                   .frame_count = (uint32_t)places[i].frames.count,
+                                   .next = run->tokens};
+        run->tokens = &tokens[i];
+    }
+    TRY(steps_settle(decide, run));
+
+    run->tokens = NULL;
+    for (size_t i = 0; i < run->failed.count; i++)
+        places[i] = tokens[i].row;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_settle(struct decide *decide, struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (control->effect != EFFECT_DONE && control->effect != EFFECT_NONE)
+        return diag_fail(diag, PAWL_E_INVALID, "the effect must be done or none");
+    if (control->output.size > 0 && (control->effect != EFFECT_DONE || control->settles_all))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a result applies only to one step with the effect done");
+
+    const bool has_failed = run->row.status == RUN_FAULTED && run->failed.count > 0;
+    return has_failed ? failed_settle(decide, run) : steps_settle(decide, run);
+}
+
+enum pawl_error wf_settle_finished(struct decide *decide, struct run *run,
+                                   const struct journal_event *event)
+{
+    /* It needs no definition, which may have been deleted. */
+    TRY(wf_journal(decide, run, event));
+    TRY(wf_settle(decide, run));
+    return wf_run_finish(decide, run);
+}

@@ -1,0 +1,38 @@
+/* `settle`: an operator states whether steps have taken effect.
+ *
+ * 1. The statement removes a step from the list of unknown outcomes, and keeps or discards its
+ *    compensation. It never sends a step.
+ * 2. The history records the selected steps, because a replay has no such list to select from.
+ */
+#ifndef PAWL_WORKFLOW_RUN_CONTROL_SETTLE_H
+#define PAWL_WORKFLOW_RUN_CONTROL_SETTLE_H
+
+#include "workflow/run/eval/run.h"
+
+/* One step, or one interrupted function, that the command settles. */
+struct settlement {
+    struct bytes key;
+    struct bytes compensation; /* the key of the call whose compensation it decides; may be empty */
+};
+
+/* Carries out decide->command, whose history event is the run's newest request. */
+MUST_USE enum pawl_error wf_settle(struct decide *decide, struct run *run);
+/* The same for a run that cannot continue. Records `event`, and finishes the run. */
+MUST_USE enum pawl_error wf_settle_finished(struct decide *decide, struct run *run,
+                                            const struct journal_event *event);
+
+/* ---- settle_select.c ---- */
+
+/* A run lists the steps of its descendants. Replaces `run` with the one that has the key. */
+MUST_USE enum pawl_error wf_settle_owner_find(struct decide *decide, struct run *run);
+/* Finds what the command selects (struct settlement), which may be nothing. */
+MUST_USE enum pawl_error wf_settle_select(struct decide *decide, struct run *run,
+                                          struct list *selected_out);
+/* These find the token that awaits the step with the key, and the compensation of the call with
+ * the key, or NULL. They ignore the key's run, which in a replay is the original. */
+MUST_USE enum pawl_error wf_settle_token_find(struct decide *decide, const struct run *run,
+                                              struct bytes key, struct token **token_out);
+MUST_USE enum pawl_error wf_settle_undo_find(struct decide *decide, struct run *run,
+                                             struct bytes key, struct pending_undo **pending_out);
+
+#endif

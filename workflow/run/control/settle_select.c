@@ -1,0 +1,287 @@
+/* Finds the steps that a `settle` means. */
+#include <assert.h>
+#include <stdio.h>
+
+#include "proto/base/array.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/control/control.h"
+#include "workflow/run/control/settle.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/state/outcome.h"
+#include "workflow/run/state/visit.h"
+#include "workflow/run/storage/unknown.h"
+
+enum { RUN_TEXT_BYTES = 36 };
+
+struct selection {
+    struct decide *decide;
+    struct run *run;
+    const struct msg_control *control;
+    struct list listed; /* struct unknown_step */
+    struct settlement *found;
+    size_t count, capacity;
+};
+
+/* ---- by key ---- */
+
+static bool ends_with(struct bytes text, struct bytes end)
+{
+    return end.size <= text.size &&
+           bytes_equal(bytes_of(text.data + text.size - end.size, end.size), end);
+}
+
+static bool is_same_work(struct bytes key, struct bytes other)
+{
+    assert(other.size > RUN_TEXT_BYTES);
+    return key.size == other.size &&
+           ends_with(key, bytes_of(other.data + RUN_TEXT_BYTES, other.size - RUN_TEXT_BYTES));
+}
+
+enum pawl_error wf_settle_token_find(struct decide *decide, const struct run *run, struct bytes key,
+                                     struct token **token_out)
+{
+    for (*token_out = run->tokens; *token_out != NULL; *token_out = (*token_out)->next) {
+        const struct step_row *step = &(*token_out)->row.awaited;
+        struct bytes own;
+        if (!wf_step_has_outcome(step) || !ends_with(key, step->visit))
+            continue;
+        TRY(wf_idempotency_key(decide->arena, run->id, step, &own));
+        if (is_same_work(key, own))
+            break;
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error undo_key(struct decide *decide, struct run *run,
+                                const struct pending_undo *pending, struct bytes *key_out)
+{
+    struct undo_row undo;
+    TRY(wf_undo_get(decide, run, pending->number, &undo));
+    return wf_undo_work_key(decide, run, &undo, key_out);
+}
+
+enum pawl_error wf_settle_undo_find(struct decide *decide, struct run *run, struct bytes key,
+                                    struct pending_undo **pending_out)
+{
+    *pending_out = NULL;
+    for (size_t i = 0; i < run->undo_count && key.size > 0 && *pending_out == NULL; i++) {
+        struct pending_undo *pending = &run->undos[i];
+        struct bytes own;
+        if (pending->is_inherited ||
+            !ends_with(key, pending->visit.size > 0 ? pending->visit : BYTES_LITERAL("/0")))
+            continue;
+        TRY(undo_key(decide, run, pending, &own));
+        if (is_same_work(key, own))
+            *pending_out = pending;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_settle_owner_find(struct decide *decide, struct run *run)
+{
+    const struct id128 owner = wf_key_run(decide->command->control.key);
+    if (id128_equal(owner, run->id))
+        return PAWL_OK;
+
+    struct id128 ancestor = owner;
+    for (int depth = 0; depth <= CHILD_DEPTH_MAX && !id128_is_none(ancestor); depth++) {
+        struct run_row row;
+        const enum pawl_error error = find_run(&decide->changes, ancestor, &row);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        if (!bytes_equal(row.namespace_name, run->row.namespace_name))
+            break;
+        ancestor = row.parent.run;
+        if (id128_equal(ancestor, run->id))
+            return wf_run_load(decide, owner, run);
+    }
+    return PAWL_OK; /* the selection finds nothing, and says so */
+}
+
+/* ---- what the command names ---- */
+
+static bool is_task_selected(const struct unknown_step *step, struct bytes wanted)
+{
+    const uint32_t *items = step->items.elements;
+    for (size_t i = step->items.count; i-- > 0 && wanted.size > 0;) {
+        char index[16];
+        const size_t size = (size_t)snprintf(index, sizeof index, "[%u]", items[i]);
+        if (!ends_with(wanted, bytes_of(index, size)))
+            break;
+        wanted.size -= size;
+    }
+    if (wanted.size == 0 || bytes_equal(wanted, step->task))
+        return true;
+    return ends_with(step->task, wanted) &&
+           step->task.data[step->task.size - wanted.size - 1] == '/';
+}
+
+/* `token` waits at the step or at its compensation. Either it or `listed` can be NULL. */
+static bool is_selected(const struct selection *selection, struct bytes key,
+                        const struct token *token, const struct unknown_step *listed)
+{
+    const struct msg_control *control = selection->control;
+    if (control->key.size > 0 && !bytes_equal(control->key, key))
+        return false;
+    if (control->incident != 0 && (token == NULL || token->row.incident != control->incident))
+        return false;
+    return (listed != NULL && is_task_selected(listed, control->task)) ||
+           (token != NULL &&
+            wf_is_meant(selection->decide, selection->run, &token->row, wf_token_top(token)));
+}
+
+/* Returns why the statement cannot apply to the step that the token awaits, or NULL. */
+static const char *obstacle_of(const struct selection *selection, const struct token *token)
+{
+    const struct msg_control *control = selection->control;
+    const uint8_t state = token->row.awaited.state;
+    const bool is_stopped = token_row_has_incident(&token->row) ||
+                            token_row_is_frozen(&token->row) ||
+                            selection->run->row.status == RUN_FAULTED;
+
+    if (state == STEP_OUT || state == STEP_DETACHED)
+        return "an attempt of it is running; nothing was changed; wait for its report";
+    if (control->effect == EFFECT_DONE && control->output.size == 0 && !is_stopped)
+        return "it is about to be retried; nothing was changed; specify its result";
+    return NULL;
+}
+
+static bool has_key(const struct selection *selection, struct bytes key)
+{
+    for (size_t i = 0; i < selection->count; i++)
+        if (bytes_equal(selection->found[i].key, key))
+            return true;
+    return false;
+}
+
+/* `all` passes over a step with an obstacle, which stays listed. */
+static enum pawl_error settlement_add(struct selection *selection, struct settlement settlement,
+                                      const char *obstacle)
+{
+    struct decide *decide = selection->decide;
+    if (obstacle != NULL && selection->control->settles_all)
+        return PAWL_OK;
+    if (obstacle != NULL)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "cannot settle the step, because %s", obstacle);
+
+    if (!ARENA_RESERVE(decide->arena, &selection->found, &selection->capacity,
+                       selection->count + 1))
+        return PAWL_E_NO_MEMORY;
+    selection->found[selection->count++] = settlement;
+    return PAWL_OK;
+}
+
+/* ---- the three kinds of candidate ---- */
+
+static enum pawl_error listed_select(struct selection *selection, const struct unknown_step *step)
+{
+    struct run *run = selection->run;
+    struct pending_undo *pending;
+    struct token *awaiting;
+    if (!id128_is_none(step->child))
+        return PAWL_OK;
+    TRY(wf_settle_token_find(selection->decide, run, step->key, &awaiting));
+    TRY(wf_settle_undo_find(selection->decide, run, step->covered_by, &pending));
+
+    const struct token *token = awaiting;
+    for (const struct token *each = run->tokens; each != NULL && pending != NULL; each = each->next)
+        if (each->row.undoing.undo == pending->number)
+            token = each;
+    if (!is_selected(selection, step->key, token, step))
+        return PAWL_OK;
+
+    /* A step whose compensation was interrupted has completed, so it only leaves the list. */
+    struct settlement settlement = {.key = step->key};
+    if (!step->is_interrupted && pending != NULL)
+        settlement.compensation = step->covered_by;
+    return settlement_add(selection, settlement,
+                          awaiting != NULL ? obstacle_of(selection, awaiting) : NULL);
+}
+
+/* A step that has taken effect is not listed, and `all` does not overrule its worker. */
+static enum pawl_error stopped_select(struct selection *selection, const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    const enum step_effect effect = wf_outcome_rule(step->outcome)->effect;
+    const bool is_candidate =
+        effect == EFFECT_UNKNOWN || (effect == EFFECT_DONE && !selection->control->settles_all);
+    struct bytes key;
+    if (step->state != STEP_HELD || !is_candidate)
+        return PAWL_OK;
+
+    TRY(wf_idempotency_key(selection->decide->arena, selection->run->id, step, &key));
+    if (has_key(selection, key) || !is_selected(selection, key, token, NULL))
+        return PAWL_OK;
+    return settlement_add(selection, (struct settlement){.key = key, .compensation = key},
+                          obstacle_of(selection, token));
+}
+
+/* An `outcome-unknown` incident may have no listed step, as for an interrupted function. */
+static enum pawl_error incident_select(struct selection *selection, const struct token *token)
+{
+    const struct pending_undo *pending = wf_undo_undecided(selection->run, token);
+    const struct unknown_step *steps = selection->listed.elements;
+    struct bytes key;
+    if (pending == NULL)
+        return PAWL_OK;
+
+    TRY(undo_key(selection->decide, selection->run, pending, &key));
+    for (size_t i = 0; i < selection->listed.count; i++)
+        if (bytes_equal(steps[i].covered_by, key) && !steps[i].is_interrupted)
+            return PAWL_OK;
+    if (!is_selected(selection, key, token, NULL))
+        return PAWL_OK;
+
+    const char *obstacle = NULL;
+    if (pending->is_partial && selection->control->effect == EFFECT_NONE)
+        obstacle = "part of its function has completed; nothing was changed; settle it as done to "
+                   "compensate that work, or skip the compensation";
+    return settlement_add(selection, (struct settlement){.key = key, .compensation = key},
+                          obstacle);
+}
+
+/* The compensation of a function stays unless none of its steps can have happened. */
+static enum pawl_error function_spare(struct selection *selection, struct settlement *settlement)
+{
+    const struct unknown_step *steps = selection->listed.elements;
+    struct pending_undo *pending;
+    if (settlement->compensation.size == 0 ||
+        bytes_equal(settlement->compensation, settlement->key))
+        return PAWL_OK;
+    TRY(wf_settle_undo_find(selection->decide, selection->run, settlement->compensation, &pending));
+    assert(pending != NULL);
+
+    bool is_needed = pending->is_partial || !pending->is_unknown;
+    for (size_t i = 0; i < selection->listed.count && !is_needed; i++)
+        is_needed = bytes_equal(steps[i].covered_by, settlement->compensation) &&
+                    !has_key(selection, steps[i].key);
+    if (is_needed)
+        settlement->compensation = bytes_of(NULL, 0);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct list *selected_out)
+{
+    const struct msg_control *control = &decide->command->control;
+    struct selection selection = {.decide = decide, .run = run, .control = control};
+    TRY(wf_unknown_list(decide, run, &selection.listed));
+
+    const struct unknown_step *steps = selection.listed.elements;
+    for (size_t i = 0; i < selection.listed.count; i++)
+        TRY(listed_select(&selection, &steps[i]));
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        TRY(stopped_select(&selection, token));
+        TRY(incident_select(&selection, token));
+    }
+    if (selection.count > 1 && !control->settles_all && control->incident == 0)
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_CONFLICT,
+            "%zu steps match; nothing was changed; specify one by its key, or settle all",
+            selection.count);
+
+    for (size_t i = 0; i < selection.count && control->effect == EFFECT_NONE; i++)
+        TRY(function_spare(&selection, &selection.found[i]));
+    *selected_out = (struct list){selection.found, selection.count};
+    return PAWL_OK;
+}

@@ -1,0 +1,193 @@
+#include "workflow/run/recovery/attempt.h"
+
+#include <assert.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
+#include "proto/value/code_step.h"
+#include "workflow/definition/definition.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/outcome.h"
+
+/* ---- workers that state nothing ---- */
+
+static bool is_transport_error(const struct problem *problem)
+{
+    return problem_is(problem->type, PROBLEM_TIMEOUT) ||
+           problem_is(problem->type, PROBLEM_COMMUNICATION) ||
+           problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN);
+}
+
+/* Older SDKs report an exception that the handler did not expect, such as a socket's timeout, with
+ * the name of its class as the title. The history does not say whether an error was final. */
+static bool is_unexpected(const struct decide *decide, const struct run *run,
+                          const struct token *token)
+{
+    const struct problem *problem = &decide->fault.problem;
+    const uint32_t call = wf_compensated_frames(run, token);
+    if (call == 0 || !problem_is(problem->type, PROBLEM_RUNTIME) || problem->status != 500 ||
+        memchr(problem->title.data, ' ', problem->title.size) != NULL)
+        return false;
+
+    if (run->reliving == NULL)
+        return !decide->fault.is_final;
+    return wf_undo_rule_applies(decide, run, wf_run_task(run, &token->frames[call - 1]),
+                                EV_COMPENSATION_CAPTURED);
+}
+
+/* The only function that guesses from an error. Released workers rely on each of its rules. */
+static struct failed_attempt attempt_infer(const struct decide *decide, const struct run *run,
+                                           const struct token *token, struct bytes step_type)
+{
+    const struct fault *fault = &decide->fault;
+    const struct problem *problem = &fault->problem;
+    const int64_t status = problem->status;
+    const bool is_answer = problem_is(problem->type, PROBLEM_COMMUNICATION);
+
+    const bool is_http_rejection = is_answer && status / 100 == 4 && status != 408;
+    const bool is_mail_rejection =
+        is_answer && bytes_have_prefix(step_type, BYTES_LITERAL("mail.")) &&
+        (fault->is_final ? status >= 550 : status == 421 || status / 10 == 45);
+    const bool is_sql_unconnected = bytes_have_prefix(step_type, BYTES_LITERAL("sql.")) &&
+                                    bytes_equal(problem->title, BYTES_LITERAL("SQLSTATE 08001"));
+    const bool is_ambiguous = is_transport_error(problem) && !is_http_rejection &&
+                              !is_mail_rejection && !is_sql_unconnected;
+
+    const bool is_too_large =
+        problem_is(problem->type, PROBLEM_QUOTA) && status == pawl_error_http(PAWL_E_QUOTA_PAYLOAD);
+    const bool is_undeliverable =
+        bytes_equal(problem->title, BYTES_LITERAL(REPORT_UNDELIVERABLE)) &&
+        !WF_MUTANT(CAPTURE_NEEDS_RESULT);
+
+    struct failed_attempt attempt = {
+        .outcome = OUTCOME_PRESUMED_NONE,
+        .is_retryable = !fault->is_final &&
+                        (status == 408 || status == 429 || status >= 500 || is_mail_rejection),
+        .is_inferred = true};
+    if (is_too_large || is_undeliverable)
+        attempt.outcome = OUTCOME_RESULT_LOST;
+    else if (is_ambiguous || is_unexpected(decide, run, token))
+        attempt.outcome = OUTCOME_UNKNOWN;
+    return attempt;
+}
+
+/* ---- what is stated ---- */
+
+static enum work_outcome outcome_of(uint8_t effect, bool is_inferred)
+{
+    if (effect == EFFECT_NONE)
+        return is_inferred ? OUTCOME_PRESUMED_NONE : OUTCOME_NONE;
+    if (effect == EFFECT_DONE)
+        return is_inferred ? OUTCOME_RESULT_LOST : OUTCOME_DONE;
+    return OUTCOME_UNKNOWN; /* also for an effect that a later release adds */
+}
+
+static struct failed_attempt attempt_read(const struct decide *decide, const struct run *run,
+                                          const struct token *token, const struct step_row *step)
+{
+    const struct msg_fault *reported = &decide->command->report.fault;
+    const struct journal_event *past = run->reliving != NULL ? run->reliving->event : NULL;
+    if (past != NULL && past->effect != EFFECT_UNSTATED)
+        return (struct failed_attempt){.outcome = outcome_of(past->effect, past->is_inferred),
+                                       .is_retryable = past->is_retryable,
+                                       .is_inferred = past->is_inferred,
+                                       .is_recorded = true};
+
+    struct failed_attempt attempt = attempt_infer(decide, run, token, step->type);
+    if (past != NULL || decide->context->level < LEVEL_EFFECTS)
+        return attempt;
+
+    attempt.is_recorded = true;
+    attempt.is_retryable |= reported->is_retryable && !reported->is_final;
+    if (reported->effect != EFFECT_UNSTATED) {
+        attempt.outcome = outcome_of(reported->effect, false);
+        attempt.is_inferred = false;
+    }
+    if (wf_outcome_rule(attempt.outcome)->repetition == REPEATS_ON_REQUEST)
+        attempt.is_retryable = false;
+
+    /* A code step only chooses the next operation. */
+    if (code_is_scaffolding(step->pointer) && code_is_generated(definition_value(run->definition)))
+        attempt.outcome = outcome_of(EFFECT_NONE, attempt.is_inferred);
+    return attempt;
+}
+
+/* Returns whether the key may have been used before, by attempts that the step knows nothing of. */
+static bool has_unrecorded_past(const struct run *run, const struct token *token,
+                                const struct step_row *step)
+{
+    bool may_be_reused = step->attempt > 1 || run->row.past_versions.count > 0;
+    for (uint32_t i = 1; i < token->frame_count; i++)
+        may_be_reused |= token->frames[i].retries > 0;
+    return may_be_reused && step->outcome == OUTCOME_UNRECORDED;
+}
+
+struct failed_attempt wf_attempt_judge(struct decide *decide, const struct run *run,
+                                       const struct token *token, struct step_row *step)
+{
+    assert(!step->is_child);
+    const struct failed_attempt attempt = attempt_read(decide, run, token, step);
+    if (!attempt.is_recorded || !wf_step_has_outcome(step)) {
+        step->outcome = OUTCOME_UNRECORDED;
+        return attempt;
+    }
+
+    if (has_unrecorded_past(run, token, step))
+        step->outcome = OUTCOME_PRESUMED_NONE;
+    if (attempt.outcome > step->outcome)
+        step->outcome = (uint8_t)attempt.outcome;
+
+    if (wf_outcome_is_unrepeatable(step)) {
+        decide->fault.is_final = true;
+        decide->fault.problem.effect =
+            bytes_string(step_effect_name(wf_outcome_rule(step->outcome)->effect));
+    }
+    return attempt;
+}
+
+/* ---- accounting ---- */
+
+static enum pawl_error compensation_store(struct decide *decide, struct run *run,
+                                          struct token *token, enum accounting accounting,
+                                          bool is_doubtful)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const bool has_completed = accounting == ACCOUNTS_AS_COMPLETED;
+    if (!wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+        return PAWL_OK;
+
+    if (task->compensation->on_unknown && (has_completed || is_doubtful))
+        return wf_undo_capture_unknown(decide, run, token);
+    if (task->compensation->on_completed && has_completed)
+        return wf_undo_capture(decide, run, token, bytes_of(NULL, 0));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_attempt_account(struct decide *decide, struct run *run, struct token *token,
+                                   const struct step_row *step,
+                                   const struct failed_attempt *attempt)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const struct problem *problem = &decide->fault.problem;
+    const enum accounting accounting = wf_outcome_rule(attempt->outcome)->accounting;
+
+    /* This error says nothing about an earlier attempt whose worker was lost or stopped. */
+    const bool was_interrupted = step->losses > 0 || step->was_handed_over;
+    if (accounting == ACCOUNTS_AS_COMPLETED) {
+        decide->fault.completed_task = task->index;
+        TRY(wf_effect_known(decide, run, token, step));
+    } else if (accounting == ACCOUNTS_AS_UNKNOWN || was_interrupted) {
+        TRY(wf_effect_unknown(decide, run, token, step));
+    }
+    if (task->compensation == NULL)
+        return PAWL_OK;
+
+    /* If the worker states nothing, `compensateOn: [unknown]` goes by the type of the error. */
+    if (attempt->is_inferred && task->compensation->on_unknown &&
+        (is_transport_error(problem) || problem_is(problem->type, PROBLEM_QUOTA)))
+        return wf_undo_capture_unknown(decide, run, token);
+
+    const bool is_stated_unknown = !attempt->is_inferred && accounting == ACCOUNTS_AS_UNKNOWN;
+    return compensation_store(decide, run, token, accounting, is_stated_unknown || was_interrupted);
+}

@@ -1,0 +1,125 @@
+#include "workflow/run/state/outcome.h"
+
+#include <assert.h>
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/clauses/kind.h"
+
+/* clang-format off */
+static const struct outcome_rule rules[] = {
+    [OUTCOME_UNRECORDED] =
+        {EFFECT_UNSTATED, REPEATS_FREELY,              ACCOUNTS_NOTHING,      RENEWAL_ALLOWED},
+    [OUTCOME_NONE] =
+        {EFFECT_NONE,     REPEATS_FREELY,              ACCOUNTS_NOTHING,      RENEWAL_OFFERED},
+    [OUTCOME_PRESUMED_NONE] =
+        {EFFECT_NONE,     REPEATS_FREELY,              ACCOUNTS_NOTHING,      RENEWAL_ALLOWED},
+    [OUTCOME_UNKNOWN] =
+        {EFFECT_UNKNOWN,  REPEATS_UNLESS_AT_MOST_ONCE, ACCOUNTS_AS_UNKNOWN,   RENEWAL_REJECTED},
+    [OUTCOME_RESULT_LOST] =
+        {EFFECT_DONE,     REPEATS_UNLESS_AT_MOST_ONCE, ACCOUNTS_AS_COMPLETED, RENEWAL_REJECTED},
+    [OUTCOME_DONE] =
+        {EFFECT_DONE,     REPEATS_ON_REQUEST,          ACCOUNTS_AS_COMPLETED, RENEWAL_REJECTED},
+};
+/* clang-format on */
+
+const struct outcome_rule *wf_outcome_rule(enum work_outcome outcome)
+{
+    assert(outcome <= OUTCOME_DONE);
+    return &rules[outcome];
+}
+
+bool wf_step_has_outcome(const struct step_row *step)
+{
+    return step->state != 0 && !step->is_child && !step->is_human && !step->is_undo;
+}
+
+enum work_outcome wf_step_outcome(const struct step_row *step)
+{
+    const bool is_unreported =
+        step_was_out(step) &&
+        (step->state == STEP_OUT || step->state == STEP_DETACHED || step->state == STEP_ABANDONED);
+    const bool is_doubtful = is_unreported || step->losses > 0 || step->was_handed_over;
+
+    if (is_doubtful && wf_step_has_outcome(step) && step->outcome < OUTCOME_UNKNOWN)
+        return OUTCOME_UNKNOWN;
+    return (enum work_outcome)step->outcome;
+}
+
+bool wf_outcome_is_unrepeatable(const struct step_row *step)
+{
+    const enum repetition repetition = wf_outcome_rule(step->outcome)->repetition;
+    return repetition == REPEATS_ON_REQUEST ||
+           (repetition == REPEATS_UNLESS_AT_MOST_ONCE && step->is_at_most_once);
+}
+
+bool wf_step_is_unrepeatable(const struct step_row *step)
+{
+    const bool is_accounted_for = step->state == STEP_HELD && step->outcome != OUTCOME_UNRECORDED;
+    return wf_outcome_is_unrepeatable(step) ||
+           (step->is_at_most_once && step_was_out(step) && !is_accounted_for);
+}
+
+enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 run,
+                                      const struct token_row *token, bool *needs_out)
+{
+    *needs_out = wf_step_is_unrepeatable(&token->awaited);
+    if (!*needs_out || token->awaited.outcome != OUTCOME_UNRECORDED)
+        return PAWL_OK;
+
+    /* Below LEVEL_EFFECTS, the only evidence is that the attempt ended without a report. */
+    struct step_row attempt;
+    TRY(changes_get_row(rows, TABLE_STEP, key_run_number(rows->arena, run, token->step),
+                        &schema_step_row, &attempt));
+    *needs_out = attempt.state == STEP_ABANDONED;
+    return PAWL_OK;
+}
+
+void wf_outcome_record(const struct decide *decide, struct step_row *step)
+{
+    if (decide->context->level >= LEVEL_EFFECTS)
+        step->outcome = (uint8_t)wf_step_outcome(step);
+}
+
+void wf_unrepeatable_count(const struct run *run, const struct token *token, int change)
+{
+    assert(change == 1 || change == -1);
+
+    /* A quarantined run has no definition. */
+    for (uint32_t i = 1; i < token->frame_count && run->definition != NULL; i++) {
+        const struct task_frame *frame = &token->frames[i];
+        const int count = frame->unrepeatable_count + change;
+        const bool is_saturated = frame->unrepeatable_count == UINT8_MAX;
+        if (wf_run_task(run, frame)->catch_spec == NULL || frame->phase != PHASE_BODY ||
+            is_saturated || count < 0)
+            continue;
+
+        for (const struct token *other = run->tokens; other != NULL; other = other->next)
+            if (other == token || wf_frames_shared(token, other) > i)
+                other->frames[i].unrepeatable_count = (uint8_t)count;
+    }
+}
+
+bool wf_try_is_unrepeatable(const struct run *run, const struct task_frame *frame)
+{
+    /* A replay follows the history, which may be older than this rule. */
+    return frame->unrepeatable_count > 0 &&
+           (run->reliving == NULL ||
+            !bytes_equal(run->reliving->retried, wf_run_task(run, frame)->pointer));
+}
+
+bool wf_unknown_is_inside(const struct definition *definition, const struct task_frame *frames,
+                          uint32_t depth, const struct unknown_step *step)
+{
+    const struct bytes scope = definition->tasks[frames[depth].task]->pointer;
+    if (step->task.size <= scope.size || !bytes_have_prefix(step->task, scope) ||
+        step->task.data[scope.size] != '/')
+        return false;
+
+    const uint32_t *items = step->items.elements;
+    size_t loop = 0;
+    for (uint32_t i = 0; i < depth; i++)
+        if (definition->tasks[frames[i].task]->kind->has_rounds &&
+            (loop == step->items.count || items[loop++] != frames[i].round))
+            return false;
+    return true;
+}

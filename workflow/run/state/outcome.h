@@ -1,0 +1,62 @@
+/* The consequences of what a step's failed attempts have done to the outside world.
+ *
+ * 1. A step keeps the highest outcome of its attempts, so a later failure clears no doubt. Only a
+ *    completion or an operator does.
+ * 2. A step is unrepeatable if only an operator may send it again. Each `try` around it counts it,
+ *    because the `try` could run again long after a `catch` has handled the error.
+ */
+#ifndef PAWL_WORKFLOW_RUN_STATE_OUTCOME_H
+#define PAWL_WORKFLOW_RUN_STATE_OUTCOME_H
+
+#include "workflow/run/eval/run.h"
+
+enum repetition {
+    REPEATS_FREELY,
+    REPEATS_UNLESS_AT_MOST_ONCE,
+    REPEATS_ON_REQUEST,
+};
+
+enum accounting {
+    ACCOUNTS_NOTHING,
+    ACCOUNTS_AS_UNKNOWN,   /* the step is listed, and an operator decides about its compensation */
+    ACCOUNTS_AS_COMPLETED, /* its compensation is stored */
+};
+
+enum key_renewal {
+    RENEWAL_REJECTED,
+    RENEWAL_ALLOWED,
+    RENEWAL_OFFERED, /* by `why` */
+};
+
+struct outcome_rule {
+    enum step_effect effect; /* as users see it */
+    enum repetition repetition;
+    enum accounting accounting;
+    enum key_renewal renewal;
+};
+
+const struct outcome_rule *wf_outcome_rule(enum work_outcome outcome);
+/* Returns false for a child, a human task and a compensation, which have no such outcome. */
+bool wf_step_has_outcome(const struct step_row *step);
+/* Returns the outcome that the step would have if it were revoked now. */
+enum work_outcome wf_step_outcome(const struct step_row *step);
+/* Returns whether the recorded outcome makes the step unrepeatable. */
+bool wf_outcome_is_unrepeatable(const struct step_row *step);
+/* The same for a token's step, which a worker may still hold. */
+bool wf_step_is_unrepeatable(const struct step_row *step);
+/* Finds whether an operator must accept that the step of a halted or failed token runs again. */
+MUST_USE enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 run,
+                                               const struct token_row *token, bool *needs_out);
+
+/* Adds the doubt about an interrupted attempt to the step's outcome. */
+void wf_outcome_record(const struct decide *decide, struct step_row *step);
+/* Changes the count of unrepeatable steps by 1 or -1, in each `try` around the token's step. */
+void wf_unrepeatable_count(const struct run *run, const struct token *token, int change);
+/* Returns whether an unrepeatable step keeps the policy of this `try` from retrying. */
+bool wf_try_is_unrepeatable(const struct run *run, const struct task_frame *frame);
+/* Returns whether a listed step is inside the task of the token's frame at `depth`, in the same
+ * iteration of each `for` around it. */
+bool wf_unknown_is_inside(const struct definition *definition, const struct task_frame *frames,
+                          uint32_t depth, const struct unknown_step *step);
+
+#endif
