@@ -171,7 +171,7 @@ static void run_ended(const struct page *page, struct story *story)
                      (ull)page->index, story->workflow_id, (unsigned)story->steps[i].number);
     /* If an operator retries the run, a step that a worker may have started gets a new attempt. */
     for (size_t i = 0; i < story->step_count; i++)
-        story->steps[i].is_given_back &= story->steps[i].begin_count == 0;
+        story->steps[i].attempts.is_given_back &= story->steps[i].begin_count == 0;
 }
 
 /* All that it has done is undone, and so is what was done for it. */
@@ -332,14 +332,18 @@ static void step_handed_out(const struct page *page, struct story *story,
         if (&story->steps[i] != step && story->steps[i].is_undo && story->steps[i].is_out)
             sim_fail(page->sim, "P8", "entry %llu undoes two steps of %s at a time",
                      (ull)page->index, story->workflow_id);
-    if (step->is_given_back && step->attempt != event->attempt)
-        sim_fail(page->sim, "P4", "entry %llu: step %u of %s was given back, and spent an attempt",
-                 (ull)page->index, (unsigned)step->number, story->workflow_id);
-    step->is_given_back = false;
-    step->attempt = event->attempt;
     step->is_out = true;
     step->begin_count++;
     step->fence = *fence;
+}
+
+static void attempt_check(const struct page *page, struct story *story,
+                          const struct journal_event *event)
+{
+    struct story_step *step = step_find(story, event->step);
+    if (!attempts_follow(&step->attempts, event, step->begin_count > 0))
+        sim_fail(page->sim, "P4", "entry %llu: step %u of %s was given back, and spent an attempt",
+                 (ull)page->index, (unsigned)step->number, story->workflow_id);
 }
 
 static void report_accepted(const struct page *page, struct story *story,
@@ -471,7 +475,6 @@ static void step_given_back(const struct page *page, struct story *story,
                  (ull)page->index, (unsigned)step->number, story->workflow_id);
     step->is_out = false;
     step->is_detached = event->kind == EV_STEP_DETACHED;
-    step->is_given_back = !step->is_detached;
     step->begin_count -= event->kind == EV_STEP_RETURNED;
 }
 
@@ -625,6 +628,8 @@ static void story_goes_on(const struct page *page, struct story *story,
         return;
     }
     id_queues_event(page->sim, page->index, story, event->kind);
+    if (event->step != 0)
+        attempt_check(page, story, event);
     if (event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_WORKFLOW_TERMINATED)
         run_ended(page, story);
     else if (event->kind == EV_WORKFLOW_FAULTED)

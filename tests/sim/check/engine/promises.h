@@ -23,6 +23,7 @@
 
 #include "proto/messages/client_messages.h"
 #include "proto/messages/peer_messages.h"
+#include "tests/sim/check/engine/attempts.h"
 #include "tests/workflow/ledger/books.h"
 #include "tests/workflow/support/effects.h"
 
@@ -31,11 +32,11 @@ struct sim;
 struct story_step {
     uint32_t number;
     bool is_out, is_completed, is_undo, is_at_most_once;
-    bool is_detached, is_given_back; /* since its last hand-out */
-    uint32_t begin_count;            /* hand-outs that were not given back before they began */
-    uint32_t attempt;                /* of its last hand-out */
-    struct msg_fence fence;          /* the newest */
-    struct id128 child;              /* request that started who does it; none: a worker does */
+    bool is_detached;       /* since its last hand-out */
+    uint32_t begin_count;   /* hand-outs that were not given back before they began */
+    struct msg_fence fence; /* the newest */
+    struct id128 child;     /* request that started who does it; none: a worker does */
+    struct attempts attempts;
 };
 
 struct story_report { /* an accepted one */
