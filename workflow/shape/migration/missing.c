@@ -84,7 +84,13 @@ static void guards_apply(struct data_check *check, struct read_site *site)
     for (struct read_site *test = check->tests; test != NULL; test = test->next_test) {
         struct read_result *tested = &test->with[check->source];
         check->shapes.work++;
-        if (!bytes_equal(tested->missing_field, found->missing_field) || !covers(check, test, site))
+
+        /* In `.list[0].id`, the read misses `id` only because `list` is absent. */
+        const bool is_below_absent =
+            tested->presences == PRESENCE_ABSENT && is_within(site->read.path, test->read.path);
+        const bool has_same_cause =
+            is_below_absent || bytes_equal(tested->missing_field, found->missing_field);
+        if (!has_same_cause || !covers(check, test, site))
             continue;
         const bool is_same_flag =
             site->read.use == READ_FOR_TRUTH && strcmp(site->read.path, test->read.path) == 0;
