@@ -67,6 +67,15 @@ static bool has_at(struct bytes text, size_t at, const char *word)
                                       word_is(bytes_of(text.data + at, size), word));
 }
 
+static bool has_name_at(struct bytes text, size_t at, const char *name)
+{
+    const size_t end = at + strlen(name);
+    const int next = end < text.size ? text.data[end] : ' ';
+    const bool is_letter = (next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z');
+    const bool continues = is_letter || (next >= '0' && next <= '9') || next == '_';
+    return has_at(text, at, name) && !continues;
+}
+
 /* Returns true if the name or the SQL shows that a column is no decimal. */
 static bool is_plain_number(struct bytes sql, const char *path)
 {
@@ -79,10 +88,12 @@ static bool is_plain_number(struct bytes sql, const char *path)
     bool is_marked = false; /* since the last comma */
     for (size_t at = 0; at < sql.size; at++) {
         is_marked &= sql.data[at] != ',';
+        if (is_marked && has_at(sql, at, " as ") && has_name_at(sql, at + 4, name))
+            return true;
+
+        /* This comes second, so that the alias in "sum(a) as interest" is not its own cast. */
         for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++)
             is_marked |= has_at(sql, at, marks[i]);
-        if (is_marked && has_at(sql, at, " as ") && has_at(sql, at + 4, name))
-            return true;
     }
     return strcmp(last_word, "id") == 0 || strcmp(last_word, "count") == 0;
 }
