@@ -11,3 +11,8 @@ foreach(name compaction storage rescue)
     target_link_options(node_${name}_test PRIVATE -Wl,--wrap=${call})
   endforeach()
 endforeach()
+pawl_test(node_rivals_test SOURCES rivals_test.c store/scratch.c ROOMS node)
+foreach(call wire_dial wire_close wire_send peers_reach replica_members replica_status
+  replica_ancestors replica_supersede replica_defer_campaign)
+  target_link_options(node_rivals_test PRIVATE -Wl,--wrap=${call})
+endforeach()

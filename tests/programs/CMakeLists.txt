@@ -33,4 +33,5 @@ pawl_test(kafka_window_test SOURCES kafka_window_test.c ROOMS kafka)
 
 add_subdirectory(connect)
 add_subdirectory(hooks)
+add_subdirectory(serve)
 add_subdirectory(sql)

@@ -6,6 +6,14 @@ pawl_test(workflow_time_test SOURCES definition/time_test.c ROOMS time)
 pawl_test(workflow_mistakes_test SOURCES definition/mistakes_test.c ROOMS workflow)
 pawl_test(workflow_pattern_test SOURCES definition/pattern_test.c ROOMS schema)
 pawl_test(workflow_dialect_test SOURCES definition/dialect_test.c ROOMS schema)
+pawl_test(workflow_boundaries_test SOURCES tasks/boundaries_test.c recovery/steps.c support/driver.c
+  ROOMS trial workflow LIBRARIES support_workflow)
+pawl_test(workflow_attempts_test SOURCES recovery/attempts_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_variants_transcript_test SOURCES variants/variants_test.c
+  variants/values.c variants/definitions.c recovery/steps.c support/driver.c
+  ../transcripts/script.c ../transcripts/transcript.c ROOMS shape workflow
+  LIBRARIES support_workflow ARGS tests/transcripts/variants)
 pawl_test(workflow_cron_test SOURCES definition/cron_test.c ROOMS workflow)
 pawl_test(workflow_gate_test SOURCES run/gate_test.c ROOMS gate)
 pawl_test(workflow_limit_test SOURCES definition/limit_test.c ROOMS definition)

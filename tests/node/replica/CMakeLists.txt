@@ -37,3 +37,4 @@ if(PAWL_FAILPOINTS)
   pawl_test(node_deletion_test SOURCES deletion_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
 endif()
+pawl_test(replica_lists_test SOURCES lists_test.c ROOMS replica)

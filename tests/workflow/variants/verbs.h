@@ -1,0 +1,18 @@
+/* The verbs of tests/transcripts/variants. Each variant has a new driven world. */
+#ifndef PAWL_TESTS_WORKFLOW_VARIANTS_VERBS_H
+#define PAWL_TESTS_WORKFLOW_VARIANTS_VERBS_H
+
+#include <stdio.h>
+
+#include "tests/workflow/recovery/steps.h"
+
+struct verb_row {
+    const char *name; /* NULL ends a table */
+    void (*run)(char *const *fields, FILE *out);
+};
+extern const struct verb_row value_verbs[], definition_verbs[];
+
+struct bytes yaml_value(const char *text);
+void value_print(struct bytes value, FILE *out);
+
+#endif
