@@ -433,7 +433,8 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
         return call_refuse(call, "runtime",
                            "%s %s answers with more than %d KiB of headers, or %d MiB of content",
                            method, place, HEADERS_BYTES_MAX >> 10, RESPONSE_BYTES_MAX >> 20);
-    if (code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL)
+    /* libcurl has the same codes for a response that is not HTTP. */
+    if ((code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL) && !exchange->is_sent)
         return call_refuse(call, "configuration", "%s is no URI that can be asked", place);
     if (exchange->request->is_at_most_once && exchange->is_sent &&
         call->effect.latest != PAWL_EFFECT_NONE)
