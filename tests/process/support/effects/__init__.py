@@ -1,0 +1,1 @@
+"""A ledger of effects through real connectors and workers. Read `scenario.py` first."""
