@@ -111,6 +111,7 @@ static const struct field halt_fields[] = {
     FIELD(struct halt, step, 8, FIELD_U32),
     FIELD(struct halt, retry_after_ms, 9, FIELD_U32),
     FIELD(struct halt, is_expired, 10, FIELD_BOOL),
+    FIELD(struct halt, is_caught, 15, FIELD_BOOL),
 };
 SCHEMA_LOOPS(halt)
 static const struct schema schema_halt = SCHEMA_LOOPED("halt", struct halt, halt);

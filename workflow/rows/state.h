@@ -207,6 +207,7 @@ struct halt {
     uint8_t frozen; /* the widest draining scope around the token; 0: none */
     uint8_t scope;  /* that drains for this token; 0: none */
     uint8_t depth;
+    bool is_caught;               /* a `catch` will handle the error for which it drains */
     bool is_expired;              /* a timeout has ended the wait for its compensation */
     bool is_final, is_deliberate; /* these and the rest are as in struct fault */
     uint32_t error, step, retry_after_ms;
@@ -327,9 +328,9 @@ struct checkpoint {
 
 /* What a new child would repeat if it replaced this one. */
 enum work_flag {
-    WORK_TRACKED = 1,  /* it is an awaited child, started at LEVEL_OUTCOMES or later */
-    WORK_LASTING = 2,  /* it or a descendant has had an effect that no compensation reverses */
-    WORK_RELEASED = 4, /* an operator has cancelled it */
+    WORK_TRACKED = 1, /* it is an awaited child, started at LEVEL_OUTCOMES or later */
+    WORK_LASTING = 2, /* it or a descendant has had an effect that no compensation reverses */
+    /* Stored rows can also have the bit 4, which is ignored. */
 };
 
 /* A step that may have taken effect without being compensated, or a child that has such steps. */
@@ -338,7 +339,7 @@ struct unknown_step {
     struct bytes covered_by; /* the key of the call that has its compensation; may be empty */
     struct list items;       /* uint32_t: its indices in the batch loops, outermost first */
     struct id128 child;      /* a run ID; then nothing else is set */
-    bool is_interrupted;     /* it has completed, but its compensation was interrupted */
+    bool is_interrupted;     /* it has completed, but its branch or compensation was ended */
     bool is_compensated;     /* but possibly before it took effect */
 };
 

@@ -98,7 +98,7 @@ components:
           description: The index of the item in each loop around the task, outermost first.
         interrupted:
           type: boolean
-          description: The step completed, but its compensation was interrupted.
+          description: The step completed, but its branch or its compensation was interrupted.
         compensated:
           type: boolean
           description: Its compensation ran, but possibly before the step took effect.

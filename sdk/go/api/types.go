@@ -705,7 +705,7 @@ type TaskMigration struct {
 type UnknownStep struct {
 	// Its compensation ran, but possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
-	// The step completed, but its compensation was interrupted.
+	// The step completed, but its branch or its compensation was interrupted.
 	Interrupted bool `json:"interrupted,omitempty"`
 	// The index of the item in each loop around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`

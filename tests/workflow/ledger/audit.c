@@ -101,6 +101,9 @@ static void entry_audit(struct books *books, const struct view *view,
     if (!entry->is_recorded && !book_is_named(shown, entry->key, true))
         book_violation(books, "hidden: the effect is not recorded, compensated or named",
                        entry->key);
+    if (books->demands_losers && entry->has_lost && !entry->is_decided && !entry->is_waived &&
+        !book_is_named(shown, entry->key, true))
+        book_violation(books, "hidden: a losing branch has kept its effect", entry->key);
     if (entry->is_recorded && entry->holder.size > 0)
         debt_check(books, view, entry);
     if (entry->work.size > 0)

@@ -37,6 +37,7 @@
 struct books {
     struct engine *engine;
     uint64_t random;
+    bool demands_losers;           /* the cluster version lists the steps of losing branches */
     bool rejects_retried_children; /* the lint warning about a `try` around a child is no excuse */
     struct book_run *runs;
     struct arena arena, scratch;

@@ -119,7 +119,7 @@ bool book_is_named_interrupted(struct bytes shown, const struct book_entry *entr
 
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry)
 {
-    if (entry->is_doubtful || !book_is_named(shown, entry->key, false))
+    if (entry->is_doubtful || entry->may_have_lost || !book_is_named(shown, entry->key, false))
         return;
     if (!book_is_named_interrupted(shown, entry))
         book_violation(books, "needless: the outcome should be known", entry->key);

@@ -30,6 +30,8 @@ struct book_entry {
     bool is_owed;       /* to a compensation inside the run */
     bool is_undoing;    /* its compensation was dispatched, and has no outcome yet */
     bool may_be_cut;    /* a timeout or an operator may have interrupted its compensation */
+    bool may_have_lost; /* it has completed during a drain that discards branches */
+    bool has_lost;      /* that drain was certainly its own */
     bool is_waived;     /* by a commit, a skip or a fork */
     bool is_forked;     /* a fork has copied its history */
     bool may_be_repeated;
@@ -44,9 +46,10 @@ struct book_assignment {
     uint32_t step;
     bool is_compensation, is_held;
     bool is_at_most_once;
-    uint8_t stated;    /* enum step_effect, in its worker's report */
-    bool is_drained;   /* its scope is ending, so a failure is only recorded */
-    bool may_straggle; /* it has ended, and its handler may still be running */
+    uint8_t stated;       /* enum step_effect, in its worker's report */
+    bool is_drained;      /* its scope is ending, so a failure is only recorded */
+    bool may_lose, loses; /* as in its entry, if it completes */
+    bool may_straggle;    /* it has ended, and its handler may still be running */
 };
 
 struct book_run {

@@ -183,8 +183,6 @@ static void command_follow(const struct book_page *page, const struct journal_ev
     const bool repeats = value_map_is_true(event->value, BYTES_LITERAL("repeat"));
     if (!is_from_parent && page->run->outcome == EV_WORKFLOW_FAULTED)
         independence_follow(page->run);
-    if (book_is_command(event, "cancel") && !is_from_parent && page->run->origin != NULL)
-        page->run->origin->may_be_repeated = true;
     if (book_is_command(event, "settle"))
         settlement_follow(page, event);
 

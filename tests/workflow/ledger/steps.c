@@ -183,6 +183,9 @@ static void completion_follow(const struct book_page *page, const struct journal
                               struct book_entry *entry)
 {
     entry_describe(page, entry, event->task);
+    const struct book_assignment *assignment = book_assignment_of(page->run, event->step);
+    entry->may_have_lost = assignment->may_lose;
+    entry->has_lost = assignment->loses;
     entry->is_recorded = entry->is_current = true;
     entry->is_doubtful &= event->kind == EV_STEP_FAILED;
     entry->is_waived = entry->is_owed = false;
@@ -238,6 +241,22 @@ static void end_follow(const struct book_page *page, const struct journal_event 
     assignment->is_held = event->kind == EV_STEP_DETACHED;
 }
 
+/* Inside a loop, the pointer of a drain also matches the steps of other items. */
+static void drain_follow(const struct book_page *page, const struct journal_event *event)
+{
+    const bool discards = bytes_equal(event->detail, BYTES_LITERAL("winner")) ||
+                          bytes_equal(event->detail, BYTES_LITERAL("end")) ||
+                          bytes_equal(event->detail, BYTES_LITERAL("catch"));
+
+    for (struct book_assignment *each = page->run->assignments; each != NULL; each = each->next) {
+        const bool is_inside = book_is_inside(each->entry->task, event->task);
+        each->is_drained |= is_inside;
+        each->may_lose |= discards && (is_inside || page->run->is_migrated);
+        if (is_inside)
+            each->loses = discards && event->items.size == 0 && !page->run->is_migrated;
+    }
+}
+
 void book_step_follow(const struct book_page *page, const struct journal_event *event)
 {
     static const uint8_t ends[] = {EV_STEP_COMPLETED, EV_STEP_FAILED,   EV_STEP_ABANDONED,
@@ -245,8 +264,7 @@ void book_step_follow(const struct book_page *page, const struct journal_event *
                                    EV_STEP_DETACHED,  EV_LEASE_LOST};
     struct book_assignment *assignment = book_assignment_of(page->run, event->step);
     if (event->kind == EV_DRAIN_STARTED)
-        for (struct book_assignment *each = page->run->assignments; each != NULL; each = each->next)
-            each->is_drained |= book_is_inside(each->entry->task, event->task);
+        drain_follow(page, event);
     else if (event->kind == EV_STEP_HANDED_OUT)
         dispatch_follow(page, event);
     else if (assignment != NULL && memchr(ends, event->kind, sizeof ends) != NULL)

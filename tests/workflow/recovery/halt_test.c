@@ -170,7 +170,7 @@ static void test_an_escalation_fires_during_an_incident(void **state)
     INCIDENTS("");
 }
 
-static void test_an_uncaught_timeout_is_dropped_during_an_incident(void **state)
+static void test_an_uncaught_timeout_is_postponed_during_an_incident(void **state)
 {
     (void)state;
     steps_start(SAFE "timeout: { after: PT9S }\n" DO(WORK("a")));
@@ -332,7 +332,7 @@ int main(void)
         CASE(test_a_migration_keeps_the_incident),
         CASE(test_a_stopped_entity_keeps_its_signals),
         CASE(test_an_escalation_fires_during_an_incident),
-        CASE(test_an_uncaught_timeout_is_dropped_during_an_incident),
+        CASE(test_an_uncaught_timeout_is_postponed_during_an_incident),
         CASE(test_the_timeout_of_a_block_fails_the_run),
         CASE(test_a_parent_catches_only_the_failures_of_its_child),
         CASE(test_an_at_most_once_step_must_be_named),

@@ -161,14 +161,17 @@ static void test_a_deleted_child_counts(void **state)
     REJECTED("would repeat", CONTROL_RETRY);
 }
 
-static void test_a_child_that_an_operator_cancelled_is_replaced(void **state)
+static void test_cancelling_a_child_does_not_accept_a_repetition(void **state)
 {
     (void)state;
     driver_deploy(KID(WORK("a") IDLE));
     steps_start(PLAIN DO(CHILD("k", "kid")));
     step_complete("/a/");
     ACCEPTED(CONTROL_CANCEL, .run = step_find("/a/")->handout.run);
-    ACCEPTED(CONTROL_RETRY);
+    SAYS("retry is rejected");
+    REJECTED("would repeat", CONTROL_RETRY, .is_dry_run = true);
+    REJECTED("would repeat", CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
     DISPATCHED("a a");
 }
 
@@ -240,7 +243,7 @@ int main(void)
         CASE(test_the_work_of_a_grandchild_counts),
         CASE(test_a_child_of_an_older_cluster_counts),
         CASE(test_a_deleted_child_counts),
-        CASE(test_a_child_that_an_operator_cancelled_is_replaced),
+        CASE(test_cancelling_a_child_does_not_accept_a_repetition),
         CASE(test_a_fork_replays_an_accepted_repetition),
         CASE(test_an_unexpected_exception_is_unknown),
         CASE(test_the_incident_of_a_child_is_not_skipped_in_its_parent),

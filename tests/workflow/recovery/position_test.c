@@ -19,6 +19,15 @@
 #define UNKNOWN(names)                                                                             \
     SHOWS("[.unknownSteps[]?.task | split(\"/\")[-1]] | sort | join(\" \")", "\"" names "\"")
 
+/* Checks that a timeout of nine seconds has just started. */
+static void assert_times_out(void)
+{
+    driver_advance_ms(8999);
+    SHOWS(".fault", "null");
+    driver_advance_ms(1);
+    SHOWS(".fault.status", "408");
+}
+
 static void fail_with(const char *part, struct msg_fault fault)
 {
     const struct msg_report report = {.outcome = REPORT_FAILED, .fault = fault};
@@ -172,7 +181,7 @@ static void test_a_drain_leaves_the_branches_outside_its_scope(void **state)
     step_complete("/a/");
     DISPATCHED("caught");
     SHOWS("[.incidents[].resolvedAt]", "[null]");
-    UNKNOWN("");
+    UNKNOWN("a");
 }
 
 static void test_each_drain_finishes_by_itself(void **state)
@@ -411,6 +420,215 @@ static void test_an_incident_does_not_stop_the_timeout_of_another_branch(void **
     SHOWS("[.status, .fault.status]", "[\"faulted\",408]");
 }
 
+static void test_a_loser_that_succeeds_is_listed(void **state)
+{
+    steps_start_among(state, SAFE DO(RACE("@@@")), SAGA("a"), SAGA("x"), SAGA("y"));
+    step_complete("/x/");
+    step_complete("/a/");
+    step_fail("/y/", 400);
+
+    STATUS("completed");
+    UNKNOWN("a");
+    SHOWS(".unknownSteps[0].interrupted", "true");
+}
+
+static void test_a_loser_is_listed_until_it_is_compensated(void **state)
+{
+    steps_start_among(state, SAFE USE(FUNCTION("f", WORK("b"))) DO(CAUGHT(THREE) COMPENSATE),
+                      WORK("x"), SAGA("a"), CALL("pay", "f"));
+    step_fail("/x/", 400);
+    step_complete("/a/");
+    step_complete("/b/");
+    UNKNOWN("a b");
+
+    step_complete("/caught/");
+    step_complete("/undo");
+    UNKNOWN("a");
+    step_complete("/undo");
+    UNKNOWN("");
+    DISPATCHED("caught -pay -a");
+}
+
+static void test_an_end_lists_the_step_of_a_half_done_function(void **state)
+{
+    (void)state;
+    steps_start(SAFE USE(FUNCTION("f", WORK("a") IDLE("rest")))
+                    DO(FORK(CALL("pay", "f") TASK("x", "call: work, then: end"))));
+    step_complete("/x/");
+    step_complete("/a/");
+
+    STATUS("completed");
+    assert_non_null(
+        strstr(driver_show("w", ".unknownSteps[0].key"),
+               arena_string(&driven.lasting, step_find("/a/")->handout.idempotency_key)));
+}
+
+static void test_a_drain_for_a_retry_lists_nothing(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), GUARD(FORK(SAGA("a") WORK("b")), RETRY),
+                      RACE(SAGA("c") WORK("d")), SAGA("e"));
+    step_fail("/b/", 503);
+    step_complete("/d/");
+    step_complete("/a/");
+    step_complete("/e/");
+    step_complete("/c/");
+
+    UNKNOWN("c");
+}
+
+static void test_an_older_cluster_lists_no_loser(void **state)
+{
+    (void)state;
+    driven.level = 12;
+    steps_start(SAFE DO(RACE(SAGA("a") WORK("x"))));
+    step_complete("/x/");
+    step_complete("/a/");
+
+    UNKNOWN("");
+}
+
+static void test_a_timeout_restarts_after_the_last_incident_inside_it(void **state)
+{
+    steps_start_among(state, SAFE DO(TIMED(THREE)), WORK("a"), WORK("x"), IDLE("y"));
+    step_fail("/a/", 400);
+    step_fail("/x/", 400);
+    driver_advance_ms(60000);
+    ACCEPTED(CONTROL_RETRY, .task = BYTES_LITERAL("x"));
+    driver_advance_ms(5000);
+
+    ACCEPTED(CONTROL_SKIP, .task = BYTES_LITERAL("a"));
+    assert_times_out();
+    ACCEPTED(CONTROL_RETRY);
+    assert_times_out();
+}
+
+static void test_a_timeout_at_any_depth_restarts(void **state)
+{
+    steps_start_among(
+        state,
+        SAFE "@\n" DO(TASK("outer", "@ do: [ " TASK("inner", "@ do: [ " WORK("a") " ]") " ]")),
+        steps_position(state) == 0 ? TIMEOUT : TIMEOUT ",", "", "");
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+
+    ACCEPTED(CONTROL_RETRY);
+    DISPATCHED("a");
+    assert_times_out();
+}
+
+static void test_a_timeout_that_has_not_expired_keeps_its_time(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TIMED(WORK("a"))));
+    step_fail("/a/", 400);
+    driver_advance_ms(8000);
+    ACCEPTED(CONTROL_RETRY);
+
+    driver_advance_ms(1000);
+    STATUS("faulted");
+}
+
+static void test_a_timeout_restarts_after_a_give_up_and_a_retry(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TIMED(WORK("a"))));
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+    ACCEPTED(CONTROL_GIVE_UP);
+
+    ACCEPTED(CONTROL_RETRY);
+    assert_times_out();
+}
+
+static void test_a_timeout_restarts_after_a_try_that_pauses(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(
+        TIMED(TASK("ask", "try: [ " WORK("a") " ], catch: { " NEVER
+                                              " }, metadata: { pawl: { onFault: pause } }"))));
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+
+    ACCEPTED(CONTROL_RETRY);
+    assert_times_out();
+}
+
+static void test_the_limit_of_an_attempt_restarts_after_a_skip(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(WORK("a") IDLE("rest"),
+                              NEVER ", retry: { limit: { attempt: { duration: PT9S } } }")));
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+
+    ACCEPTED(CONTROL_SKIP);
+    assert_times_out();
+}
+
+static void test_a_timeout_that_cannot_be_computed_again_expires(void **state)
+{
+    (void)state;
+    steps_start(
+        SAFE DO(TASK("timed", "timeout: { after: '${ $context.x // \"PT9S\" }' }, do: [ " TASK(
+                                  "spoil", "set: { x: never }, export: { as: . }") WORK("a")
+                                  IDLE("rest") " ]")));
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+
+    ACCEPTED(CONTROL_SKIP);
+    SHOWS(".fault.status", "408");
+}
+
+static void test_a_cancel_restarts_no_timeout(void **state)
+{
+    (void)state;
+    steps_start(SAFE TIMEOUT "\n" DO(SAGA("a") WORK("b")));
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    driver_advance_ms(60000);
+    ACCEPTED(CONTROL_CANCEL);
+    driver_advance_ms(60000);
+
+    SHOWS(".fault", "null");
+    assert_string_equal(driver_history("w", "[.. | select(. == \"timer-fired\")] | length"), "1");
+    step_complete("/undo");
+    STATUS("cancelled");
+}
+
+static void test_a_fork_replays_a_restarted_timeout(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TIMED(WORK("a")) WORK("b")));
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+    ACCEPTED(CONTROL_RETRY);
+    assert_times_out();
+    ACCEPTED(CONTROL_RETRY);
+    step_complete("/a/");
+    step_complete("/b/");
+
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("b"));
+    DISPATCHED("a a a b b");
+}
+
+static void test_a_cancelled_child_is_replaced_only_if_no_work_remains(void **state)
+{
+    driver_deploy(SAFE_HEAD("clean", "1.0.0") DO(SAGA("b") IDLE("rest")));
+    driver_deploy(SAFE_HEAD("dirty", "1.0.0") DO(WORK("a") IDLE("rest")));
+    steps_start_among(state, SAFE DO(THREE), CHILD("k", "dirty"), CHILD("x", "clean"), IDLE("y"));
+    step_complete("/a/");
+    step_complete("/b/");
+    ACCEPTED(CONTROL_CANCEL, .run = step_find("/a/")->handout.run);
+    ACCEPTED(CONTROL_CANCEL, .run = step_find("/b/")->handout.run);
+    step_complete("/undo");
+
+    REJECTED("would repeat", CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .task = BYTES_LITERAL("x"));
+    DISPATCHED("-b b");
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    DISPATCHED("a");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -444,6 +662,21 @@ int main(void)
         CASE(test_a_policy_does_not_cover_the_steps_of_its_catch),
         AT_EACH_POSITION(test_an_incident_in_any_branch_outlasts_the_timeout_around_it),
         AT_EACH_POSITION(test_an_incident_does_not_stop_the_timeout_of_another_branch),
+        AT_EACH_POSITION(test_a_loser_that_succeeds_is_listed),
+        AT_EACH_POSITION(test_a_loser_is_listed_until_it_is_compensated),
+        CASE(test_an_end_lists_the_step_of_a_half_done_function),
+        AT_EACH_POSITION(test_a_drain_for_a_retry_lists_nothing),
+        CASE(test_an_older_cluster_lists_no_loser),
+        AT_EACH_POSITION(test_a_timeout_restarts_after_the_last_incident_inside_it),
+        AT_EACH_POSITION(test_a_timeout_at_any_depth_restarts),
+        CASE(test_a_timeout_that_has_not_expired_keeps_its_time),
+        CASE(test_a_timeout_restarts_after_a_give_up_and_a_retry),
+        CASE(test_a_timeout_restarts_after_a_try_that_pauses),
+        CASE(test_the_limit_of_an_attempt_restarts_after_a_skip),
+        CASE(test_a_timeout_that_cannot_be_computed_again_expires),
+        CASE(test_a_cancel_restarts_no_timeout),
+        CASE(test_a_fork_replays_a_restarted_timeout),
+        AT_EACH_POSITION(test_a_cancelled_child_is_replaced_only_if_no_work_remains),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

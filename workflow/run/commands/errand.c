@@ -213,7 +213,6 @@ static enum pawl_error child_end(struct decide *decide, struct run *run, enum co
                     .namespace_name = run->row.namespace_name,
                     .reason = BYTES_LITERAL("the workflow that runs this one ends it")}};
     decide->command = &command;
-    run->is_ended_by_parent = true;
     const enum pawl_error error = wf_control_carry_out(decide, run);
     decide->command = asked;
     *is_refused_out = error == PAWL_E_CONFLICT;

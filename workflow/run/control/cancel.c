@@ -1,5 +1,4 @@
 /* Ending a run from outside: with what it has done undone, or at once. */
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/drain.h"
@@ -17,9 +16,6 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
     run->row.is_held = false;
     if (run->row.is_cancelling)
         return PAWL_OK;
-    if (run->row.parent.depth > 0 && !run->is_ended_by_parent &&
-        decide->context->level >= LEVEL_OUTCOMES)
-        run->row.work |= WORK_RELEASED;
     run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
     return wf_drain_and_cancel(decide, run);
 }

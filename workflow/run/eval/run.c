@@ -275,6 +275,7 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
     if (number == 0)
         return PAWL_OK;
     token->row.incident = 0;
+    run->has_resolved = true;
     TRY(changes_get_row(&decide->changes, TABLE_INCIDENT, key, &schema_incident_row, &incident));
     if (incident.is_listed)
         TRY(changes_delete(&decide->changes, TABLE_STOPPED,

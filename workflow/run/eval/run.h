@@ -59,14 +59,14 @@ struct run {
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
-    bool is_unchecked;       /* its data was too complex for the check of this migration */
-    bool is_reopened;        /* it had failed before this decision */
-    bool is_terminated;      /* now: nothing is to be undone */
-    bool is_ended_by_parent; /* the command is not that of an operator */
-    bool has_lost_tokens;    /* this decision has ended some beside another one */
-    bool has_opened_lanes;   /* this decision has started concurrent items */
-    bool has_discarded;      /* as in the journal record that is written next */
-    uint32_t told_count;     /* children that this decision ends with it */
+    bool is_unchecked;     /* its data was too complex for the check of this migration */
+    bool is_reopened;      /* it had failed before this decision */
+    bool is_terminated;    /* now: nothing is to be undone */
+    bool has_resolved;     /* an incident, in this decision */
+    bool has_lost_tokens;  /* this decision has ended some beside another one */
+    bool has_opened_lanes; /* this decision has started concurrent items */
+    bool has_discarded;    /* as in the journal record that is written next */
+    uint32_t told_count;   /* children that this decision ends with it */
     uint32_t discarded_signal_count, discarded_compensation_count; /* by a skip or a deletion */
 };
 

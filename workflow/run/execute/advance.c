@@ -15,6 +15,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/deadlines.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
@@ -461,5 +462,5 @@ enum pawl_error wf_advance(struct decide *decide, struct run *run)
         if (has_drain)
             TRY(wf_drain_step(decide, run, &has_drain));
     }
-    return PAWL_OK;
+    return run->has_resolved || run->is_reopened ? wf_deadlines_restart(decide, run) : PAWL_OK;
 }

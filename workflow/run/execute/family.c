@@ -100,8 +100,7 @@ static bool forbids_repetition(const struct decide *decide)
 
 static bool leaves_work(const struct run_row *child)
 {
-    return (child->work & WORK_RELEASED) == 0 &&
-           (wf_work_may_last(child) || child->unknown_count > 0);
+    return wf_work_may_last(child) || child->unknown_count > 0;
 }
 
 static void repeated_add(struct repeated *found, struct id128 child)

@@ -10,6 +10,7 @@
  */
 #include "workflow/run/execute/raise.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/compensate.h"
@@ -167,6 +168,8 @@ static enum pawl_error fault_keep(struct decide *decide, struct run *run, struct
     TRY(wf_halt_with_fault(decide, run, token, kind, depth));
     if (plan->course != FAULT_DRAINS)
         return PAWL_OK;
+    token->row.halt.is_caught =
+        plan->verdict == CATCH_HANDLES && decide->context->level >= LEVEL_EFFECTS;
     return wf_drain_start(decide, run, token, plan->scope,
                           plan->verdict == CATCH_RETRIES   ? DRAIN_FOR_RETRY
                           : plan->verdict == CATCH_HANDLES ? "catch"
@@ -266,7 +269,7 @@ enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struc
         return fault_unwind(decide, run, token, kind == HALT_ATTEMPT);
     }
     TRY(limit_replace(decide, run, token, kind, depth, &due_us));
-    if (plan.course == FAULT_DROPPED)
+    if (plan.course == FAULT_POSTPONED)
         return PAWL_OK;
     TRY(wf_steps_revoke(decide, run, token, depth + 1));
     TRY(limit_replace(decide, run, token, kind, depth, &due_us));
@@ -280,7 +283,7 @@ static enum pawl_error fault_continue(struct decide *decide, struct run *run, st
 {
     struct fault_plan plan;
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
-    if (plan.course == FAULT_DROPPED) {
+    if (plan.course == FAULT_POSTPONED) {
         wf_token_thaw(token);
         return limit_replace(decide, run, token, kind, depth, &(uint64_t){0});
     }

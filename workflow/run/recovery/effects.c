@@ -1,5 +1,7 @@
 #include "workflow/run/recovery/effects.h"
 
+#include <assert.h>
+
 #include "proto/messages/peer_messages.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/eval/undo.h"
@@ -89,6 +91,42 @@ static bool is_reversible(const struct run *run, const struct token *token)
            wf_run_task(run, &token->frames[count - 1])->compensation->on_completed;
 }
 
+/* Returns whether the run will continue without the token's branch. After the other drains, a cancel compensates the branch, or a retry takes it up again. */
+static bool is_losing(const struct run *run, const struct token *token)
+{
+    for (const struct token *leader = run->tokens; leader != NULL; leader = leader->next) {
+        const struct halt *halt = &leader->row.halt;
+        if (halt->scope != 0 && wf_frames_shared(token, leader) >= halt->scope)
+            return halt->kind == HALT_MOVE || halt->kind == HALT_COMPENSATE || halt->is_caught;
+    }
+    return false;
+}
+
+/* No task sees the result of a losing branch, so its step is listed until it is compensated. */
+static enum pawl_error loser_list(struct decide *decide, struct run *run, const struct token *token,
+                                  const struct step_row *step)
+{
+    const bool is_reported = !step_is_awaited(step); /* rather than stated by an operator */
+    if (token->row.halt.frozen == 0 || !is_reported || !is_losing(run, token))
+        return PAWL_OK;
+    if (decide->context->level < LEVEL_EFFECTS || !is_naming(decide, run) ||
+        run->definition->tasks[step->task]->is_part)
+        return PAWL_OK;
+
+    struct unknown_step left = {.task = step->pointer, .type = step->type, .is_interrupted = true};
+    struct token call = *token;
+    const struct pending_undo *pending;
+    struct undo_row undo;
+    call.frame_count = wf_compensated_frames(run, token);
+    assert(call.frame_count > 0); /* a drain awaits no other step */
+
+    TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
+    TRY(wf_undo_work_key(decide, run, &undo, &left.covered_by));
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &left.key));
+    TRY(items_find(decide, run, token, &left.items));
+    return wf_unknown_add(decide, run, &left);
+}
+
 enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const struct token *token,
                                 const struct step_row *step)
 {
@@ -104,10 +142,12 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
         partial_note(decide, run, &(struct token){.frames = token->frames, .frame_count = call});
     if (!is_reversible(run, token))
         wf_work_lasts(run);
-    if (run->row.unknown_count == 0)
-        return PAWL_OK;
-    TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
-    return wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED);
+
+    if (run->row.unknown_count > 0) {
+        TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
+        TRY(wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED));
+    }
+    return loser_list(decide, run, token, step);
 }
 
 enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,

@@ -15,7 +15,7 @@ bool wf_effect_is_possible(const struct decide *decide, const struct run *run,
  * also stores the compensation. */
 MUST_USE enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run,
                                            struct token *token, const struct step_row *step);
-/* Records that the token's step has taken effect. */
+/* Records that the token's step has taken effect, and lists it if a drain discards its branch. */
 MUST_USE enum pawl_error wf_effect_known(struct decide *decide, struct run *run,
                                          const struct token *token, const struct step_row *step);
 /* Under `defaults: safe`, an operator decides about the compensation of a function that is

@@ -85,7 +85,7 @@ enum pawl_error wf_fault_plan(struct decide *decide, struct run *run, struct tok
     const bool stops = may_stop && plan_out->verdict == CATCH_PASSES;
     const bool repeats = kind == HALT_ATTEMPT || plan_out->verdict == CATCH_RETRIES;
     if ((stops || repeats) && expired != 0 && has_incident(run, token, expired))
-        plan_out->course = FAULT_DROPPED;
+        plan_out->course = FAULT_POSTPONED;
     else if (stops && !decide->fault.is_deliberate)
         plan_out->course = FAULT_STOPS;
     else if (wf_drain_is_needed(decide, run, token, plan_out->scope, expired))

@@ -6,10 +6,10 @@
 
 enum fault_course {
     FAULT_UNWINDS,
-    FAULT_DRAINS,  /* it unwinds after a drain */
-    FAULT_WAITS,   /* its token is frozen */
-    FAULT_STOPS,   /* it becomes an incident */
-    FAULT_DROPPED, /* it is a timeout that would fail or retry a task with an incident */
+    FAULT_DRAINS,    /* it unwinds after a drain */
+    FAULT_WAITS,     /* its token is frozen */
+    FAULT_STOPS,     /* it becomes an incident */
+    FAULT_POSTPONED, /* it is a timeout that would fail or retry a task with an incident */
 };
 
 struct fault_plan {

@@ -1,0 +1,83 @@
+#include "workflow/run/execute/deadlines.h"
+
+#include <assert.h>
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/recovery/freeze.h"
+
+static bool has_incident(const struct run *run, const struct token *token, uint32_t depth)
+{
+    for (const struct token *other = run->tokens; other != NULL; other = other->next)
+        if (token_row_has_incident(&other->row) && wf_is_in_scope(other, token, depth + 1))
+            return true;
+    return false;
+}
+
+/* A duration that can no longer be computed, such as the time until a past date, has run out. */
+static enum pawl_error timer_restart(struct decide *decide, struct run *run,
+                                     const struct token *token, struct task_frame *frame,
+                                     enum timer_kind kind)
+{
+    const bool is_attempt = kind == TIMER_ATTEMPT;
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    const enum pawl_error error = is_attempt ? wf_limit_attempt(decide, run, token, frame)
+                                             : wf_limit_task(decide, run, token, frame);
+    if (error != PAWL_E_EXPRESSION)
+        return error;
+
+    *(is_attempt ? &frame->attempt_us : &frame->timeout_us) = decide->context->now_us;
+    return wf_timer_set(decide, run, kind, decide->context->now_us,
+                        is_attempt ? &frame->attempt_timer : &frame->timeout_timer);
+}
+
+static enum pawl_error frame_restart(struct decide *decide, struct run *run,
+                                     const struct token *token, uint32_t depth)
+{
+    struct task_frame *frame = &token->frames[depth];
+    const struct task *task = wf_run_task(run, frame);
+    const struct catch_spec *spec = task->catch_spec;
+    const bool limits_attempts =
+        spec != NULL && spec->retry != NULL && spec->retry->attempt_limit.is_given;
+    const bool lacks_attempt =
+        limits_attempts && frame->phase == PHASE_BODY && frame->attempt_us == 0;
+    /* A step's own timeout is renewed with the step, whose input may be gone. */
+    const bool is_step = token->row.state == TOKEN_STEP && !token->row.undoing.is_on &&
+                         depth + 1 == token->frame_count;
+    const bool lacks_timeout = task->timeout.is_given && !is_step && frame->timeout_us == 0;
+    if ((!lacks_timeout && !lacks_attempt) || has_incident(run, token, depth))
+        return PAWL_OK;
+
+    if (lacks_attempt)
+        TRY(timer_restart(decide, run, token, frame, TIMER_ATTEMPT));
+    if (lacks_timeout) {
+        /* wf_limits_renew derives the duration from the start of the task. */
+        for (const struct token *other = run->tokens; other != NULL; other = other->next)
+            if (wf_is_in_scope(other, token, depth + 1))
+                other->frames[depth].started_us = decide->begun_us;
+        frame->held_ms = 0;
+        TRY(timer_restart(decide, run, token, frame, TIMER_TIMEOUT));
+    }
+
+    wf_limit_share(run, token, depth);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_deadlines_restart(struct decide *decide, struct run *run)
+{
+    if (run->tokens == NULL || !run->definition->is_safe || decide->context->level < LEVEL_EFFECTS)
+        return PAWL_OK;
+
+    /* No timeout may interrupt the compensations with which a run finishes. */
+    if (run->row.is_cancelling || wf_ending_token(run) != NULL)
+        return PAWL_OK;
+
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        assert(token->move.kind == MOVE_NONE);
+        for (uint32_t depth = 0; depth < token->frame_count; depth++)
+            TRY(frame_restart(decide, run, token, depth));
+    }
+    return PAWL_OK;
+}
