@@ -14,6 +14,7 @@
 #include "workflow/query/repairs.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/unknown.h"
+#include "workflow/rows/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/precondition.h"
 #include "workflow/run/eval/cache.h"
@@ -411,35 +412,37 @@ static void drain_tell(struct search *search)
 
 static enum pawl_error state_tell(struct search *search, const struct token_row *token)
 {
-    if (token_row_is_frozen(token) && !token_row_is_draining(token))
-        return PAWL_OK;
-    if (token->halt.kind == HALT_BACKOFF)
+    switch (branch_state_of(token).tag) {
+    case BRANCH_BACKOFF:
         return backoff_tell(search, token);
-    if (token->halt.kind == HALT_INCIDENT) {
+    case BRANCH_FAILED: {
         struct wait *wait = wait_add(search, WAIT_FOR_PERSON);
         TRY(incident_tell(search, token->incident, wait));
         return advice_for_incident(&search->adviser, token, wait);
     }
-    switch ((enum token_state)token->state) {
-    case TOKEN_STEP:
+    case BRANCH_DRAINING: /* a quarantine may have revoked its step */
+        return token->awaited.state == STEP_OUT ? step_tell(search, token) : PAWL_OK;
+    case BRANCH_CALLING:
         return step_tell(search, token);
-    case TOKEN_STOPPED:
+    case BRANCH_STOPPED:
         return incident_tell(search, token->incident, wait_add(search, WAIT_FOR_PERSON));
-    case TOKEN_WAIT:
+    case BRANCH_SLEEPING:
         return time_tell(search, token, WAIT_FOR_TIME);
-    case TOKEN_RETRY:
+    case BRANCH_RETRYING:
         TRY(time_tell(search, token, WAIT_FOR_RETRY));
         return advice_for_retry(&search->adviser, token, &search->waits[search->count - 1]);
-    case TOKEN_ENTER:
-    case TOKEN_LEAVE:
-    case TOKEN_RESUME:
+    case BRANCH_PARKED:
         return time_tell(search, token, WAIT_FOR_TURN);
-    case TOKEN_LISTEN:
+    case BRANCH_LISTENING:
         return event_tell(search, token);
-    case TOKEN_QUEUED:
+    case BRANCH_QUEUED:
         return queue_tell(search);
-    case TOKEN_JOINED: /* what the other branches wait for is told */
+    case BRANCH_FROZEN:
+    case BRANCH_JOINED: /* what the other branches wait for is told */
         return PAWL_OK;
+    case BRANCH_MOVING:
+    case BRANCH_THAWED:
+        break;
     }
     return PAWL_E_CORRUPT;
 }
