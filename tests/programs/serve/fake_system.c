@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "programs/cli/admin/pawld.h"
 #include "programs/cli/serve/endpoint.h"
 #include "runtime/clock.h"
 #include "tests/programs/serve/fakes.h"
@@ -123,7 +124,8 @@ static void check_answer(const struct launch *launch, struct fake_process *proce
         if (strstr(process->launch, word) != NULL ||
             memmem(section.data, section.size, word, strlen(word)) != NULL) {
             dprintf(launch->output_fd, "first line\nsecond line\n%s\n", output);
-            process->status = W_EXITCODE(2, 0);
+            process->status =
+                W_EXITCODE(strcmp(output, "absent") == 0 ? PAWLD_NOT_INSTALLED : 2, 0);
         }
     }
 }
@@ -175,6 +177,17 @@ WRAP(pid_t, waitpid, pid_t pid, int *status, int options)
 
     *status = fakes.processes[pid - FAKE_PID_FIRST].status;
     return pid;
+}
+
+WRAP(int, sigtimedwait, const sigset_t *awaited, siginfo_t *info, const struct timespec *timeout)
+{
+    const char letter = *fakes.signals++;
+    (void)info, (void)timeout;
+    assert(letter != '\0');
+    RECORD("signal %c", letter);
+
+    const int number = letter == 'H' ? SIGHUP : letter == 'I' ? SIGINT : SIGTERM;
+    return letter != '.' && sigismember(awaited, number) ? number : -1;
 }
 
 /* ---- the network ---- */
@@ -239,12 +252,21 @@ WRAP(enum pawl_error, tcp_listen, const char *address, struct tcp_listener *list
     return __real_tcp_listen(address, listener, diag);
 }
 
+WRAP(enum pawl_error, endpoint_open, struct status *status, const char *address,
+     struct pawl_diag *diag)
+{
+    (void)status, (void)diag;
+    RECORD("listen on %s", address);
+    return PAWL_OK;
+}
+
 void endpoint_request(const char *line)
 {
     struct addrinfo *addresses;
     struct buffer response = {0};
     int fd;
-    if ((endpoint == NULL && endpoint_open(&machine.status, "127.0.0.1:0", NULL) != PAWL_OK) ||
+    if ((endpoint == NULL &&
+         __real_endpoint_open(&machine.status, "127.0.0.1:0", NULL) != PAWL_OK) ||
         endpoint == NULL || tcp_lookup(endpoint->address, &addresses) != 0 ||
         __real_tcp_connect(addresses, 0, &fd) != 0)
         abort();

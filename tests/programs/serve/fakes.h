@@ -22,6 +22,7 @@ extern struct fakes {
     uint64_t elapsed_ms;
     uint32_t random_count, name_count, port_count;
     const char *sandbox_problem;
+    const char *signals; /* one for each wait: H, I or T, or a dot for none */
 
     struct fake_process {
         const char *name, *launch;

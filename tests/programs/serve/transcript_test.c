@@ -154,6 +154,24 @@ static void open_command(const char *name)
     fakes.holds_threads = false;
 }
 
+/* --check | SIGNALS. The command has its own machine, which can run only once. */
+static void serve_command(const char *text)
+{
+    char *file = FORMAT("pawl.yaml");
+    const struct command command = {.noun = "serve"};
+    struct arguments arguments = {.command = &command, .words = &file, .word_count = 1};
+    arguments.values[OPTION_CHECK] = text[0] == '-' ? "" : NULL;
+    arguments.values[OPTION_DATA] = machine.data;
+    arguments.values[OPTION_SECRET] = machine.secret_path;
+    arguments.values[OPTION_NAME] = "b";
+
+    fakes.signals = text;
+    fakes.holds_threads = true;
+    const enum exit_code code = serve_run(&arguments);
+    fakes.holds_threads = false;
+    RECORD("exit code %d", (int)code);
+}
+
 static struct fake_process *process_named(const char *name)
 {
     for (size_t i = fakes.process_count; i-- > 0;)
@@ -163,13 +181,13 @@ static struct fake_process *process_named(const char *name)
     abort();
 }
 
-/* CODE PART... */
+/* CODE PART...; a negative code is a signal */
 static void processes_exit(char *text)
 {
     const int code = (int)strtol(text, &text, 10);
     for (char *name; (name = strtok_r(text, ", ", &text)) != NULL;) {
         process_named(name)->has_exited = true;
-        process_named(name)->status = W_EXITCODE(code, 0);
+        process_named(name)->status = code < 0 ? -code : W_EXITCODE(code, 0);
     }
 }
 
@@ -201,8 +219,9 @@ static void credentials_add(char *names)
 /* TEXT ERROR */
 static void calls_fail(char *text)
 {
-    static const enum pawl_error errors[] = {PAWL_OK, PAWL_E_INVALID, PAWL_E_NO_LEADER,
-                                             PAWL_E_EXISTS, PAWL_E_NOT_FOUND};
+    static const enum pawl_error errors[] = {PAWL_OK,          PAWL_E_INVALID,
+                                             PAWL_E_NO_LEADER, PAWL_E_NOT_BOOTSTRAPPED,
+                                             PAWL_E_EXISTS,    PAWL_E_NOT_FOUND};
     fakes.failed_call = strsep(&text, " ");
     for (size_t i = 0; text != NULL && i < sizeof errors / sizeof errors[0]; i++)
         if (strstr(pawl_error_name(errors[i]), text) != NULL)
@@ -238,6 +257,7 @@ static void command_run(const char *verb, char *text)
     COMMAND("env", putenv(text))
 
     COMMAND("secret", secret_command(text))
+    COMMAND("serve", serve_command(text))
     COMMAND("--data", machine.data = text)
     COMMAND("--secret", machine.secret_path = text)
     COMMAND("check", error_record(machine_check(&machine, &diag)))

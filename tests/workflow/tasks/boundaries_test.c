@@ -240,6 +240,41 @@ static void test_show_lists_200_unknown_steps_and_counts_all(void **state)
     SHOWS("[.unknownOutcomes, ([.unknownSteps[].key] | unique | length)]", "[204,200]");
 }
 
+static void test_show_only_counts_the_unknown_steps_of_another_namespace(void **state)
+{
+    const struct bytes type = world_type(&driven.lasting, "other", "work");
+    (void)state;
+    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(2), &type, 1, 1), PAWL_OK);
+    driver_deploy("document: { dsl: '1.0.3', namespace: other, name: kid, version: '1.0.0', "
+                  "metadata: { pawl: { runBy: [ test ] } } }\n" DO(WORK("x")));
+    steps_start(PLAIN DO(FORK(TASK(
+        "c", "run: { workflow: { namespace: other, name: kid, version: latest } }") WORK("a"))));
+
+    ACCEPTED(CONTROL_CANCEL);
+    driver_advance_ms(1000);
+    SHOWS("[.unknownOutcomes, .unknownSteps[].workflowId]", "[2,\"w\"]");
+}
+
+static void test_a_request_has_defaults_and_a_wrong_cursor_is_rejected(void **state)
+{
+    const struct command bare = {
+        .kind = CMD_START, .verb = VERB_REQUEST, .start = {.definition = BYTES_LITERAL("f")}};
+    (void)state;
+    form_deploy("default", "f", OFFER(""));
+    assert_int_equal(decide_as(caller("ada", "*/request", NULL), bare), PAWL_OK);
+    assert_string_equal(answer_text("namespace"), "default");
+
+    const struct msg_tasks asked = {.after = BYTES_LITERAL("x"), .viewer = task_viewer_of(ADA)};
+    const struct bytes body = codec_encode_in(&driven.lasting, &schema_tasks, &asked);
+    const struct view view = world_view(&driven);
+    struct bytes answer;
+    for (int i = 0; i < 2; i++)
+        assert_int_equal(wf_query(driven.engine, &view,
+                                  i == 0 ? REQUEST_FORMS : REQUEST_SUBMISSIONS, body,
+                                  &driven.lasting, &answer, NULL, NULL),
+                         PAWL_E_INVALID);
+}
+
 static void test_a_scenario_takes_its_events_by_time_and_then_in_order(void **state)
 {
     (void)state;
@@ -289,6 +324,8 @@ int main(void)
         CASE(test_signal_ids_are_separate_in_each_namespace),
         CASE(test_a_skip_counts_its_signals_and_wakes_any_sender_that_waits),
         CASE(test_show_lists_200_unknown_steps_and_counts_all),
+        CASE(test_show_only_counts_the_unknown_steps_of_another_namespace),
+        CASE(test_a_request_has_defaults_and_a_wrong_cursor_is_rejected),
         CASE(test_a_scenario_takes_its_events_by_time_and_then_in_order),
         CASE(test_a_scenario_continues_if_any_timer_is_more_than_an_expiry),
     };

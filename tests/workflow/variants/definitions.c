@@ -118,6 +118,10 @@ static void action_play(const char *name, const char *argument)
         signal_send(argument, strcmp(name, "deliver") == 0);
     else if (strcmp(name, "skip") == 0)
         ACCEPTED(CONTROL_SKIP_SIGNALS, .signals = bytes_string(argument));
+    else if (strcmp(name, "lose") == 0)
+        step_lose(key);
+    else if (strcmp(name, "input") == 0)
+        ACCEPTED(CONTROL_SET, .input = yaml_value(argument));
     else if (strcmp(name, "pause") == 0)
         ACCEPTED(CONTROL_PAUSE);
     else if (strcmp(name, "cancel") == 0)
