@@ -269,6 +269,7 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         .is_dry_run = control->is_dry_run,
         .incident = control->incident,
         .repeats = control->repeat,
+        .renews_compensations = control->renew_compensations,
         .key = bytes_string(control->key),
         .effect = (uint8_t)control->effect,
         .settles_all = control->all,
@@ -281,8 +282,9 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
     if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          control->run);
-    const struct question question = {.kind = control->visit != NULL ? REQUEST_CONTROL_AT
-                                                                     : REQUEST_CONTROL,
+    const struct question question = {.kind = control->renew_compensations ? REQUEST_CONTROL_RENEW
+                                              : control->visit != NULL     ? REQUEST_CONTROL_AT
+                                                                           : REQUEST_CONTROL,
                                       .message = &message,
                                       .request_id = control->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, control->timeout_ms)};

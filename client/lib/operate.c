@@ -215,9 +215,9 @@ enum pawl_error pawl_definition_show(struct pawl *pawl, const char *name, const 
     return question_wait(pawl, &question, answer_out, diag);
 }
 
-enum pawl_error pawl_definition_delete(struct pawl *pawl, const char *name, const char *version,
-                                       const char *request_id, struct pawl_answer **answer_out,
-                                       struct pawl_diag *diag)
+static enum pawl_error version_change(struct pawl *pawl, enum request_kind kind, const char *name,
+                                      const char *version, const char *request_id,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     if (answer_out != NULL)
         *answer_out = NULL;
@@ -228,11 +228,32 @@ enum pawl_error pawl_definition_delete(struct pawl *pawl, const char *name, cons
     const struct msg_definition message = {.namespace_name = question_namespace(pawl),
                                            .name = bytes_string(name),
                                            .version = bytes_string(version)};
-    const struct question question = {.kind = REQUEST_UNDEPLOY,
+    const struct question question = {.kind = kind,
                                       .message = &message,
                                       .request_id = request_id,
                                       .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error pawl_definition_delete(struct pawl *pawl, const char *name, const char *version,
+                                       const char *request_id, struct pawl_answer **answer_out,
+                                       struct pawl_diag *diag)
+{
+    return version_change(pawl, REQUEST_UNDEPLOY, name, version, request_id, answer_out, diag);
+}
+
+enum pawl_error pawl_definition_withdraw(struct pawl *pawl, const char *name, const char *version,
+                                         const char *request_id, struct pawl_answer **answer_out,
+                                         struct pawl_diag *diag)
+{
+    return version_change(pawl, REQUEST_WITHDRAW, name, version, request_id, answer_out, diag);
+}
+
+enum pawl_error pawl_definition_restore(struct pawl *pawl, const char *name, const char *version,
+                                        const char *request_id, struct pawl_answer **answer_out,
+                                        struct pawl_diag *diag)
+{
+    return version_change(pawl, REQUEST_RESTORE, name, version, request_id, answer_out, diag);
 }
 
 enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_answer **answer_out,

@@ -267,7 +267,7 @@ static void take_command(struct replica *replica, const struct msg_request *requ
         connection_respond(replica, origin, PAWL_E_VERSION,
                            BYTES_LITERAL("not all nodes run this release yet; upgrade them first"),
                            (struct bytes){NULL, 0}, 0);
-    else if (request->kind != REQUEST_CONTROL_AT && scanned_commands_include(&command))
+    else if (scanned_commands_include(&command))
         scanned_commands_take(&replica->partition, request, &command, origin);
     else
         commands_take(&replica->partition, &command, origin);

@@ -5,16 +5,20 @@
 #include "proto/text/callback_token.h"
 
 /* Takes only the names, so that a client cannot supply the result of the scan. */
-static enum pawl_error undeploy_decode(struct bytes body, struct arena *arena, struct command *out)
+static enum pawl_error undeploy_decode(const struct msg_request *request, struct arena *arena,
+                                       struct command *out)
 {
     struct msg_definition asked;
-    TRY(codec_decode(&schema_definition, body, arena, &asked, NULL));
+    TRY(codec_decode(&schema_definition, request->body, arena, &asked, NULL));
     out->kind = CMD_UNDEPLOY;
     out->undeploy = (struct undeploy){.namespace_name = asked.namespace_name.size > 0
                                                             ? asked.namespace_name
                                                             : BYTES_LITERAL("default"),
                                       .name = asked.name,
                                       .version = asked.version};
+    if (request->kind != REQUEST_UNDEPLOY)
+        out->undeploy.operation =
+            request->kind == REQUEST_WITHDRAW ? UNDEPLOY_WITHDRAW : UNDEPLOY_RESTORE;
     return asked.name.size > 0 && asked.version.size > 0 ? PAWL_OK : PAWL_E_INVALID;
 }
 
@@ -97,7 +101,9 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         out->kind = CMD_DEPLOY;
         return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
     case REQUEST_UNDEPLOY:
-        return undeploy_decode(request->body, arena, out);
+    case REQUEST_WITHDRAW:
+    case REQUEST_RESTORE:
+        return undeploy_decode(request, arena, out);
     case REQUEST_CONTROL:
     case REQUEST_CONTROL_AT:
     case REQUEST_CONTROL_RENEW:
@@ -132,8 +138,6 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     case REQUEST_SIGNAL:
         out->kind = CMD_PUBLISH;
         return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
-    case REQUEST_WITHDRAW:
-    case REQUEST_RESTORE:
         REQUESTS_READ(REQUEST_CASE)
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)
@@ -148,6 +152,10 @@ uint32_t command_level(const struct command *command)
     if (command->kind == CMD_CONTROL &&
         (command->control.act == CONTROL_SETTLE || command->control.renews_key))
         return LEVEL_EFFECTS;
+    if (command->kind == CMD_UNDEPLOY && command->undeploy.operation != UNDEPLOY_DELETE)
+        return LEVEL_BULK_REPAIRS;
+    if (command->kind == CMD_CONTROL && command->control.renews_compensations)
+        return LEVEL_BULK_REPAIRS;
     if (command->kind == CMD_UNDEPLOY ||
         (command->kind == CMD_CONTROL && command->control.act == CONTROL_DELETE_WITH_CHILDREN) ||
         (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))

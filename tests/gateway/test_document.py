@@ -17,6 +17,8 @@ COMMANDS = {
     'def stats': ['getDefinitionStatistics'],
     'def deploy': ['deployDefinition'], 'def ls': ['listDefinitions'],
     'def delete': ['deleteDefinitionVersion'],
+    'def withdraw': ['withdrawDefinitionVersion'],
+    'def restore': ['restoreDefinitionVersion'],
     'def show': ['getDefinition', 'getDefinitionVersion'], 'def lint': ['lintDefinition'],
     'def test': ['testDefinition'], 'def graph': ['graphDefinition'],
     'def types': LOCAL,
@@ -24,13 +26,14 @@ COMMANDS = {
     'expr': ['evaluateExpression'], 'wf start': ['startWorkflow'], 'wf show': ['getWorkflow'],
     'wf why': ['explainWorkflow'], 'wf result': ['getWorkflowResult'], 'wf ls': ['listWorkflows'],
     'wf count': ['countWorkflows'], 'wf history': ['getWorkflowHistory'],
+    'wf keys': ['listWorkflows', 'getRun'],
     'wf skip': ['skipWorkflowTask'], 'wf set': ['setWorkflowData'],
     'wf settle': ['settleWorkflowStep'],
     **{f'wf {verb}': [f'{verb}Workflow'] for verb in (
         'cancel', 'terminate', 'pause', 'resume', 'retry', 'signal', 'move', 'migrate', 'fork',
         'delete')},
-    **{f'batch {verb}': ['startBatch'] for verb in (
-        'cancel', 'terminate', 'retry', 'migrate', 'signal', 'delete')},
+    **{f'batch {verb}': ['startBatch', 'evaluateBatch'] for verb in (
+        'skip', 'settle', 'cancel', 'terminate', 'retry', 'migrate', 'signal', 'delete')},
     'batch pause': ['startBatch', 'pauseBatch'], 'batch resume': ['startBatch', 'resumeBatch'],
     'batch ls': ['listBatches'], 'batch show': ['getBatch'], 'batch stop': ['stopBatch'],
     'incident ls': ['listIncidentCauses'], 'incident show': ['listIncidents'],

@@ -105,6 +105,10 @@ def deploy_definitions(api):
     assert api.getDefinitionVersion(name='trip', version='1.0.0')['source'] == TRIP
     api.deleteDefinitionVersion(name='hold', version='1.0.0', status=409)
     api.deploy(ECHO.replace("'1.0.0'", "'2.0.0'"))
+    assert api.withdrawDefinitionVersion(name='echo', version='2.0.0')['latest'] == '1.0.0'
+    assert api.getDefinitionVersion(name='echo', version='2.0.0')['withdrawn']
+    assert api.listDefinitions(name='echo')['definitions'][1]['withdrawn']
+    assert api.restoreDefinitionVersion(name='echo', version='2.0.0')['latest'] == '2.0.0'
     assert api.deleteDefinitionVersion(name='echo', version='2.0.0')['latest'] == '1.0.0'
 
 
@@ -263,6 +267,22 @@ def replace_and_delete_a_failed_trip(api):
     assert (deleted['discardedSignals'], deleted['discardedCompensations']) == (1, 1)
 
 
+def renew_a_compensation(api):
+    for number in (1, 2):
+        api.deploy(f"""
+            document: {{dsl: 1.0.3, namespace: shop, name: hire, version: {number}.0.0}}
+            do:
+            - hire: {{call: hire, metadata: {{pawl: {{compensate: {{call: return{number}}}}}}}}}
+            - use: {{wait: P1D}}
+            """)
+    run = api.start('hire', 'hire', version='1.0.0')
+    serve(api, 'hire', output={})
+    assert api.migrateRun({'version': '2.0.0'}, run=run)['outdatedCompensations'] == 1
+    renewal = {'version': '2.0.0', 'renewCompensations': True,
+               'visit': api.explainRun(run=run)['visit']}
+    assert api.migrateRun(renewal, run=run)['renewedCompensations'] == 1
+
+
 def leave_unknown_outcomes(api):
     api.deploy("""
         document: {dsl: 1.0.3, namespace: shop, name: doubt, version: 1.0.0,
@@ -286,6 +306,7 @@ def leave_unknown_outcomes(api):
     silent.leave()
     serve(api, 'recall', output={})
     assert api.terminateRun({}, run=run)['unknownOutcomes'] == 2
+    assert api.listWorkflows(q=f'@run = {run}', details=True)['workflows'][0]['unknownKeys']
     second, first = api.getRun(run=run)['unknownSteps']
     assert (second['items'], second['compensated'], first['interrupted']) == ([0], True, True)
     assert api.explainRun(run=run)['unknownSteps'] == [second, first]
@@ -340,6 +361,9 @@ def search_and_batch(api):
     assert [change(batchId=slow['batchId'])['state'] for change in (
         api.pauseBatch, api.resumeBatch, api.stopBatch)] == ['paused', 'running', 'stopped']
     assert len(api.listBatches()['batches']) == 3
+    listed = {'operation': 'settle', 'effect': 'none', 'query': '', 'keys': ['typo']}
+    assert api.evaluateBatch(listed)['results'][0]['example'] == 'typo'
+    assert finish(api.startBatch(listed))['rejections'][0]['entry'] == 'typo'
     assert 'event' in api.startBatch({'operation': 'signal', 'query': 'n = 0'},
                                      status=400)['detail']
 
@@ -578,6 +602,7 @@ def test_every_operation(test):
     manage_access(test, api)
     operate_the_cluster(test, api, cluster)
     leave_unknown_outcomes(api)
+    renew_a_compensation(api)
     submit_and_reassign(api)
     call_the_rest_with_examples(api)
 

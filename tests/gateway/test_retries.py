@@ -207,12 +207,16 @@ def test_every_change_is_applied_once(test):
     repeat('revokeJoinToken', name=created['name'])
 
     api.deploy(HEAD % ('unused', '1.0.0') + TASKS)
+    api.deploy(HEAD % ('unused', '2.0.0') + TASKS)
+    repeat('withdrawDefinitionVersion', name='unused', version='2.0.0')
+    repeat('restoreDefinitionVersion', name='unused', version='2.0.0')
     repeat('deleteDefinitionVersion', name='unused', version='1.0.0')
 
     repeat_administration(repeat, api)
 
     changes = {each.id for each in api.document.operations.values()
-               if each.method != 'GET' and each.spec['tags'] != ['authoring']}
+               if each.method != 'GET' and each.spec['tags'] != ['authoring']
+               and each.id != 'evaluateBatch'}  # it changes nothing
     assert changes - WITHOUT_KEY - IN_A_CLUSTER == repeat.repeated
 
 

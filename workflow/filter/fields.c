@@ -17,6 +17,7 @@ static const struct name names[] = {
     {"@assignedAt", OF_ASSIGNED, TYPE_MOMENT},
     {"@changed", OF_CHANGED, TYPE_CURSOR},
     {"@task", OF_TASK, TYPE_TEXT},
+    {"@cause", OF_CAUSE, TYPE_TEXT},
     {"@parent", OF_PARENT, TYPE_TEXT},
     {"@run", OF_RUN, TYPE_RUN},
     {"@error", OF_ERROR, TYPE_TEXT},

@@ -1,6 +1,8 @@
 /* Whether a run is wanted. */
 #include "workflow/filter/filter.h"
 
+#include <stdio.h>
+
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
@@ -133,6 +135,18 @@ static bool is_at_task(const struct filter *filter, const struct filtered *run)
     return false;
 }
 
+static bool has_cause(const struct filter *filter, const struct filtered *run)
+{
+    const uint64_t *causes = run->causes.elements;
+    for (size_t i = 0; i < run->causes.count; i++) {
+        char text[17];
+        snprintf(text, sizeof text, "%016llx", (unsigned long long)causes[i]);
+        if (text_matches(filter, bytes_string(text)))
+            return true;
+    }
+    return false;
+}
+
 static bool has_parent(const struct filter *filter, const struct filtered *run)
 {
     char text[37];
@@ -176,6 +190,8 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return attribute_is_so(filter, run);
     case OF_TASK:
         return is_at_task(filter, run) == (filter->order == IS_EQUAL);
+    case OF_CAUSE:
+        return has_cause(filter, run) == (filter->order == IS_EQUAL);
     case OF_ERROR:
         return text_is_so(filter, run->error);
     case OF_RUN:
@@ -236,6 +252,8 @@ enum pawl_error filter_details_find(const struct filter *filter, const struct ch
     struct run_row parent;
     if (filter_has_subject(filter, OF_ERROR))
         TRY(run_error_find(rows, run->id, run->row, &run->error));
+    if (filter_has_subject(filter, OF_CAUSE))
+        TRY(run_causes_find(rows, run->id, run->row, &run->causes));
     if (id128_is_none(run->row->parent.run) || !filter_has_subject(filter, OF_PARENT))
         return PAWL_OK;
     const enum pawl_error error = find_run(rows, run->row->parent.run, &parent);

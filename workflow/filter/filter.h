@@ -41,6 +41,7 @@ enum filter_subject {
     OF_CHANGED, /* the log index of the newest history event */
     OF_ATTRIBUTE,
     OF_TASK,
+    OF_CAUSE,
     OF_PARENT,
     OF_RUN,
     OF_ERROR,
@@ -76,6 +77,7 @@ struct filtered {
     const struct definition *definition; /* for OF_TASK; NULL: the run is at no task */
     struct bytes parent_id; /* for OF_PARENT: its workflow ID, if it is in the same namespace */
     struct bytes error;     /* for OF_ERROR */
+    struct list causes;     /* for OF_CAUSE: uint64_t */
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
 bool filter_has_subject(const struct filter *filter, enum filter_subject subject);
@@ -85,7 +87,7 @@ bool filter_has_concern(const struct filter *filter);
 bool filter_has_attributes(const struct filter *filter);
 /* Returns true if filter_wants needs the definition of the run. */
 bool filter_needs_definition(const struct filter *filter, const struct run_row *row);
-/* Sets `parent_id` and `error` if the filter needs them. Errors are those of reading a row. */
+/* Sets `parent_id`, `error` and `causes` if the filter needs them. Errors are those of reading a row. */
 MUST_USE enum pawl_error filter_details_find(const struct filter *filter,
                                              const struct changes *rows, struct filtered *run);
 

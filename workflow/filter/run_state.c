@@ -29,6 +29,34 @@ static uint32_t open_incident(const struct run_row *row)
     return 0;
 }
 
+enum pawl_error run_causes_find(const struct changes *rows, struct id128 run,
+                                const struct run_row *row, struct list *causes_out)
+{
+    const struct token_row *tokens = row->tokens.elements;
+    const size_t place_count = row->tokens.count + row->is_quarantined;
+    *causes_out = (struct list){NULL, 0};
+    if (open_incident(row) == 0)
+        return PAWL_OK;
+
+    uint64_t *causes = arena_array(rows->arena, 2 * place_count, sizeof *causes);
+    if (causes == NULL)
+        return PAWL_E_NO_MEMORY;
+    causes_out->elements = causes;
+
+    for (size_t i = 0; i < place_count; i++) {
+        const uint32_t number = i < row->tokens.count ? tokens[i].incident : row->incident_last;
+        struct incident_row incident;
+        if (number == 0)
+            continue;
+        TRY(changes_get_row(rows, TABLE_INCIDENT, key_run_number(rows->arena, run, number),
+                            &schema_incident_row, &incident));
+        const uint64_t cause = incident_cause(row->definition, &incident);
+        causes[causes_out->count++] = cause;
+        causes[causes_out->count++] = incident_error_cause(cause, &incident);
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error run_error_find(const struct changes *rows, struct id128 run,
                                const struct run_row *row, struct bytes *message_out)
 {

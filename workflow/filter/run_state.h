@@ -7,6 +7,9 @@
 
 /* Returns the task whose compensation the token is running, or 0. */
 uint32_t run_compensated_task(const struct run_row *row, const struct token_row *token);
+/* Lists two IDs (uint64_t) for each open incident: that of its cause, and that of its error. */
+MUST_USE enum pawl_error run_causes_find(const struct changes *rows, struct id128 run,
+                                         const struct run_row *row, struct list *causes_out);
 /* Finds the start of the first open incident's detail, or of a failed run's error, or no bytes. */
 MUST_USE enum pawl_error run_error_find(const struct changes *rows, struct id128 run,
                                         const struct run_row *row, struct bytes *message_out);

@@ -67,6 +67,14 @@ static bool definition_key_parse(struct bytes key, struct bytes *namespace_out,
     return true;
 }
 
+static void withdrawal_pack(struct buffer *out, const struct definition_row *row)
+{
+    if (!row->is_withdrawn)
+        return;
+    pack_text(out, "withdrawn");
+    pack_bool(out, true);
+}
+
 static enum pawl_error definition_add(struct query *query, struct page *page, const struct row *row)
 {
     struct bytes namespace_name, name, version;
@@ -81,12 +89,13 @@ static enum pawl_error definition_add(struct query *query, struct page *page, co
         return PAWL_OK;
     TRY(codec_decode(&schema_definition_row, row->value, query->arena, &definition, query->diag));
     struct buffer *out = query->scratch;
-    pack_map(out, 4);
+    pack_map(out, 4u + definition.is_withdrawn);
     pack_pair_string(out, "namespace", namespace_name);
     pack_pair_string(out, "name", name);
     pack_pair_string(out, "version", version);
     pack_text(out, "deployedAt");
     time_pack(definition.deployed_us, out);
+    withdrawal_pack(out, &definition);
     page->count++;
     return PAWL_OK;
 }
@@ -159,12 +168,13 @@ enum pawl_error query_definition_show(struct query *query, const struct msg_defi
     TRY(error);
     struct buffer *out = query->scratch;
     size_t begin = out->size;
-    pack_map(out, 6);
+    pack_map(out, 6u + row.is_withdrawn);
     pack_pair_string(out, "namespace", namespace_name);
     pack_pair_string(out, "name", wanted->name);
     pack_pair_string(out, "version", version);
     pack_text(out, "deployedAt");
     time_pack(row.deployed_us, out);
+    withdrawal_pack(out, &row);
     pack_text(out, "definition");
     pack_value(out, row.value);
     pack_text(out, "source");

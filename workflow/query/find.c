@@ -63,7 +63,8 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
         return page->has_details ? task_counts_add(&page->task_counts, query, &run, &page->row)
                                  : PAWL_OK;
     pack_map(query->scratch,
-             8u + query_has_attributes(&run) + (page->has_details ? DETAILS_PAIRS : 0u));
+             8u + query_has_attributes(&run) +
+                 (page->has_details ? DETAILS_PAIRS + (run.row.unknown_count > 0 ? 1u : 0u) : 0u));
     query_head_pack(query->scratch, &run);
     if (page->has_details)
         TRY(details_pack(query, &run, &page->row));

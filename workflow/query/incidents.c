@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "workflow/query/scan/answer.h"
+#include "workflow/query/scan/cause_errors.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/time/time.h"
@@ -14,6 +15,7 @@ enum {
     SCAN_ROWS = 128,
     COUNTED_MAX = 10000, /* of one cause; then it has "more than" that */
     LOOKED_AT_MAX = 100000,
+    CAUSES_BYTES_MAX = 2 << 20,
 };
 
 struct page {
@@ -64,7 +66,7 @@ static enum pawl_error part_open(struct query *query, struct page *page, struct 
 {
     const size_t begin = query->scratch->size;
     buffer_append(query->scratch, name.data, name.size);
-    buffer_append(query->scratch, page->cause.data, page->cause.size);
+    buffer_append(query->scratch, page->cause.data, page->cause.size > 0 ? CAUSE_PREFIX_BYTES : 0);
     TRY(query_answer_take(query, begin, &page->begin));
     page->end = key_end(query->arena, page->begin);
     page->others = key_end(query->arena, bytes_of(page->begin.data, name.size));
@@ -179,9 +181,13 @@ static enum pawl_error incidents_add(struct query *query, struct page *page)
     for (size_t i = 0; i < count && page->count < page->limit; i++) {
         if (!key_stopped_parse(rows[i].key, &stopped))
             return PAWL_E_CORRUPT;
-        pack_map(query->scratch, 10);
-        TRY(incident_pack(query, &stopped));
-        page->count++;
+        bool is_selected;
+        TRY(cause_selects(query, be64_get(page->cause.data), &stopped, &is_selected));
+        if (is_selected) {
+            pack_map(query->scratch, 10);
+            TRY(incident_pack(query, &stopped));
+            page->count++;
+        }
         page->begin = arena_next(query->arena, rows[i].key);
         if (page->begin.data == NULL)
             return PAWL_E_NO_MEMORY;
@@ -192,12 +198,12 @@ static enum pawl_error incidents_add(struct query *query, struct page *page)
 /* ---- by cause ---- */
 
 /* How many there are of the cause whose first incident has this key, up to COUNTED_MAX. What comes
- * next is behind all of them. */
+ * next is behind all of them. Also packs their errors. */
 static enum pawl_error cause_count(struct query *query, struct page *page, struct bytes first,
                                    uint32_t *count_out)
 {
     const struct bytes prefix = bytes_of(first.data, first.size - (TAIL_BYTES - 8));
-    TRY(query_count(query, TABLE_STOPPED, prefix, COUNTED_MAX, count_out));
+    TRY(cause_errors_pack(query, prefix, COUNTED_MAX, count_out));
     page->looked_at += *count_out;
     page->begin = key_end(query->arena, prefix);
     return page->begin.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
@@ -219,9 +225,9 @@ static enum pawl_error cause_add(struct query *query, struct page *page)
         return PAWL_E_NO_MEMORY;
     if (!key_stopped_parse(first, &stopped))
         return PAWL_E_CORRUPT;
-    TRY(cause_count(query, page, first, &count));
-    pack_map(query->scratch, 12);
+    pack_map(query->scratch, 13);
     TRY(incident_pack(query, &stopped));
+    TRY(cause_count(query, page, first, &count));
     pack_pair_unsigned(query->scratch, "count", count);
     pack_text(query->scratch, "areMore");
     pack_bool(query->scratch, count >= COUNTED_MAX);
@@ -240,7 +246,8 @@ enum pawl_error query_incidents(struct query *query, struct bytes body, struct b
     struct page page;
     TRY(page_open(query, &wanted, &page));
     const size_t begin = out->size;
-    while (!page.is_done && page.count < page.limit && page.looked_at < LOOKED_AT_MAX)
+    while (!page.is_done && page.count < page.limit && page.looked_at < LOOKED_AT_MAX &&
+           (wanted.cause.size > 0 || out->size - begin < CAUSES_BYTES_MAX))
         TRY(wanted.cause.size > 0 ? incidents_add(query, &page) : cause_add(query, &page));
     if (out->size > begin)
         TRY(query_answer_take(query, begin, &elements));

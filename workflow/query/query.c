@@ -4,6 +4,7 @@
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
+#include "workflow/query/scan/recovery.h"
 #include "workflow/query/scan/version_uses.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
@@ -218,6 +219,8 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
                                 control.act == CONTROL_DELETE_WITH_CHILDREN &&
                                     !WF_MUTANT(ERASE_CHILD_LEFT),
                                 &work, answer_out);
+    if (control.act == CONTROL_MIGRATE)
+        return recovery_find(query->engine, &query->rows, run.id, &control, &work, answer_out);
     if (control.task.size == 0)
         return diag_fail(query->diag, PAWL_E_INVALID, "missing the step to fork from");
     return query_past(query, &run, control.task, answer_out);
@@ -286,7 +289,7 @@ enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct
     } else if (schema == &schema_batch) {
         TRY(codec_decode(schema, body, arena, &batch, NULL));
         *namespace_out = batch.namespace_name;
-        is_one = kind == REQUEST_BATCH || !id128_is_none(batch.batch);
+        is_one = kind != REQUEST_BATCHES || !id128_is_none(batch.batch);
     } else if (schema == &schema_retention) {
         TRY(codec_decode(schema, body, arena, &retention, NULL));
         *namespace_out = retention.namespace_name;

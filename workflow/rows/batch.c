@@ -58,7 +58,8 @@ const char *batch_verb(const struct msg_batch *asked)
         [CONTROL_CANCEL] = "cancel",   [CONTROL_TERMINATE] = "terminate",
         [CONTROL_PAUSE] = "pause",     [CONTROL_RESUME] = "resume",
         [CONTROL_RETRY] = "retry",     [CONTROL_DELETE] = "delete",
-        [CONTROL_MIGRATE] = "migrate", [CONTROL_DELETE_WITH_CHILDREN] = "delete"};
+        [CONTROL_MIGRATE] = "migrate", [CONTROL_DELETE_WITH_CHILDREN] = "delete",
+        [CONTROL_SKIP] = "skip",       [CONTROL_SETTLE] = "settle"};
     if (asked->event.size > 0)
         return asked->control.act == 0 ? "signal" : NULL;
     return asked->control.act < sizeof verbs / sizeof verbs[0] ? verbs[asked->control.act] : NULL;

@@ -16,6 +16,8 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** Returns the version that a start uses by default, from a list with the highest first. */
-export function latestRelease<T extends { version: string }>(versions: T[]): T | undefined {
-  return versions.find(({ version }) => !split(version)[1]) ?? versions[0];
+export function latestRelease<T extends { version: string; withdrawn?: boolean }>(
+  versions: T[],
+): T | undefined {
+  return versions.find(({ version, withdrawn }) => !withdrawn && !split(version)[1]) ?? versions[0];
 }

@@ -4,12 +4,13 @@ import { literal } from '../pages/search/completion';
 import { useCount } from '../pages/search/count';
 import { readMatches } from '../pages/search/list';
 import { useNamespace } from '../shell/session';
-import { Field, Notice, Select } from '../ui';
+import { Checkbox, Field, Notice, Select } from '../ui';
 import { RenamedTasks, type TaskMap } from './RenamedTasks';
 
 export interface Migration {
   version: string;
   taskMap?: TaskMap;
+  renewCompensations?: boolean;
 }
 
 interface BulkMigrationProps {
@@ -35,12 +36,19 @@ export function BulkMigration({ query, value, onChange }: BulkMigrationProps) {
         <Select
           required
           value={value.version}
-          onChange={(event) => onChange({ version: event.target.value })}
+          onChange={(event) =>
+            onChange({ ...value, version: event.target.value, taskMap: undefined })
+          }
         >
           <option value="" />
           {first && versions.map(({ version }) => <option key={version}>{version}</option>)}
         </Select>
       </Field>
+      <Checkbox
+        label="Renew the arguments of pending compensations"
+        checked={value.renewCompensations ?? false}
+        onChange={(event) => onChange({ ...value, renewCompensations: event.target.checked })}
+      />
       {Boolean(others) && (
         <Notice>To choose renamed tasks, search for the runs of one version.</Notice>
       )}

@@ -91,6 +91,7 @@ static void look(struct partition *partition)
     if (job == NULL)
         return;
     job->batches.now_us = timekeeper_now_us(partition);
+    job->zones = partition->replica->options.zones;
     batches->is_under_way = true;
     defects_submit_scan(partition, job);
 }

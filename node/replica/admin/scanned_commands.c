@@ -24,6 +24,7 @@ void scanned_commands_take(struct partition *partition, const struct msg_request
                            const struct command *command, struct origin origin)
 {
     struct msg_request query = *request;
+    query.kind = command->kind == CMD_UNDEPLOY ? REQUEST_UNDEPLOY : REQUEST_CONTROL;
     if (command->kind == CMD_UNDEPLOY) {
         query.body =
             codec_encode_in(&partition->replica->turn_arena, &schema_undeploy, &command->undeploy);

@@ -1,5 +1,5 @@
-/* Forks and deletions need rows that only the store has. The store is scanned first (reads.h), and
- * they are then decided like any other command. */
+/* Forks, migrations and deletions need rows that only the store has. The store is scanned first
+ * (reads.h), and they are then decided like any other command. */
 #ifndef PAWL_NODE_REPLICA_ADMIN_SCANNED_COMMANDS_H
 #define PAWL_NODE_REPLICA_ADMIN_SCANNED_COMMANDS_H
 
@@ -10,9 +10,14 @@ struct partition;
 
 static inline bool scanned_commands_include(const struct command *command)
 {
-    return command->kind == CMD_UNDEPLOY ||
-           (command->kind == CMD_CONTROL &&
-            (command->control.act == CONTROL_FORK || control_needs_descendants(&command->control)));
+    if (command->kind != CMD_CONTROL)
+        return command->kind == CMD_UNDEPLOY;
+    const struct msg_control *control = &command->control;
+    if (control->act == CONTROL_MIGRATE)
+        return true;
+    /* The decision rejects a fork or a deletion with a visit. */
+    return control->visit.size == 0 &&
+           (control->act == CONTROL_FORK || control_needs_descendants(control));
 }
 
 /* Starts the scan for `command`, which was decoded from `request`. */

@@ -10,6 +10,7 @@
 #include "node/store/table_place.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
+#include "workflow/evaluation.h"
 
 enum {
     LOAD_ROWS_MAX = 512,
@@ -364,14 +365,25 @@ static enum pawl_error ask_events(struct engine *engine, const struct view *view
                      &job->diag);
 }
 
+static enum pawl_error ask(struct engine *engine, const struct view *view, struct job *job,
+                           struct bytes *answer_out)
+{
+    engine_know_zones(engine, job->zones);
+    if (job->query.kind == REQUEST_EVENTS)
+        return ask_events(engine, view, job, answer_out);
+    if (job->query.kind == REQUEST_EVALUATE) {
+        const struct command_context context = {
+            .now_us = job->work.at_us, .level = job->query.level, .arena = &job->arena};
+        return wf_batch_evaluate(engine, view, job->query.body, &context, answer_out, &job->diag);
+    }
+    return wf_query_with_reason(engine, view, job->query.kind, job->query.body, &job->arena,
+                                answer_out, &job->query.run, &job->reason, &job->diag);
+}
+
 static enum pawl_error answer_query(struct engine *engine, const struct view *view, struct job *job)
 {
     struct bytes answer = {NULL, 0};
-    enum pawl_error error =
-        job->query.kind == REQUEST_EVENTS
-            ? ask_events(engine, view, job, &answer)
-            : wf_query_with_reason(engine, view, job->query.kind, job->query.body, &job->arena,
-                                   &answer, &job->query.run, &job->reason, &job->diag);
+    const enum pawl_error error = ask(engine, view, job, &answer);
     job->query.answer = arena_copy(&job->arena, answer);
     if (answer.size > 0 && job->query.answer.data == NULL)
         return PAWL_E_NO_MEMORY;
@@ -415,6 +427,7 @@ static enum pawl_error find_backlog(struct engine *engine, const struct view *vi
 
 static enum pawl_error scan(struct engine *engine, const struct view *view, struct job *job)
 {
+    engine_know_zones(engine, job->zones);
     if (job->kind == JOB_BATCHES)
         return wf_batch_plan(engine, view, job->batches.now_us, job->batches.excluded,
                              &job->work.run, &job->arena, &job->batches.steps);

@@ -58,6 +58,7 @@ struct load_part {
 };
 
 struct job {
+    const struct zones *zones; /* for a reader that replays or evaluates runs; otherwise NULL */
     enum job_kind kind;
     uint32_t partition;
     struct job *next; /* the holder's queue */
@@ -125,6 +126,7 @@ struct job {
             struct bytes answer;
             struct id128 run;
             struct id128 cluster;         /* EVENTS: whose log it is */
+            uint32_t level;               /* EVALUATE: the cluster version */
             bool is_idle;                 /* brought back: of EVENTS, nothing has happened */
             uint64_t token;               /* the loop's name for who waits */
             struct backup_wanted *backup; /* REQUEST_BACKUP: the piece that is wanted ... */

@@ -194,6 +194,9 @@ static enum pawl_error prepare_query(struct partition *partition, struct job *jo
         reading->found != NULL ? reading->found->query.answer : body_of(reading);
     job->query.kind = reading->kind;
     job->query.cluster = partition->replica->options.cluster;
+    job->query.level = partition->members.latest.is.level;
+    if (reading->kind == REQUEST_CONTROL || reading->kind == REQUEST_EVALUATE)
+        job->zones = partition->replica->options.zones;
     job->query.token = loads_new_token(partition);
     TRY(caller_query_body(partition, reading->origin.connection, body, job));
     job->work = (struct engine_work){
@@ -353,7 +356,8 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_STEPS || kind == REQUEST_SCHEDULE_LIST || kind == REQUEST_LIMIT_LIST ||
            kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
            kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS ||
-           kind == REQUEST_UNDEPLOY || request_rule((uint8_t)kind)->schema == &schema_tasks;
+           kind == REQUEST_UNDEPLOY || kind == REQUEST_EVALUATE ||
+           request_rule((uint8_t)kind)->schema == &schema_tasks;
 }
 
 static bool waits_for_end(const struct reading *reading)

@@ -10,7 +10,8 @@ static struct undeploy target_of(const struct version_watch *watch)
 {
     return (struct undeploy){.namespace_name = bytes_string(watch->namespace_name),
                              .name = bytes_string(watch->name),
-                             .version = bytes_string(watch->version)};
+                             .version = bytes_string(watch->version),
+                             .operation = watch->operation};
 }
 
 /* Returns the position of the watch, or undeploys.count. */
@@ -20,6 +21,7 @@ static size_t watch_find(const struct partition *partition, const struct undeplo
     for (size_t i = 0; i < undeploys->count; i++) {
         const struct undeploy watched = target_of(&undeploys->watches[i]);
         if (undeploys->watches[i].term == partition->role.term &&
+            watched.operation == target->operation &&
             bytes_equal(watched.namespace_name, target->namespace_name) &&
             bytes_equal(watched.name, target->name) &&
             bytes_equal(watched.version, target->version))
@@ -73,6 +75,7 @@ void undeploys_watch(struct partition *partition, const struct undeploy *target,
         name_copy(watch->name, target->name);
         name_copy(watch->version, target->version);
         watch->owner = owner;
+        watch->operation = target->operation;
         watch->term = partition->role.term;
         watch->quiet_after = last_index;
     }

@@ -8,6 +8,8 @@ enum exit_code definition_deploy(const struct arguments *arguments);
 enum exit_code definition_ls(const struct arguments *arguments);
 enum exit_code definition_show(const struct arguments *arguments);
 enum exit_code definition_delete(const struct arguments *arguments);
+enum exit_code definition_withdraw(const struct arguments *arguments);
+enum exit_code definition_restore(const struct arguments *arguments);
 enum exit_code definition_stats(const struct arguments *arguments);
 enum exit_code trial_run(const struct arguments *arguments);
 enum exit_code chart_run(const struct arguments *arguments);

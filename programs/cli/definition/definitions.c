@@ -182,11 +182,8 @@ enum exit_code definition_deploy(const struct arguments *arguments)
 static void list_print(struct bytes answer)
 {
     static const struct column columns[] = {
-        {"NAMESPACE", "namespace"},
-        {"NAME", "name"},
-        {"VERSION", "version"},
-        {"DEPLOYED", "deployedAt"},
-        {0},
+        {"NAMESPACE", "namespace"}, {"NAME", "name"},           {"VERSION", "version"},
+        {"DEPLOYED", "deployedAt"}, {"WITHDRAWN", "withdrawn"}, {0},
     };
     struct bytes definitions;
     if (value_map_get(answer, BYTES_LITERAL("definitions"), &definitions))
@@ -247,10 +244,14 @@ enum exit_code definition_show(const struct arguments *arguments)
     return code;
 }
 
-static void deleted_print(struct bytes answer)
+static void changed_print(struct bytes answer)
 {
     const struct bytes latest = value_map_string(answer, BYTES_LITERAL("latest"));
-    fputs("deleted ", stdout);
+    if (value_map_part(answer, BYTES_LITERAL("withdrawn")).size == 0)
+        fputs("deleted ", stdout);
+    else
+        fputs(value_map_is_true(answer, BYTES_LITERAL("withdrawn")) ? "withdrew " : "restored ",
+              stdout);
     version_print(answer);
     if (latest.size == 0) {
         puts("the definition has no other version");
@@ -261,7 +262,11 @@ static void deleted_print(struct bytes answer)
     puts(value_map_is_true(answer, BYTES_LITERAL("scheduled")) ? ", and its schedule applies" : "");
 }
 
-enum exit_code definition_delete(const struct arguments *arguments)
+typedef enum pawl_error version_call(struct pawl *pawl, const char *name, const char *version,
+                                     const char *request_id, struct pawl_answer **answer_out,
+                                     struct pawl_diag *diag);
+
+static enum exit_code version_change(const struct arguments *arguments, version_call *call)
 {
     struct session session;
     char name[NAME_BYTES_MAX * 2 + 4];
@@ -277,9 +282,24 @@ enum exit_code definition_delete(const struct arguments *arguments)
     if (code != EXIT_OK)
         return code;
     const enum pawl_error error =
-        pawl_definition_delete(session.pawl, name, at + 1, arguments->values[OPTION_REQUEST],
-                               &session.answer, &session.diag);
-    code = session_answered(&session, error, deleted_print);
+        call(session.pawl, name, at + 1, arguments->values[OPTION_REQUEST], &session.answer,
+             &session.diag);
+    code = session_answered(&session, error, changed_print);
     session_close(&session);
     return code;
+}
+
+enum exit_code definition_delete(const struct arguments *arguments)
+{
+    return version_change(arguments, pawl_definition_delete);
+}
+
+enum exit_code definition_withdraw(const struct arguments *arguments)
+{
+    return version_change(arguments, pawl_definition_withdraw);
+}
+
+enum exit_code definition_restore(const struct arguments *arguments)
+{
+    return version_change(arguments, pawl_definition_restore);
 }

@@ -3,14 +3,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "programs/cli/workflow/batch_evaluate.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
+#include "programs/common/exec/ending.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/rate.h"
 #include "programs/common/shell/session.h"
+#include "programs/common/shell/text_file.h"
+#include "proto/base/array.h"
 #include "proto/base/limits.h"
+#include "proto/messages/client_messages.h"
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 static uint64_t number_of(struct bytes map, const char *key)
 {
@@ -42,7 +48,10 @@ static void title_print(struct bytes batch)
     text_print(stdout, value_map_string(batch, BYTES_LITERAL("state")));
     fputs(": ", stdout);
     text_print(stdout, value_map_string(batch, BYTES_LITERAL("verb")));
-    fputs(", for workflows matching ", stdout);
+    if (number_of(batch, "listed") > 0)
+        printf(", for a list of %llu", (unsigned long long)number_of(batch, "listed"));
+    if (value_map_string(batch, BYTES_LITERAL("query")).size > 0)
+        fputs(", for workflows matching ", stdout);
     text_print(stdout, value_map_string(batch, BYTES_LITERAL("query")));
     putchar('\n');
 }
@@ -51,10 +60,12 @@ static void refusals_print(struct bytes batch)
 {
     static const struct column columns[] = {
         {"REJECTED", "count"}, {"REASON", "reason"}, {"FIRST RUN", "run"}, {0}};
+    static const struct column listed[] = {
+        {"REJECTED", "count"}, {"REASON", "reason"}, {"FIRST ENTRY", "entry"}, {0}};
     struct bytes refusals;
     if (number_of(batch, "refused") > 0 &&
         value_map_get(batch, BYTES_LITERAL("refusals"), &refusals))
-        table_print(refusals, columns);
+        table_print(refusals, number_of(batch, "listed") > 0 ? listed : columns);
 }
 
 static void batch_print(struct bytes answer)
@@ -114,8 +125,8 @@ enum exit_code batch_move(const struct arguments *arguments)
                                                        : PAWL_BATCH_STOP,
                                .batch = arguments->words[0],
                                .request_id = arguments->values[OPTION_REQUEST]};
-    static const enum option of_query[] = {OPTION_DRY_RUN, OPTION_RATE, OPTION_REASON,
-                                           OPTION_COUNT};
+    static const enum option of_query[] = {OPTION_DRY_RUN, OPTION_EVALUATE, OPTION_WAIT,
+                                           OPTION_RATE,    OPTION_REASON,   OPTION_COUNT};
     struct pawl_diag diag;
     struct session session;
     if (options_refuse(arguments, of_query, "a running batch", &diag) != PAWL_OK) {
@@ -153,7 +164,8 @@ static enum pawl_act act_of(const char *verb)
     } acts[] = {{"cancel", PAWL_ACT_CANCEL},   {"terminate", PAWL_ACT_TERMINATE},
                 {"pause", PAWL_ACT_PAUSE},     {"resume", PAWL_ACT_RESUME},
                 {"retry", PAWL_ACT_RETRY},     {"delete", PAWL_ACT_DELETE},
-                {"migrate", PAWL_ACT_MIGRATE}, {"signal", 0}};
+                {"migrate", PAWL_ACT_MIGRATE}, {"skip", PAWL_ACT_SKIP},
+                {"settle", PAWL_ACT_SETTLE},   {"signal", 0}};
     size_t i = 0;
     while (strcmp(acts[i].verb, verb) != 0)
         i++;
@@ -214,13 +226,66 @@ static void begun(struct bytes batch)
     printf("progress: pawl batch show %.*s\n", (int)id.size, (const char *)id.data);
 }
 
+/* Waits for the batch of the session's answer, and prints it as `batch show` does. */
+static enum exit_code end_await(struct session *session)
+{
+    enum { POLL_MS = 200 };
+    const uint64_t end_ms = ending_now_ms() + session->timeout_ms;
+    char id[37], hint[96];
+    struct bytes batch = value_null;
+    snprintf(id, sizeof id, "%s", pawl_answer_text(session->answer, "batch"));
+    snprintf(hint, sizeof hint, "the batch continues; see pawl batch show %s", id);
+    if (!wants_json(session->arguments))
+        fprintf(stderr, "waiting for batch %s\n", id);
+
+    while (value_map_string(batch, BYTES_LITERAL("endedAt")).size == 0) {
+        if (session->timeout_ms != 0 && ending_now_ms() >= end_ms)
+            return error_print_outcome(session->arguments, PAWL_E_TIMEOUT,
+                                       "timed out while waiting for the batch", hint, "accepted");
+        pause_ms(POLL_MS);
+        pawl_answer_free(session->answer);
+        batch = value_null;
+        const enum pawl_error error =
+            pawl_batches(session->pawl, id, &session->answer, &session->diag);
+        if (error != PAWL_OK && session_waits(session, error))
+            continue;
+        if (error != PAWL_OK)
+            return error_print_outcome(session->arguments, error, session->diag.text, hint,
+                                       "accepted");
+        struct node_elements batches =
+            node_elements_of(value_map_part(session_value(session), BYTES_LITERAL("batches")));
+        (void)node_element_next(&batches, &batch);
+    }
+
+    const bool is_whole =
+        number_of(batch, "refused") == 0 &&
+        bytes_equal(value_map_string(batch, BYTES_LITERAL("state")), BYTES_LITERAL("done"));
+    session->schema = API_BatchList;
+    const enum exit_code code = session_answered(session, PAWL_OK, batch_print);
+    return is_whole ? code : exit_code_of(PAWL_E_CONFLICT);
+}
+
+/* A list cannot be counted by a search, so it is evaluated. */
+static enum exit_code list_preview(struct session *session, const struct pawl_batch *batch,
+                                   bool is_dry)
+{
+    const enum exit_code code = batch_evaluate(session, batch);
+    if (code != EXIT_OK || is_dry)
+        return code;
+    fputs("add --yes to start the batch\n", stderr);
+    return EXIT_USAGE;
+}
+
 static enum exit_code begin(struct session *session, struct pawl_batch *batch)
 {
     const struct arguments *arguments = session->arguments;
     const bool is_dry = arguments->values[OPTION_DRY_RUN] != NULL;
     char request[37], by[NAME_BYTES_MAX], hint[128];
+    if (arguments->values[OPTION_EVALUATE] != NULL)
+        return batch_evaluate(session, batch);
     if (is_dry || arguments->values[OPTION_YES] == NULL)
-        return preview(session, batch->query, is_dry);
+        return batch->id_count + batch->key_count > 0 ? list_preview(session, batch, is_dry)
+                                                      : preview(session, batch->query, is_dry);
     batch->by = asker_name(by);
     if (batch->request_id == NULL) {
         request_draw(request);
@@ -228,6 +293,12 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
     }
     const enum pawl_error error =
         pawl_batch(session->pawl, batch, &session->answer, &session->diag);
+    if (error == PAWL_OK && batch->asks == PAWL_ACT_MIGRATE && !batch->renew_compensations &&
+        !wants_json(arguments))
+        fputs("without --renew-compensations, pending compensations keep their arguments\n",
+              stderr);
+    if (error == PAWL_OK && arguments->values[OPTION_WAIT] != NULL)
+        return end_await(session);
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
         return session_answered(session, error, begun);
     snprintf(hint, sizeof hint, "to retry safely, repeat the command with --request %s",
@@ -237,9 +308,32 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
 
 /* What a batch takes from the command line as JSON. */
 struct given {
-    struct buffer whole, data, input, map;
+    struct buffer whole, data, input, map, output, list;
+    const char **lines; /* point into `list` */
+    size_t line_count, line_capacity;
     struct pawl_publish event;
 };
+
+/* Ignores blank lines, and blanks around an entry. */
+static enum pawl_error lines_read(const char *path, struct given *given, struct pawl_diag *diag)
+{
+    char *rest;
+    TRY(text_read(path, TEXT_BYTES_MAX, &given->list, diag));
+    for (char *line = strtok_r((char *)given->list.data, "\r\n", &rest); line != NULL;
+         line = strtok_r(NULL, "\r\n", &rest)) {
+        line += strspn(line, " \t");
+        for (size_t end = strlen(line); end > 0 && strchr(" \t", line[end - 1]) != NULL; end--)
+            line[end - 1] = '\0';
+        if (line[0] == '\0')
+            continue;
+        if (!ARRAY_RESERVE(&given->lines, &given->line_capacity, given->line_count + 1))
+            return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the list");
+        given->lines[given->line_count++] = line;
+    }
+    return given->line_count > 0 ? PAWL_OK
+                                 : diag_fail(diag, PAWL_E_INVALID,
+                                             "%s is empty; no batch was started", path_name(path));
+}
 
 static enum pawl_error given_read(struct session *session, struct given *given,
                                   struct pawl_batch *batch)
@@ -261,6 +355,19 @@ static enum pawl_error given_read(struct session *session, struct given *given,
     batch->event = word != NULL ? &given->event : NULL;
     batch->input_json = (const char *)given->input.data;
     batch->map_json = (const char *)given->map.data;
+    TRY(json_given_text("--result", arguments->values[OPTION_RESULT], &given->output,
+                        &session->diag));
+    batch->output_json = (const char *)given->output.data;
+
+    if (arguments->values[OPTION_IDS] != NULL) {
+        TRY(lines_read(arguments->values[OPTION_IDS], given, &session->diag));
+        batch->ids = given->lines;
+        batch->id_count = given->line_count;
+    } else if (arguments->values[OPTION_KEYS] != NULL) {
+        TRY(lines_read(arguments->values[OPTION_KEYS], given, &session->diag));
+        batch->keys = given->lines;
+        batch->key_count = given->line_count;
+    }
     return PAWL_OK;
 }
 
@@ -278,6 +385,9 @@ static enum exit_code query_begin(const struct arguments *arguments, struct pawl
     buffer_done(&given.data);
     buffer_done(&given.input);
     buffer_done(&given.map);
+    buffer_done(&given.output);
+    buffer_done(&given.list);
+    free((void *)given.lines);
     return code;
 }
 
@@ -285,19 +395,30 @@ enum exit_code batch_begin(const struct arguments *arguments)
 {
     const char *const *values = arguments->values;
     const char *verb = arguments->command->verb, *wrong = NULL;
-    struct pawl_batch batch = {.size = sizeof batch,
-                               .act = PAWL_BATCH_BEGIN,
-                               .asks = act_of(verb),
-                               .query = values[OPTION_QUERY],
-                               .version = values[OPTION_TO],
-                               .reason = values[OPTION_REASON],
-                               .request_id = values[OPTION_REQUEST]};
+    struct pawl_batch batch = {
+        .size = sizeof batch,
+        .act = PAWL_BATCH_BEGIN,
+        .asks = act_of(verb),
+        .query = values[OPTION_QUERY],
+        .version = values[OPTION_TO],
+        .task = values[OPTION_TASK],
+        .effect = (enum pawl_effect)step_effect_parse(bytes_string(values[OPTION_EFFECT])),
+        .renew_compensations = values[OPTION_RENEW_COMPENSATIONS] != NULL,
+        .reason = values[OPTION_REASON],
+        .request_id = values[OPTION_REQUEST]};
+    const bool selects =
+        batch.query != NULL || values[OPTION_IDS] != NULL || values[OPTION_KEYS] != NULL;
     if (batch.asks == PAWL_ACT_DELETE)
         batch.asks = delete_operation(arguments);
-    if (arguments->word_count > 0 && batch.asks != 0 && batch.query == NULL)
+    if (arguments->word_count > 0 && batch.asks != 0 && !selects)
         return batch_move(arguments); /* pause and resume: a batch, by its id */
-    if (batch.query == NULL)
-        wrong = "missing query; pass --query QUERY to select the workflows";
+    if (!selects)
+        wrong = "missing query; pass --query QUERY to select the workflows, or --ids or --keys";
+    else if (values[OPTION_IDS] != NULL && values[OPTION_KEYS] != NULL)
+        wrong = "pass either --ids or --keys, not both";
+    else if (batch.asks == PAWL_ACT_SETTLE && batch.effect != PAWL_EFFECT_DONE &&
+             batch.effect != PAWL_EFFECT_NONE)
+        wrong = "pass --effect done if the steps happened, or --effect none if they did not";
     else if (arguments->word_count > 0 && batch.asks != 0)
         wrong = "pass either a batch ID or --query, not both";
     else if (batch.asks == PAWL_ACT_MIGRATE && batch.version == NULL)

@@ -12,6 +12,7 @@ enum exit_code workflow_show(const struct arguments *arguments);
 enum exit_code workflow_result(const struct arguments *arguments);
 enum exit_code workflow_ls(const struct arguments *arguments);
 enum exit_code workflow_count(const struct arguments *arguments);
+enum exit_code workflow_keys(const struct arguments *arguments);
 enum exit_code workflow_history(const struct arguments *arguments);
 enum exit_code workflow_cancel(const struct arguments *arguments);
 enum exit_code workflow_terminate(const struct arguments *arguments);

@@ -104,6 +104,13 @@ static void result_print(struct bytes answer, bool is_cancel)
     putchar('\n');
     if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
         puts("its data was not checked against that version, because the check is too complex");
+    if (number_of(answer, "renewedCompensations") > 0)
+        printf("%lld pending compensation(s) get the arguments of that version\n",
+               (long long)number_of(answer, "renewedCompensations"));
+    if (number_of(answer, "outdatedCompensations") > 0)
+        printf("%lld pending compensation(s) keep their old arguments; to change them, repeat the "
+               "command with --renew-compensations\n",
+               (long long)number_of(answer, "outdatedCompensations"));
     children_print(answer);
     discarded_print(answer, "discardedSignals", "unconsumed signal");
     discarded_print(answer, "discardedCompensations", "pending compensation");
@@ -358,6 +365,7 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         .version = arguments->values[act == PAWL_ACT_MIGRATE ? OPTION_TO : OPTION_VERSION],
         .new_id = arguments->values[OPTION_ID],
         .repeat = arguments->values[OPTION_REPEAT] != NULL,
+        .renew_compensations = arguments->values[OPTION_RENEW_COMPENSATIONS] != NULL,
         .signals = arguments->values[OPTION_SIGNALS],
         .key = arguments->values[OPTION_KEY],
         .effect =

@@ -181,6 +181,50 @@ static void count_print(const struct finding *finding)
     buffer_done(&out);
 }
 
+/* ---- keys ---- */
+
+static enum pawl_error details_list(struct pawl *pawl, const struct pawl_list *given,
+                                    struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_list list = *given;
+    list.has_details = true;
+    list.limit = 1000;
+    return pawl_list(pawl, &list, answer_out, diag);
+}
+
+static void keys_take(struct finding *finding)
+{
+    struct node_elements runs = node_elements_of(
+        value_map_part(session_value(&finding->session), BYTES_LITERAL("instances")));
+    for (struct bytes run; node_element_next(&runs, &run);) {
+        struct node_elements keys =
+            node_elements_of(value_map_part(run, BYTES_LITERAL("unknownKeys")));
+        for (struct bytes key; node_element_next(&keys, &key); finding->count++)
+            pack_value(&finding->instances, key);
+    }
+}
+
+static void keys_print(const struct finding *finding)
+{
+    struct buffer out = {0};
+    pack_map(&out, 1);
+    pack_text(&out, "keys");
+    pack_array(&out, (uint32_t)finding->count);
+    pack_value(&out, buffer_bytes(&finding->instances));
+
+    if (wants_json(finding->session.arguments)) {
+        json_print(buffer_bytes(&out));
+    } else {
+        struct node_elements keys =
+            node_elements_of(value_map_part(buffer_bytes(&out), BYTES_LITERAL("keys")));
+        for (struct bytes key, text; node_element_next(&keys, &key) && value_string(key, &text);) {
+            text_print(stdout, text);
+            putchar('\n');
+        }
+    }
+    buffer_done(&out);
+}
+
 /* ---- the commands ---- */
 
 /* Namespaces are implicit, so a misspelt one looks like an empty one. */
@@ -236,4 +280,9 @@ enum exit_code workflow_ls(const struct arguments *arguments)
 enum exit_code workflow_count(const struct arguments *arguments)
 {
     return find(arguments, pawl_count, count_take, count_print);
+}
+
+enum exit_code workflow_keys(const struct arguments *arguments)
+{
+    return find(arguments, details_list, keys_take, keys_print);
 }

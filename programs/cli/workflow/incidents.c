@@ -14,6 +14,34 @@
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
+
+/* Packs the lines of a cause, and returns their number. A cause with several errors has no example
+ * of its own, which would seem to stand for all of them. */
+static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
+{
+    static const char *const shared[] = {"namespace",  "cause", "count",   "kind",
+                                         "definition", "task",  "raisedAt"};
+    enum { SHARED_COUNT = sizeof shared / sizeof shared[0] };
+    struct node_elements errors = node_elements_of(value_map_part(cause, BYTES_LITERAL("errors")));
+    const uint32_t error_count = errors.left;
+    if (error_count <= 1) {
+        pack_value(out, cause);
+        return 1;
+    }
+
+    pack_map(out, SHARED_COUNT + 1);
+    for (size_t i = 0; i < SHARED_COUNT; i++) {
+        const struct bytes value = value_map_part(cause, bytes_string(shared[i]));
+        pack_text(out, shared[i]);
+        pack_value(out, value.size > 0 ? value : value_null);
+    }
+    pack_pair_string(out, "detail", BYTES_LITERAL("several errors, the most frequent first:"));
+
+    for (struct bytes error; node_element_next(&errors, &error);)
+        pack_value(out, error);
+    return 1 + error_count;
+}
 
 static void causes_print(struct bytes answer)
 {
@@ -24,9 +52,18 @@ static void causes_print(struct bytes answer)
         {"SINCE", "raisedAt"},        {"EXAMPLE", "workflowId"},
         {"DETAIL", "detail"},         {0},
     };
-    struct bytes incidents;
-    if (value_map_get(answer, BYTES_LITERAL("incidents"), &incidents))
-        table_print(incidents, columns);
+    struct node_elements causes =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("incidents")));
+    struct buffer lines = {0}, table = {0};
+    uint32_t count = 0;
+    for (struct bytes cause; node_element_next(&causes, &cause);)
+        count += cause_lines_pack(cause, &lines);
+
+    pack_array(&table, count);
+    buffer_append(&table, lines.data, lines.size);
+    table_print(buffer_bytes(&table), columns);
+    buffer_done(&table);
+    buffer_done(&lines);
 }
 
 static void incidents_print(struct bytes answer)

@@ -3,10 +3,10 @@ paths:
     post:
       operationId: startBatch
       tags: [batches]
-      summary: Apply an operation to all workflows that match a query
+      summary: Apply an operation to all workflows that match a query or are listed
       description: >-
         The cluster applies the operation to each matching workflow once, in the background.
-        Workflows that start later are not included. To preview a batch, count its workflows.
+        Workflows that start later are not included. To preview a batch, use `evaluateBatch`.
       x-permission: control
       parameters:
         - $ref: '#/components/parameters/Namespace'
@@ -30,6 +30,26 @@ paths:
         '200':
           description: The batches.
           content: {application/json: {schema: {$ref: '#/components/schemas/BatchList'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/batch-evaluations:
+    post:
+      operationId: evaluateBatch
+      tags: [batches]
+      summary: Try a batch without committing or dispatching anything
+      description: >-
+        Tries the operation on up to 200 workflows, each by itself, and groups the results. While
+        `next` is not null, repeat the request with `after`, and add up the counts.
+      x-permission: control
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/After'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/BatchRequest'}}}
+      responses:
+        '200':
+          description: The results of a page of workflows.
+          content: {application/json: {schema: {$ref: '#/components/schemas/BatchEvaluation'}}}
         default: *problem
   /v1/namespaces/{namespace}/batches/{batchId}:
     parameters: &path
@@ -65,15 +85,18 @@ components:
   schemas:
     BatchOperation:
       type: string
-      enum: [cancel, terminate, pause, resume, retry, migrate, signal, delete]
+      enum: [cancel, terminate, pause, resume, retry, migrate, signal, delete, skip, settle]
     BatchRequest:
       type: object
       additionalProperties: false
-      description: '`migrate` requires `version`, and `signal` requires `event`.'
+      description: '`migrate` requires `version`, `signal` `event`, and `settle` `effect`.'
       required: [operation, query]
       properties:
         operation: {$ref: '#/components/schemas/BatchOperation'}
-        query: {type: string, minLength: 1, maxLength: 4096, description: A search query.}
+        query:
+          type: string
+          maxLength: 4096
+          description: A search query. With `ids` or `keys`, it narrows the list, and may be empty.
         rate:
           type: string
           pattern: '^[1-9][0-9]{0,6}/[smh]$'
@@ -85,6 +108,25 @@ components:
         children: {type: boolean, description: 'With `delete`, also delete finished children.'}
         reason: {type: string, maxLength: 1024, description: The reason to record in the histories.}
         actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
+        ids: &list
+          type: array
+          minItems: 1
+          items: {type: string, minLength: 1, maxLength: 1024}
+          description: Workflow IDs or run IDs to visit in this order, of at most 1 MiB together.
+        keys:
+          <<: *list
+          description: >-
+            Idempotency keys instead. `settle`, `retry` and `skip` act on their steps, and the other
+            operations on their runs.
+        task: {type: string, minLength: 1, description: 'With `skip` or `settle`, only this task.'}
+        output: {description: 'With `skip` or `settle`, the output to use for each step.'}
+        effect:
+          type: string
+          enum: [done, none]
+          description: With `settle`, whether the steps have taken effect.
+        renewCompensations:
+          type: boolean
+          description: With `migrate`, recompute the arguments of pending compensations.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object
@@ -136,6 +178,8 @@ components:
           type: array
           description: The first 20 of the children that remain.
           items: {$ref: '#/components/schemas/RemainingChild'}
+        listed: {type: integer, description: The number of different IDs or keys in its list.}
+        effect: {type: string, description: 'The effect that a `settle` states: `done` or `none`.'}
       example: &example
         batchId: 019b5a41-2f60-7a31-9d2b-5a0c6d1f7e42
         namespace: shop
@@ -160,6 +204,24 @@ components:
         reason: {type: string}
         count: {type: integer, format: int64}
         run: {type: string, description: The first run that was rejected for this reason.}
+        entry: {type: string, description: 'Its ID or key in the list. If unknown, `run` is empty.'}
+    BatchEvaluation:
+      type: object
+      required: [results, next]
+      properties:
+        results: {type: array, items: {$ref: '#/components/schemas/BatchResult'}}
+        next: {type: string, nullable: true, description: The cursor of the next page.}
+      example:
+        results: [{outcome: applied, detail: running afterwards, count: 40, example: order-17}]
+        next: null
+    BatchResult:
+      type: object
+      required: [outcome, detail, count, example]
+      properties:
+        outcome: {type: string, enum: [applied, skipped, rejected]}
+        detail: {type: string, description: 'The state of the workflows afterwards, or the reason.'}
+        count: {type: integer}
+        example: {type: string, description: 'A workflow ID, or an entry of the list.'}
     BatchList:
       type: object
       required: [batches]

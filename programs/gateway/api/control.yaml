@@ -277,6 +277,9 @@ components:
         input: {description: 'The input of the current task, if it has to start again.'}
         <<: *common
         repeat: *repeat
+        renewCompensations:
+          type: boolean
+          description: Give pending compensations the arguments that the target version computes.
       example: {version: 1.1.0, taskMap: {charge: pay}}
     ForkRequest:
       type: object
@@ -355,6 +358,12 @@ components:
           type: integer
           description: The number of steps with an unknown outcome so far. `why` lists them.
         warning: {$ref: '#/components/schemas/SetWarning'}
+        renewedCompensations:
+          type: integer
+          description: The number of pending compensations that a migration has changed.
+        outdatedCompensations:
+          type: integer
+          description: The number that keep their arguments, although the target version differs.
       example:
         workflowId: order-17
         run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42

@@ -72,7 +72,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Definition'}}}
         default: *problem
   /v1/namespaces/{namespace}/definitions/{name}/versions/{version}:
-    parameters:
+    parameters: &version
       - $ref: '#/components/parameters/Namespace'
       - $ref: '#/components/parameters/DefinitionName'
       - name: version
@@ -103,6 +103,31 @@ paths:
           description: The version was deleted.
           content: {application/json: {schema: {$ref: '#/components/schemas/DefinitionDeletion'}}}
         default: *problem
+  /v1/namespaces/{namespace}/definitions/{name}/versions/{version}/withdraw:
+    parameters: *version
+    post: &withdraw
+      operationId: withdrawDefinitionVersion
+      tags: [definitions]
+      summary: Withdraw a version, so that new starts use the one before it
+      description: >-
+        The highest release that is not withdrawn becomes the latest, with its schedule and limits.
+        Open runs, and starts that name the version, still use it. The request is rejected with 409
+        if no release would remain.
+      x-permission: deploy
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: The state of the version.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DefinitionWithdrawal'}}}
+        default: *problem
+  /v1/namespaces/{namespace}/definitions/{name}/versions/{version}/restore:
+    parameters: *version
+    post:
+      <<: *withdraw
+      operationId: restoreDefinitionVersion
+      summary: Reverse the withdrawal of a version
+      description: If the version is the highest release, it becomes the latest again.
 components:
   parameters:
     DefinitionName:
@@ -133,6 +158,18 @@ components:
         latest: {type: string, nullable: true, description: The latest of the remaining versions.}
         scheduled: {type: boolean, description: That version has a schedule.}
       example: {namespace: shop, name: order, version: 1.0.0, latest: 1.1.0, scheduled: false}
+    DefinitionWithdrawal:
+      type: object
+      required: [namespace, name, version, withdrawn, latest, scheduled]
+      properties:
+        namespace: {type: string}
+        name: {type: string}
+        version: {type: string}
+        withdrawn: {type: boolean}
+        latest: {type: string, description: The version that new starts use.}
+        scheduled: {type: boolean, description: That version has a schedule.}
+      example: {namespace: shop, name: order, version: 1.1.0, withdrawn: true, latest: 1.0.0,
+                scheduled: false}
     DefinitionWarning:
       type: object
       description: Something that is valid but probably unintended.
@@ -152,11 +189,13 @@ components:
     DefinitionSummary:
       type: object
       required: [namespace, name, version, deployedAt]
-      properties: &summary
-        namespace: {type: string}
-        name: {type: string}
-        version: {type: string}
-        deployedAt: {type: string, format: date-time}
+      properties:
+        <<: &summary
+          namespace: {type: string}
+          name: {type: string}
+          version: {type: string}
+          deployedAt: {type: string, format: date-time}
+        withdrawn: &withdrawn {type: boolean, description: Only starts that name it use it.}
     DefinitionList:
       type: object
       required: [definitions, next]
@@ -179,4 +218,5 @@ components:
           description: >-
             The text as it was deployed, with its comments. Absent if the cluster did not store
             source text at that time.
+        withdrawn: *withdrawn
       example: {<<: *order, definition: *document, source: *source}

@@ -26,7 +26,7 @@ paths:
           name: cause
           in: path
           required: true
-          description: The ID of the cause.
+          description: The ID of the cause, or of one of its errors.
           schema: {type: string, pattern: '^[0-9a-f]{16}$'}
           example: 3f2a9c01d4e5b677
         - $ref: '#/components/parameters/Limit'
@@ -131,6 +131,22 @@ components:
         <<: *incident
         count: {type: integer, description: The number of open incidents.}
         countCapped: {type: boolean, description: '`count` is a lower bound.', x-from: areMore}
+        errors:
+          type: array
+          description: The ten most frequent errors of the counted incidents, in that order.
+          items: {$ref: '#/components/schemas/IncidentError'}
+    IncidentError:
+      type: object
+      description: The incidents of a cause whose errors have the same type, status and title.
+      required: [cause, count, detail, workflowId]
+      properties:
+        cause: {type: string, description: Selects these incidents wherever a cause is accepted.}
+        count: {type: integer}
+        detail: {type: string, description: The detail of one of them.}
+        workflowId: {type: string, description: The workflow of that incident.}
+        type: {type: string, description: Absent if the incidents have no recorded error.}
+        status: {type: integer}
+        title: {type: string}
     IncidentCauseList:
       type: object
       required: [causes, next]

@@ -72,7 +72,7 @@ paths:
         - $ref: '#/components/parameters/After'
         - name: details
           in: query
-          description: Add `tasks` and `errorMessage` to each run.
+          description: Add `tasks`, `errorMessage` and `unknownKeys` to each run.
           schema: {type: boolean}
       responses:
         '200':
@@ -320,6 +320,10 @@ components:
           description: >-
             With `details`, the first 500 bytes of the error of a faulted run, or of an open
             incident.
+        unknownKeys:
+          type: array
+          description: With `details`, the idempotency keys of its own steps with unknown outcomes.
+          items: {type: string}
     WorkflowList:
       type: object
       required: [workflows, next, fullScan]

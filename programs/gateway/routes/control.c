@@ -46,6 +46,8 @@ static struct pawl_control control_of(struct request *request, const char *opera
         .map_json = body_json(request, "taskMap"),
         .visit = body_text(request, "visit"),
         .repeat = value_map_is_true(request->body, BYTES_LITERAL("repeat")),
+        .renew_compensations =
+            value_map_is_true(request->body, BYTES_LITERAL("renewCompensations")),
         .signals = body_text(request, "signals"),
         .key = body_text(request, "key"),
         .effect = (enum pawl_effect)step_effect_parse(bytes_string(body_text(request, "effect"))),
@@ -269,11 +271,23 @@ void route_start_batch(struct request *request)
                                .query = body_text(request, "query"),
                                .asks = operation_named(operation != NULL ? operation : ""),
                                .event = event.event_json != NULL ? &event : NULL,
+                               .task = body_text(request, "task"),
+                               .output_json = body_json(request, "output"),
+                               .effect = (enum pawl_effect)step_effect_parse(
+                                   value_map_string(request->body, BYTES_LITERAL("effect"))),
+                               .renew_compensations = value_map_is_true(
+                                   request->body, BYTES_LITERAL("renewCompensations")),
                                .version = body_text(request, "version"),
                                .input_json = body_json(request, "input"),
                                .map_json = body_json(request, "taskMap"),
                                .reason = body_text(request, "reason"),
                                .by = body_text(request, "actor")};
+    if (value_map_part(request->body, BYTES_LITERAL("ids")).size > 0)
+        batch.ids = body_texts(request, "ids", &batch.id_count);
+    if (value_map_part(request->body, BYTES_LITERAL("keys")).size > 0)
+        batch.keys = body_texts(request, "keys", &batch.key_count);
+    if (batch.query != NULL && batch.query[0] == '\0')
+        batch.query = NULL;
     if (rate != NULL)
         read_rate(rate, &batch);
     const bool has_children = value_map_is_true(request->body, BYTES_LITERAL("children"));
@@ -284,7 +298,11 @@ void route_start_batch(struct request *request)
     }
     if (has_children)
         batch.asks = PAWL_ACT_DELETE_WITH_CHILDREN;
-    REQUEST_CALL(request, request_relay, pawl_batch, &batch);
+    if (route_action_is(request, "batch-evaluations"))
+        REQUEST_CALL(request, request_relay, pawl_batch_evaluate, &batch,
+                     request_text(request, "after"));
+    else
+        REQUEST_CALL(request, request_relay, pawl_batch, &batch);
 }
 
 void route_change_batch(struct request *request)

@@ -145,3 +145,15 @@ void route_delete_definition(struct request *request)
     REQUEST_CALL(request, request_relay, pawl_definition_delete, request_text(request, "name"),
                  request_text(request, "version"), NULL);
 }
+
+void route_restore_definition(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_definition_restore, request_text(request, "name"),
+                 request_text(request, "version"), NULL);
+}
+
+void route_withdraw_definition(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, pawl_definition_withdraw, request_text(request, "name"),
+                 request_text(request, "version"), NULL);
+}

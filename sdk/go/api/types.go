@@ -91,14 +91,18 @@ type ControlResult struct {
 	// The number of running steps that a drain awaits.
 	Draining int64        `json:"draining,omitempty"`
 	Input    *ValueChange `json:"input,omitempty"`
+	// The number that keep their arguments, although the target version differs.
+	OutdatedCompensations int64 `json:"outdatedCompensations,omitempty"`
 	// The number of compensations that run before the workflow finishes.
 	PendingCompensations int64 `json:"pendingCompensations"`
 	// How many of its children remain.
 	RemainingChildCount int64 `json:"remainingChildCount,omitempty"`
 	// The first 1,000 of the children that remain.
 	RemainingChildren []RemainingChild `json:"remainingChildren,omitempty"`
-	Run               string           `json:"run"`
-	Status            WorkflowStatus   `json:"status"`
+	// The number of pending compensations that a migration has changed.
+	RenewedCompensations int64          `json:"renewedCompensations,omitempty"`
+	Run                  string         `json:"run"`
+	Status               WorkflowStatus `json:"status"`
 	// In a dry run of a migration, the counterpart of each affected task.
 	Tasks []TaskMigration `json:"tasks,omitempty"`
 	// When the first timeout expires. Timeouts continue during a pause.
@@ -469,6 +473,8 @@ type MigrateRequest struct {
 	Input any `json:"input,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// Give pending compensations the arguments that the target version computes.
+	RenewCompensations bool `json:"renewCompensations,omitempty"`
 	// Accept that a new child workflow repeats work that the old one did and that was not
 	// compensated, under new idempotency keys. In a retry, also accept that a step is sent again
 	// although its service accepted it, or although it may run at most once.
@@ -937,7 +943,9 @@ type WorkflowSummary struct {
 	StartedAt  *time.Time     `json:"startedAt"`
 	Status     WorkflowStatus `json:"status"`
 	// With "details", the paths of the tasks that the run is at, or failed at.
-	Tasks      []string `json:"tasks,omitempty"`
-	Version    string   `json:"version"`
-	WorkflowID string   `json:"workflowId"`
+	Tasks []string `json:"tasks,omitempty"`
+	// With "details", the idempotency keys of its own steps with unknown outcomes.
+	UnknownKeys []string `json:"unknownKeys,omitempty"`
+	Version     string   `json:"version"`
+	WorkflowID  string   `json:"workflowId"`
 }

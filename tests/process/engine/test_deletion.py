@@ -87,6 +87,34 @@ def case_only_unused_versions_are_deleted(test):
     assert 'a.work' not in limit()
 
 
+def case_new_starts_pass_over_withdrawn_versions(test):
+    test.cluster(1).form()
+    deploy(test, 'job', 'schedule: {every: P1D}\n' + DONE % 'first')
+    deploy(test, 'job', DONE % 'second', '1.9.0')
+    deploy(test, 'job', DONE % 'third', '1.10.0')
+    assert 'third' in finish(test, 'job', 'a')
+
+    request = ('--request', str(uuid.uuid4()))
+    assert test.pawl_ok('def', 'withdraw', 'job@1.10.0', *request).out == (
+        'withdrew default/job@1.10.0\nthe latest version is 1.9.0\n')
+    assert 'PAWL_CONFLICT' in test.pawl('def', 'restore', 'job@1.10.0', *request).err
+    deploy(test, 'job', DONE % 'third', '1.10.0')
+    assert 'second' in finish(test, 'job', 'b')
+    assert 'third' in finish(test, 'job', 'c', '--version', '1.10.0')
+
+    assert '1.0.0, and its schedule applies' in test.pawl_ok('def', 'withdraw', 'job@1.9.0').out
+    assert 'no other release' in test.pawl('def', 'withdraw', 'job@1.0.0').err
+    assert test.pawl('def', 'withdraw', 'job@9.0.0').code == 3
+
+    deploy(test, 'job', DONE % 'fourth', '1.1.0')
+    test.pawl_ok('def', 'delete', 'job@1.0.0')
+    assert_kept(test, 'job@1.1.0', 'replaces a withdrawn version')
+    for version in ('1.10.0', '1.9.0'):
+        assert 'is 1.10.0' in test.pawl_ok('def', 'restore', f'job@{version}').out
+    assert 'third' in finish(test, 'job', 'd')
+    assert len(audit(test, 'definition-withdrawn')) == len(audit(test, 'definition-restored')) == 2
+
+
 def case_a_withdrawn_caller_keeps_no_version(test):
     test.cluster(1).form()
     for version in ('1.0.0', '1.1.0'):

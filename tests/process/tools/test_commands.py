@@ -280,6 +280,9 @@ do: [ { doze: { wait: PT1H } } ]
 ''')
     story(f'def deploy {path}')
     story('wf start sleep --id asleep')
+    story("batch skip --query 'definition = sleep' --task doze --evaluate", 'applied +1 +asleep')
+    story("batch settle --query 'definition = sleep' --effect none --evaluate", 'rejected +1')
+    story("wf keys 'definition = sleep'", '^$')
     sleepers = "--query 'definition = sleep'"
     story(f'batch cancel {sleepers} --dry-run',
           '^1 matching workflow.s. in namespace "shop"; nothing was changed$')
@@ -298,6 +301,9 @@ do: [ { doze: { wait: PT1H } } ]
         story(f'wf start sleep --id {name}')
     batch = story(f'batch cancel {sleepers} --rate 1/h --yes').out.split()[0]
     story(f'batch stop {batch}', 'is stopped')
+    story(f'def deploy {_newer(test, path)}')
+    story('def withdraw sleep@1.0.0', 'withdrew shop/sleep@1.0.0')
+    story('def restore sleep@1.0.0', 'restored shop/sleep@1.0.0')
 
 
 def _backups_and_what_is_left(story, test, cluster):

@@ -511,7 +511,11 @@ static void batch_encode(const struct intent *intent, struct buffer *out)
     char query[64] = SIM_BATCH_QUERY;
     if (intent->act != CONTROL_RETRY)
         snprintf(query, sizeof query, "definition = %s", sim_definitions[intent->definition].name);
+    char list[256] = "";
+    for (uint32_t i = 0; i < 20 && intent->rate % 3 == 0; i++) /* some of them never start */
+        snprintf(list + strlen(list), sizeof list - strlen(list), "w-%u\n", i * 7 % 40);
     const struct msg_batch batch = {
+        .list = bytes_string(list),
         .namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
         .act = BATCH_BEGIN,
         .query = bytes_string(query),

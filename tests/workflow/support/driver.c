@@ -60,7 +60,8 @@ void driver_advance_ms(uint64_t ms)
 enum pawl_error driver_decide(struct command command)
 {
     command.request = world_id(++request_last);
-    if (command.kind == CMD_CONTROL && command.control.act == CONTROL_FORK)
+    if (command.kind == CMD_CONTROL &&
+        (command.control.act == CONTROL_FORK || command.control.act == CONTROL_MIGRATE))
         world_past(&driven, &command);
     const enum pawl_error error = world_decide(&driven, &command)->rejection;
     if (error == PAWL_OK)

@@ -267,7 +267,7 @@ static struct id128 run_at(const struct film *film, const char *k)
 }
 
 /* ACT ID [JSON of the output, or {"variables":, "input":, "map":}] [task=T] [version=V] [id=NEW]
- * [incident=N] [run=K, in the place of ID] [reason=R] [dry] */
+ * [incident=N] [run=K, in the place of ID] [reason=R] [dry] [no-history: nothing is recovered] */
 static bool do_control(struct film *film, const struct line *line)
 {
     static const char *const acts[] = {"cancel", "terminate", "pause", "resume",  "retry", "skip",
@@ -304,7 +304,7 @@ static bool do_control(struct film *film, const struct line *line)
         (void)value_map_get(set->output, BYTES_LITERAL("input"), &set->input);
         set->output = bytes_of(NULL, 0);
     }
-    if (act == CONTROL_FORK)
+    if (act == CONTROL_FORK || (act == CONTROL_MIGRATE && !has_word(line, "no-history")))
         world_past(&film->world, &film->last);
     decide(film, &film->last);
     return true;

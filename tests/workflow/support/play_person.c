@@ -182,6 +182,10 @@ void play_migrate(struct play *play)
         control_fill(play, &command.control);
         if (i == 0 && play->is_mapped && play_draw(play, 2) == 0)
             map_choose(play, row, &command.control);
+        if (command.control.act == CONTROL_MIGRATE) {
+            command.control.renews_compensations = play->request_last % 4 == 0;
+            world_past(&play->world, &command);
+        }
         control_ask(play, &command);
         run_look(play, run);
     }

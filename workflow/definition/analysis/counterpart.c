@@ -298,6 +298,19 @@ bool limit_is_same(const struct counterparts *found, const struct task *task)
            bytes_equal(used(found->from, "timeouts"), used(found->to, "timeouts"));
 }
 
+static struct bytes compensation_part(const struct task *task, const char *key)
+{
+    const struct bytes options = value_map_part(part_of(task, "metadata"), BYTES_LITERAL("pawl"));
+    return value_map_part(value_map_part(options, BYTES_LITERAL("compensate")), bytes_string(key));
+}
+
+bool compensation_is_same(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    return bytes_equal(compensation_part(task, "call"), compensation_part(other, "call")) &&
+           bytes_equal(compensation_part(task, "with"), compensation_part(other, "with"));
+}
+
 bool compensation_reads_anew(const struct counterparts *found, const struct task *task)
 {
     const struct task *other = found->to->tasks[found->there[task->index]];

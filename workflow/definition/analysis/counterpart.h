@@ -54,6 +54,8 @@ bool call_is_same(const struct definition *from, const struct task *call,
 bool listen_is_same(const struct counterparts *found, const struct task *task);
 /* Its counterpart says the same of how long it may take. */
 bool limit_is_same(const struct counterparts *found, const struct task *task);
+/* Returns true if the compensation of its counterpart has the same step type and arguments. */
+bool compensation_is_same(const struct counterparts *found, const struct task *task);
 /* Its counterpart is undone otherwise, and perhaps with its input. */
 bool compensation_reads_anew(const struct counterparts *found, const struct task *task);
 /* What it is called with is its input as it was when the task began. */

@@ -5,12 +5,15 @@
 #include "proto/base/array.h"
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/descendants.h"
+#include "workflow/query/scan/recovery.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/planted.h"
+#include "workflow/run/state/visit.h"
 
 enum {
     AHEAD_US = 1000000,
     STEPS_MAX = 1000,      /* of one batch */
+    PAGE_STEPS_MAX = 200,  /* of an evaluation */
     LOOKED_AT_MAX = 20000, /* candidates of all batches */
     OPEN_MAX = 1000,       /* batches; others wait for them */
 };
@@ -91,6 +94,12 @@ enum pawl_error wf_batch_left(struct engine *engine, const struct view *view,
     struct chase chase = {.search = {.engine = engine, .view = view, .arena = arena},
                           .looked_max = LOOKED_AT_MAX};
     struct chased chased;
+    if (row->listed_count > 0) {
+        *left_out = row->listed_count - progress->done_count - progress->passed_count -
+                    progress->refused_count;
+        *are_more_out = false;
+        return PAWL_OK;
+    }
     enum pawl_error error = chase_begin(&chase, row, progress->next);
     uint64_t count = 0;
     for (bool is_found = true; error == PAWL_OK && is_found; count += is_found)
@@ -109,6 +118,7 @@ struct planning {
     struct arena *arena;
     uint64_t until_us;
     uint32_t looked_max; /* of one batch */
+    uint32_t steps_max;  /* likewise */
     struct batch_step *steps;
     size_t count, capacity;
     struct list excluded;
@@ -170,7 +180,7 @@ static enum pawl_error is_left(struct chase *chase, struct id128 run, bool *is_l
 }
 
 /* A failure concerns only this run, so its decision gets it. */
-static void descendants_note(struct chase *chase, struct batch_step *step)
+static void scan_note(struct chase *chase, struct batch_step *step)
 {
     const struct msg_control *control = &chase->row->asked.control;
     const struct changes rows = {.view = chase->search.view, .arena = chase->search.arena};
@@ -178,6 +188,9 @@ static void descendants_note(struct chase *chase, struct batch_step *step)
         step->scan_error =
             descendants_find(&rows, step->run, control->act == CONTROL_DELETE_WITH_CHILDREN,
                              &chase->search.looked_at, &step->descendants);
+    if (control->act == CONTROL_MIGRATE)
+        step->scan_error = recovery_find(chase->search.engine, &rows, step->run, control,
+                                         &chase->search.looked_at, &step->recovered);
 }
 
 /* Where no run is wanted the batch goes on without one. */
@@ -187,7 +200,7 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
     const uint64_t interval_us = batch_interval_us(&chase->row->asked);
     struct chased chased;
     bool is_found = true;
-    for (size_t i = 0; i < STEPS_MAX && step.at_us <= planning->until_us; i++) {
+    for (size_t i = 0; i < planning->steps_max && step.at_us <= planning->until_us; i++) {
         TRY(chase_next(chase, &chased, &is_found));
         if (!is_found)
             break;
@@ -198,7 +211,7 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
         if (step.attributes.size != chased.attributes.size)
             return PAWL_E_NO_MEMORY;
         TRY(is_left(chase, chased.run, &step.is_left));
-        descendants_note(chase, &step);
+        scan_note(chase, &step);
         TRY(step_add(planning, &step));
         step.from = step.to;
         step.at_us += step.is_left ? 0 : interval_us;
@@ -206,17 +219,112 @@ static enum pawl_error batch_follow(struct planning *planning, struct chase *cha
     if (is_found || step.is_last)
         return PAWL_OK;
     step.run = (struct id128){{0}};
-    step.attributes = step.descendants = bytes_of(NULL, 0);
+    step.attributes = step.descendants = step.recovered = bytes_of(NULL, 0);
     step.to = chase->next;
     step.is_last = chase->is_over;
     return step_add(planning, &step);
 }
 
-static enum pawl_error batch_add(struct planning *planning, const struct row *open)
+/* Returns PAWL_E_NOT_FOUND unless the entry names a run that the batch may change. */
+static enum pawl_error entry_resolve(struct chase *chase, struct bytes entry, struct id128 *run_out)
+{
+    const struct msg_batch *asked = &chase->row->asked;
+    const struct changes rows = {.view = chase->search.view, .arena = &chase->header};
+    struct run_row row;
+    enum pawl_error error = PAWL_OK;
+    arena_reset(&chase->header);
+
+    if (asked->lists_keys)
+        *run_out = wf_key_run(entry);
+    else if (entry.size <= NAME_BYTES_MAX)
+        error = find_workflow(&rows, asked->namespace_name, entry, run_out);
+    else
+        return PAWL_E_NOT_FOUND;
+    if (error != PAWL_E_NOT_FOUND || !id128_parse(entry, run_out))
+        TRY(error);
+
+    TRY(find_run(&rows, *run_out, &row));
+    const bool is_included = bytes_equal(row.namespace_name, asked->namespace_name) &&
+                             row.started_us <= chase->row->begun_us;
+    return is_included ? PAWL_OK : PAWL_E_NOT_FOUND;
+}
+
+/* The decision counts an entry that names no run, or whose run does not match the query. */
+static enum pawl_error entry_plan(struct planning *planning, struct chase *chase,
+                                  struct batch_step step)
+{
+    struct chased chased;
+    bool is_matching;
+    const enum pawl_error error = entry_resolve(chase, step.entry, &chased.run);
+    chase->search.looked_at++;
+    if (error == PAWL_E_CORRUPT)
+        step.refusal = error;
+    if (error == PAWL_E_NOT_FOUND || error == PAWL_E_CORRUPT)
+        return step_add(planning, &step);
+    TRY(error);
+
+    TRY(is_wanted(chase, &chased, &is_matching));
+    step.run = chased.run;
+    step.attributes = arena_copy(planning->arena, chased.attributes);
+    if (step.attributes.size != chased.attributes.size)
+        return PAWL_E_NO_MEMORY;
+    scan_note(chase, &step);
+    return step_add(planning, &step);
+}
+
+static enum pawl_error list_follow(struct planning *planning, struct chase *chase,
+                                   struct batch_step step)
+{
+    const struct bytes list = chase->row->asked.list;
+    step.to = step.from;
+    for (size_t i = 0; i < planning->steps_max && step.offset < list.size; i++) {
+        step.entry = arena_copy(planning->arena, batch_entry_at(list, step.offset));
+        if (step.entry.data == NULL)
+            return PAWL_E_NO_MEMORY;
+        const uint32_t end = step.offset + (uint32_t)step.entry.size + 1;
+        step.is_last = end >= list.size;
+        TRY(entry_plan(planning, chase, step));
+
+        step.offset = end;
+        step.at_us += batch_interval_us(&chase->row->asked);
+        if (step.at_us > planning->until_us || chase->search.looked_at >= chase->looked_max)
+            break;
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error steps_plan(struct planning *planning, const struct batch_row *row,
+                                  struct batch_step first)
 {
     struct chase chase = {
         .search = {.engine = planning->engine, .view = planning->view, .arena = planning->arena},
         .looked_max = planning->looked_max};
+    enum pawl_error error = chase_begin(&chase, row, first.from);
+    if (error == PAWL_OK)
+        error = row->listed_count > 0 ? list_follow(planning, &chase, first)
+                                      : batch_follow(planning, &chase, first);
+    arena_done(&chase.header);
+    return error;
+}
+
+enum pawl_error wf_batch_page(struct engine *engine, const struct view *view,
+                              const struct batch_row *row, const struct batch_progress *progress,
+                              struct arena *arena, struct list *steps_out)
+{
+    struct planning planning = {.engine = engine,
+                                .view = view,
+                                .arena = arena,
+                                .until_us = UINT64_MAX,
+                                .looked_max = LOOKED_AT_MAX,
+                                .steps_max = PAGE_STEPS_MAX};
+    TRY(steps_plan(&planning, row,
+                   (struct batch_step){.from = progress->next, .offset = progress->offset}));
+    *steps_out = (struct list){planning.steps, planning.count};
+    return PAWL_OK;
+}
+
+static enum pawl_error batch_add(struct planning *planning, const struct row *open)
+{
     struct batch_progress progress;
     struct batch_row row;
     struct bytes value;
@@ -238,15 +346,12 @@ static enum pawl_error batch_add(struct planning *planning, const struct row *op
     if (namespace_name.data == NULL)
         return PAWL_E_NO_MEMORY;
     WF_PLANTED("batch-scan", row.asked.query);
-    enum pawl_error error = chase_begin(&chase, &row, progress.next);
-    if (error == PAWL_OK)
-        error = batch_follow(planning, &chase,
-                             (struct batch_step){.namespace_name = namespace_name,
-                                                 .batch = id,
-                                                 .from = progress.next,
-                                                 .at_us = progress.due_us});
-    arena_done(&chase.header);
-    return error;
+    return steps_plan(planning, &row,
+                      (struct batch_step){.namespace_name = namespace_name,
+                                          .batch = id,
+                                          .from = progress.next,
+                                          .offset = progress.offset,
+                                          .at_us = progress.due_us});
 }
 
 static int sooner_first(const void *a, const void *b)
@@ -271,6 +376,7 @@ enum pawl_error wf_batch_plan(struct engine *engine, const struct view *view, ui
                                 .arena = arena,
                                 .until_us = now_us + AHEAD_US,
                                 .excluded = excluded,
+                                .steps_max = STEPS_MAX,
                                 .batch_at_work = batch_at_work,
                                 .looked_max = (uint32_t)(LOOKED_AT_MAX / (count + 1)) + 1};
     for (size_t i = 0; i < count; i++)

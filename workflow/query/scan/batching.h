@@ -19,6 +19,12 @@ MUST_USE enum pawl_error wf_batch_plan(struct engine *engine, const struct view 
                                        struct id128 *batch_at_work, struct arena *arena,
                                        struct list *steps_out);
 
+/* Finds the next steps of one batch, which need not be stored, whatever its rate. */
+MUST_USE enum pawl_error wf_batch_page(struct engine *engine, const struct view *view,
+                                       const struct batch_row *row,
+                                       const struct batch_progress *progress, struct arena *arena,
+                                       struct list *steps_out);
+
 /* How many runs a batch has not come to, that are as its query wants them. are_more_out: and there
  * may be others. */
 MUST_USE enum pawl_error wf_batch_left(struct engine *engine, const struct view *view,

@@ -513,6 +513,10 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
         break;
     case OF_ASSIGNED:
         return assigned_source(search, source_out);
+    case OF_CAUSE:
+        if (filter->order == IS_EQUAL)
+            return status_source(search, RUN_PAUSED, source_out);
+        break;
     case OF_ATTRIBUTE:
         return attribute_source(search, filter, source_out);
     case OF_ID:

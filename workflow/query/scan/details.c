@@ -67,6 +67,26 @@ static enum pawl_error tasks_pack(struct query *query, const struct run_row *row
     return PAWL_OK;
 }
 
+static enum pawl_error unknown_keys_pack(struct query *query, struct id128 run,
+                                         struct arena *scratch)
+{
+    const struct changes rows = {.view = query->rows.view, .arena = scratch};
+    struct unknown_row list;
+    TRY(changes_get_row(&rows, TABLE_ATTEMPT, key_run_number(scratch, run, 0), &schema_unknown_row,
+                        &list));
+
+    const struct unknown_step *steps = list.steps.elements;
+    uint32_t count = 0;
+    for (size_t i = 0; i < list.steps.count; i++)
+        count += id128_is_none(steps[i].child);
+    pack_text(query->scratch, "unknownKeys");
+    pack_array(query->scratch, count);
+    for (size_t i = 0; i < list.steps.count; i++)
+        if (id128_is_none(steps[i].child))
+            pack_string(query->scratch, steps[i].key);
+    return PAWL_OK;
+}
+
 enum pawl_error details_pack(struct query *query, const struct query_run *run,
                              struct arena *scratch)
 {
@@ -79,7 +99,7 @@ enum pawl_error details_pack(struct query *query, const struct query_run *run,
         pack_string(query->scratch, message);
     else
         pack_null(query->scratch);
-    return PAWL_OK;
+    return run->row.unknown_count > 0 ? unknown_keys_pack(query, run->id, scratch) : PAWL_OK;
 }
 
 /* ---- runs per task ---- */

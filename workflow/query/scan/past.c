@@ -248,7 +248,7 @@ static enum pawl_error record_search(struct search *search, struct journal_recor
 static enum pawl_error record_take(struct search *search, struct bytes value, struct arena *scan,
                                    struct journal_record *record)
 {
-    if (search->past.task.size == 0) {
+    if (search->past.task.size == 0 && search->wanted.size > 0) {
         arena_reset(scan);
         TRY(journal_record_read(value, scan, record));
         TRY(record_search(search, record));
@@ -290,7 +290,7 @@ static enum pawl_error past_complete(struct search *search)
 {
     struct query *query = search->query;
     struct past *past = &search->past;
-    if (past->task.size == 0)
+    if (past->task.size == 0 && search->wanted.size > 0)
         return diag_fail(query->diag, PAWL_E_CONFLICT,
                          "the run has not reached a step '%.*s'%s; its history lists the steps "
                          "that it has reached",

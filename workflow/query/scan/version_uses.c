@@ -103,7 +103,8 @@ bool wf_writes_concern_version(const struct row_write *writes, size_t count,
         const struct row row = {writes[i].key, writes[i].value};
         if (writes[i].table == TABLE_DEFINITION)
             is_concerned = contains(row.key, target->name) || contains(row.value, target->name);
-        else if (writes[i].table == TABLE_INSTANCE || writes[i].table == TABLE_TIMER)
+        else if (target->operation == UNDEPLOY_DELETE &&
+                 (writes[i].table == TABLE_INSTANCE || writes[i].table == TABLE_TIMER))
             is_concerned = row_describe(target, (enum row_table)writes[i].table, row, &arena,
                                         &use) != PAWL_OK ||
                            use.text[0] != '\0';
@@ -193,15 +194,19 @@ static enum pawl_error definition_scan(struct scan *scan, struct row row)
         key_definition(&scan->row_arena, target->namespace_name, target->name, bytes_of("", 0));
     if (prefix.data == NULL)
         return PAWL_E_NO_MEMORY;
+    TRY(codec_decode(&schema_definition_row, row.value, &scan->row_arena, &stored, NULL));
     if (bytes_have_prefix(row.key, prefix)) {
         const struct bytes version =
             bytes_of(row.key.data + prefix.size, row.key.size - prefix.size);
         if (bytes_equal(version, target->version))
             return PAWL_OK;
-        if (target->successor.size == 0 || version_is_later(version, target->successor))
+        if (stored.is_withdrawn)
+            target->has_withdrawn = true;
+        else if (target->successor.size == 0 || version_is_later(version, target->successor))
             TRY(text_keep(scan, version, &target->successor));
     }
-    TRY(codec_decode(&schema_definition_row, row.value, &scan->row_arena, &stored, NULL));
+    if (target->operation != UNDEPLOY_DELETE) /* only the successor matters */
+        return PAWL_OK;
     if (!contains(stored.value, target->name) || !contains(stored.value, BYTES_LITERAL("workflow")))
         return PAWL_OK;
     scan->work += WORK_OF_COMPILING;
@@ -233,7 +238,8 @@ static void stage_end(struct undeploy *target)
         target->successor.size > 0 && version_is_release(target->successor);
     if (version_is_release(target->version) && !has_other_release)
         target->use = target->latest_use;
-    target->stage = target->use.size > 0 ? UNDEPLOY_SCANNED : target->stage + 1;
+    const bool is_done = target->use.size > 0 || target->operation != UNDEPLOY_DELETE;
+    target->stage = is_done ? UNDEPLOY_SCANNED : target->stage + 1;
     target->next = bytes_of(NULL, 0);
 }
 

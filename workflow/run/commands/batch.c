@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
@@ -48,6 +49,7 @@ enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch)
                                &schema_batch_progress, &batch->progress, false);
     batch->progress.ended_us = decide->context->now_us;
     batch->row.end = batch->progress;
+    batch->row.asked.list = bytes_of(NULL, 0);
     TRY(changes_delete(&decide->changes, TABLE_BATCH_OPEN, batch->key));
     return changes_put_row(&decide->changes, TABLE_BATCH, batch->key, &schema_batch_row,
                            &batch->row, false);
@@ -74,12 +76,17 @@ static void refusals_pack(struct buffer *out, const struct list *list)
     pack_text(out, "refusals");
     pack_array(out, (uint32_t)list->count);
     for (size_t i = 0; i < list->count; i++) {
-        pack_map(out, 3);
+        pack_map(out, 3u + (refusals[i].entry.size > 0));
         pack_pair_string(out, "reason",
                          refusals[i].reason.size > 0 ? refusals[i].reason
                                                      : BYTES_LITERAL("other reasons"));
         pack_pair_unsigned(out, "count", refusals[i].count);
-        pack_pair_id(out, "run", refusals[i].run);
+        if (id128_is_none(refusals[i].run))
+            pack_pair_string(out, "run", BYTES_LITERAL(""));
+        else
+            pack_pair_id(out, "run", refusals[i].run);
+        if (refusals[i].entry.size > 0)
+            pack_pair_string(out, "entry", refusals[i].entry);
     }
 }
 
@@ -107,6 +114,10 @@ void wf_batch_pack(struct buffer *out, const struct batch *batch)
     pack_pair_unsigned(out, "refused", progress->refused_count);
     refusals_pack(out, &progress->refusals);
     time_pair_pack(out, "nextAt", progress->state == BATCH_IS_ON ? progress->due_us : 0);
+    if (batch->row.listed_count > 0)
+        pack_pair_unsigned(out, "listed", batch->row.listed_count);
+    if (asked->control.act == CONTROL_SETTLE)
+        pack_pair_string(out, "effect", bytes_string(step_effect_name(asked->control.effect)));
     if (!control_needs_descendants(&asked->control))
         return;
     pack_text(out, "children");
@@ -117,7 +128,9 @@ void wf_batch_pack(struct buffer *out, const struct batch *batch)
 uint32_t wf_batch_pair_count(const struct batch *batch)
 {
     const bool has_children = control_needs_descendants(&batch->row.asked.control);
-    return BATCH_PAIRS + (has_children ? 1 + DESCENDANTS_PAIRS : 0);
+    const bool has_effect = batch->row.asked.control.act == CONTROL_SETTLE;
+    return BATCH_PAIRS + (has_children ? 1u + DESCENDANTS_PAIRS : 0u) + has_effect +
+           (batch->row.listed_count > 0);
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct batch *batch)
@@ -137,7 +150,7 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
     const struct filter *filter;
     if (batch_verb(asked) == NULL)
         return diag_fail(diag, PAWL_E_INVALID, "a batch does not support this command");
-    if (asked->query.size == 0)
+    if (asked->query.size == 0 && asked->list.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "missing the query that selects the workflows");
     if (asked->control.act == CONTROL_MIGRATE && asked->control.version.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "missing target version");
@@ -146,11 +159,12 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
             diag, PAWL_E_INVALID,
             "the rate of a batch must be between one run per day and 10000 per second");
     TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
-    const int level = filter_has_concern(filter)           ? LEVEL_EFFECTS
-                      : filter_has_subject(filter, OF_RUN) ? LEVEL_RUN_SEARCH
-                      : filter->has_standard_field         ? LEVEL_STANDARD_FIELDS
-                      : filter->is_extended                ? LEVEL_WIDER_INPUT
-                                                           : 0;
+    const int level = filter_has_concern(filter)             ? LEVEL_EFFECTS
+                      : filter_has_subject(filter, OF_CAUSE) ? LEVEL_BULK_REPAIRS
+                      : filter_has_subject(filter, OF_RUN)   ? LEVEL_RUN_SEARCH
+                      : filter->has_standard_field           ? LEVEL_STANDARD_FIELDS
+                      : filter->is_extended                  ? LEVEL_WIDER_INPUT
+                                                             : 0;
     if (decide->context->level < (uint32_t)level)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the query uses syntax that needs cluster version %d; no batch was "
@@ -168,6 +182,61 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
                          "all nodes first",
                          LEVEL_RELATION_SEARCH);
     return PAWL_OK;
+}
+
+static enum pawl_error options_check(struct decide *decide, const struct msg_batch *asked)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    const struct msg_control *control = &asked->control;
+    const bool is_settle = control->act == CONTROL_SETTLE;
+    const bool is_for_steps = is_settle || control->act == CONTROL_SKIP;
+    if ((is_for_steps || control->renews_compensations || asked->list.size > 0) &&
+        decide->context->level < LEVEL_BULK_REPAIRS)
+        return diag_fail(
+            diag, PAWL_E_VERSION,
+            "this batch needs cluster version %d; no batch was started; upgrade all nodes first",
+            LEVEL_BULK_REPAIRS);
+
+    if (is_settle && control->effect != EFFECT_DONE && control->effect != EFFECT_NONE)
+        return diag_fail(diag, PAWL_E_INVALID, "settle needs the effect done or none");
+    if (!is_settle && control->effect != EFFECT_UNSTATED)
+        return diag_fail(diag, PAWL_E_INVALID, "an effect applies only to settle");
+    if (!is_for_steps && (control->task.size > 0 || control->output.size > 0))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a task or a result applies only to skip and settle");
+    if (control->renews_compensations && control->act != CONTROL_MIGRATE)
+        return diag_fail(diag, PAWL_E_INVALID, "only a migration can renew compensations");
+    return PAWL_OK;
+}
+
+static enum pawl_error list_check(struct decide *decide, struct bytes list, uint32_t *count_out)
+{
+    *count_out = 0;
+    for (size_t offset = 0; offset < list.size;) {
+        const struct bytes entry = batch_entry_at(list, offset);
+        offset += entry.size + 1;
+        ++*count_out;
+        if (entry.size == 0 || entry.size > BATCH_ENTRY_BYTES_MAX || !utf8_is_valid(entry) ||
+            memchr(entry.data, '\0', entry.size) != NULL)
+            return diag_fail(
+                &decide->decision->diag, PAWL_E_INVALID,
+                "entry %u of the list is not a text of 1 to %d bytes; no batch was started",
+                *count_out, BATCH_ENTRY_BYTES_MAX);
+    }
+    return PAWL_OK;
+}
+
+/* After "these happened", a batch for "the rest did not" could overtake the first one. */
+static enum pawl_error settling_check(struct decide *decide, const struct row *stored)
+{
+    struct batch_row other;
+    TRY(codec_decode(&schema_batch_row, stored->value, decide->arena, &other, NULL));
+    if (other.end.state != 0 || other.asked.control.act != CONTROL_SETTLE ||
+        other.asked.control.effect == decide->command->batch.control.effect)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "another batch is still settling steps with the opposite effect; no batch was "
+                     "started; wait for that one, or stop it");
 }
 
 /* The same event for all, with the batch's own id if it is given none. */
@@ -197,6 +266,8 @@ static enum pawl_error room_make(struct decide *decide, struct bytes namespace_n
     if (rows == NULL || begin.data == NULL || end.data == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_BATCH, begin, end, KEPT_MAX, rows, &count));
+    for (size_t i = 0; i < count && decide->command->batch.control.act == CONTROL_SETTLE; i++)
+        TRY(settling_check(decide, &rows[i]));
     if (count < KEPT_MAX)
         return PAWL_OK;
     for (size_t i = 0; i < count; i++) {
@@ -210,6 +281,16 @@ static enum pawl_error room_make(struct decide *decide, struct bytes namespace_n
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                      "this namespace already has %d unfinished batches; stop one of them first",
                      KEPT_MAX);
+}
+
+static struct bytes batch_describe(struct decide *decide, const struct batch_row *row)
+{
+    const struct bytes query = row->asked.query.size > 0 ? row->asked.query : BYTES_LITERAL("all");
+    char listed[32] = "";
+    if (row->listed_count > 0)
+        snprintf(listed, sizeof listed, ", of %u listed", row->listed_count);
+    return wf_text(decide, "%s: %.*s%s", batch_verb(&row->asked), (int)query.size,
+                   (const char *)query.data, listed);
 }
 
 static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace_name)
@@ -226,7 +307,13 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     asked->rate = asked->rate > 0 ? asked->rate : RATE_USUAL;
     asked->rate_s = asked->rate_s > 0 ? asked->rate_s : 1;
     TRY(asked_check(decide, asked));
+    TRY(options_check(decide, asked));
+    TRY(list_check(decide, asked->list, &batch.row.listed_count));
     TRY(event_make(decide, batch.id, asked));
+    if (decide->context->evaluated != NULL) { /* the evaluation continues with this row */
+        decide->decision->answer = codec_encode_in(decide->arena, &schema_batch_row, &batch.row);
+        return decide->decision->answer.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    }
     TRY(room_make(decide, namespace_name));
     batch.key = key_name(decide->arena, namespace_name, id128_bytes(&batch.id));
     batch.progress = (struct batch_progress){.state = BATCH_IS_ON,
@@ -236,9 +323,7 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
                         true));
     TRY(wf_batch_put(decide, &batch));
     TRY(wf_audit_with_reason(decide, namespace_name, "batch-begun",
-                             wf_text(decide, "%s: %.*s", batch_verb(asked), (int)asked->query.size,
-                                     (const char *)asked->query.data),
-                             asked->control.reason));
+                             batch_describe(decide, &batch.row), asked->control.reason));
     return answer_make(decide, &batch);
 }
 
@@ -293,9 +378,12 @@ enum pawl_error wf_batch(struct decide *decide)
         asked->namespace_name.size > 0 ? asked->namespace_name : BYTES_LITERAL("default");
     bool is_answered;
     TRY(wf_permit(decide, namespace_name));
+    if (decide->context->evaluated != NULL)
+        return batch_begin(decide, namespace_name);
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;
-    return asked->act == BATCH_BEGIN ? batch_begin(decide, namespace_name)
-                                     : batch_move(decide, namespace_name);
+    return asked->act == BATCH_BEGIN || asked->act == BATCH_BEGIN_EXTENDED
+               ? batch_begin(decide, namespace_name)
+               : batch_move(decide, namespace_name);
 }

@@ -8,7 +8,9 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/family.h"
+#include "workflow/run/state/visit.h"
 
 enum { REASONS_MAX = 10 };              /* that are told apart */
 #define BEHIND_US_MAX (uint64_t)1000000 /* what the rate allowed longer ago is not made up for */
@@ -74,6 +76,74 @@ static enum pawl_error run_retry(struct decide *decide)
     return wf_control_once(decide);
 }
 
+/* Finds the key of the step or the compensation at which the token is, or no bytes. */
+static enum pawl_error token_key(struct decide *decide, const struct run *run,
+                                 const struct token_row *token, struct bytes *key_out)
+{
+    struct step_row step = token->awaited;
+    *key_out = bytes_of(NULL, 0);
+    if (token->undoing.undo != 0) {
+        struct undo_row undo;
+        TRY(wf_undo_get(decide, run, token->undoing.undo, &undo));
+        step = (struct step_row){.task = undo.task,
+                                 .pointer = undo.pointer,
+                                 .visit = undo.visit,
+                                 .name = undo.name,
+                                 .is_undo = true};
+    }
+    return step.pointer.size > 0 ? wf_idempotency_key(decide->arena, run->id, &step, key_out)
+                                 : PAWL_OK;
+}
+
+/* Narrows a retry or a skip to the one place at which the run has stopped, or to the one with the
+ * key. A run that has continued since it was selected must not lose a healthy step. */
+static enum pawl_error stopped_repair(struct decide *decide)
+{
+    struct command command = *decide->command;
+    struct msg_control *control = &command.control;
+    struct run run;
+    size_t count = 0;
+    TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+
+    const bool has_failed = run.row.status == RUN_FAULTED;
+    const struct token_row *tokens = run.row.tokens.elements;
+    for (size_t i = 0; i < run.row.tokens.count; i++) {
+        struct bytes key = {NULL, 0};
+        if (tokens[i].incident == 0 && !has_failed)
+            continue;
+        if (control->key.size > 0)
+            TRY(token_key(decide, &run, &tokens[i], &key));
+        if (!bytes_equal(key, control->key))
+            continue;
+        control->incident = has_failed ? 0 : tokens[i].incident;
+        count++;
+    }
+    if (count == 0)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         control->key.size > 0 ? "the run has not stopped at a step with this key"
+                                               : "the run has neither failed nor an incident; to "
+                                                 "skip what it waits for, specify the task");
+    if (count > 1 && !has_failed)
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_CONFLICT,
+            "the run has several incidents; specify a task or keys, or resolve their cause");
+
+    control->key = bytes_of(NULL, 0);
+    return wf_decide_instead(decide, &command,
+                             control->act == CONTROL_RETRY ? run_retry : wf_control_once);
+}
+
+static enum pawl_error run_control(struct decide *decide)
+{
+    const struct msg_control *control = &decide->command->control;
+    const bool has_key = control->key.size > 0;
+    if (control->act == CONTROL_RETRY)
+        return has_key ? stopped_repair(decide) : run_retry(decide);
+    if (control->act == CONTROL_SKIP && (has_key || control->task.size == 0))
+        return stopped_repair(decide);
+    return wf_control_once(decide);
+}
+
 /* refusal_out: why it could not be; PAWL_OK: it was. */
 static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
                                enum pawl_error *refusal_out)
@@ -85,17 +155,26 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
         *refusal_out = (enum pawl_error)step->refusal;
         return PAWL_OK;
     }
+    if (id128_is_none(step->run)) {
+        *refusal_out = diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+                                 "no workflow of the namespace had this %s when the batch started",
+                                 asked->lists_keys ? "key" : "ID");
+        return PAWL_OK;
+    }
     if (asked->event.size > 0) {
         command = (struct command){.kind = CMD_BATCH, .batch = *asked};
         command.batch.control.run = step->run;
         return wf_decide_if_allowed(decide, &command, run_signal, refusal_out);
     }
     command.control.run = step->run;
-    command.past.found = step->descendants;
+    const uint8_t act = asked->control.act;
+    if (asked->lists_keys && (act == CONTROL_SETTLE || act == CONTROL_RETRY || act == CONTROL_SKIP))
+        command.control.key = step->entry;
+    command.control.settles_all =
+        act == CONTROL_SETTLE && !asked->lists_keys && asked->control.output.size == 0;
+    command.past.found = act == CONTROL_MIGRATE ? step->recovered : step->descendants;
     command.past.error = step->scan_error;
-    return wf_decide_if_allowed(decide, &command,
-                                command.control.act == CONTROL_RETRY ? run_retry : wf_control_once,
-                                refusal_out);
+    return wf_decide_if_allowed(decide, &command, run_control, refusal_out);
 }
 
 static struct batch_refusal *refusal_find(const struct list *refusals, struct bytes reason)
@@ -124,7 +203,9 @@ static enum pawl_error refusal_count(struct decide *decide, struct batch_progres
         if (refusals->count > 0)
             memcpy(all, refusals->elements, refusals->count * sizeof *all);
         refusal = &all[refusals->count];
-        *refusal = (struct batch_refusal){.reason = reason, .run = decide->command->batch_step.run};
+        *refusal = (struct batch_refusal){.reason = reason,
+                                          .run = decide->command->batch_step.run,
+                                          .entry = decide->command->batch_step.entry};
         *refusals = (struct list){all, refusals->count + 1};
     }
     refusal->count++;
@@ -168,7 +249,8 @@ static enum pawl_error run_take(struct decide *decide, struct batch *batch)
     const uint64_t behind_us = decide->context->now_us - BEHIND_US_MAX;
     enum pawl_error refusal;
     bool is_wanted = true; /* was found so; and what is refused may be past reading */
-    if (decide->command->batch_step.refusal == PAWL_OK)
+    if (decide->command->batch_step.refusal == PAWL_OK &&
+        !id128_is_none(decide->command->batch_step.run))
         TRY(is_meant(decide, batch, &is_wanted));
     if (!is_wanted) {
         progress->passed_count++;
@@ -182,20 +264,81 @@ static enum pawl_error run_take(struct decide *decide, struct batch *batch)
     return decide->descendants != NULL ? children_count(decide, &progress->children) : PAWL_OK;
 }
 
+/* Describes the run after an accepted operation, in words that similar runs share. */
+static enum pawl_error change_describe(struct decide *decide, struct bytes *detail_out)
+{
+    const struct bytes answer = decide->decision->answer;
+    struct run_row row;
+    const enum pawl_error error = find_run(&decide->changes, decide->command->batch_step.run, &row);
+    if (error == PAWL_E_NOT_FOUND || decide->changes.count == 0) {
+        *detail_out = bytes_string(error == PAWL_E_NOT_FOUND ? "deleted" : "unchanged");
+        return PAWL_OK;
+    }
+    TRY(error);
+
+    const struct token_row *tokens = row.tokens.elements;
+    const char *state = run_status_name(row.status), *remark = "";
+    bool has_incident = false;
+    for (size_t i = 0; i < row.tokens.count && run_status_is_open(row.status); i++) {
+        has_incident |= tokens[i].incident != 0;
+        if (tokens[i].undoing.undo != 0)
+            state = "compensating";
+    }
+    if (value_map_part(answer, BYTES_LITERAL("renewedCompensations")).size > 0)
+        remark = "; pending compensations are renewed";
+    if (value_map_part(answer, BYTES_LITERAL("outdatedCompensations")).size > 0)
+        remark = "; pending compensations keep their old arguments unless they are renewed";
+    *detail_out = wf_text(decide, "%s afterwards%s%s", state,
+                          has_incident ? ", with an incident" : "", remark);
+    return detail_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* Takes the step as a running batch would, answers {outcome, detail}, and discards the changes. */
+static enum pawl_error step_evaluate(struct decide *decide)
+{
+    struct batch batch = {.row = *decide->context->evaluated};
+    const char *outcome = "skipped";
+    struct bytes detail =
+        bytes_string(decide->command->batch_step.is_left ? "finishes with its parent workflow"
+                                                         : "does not match the query");
+    TRY(run_take(decide, &batch));
+
+    if (batch.progress.refused_count > 0) {
+        const struct batch_refusal *rejection = batch.progress.refusals.elements;
+        outcome = "rejected";
+        detail = rejection->reason;
+    } else if (batch.progress.done_count > 0) {
+        outcome = "applied";
+        TRY(change_describe(decide, &detail));
+    }
+    wf_decision_forget(decide);
+
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 2);
+    pack_pair_string(decide->scratch, "outcome", bytes_string(outcome));
+    pack_pair_string(decide->scratch, "detail", detail);
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
 /* Whatever was found before the batch moved, or was told to wait, comes to nothing. */
 enum pawl_error wf_batch_step(struct decide *decide)
 {
     const struct batch_step *step = &decide->command->batch_step;
     struct batch batch;
+    if (decide->context->evaluated != NULL)
+        return step_evaluate(decide);
     const enum pawl_error error =
         wf_batch_get(&decide->changes, step->namespace_name, step->batch, &batch);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
-    if (batch.progress.state != BATCH_IS_ON ||
-        (!id128_equal(batch.progress.next, step->from) && !WF_MUTANT(BATCH_UNGUARDED)))
+    const bool is_next =
+        id128_equal(batch.progress.next, step->from) && batch.progress.offset == step->offset;
+    if (batch.progress.state != BATCH_IS_ON || (!is_next && !WF_MUTANT(BATCH_UNGUARDED)))
         return PAWL_OK;
-    if (!id128_is_none(step->run))
+    if (step->entry.size > 0)
+        batch.progress.offset = step->offset + (uint32_t)step->entry.size + 1;
+    if (!id128_is_none(step->run) || step->entry.size > 0)
         TRY(run_take(decide, &batch));
     batch.progress.next = step->to;
     if (step->is_last)

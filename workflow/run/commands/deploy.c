@@ -75,7 +75,7 @@ static enum pawl_error dissents_pack(struct decide *decide, const struct definit
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct definition *definition,
-                                   bool is_existing)
+                                   bool is_existing, bool is_withdrawn)
 {
     struct buffer *buffer = decide->scratch;
     struct bytes more = {NULL, 0}; /* warnings that only a cluster can give */
@@ -83,6 +83,12 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     const struct definition_warning *warnings = definition_warnings(definition, &count);
     uint32_t more_count = unserved_pack(decide, definition, buffer);
     TRY(dissents_pack(decide, definition, buffer, &more_count));
+    if (is_withdrawn) {
+        warning_pack(buffer,
+                     &(struct pawl_diag){
+                         .text = "this version stays withdrawn; restore it, or raise the version"});
+        more_count++;
+    }
     if (more_count > 0)
         TRY(wf_scratch_take(decide, begin, &more));
     pack_map(buffer, 5);
@@ -156,10 +162,12 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
             "version %.*s of '%.*s' is already deployed with different content; raise the version",
             (int)definition->version.size, (const char *)definition->version.data,
             (int)definition->name.size, (const char *)definition->name.data);
-    TRY(latest_put(decide, definition));
+    const bool is_withdrawn = is_existing && row.is_withdrawn;
+    if (!is_withdrawn) /* a pipeline that deploys every file must not undo a withdrawal */
+        TRY(latest_put(decide, definition));
     if (!is_existing)
         TRY(definition_put(decide, definition));
-    TRY(answer_make(decide, definition, is_existing));
+    TRY(answer_make(decide, definition, is_existing, is_withdrawn));
     struct request_row request = {.answer = decide->decision->answer};
     TRY(wf_request_keep(decide, &request));
     return wf_request_expire(decide, decide->command->request);

@@ -1,5 +1,7 @@
 /* CMD_UNDEPLOY: deletes a definition version for which a scan (query/scan/version_uses.h) has found
- * no use. If it was the latest, the next one takes over as if it had just been deployed. */
+ * no use. If it was the latest, the next one takes over as if it had just been deployed.
+ *
+ * It also withdraws a version, which keeps its runs but is never the latest, and restores one. */
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
@@ -23,17 +25,31 @@ static enum pawl_error scheduled_version(struct decide *decide, struct bytes *ve
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
-static enum pawl_error unused_check(struct decide *decide, struct bytes key)
+static enum pawl_error row_get(struct decide *decide, struct bytes key,
+                               struct definition_row *row_out)
+{
+    const struct undeploy *target = &decide->command->undeploy;
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_DEFINITION, key, &schema_definition_row, row_out);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    return diag_fail(
+        &decide->decision->diag, error, "there is no version %.*s of '%.*s' in namespace '%.*s'",
+        TEXT_OF(target->version), TEXT_OF(target->name), TEXT_OF(target->namespace_name));
+}
+
+static bool has_other_release(const struct undeploy *target)
+{
+    return target->successor.size > 0 && version_is_release(target->successor);
+}
+
+static enum pawl_error unused_check(struct decide *decide)
 {
     const struct undeploy *target = &decide->command->undeploy;
     struct pawl_diag *diag = &decide->decision->diag;
-    struct bytes row, scheduled, use = target->use;
-    const enum pawl_error error = changes_get(&decide->changes, TABLE_DEFINITION, key, &row);
-    if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(diag, error, "there is no version %.*s of '%.*s' in namespace '%.*s'",
-                         TEXT_OF(target->version), TEXT_OF(target->name),
-                         TEXT_OF(target->namespace_name));
-    TRY(error);
+    struct bytes scheduled, use = target->use;
+    if (use.size == 0 && target->has_withdrawn && !has_other_release(target))
+        use = BYTES_LITERAL("it replaces a withdrawn version; delete or restore that one first");
     TRY(scheduled_version(decide, &scheduled));
     if (bytes_equal(scheduled, target->version))
         use = BYTES_LITERAL("its schedule uses it; deploy a later release first");
@@ -48,20 +64,20 @@ static enum pawl_error unused_check(struct decide *decide, struct bytes key)
 }
 
 /* Only a release has a schedule and limits. */
-static enum pawl_error release_replace(struct decide *decide)
+static enum pawl_error release_replace(struct decide *decide, struct bytes before,
+                                       struct bytes after)
 {
     const struct undeploy *target = &decide->command->undeploy;
-    const struct run_row names = {.namespace_name = target->namespace_name,
-                                  .definition = target->name,
-                                  .version = target->successor};
+    const struct run_row names = {
+        .namespace_name = target->namespace_name, .definition = target->name, .version = after};
     const struct definition none = {
         .namespace_name = target->namespace_name, .name = target->name, .value = value_empty_map};
     const struct definition *successor;
-    if (target->successor.size == 0 || !version_is_release(target->successor))
-        return wf_limits_declare(decide, &none, target->version);
+    if (after.size == 0 || !version_is_release(after))
+        return wf_limits_declare(decide, &none, before);
     TRY(wf_version_get(decide, &names, &successor));
     TRY(wf_schedule_adopt(decide, successor));
-    return wf_limits_declare(decide, successor, target->version);
+    return wf_limits_declare(decide, successor, before);
 }
 
 static enum pawl_error latest_replace(struct decide *decide, struct bytes *latest_out)
@@ -72,7 +88,7 @@ static enum pawl_error latest_replace(struct decide *decide, struct bytes *lates
     if (!bytes_equal(*latest_out, target->version))
         return PAWL_OK;
     if (version_is_release(target->version))
-        TRY(release_replace(decide));
+        TRY(release_replace(decide, target->version, target->successor));
     if (target->successor.size == 0) {
         *latest_out = bytes_of(NULL, 0);
         return changes_delete(&decide->changes, TABLE_LATEST, key);
@@ -82,6 +98,58 @@ static enum pawl_error latest_replace(struct decide *decide, struct bytes *lates
                                     : PAWL_E_NO_MEMORY;
 }
 
+static enum pawl_error latest_restore(struct decide *decide, struct bytes *latest_out)
+{
+    const struct undeploy *target = &decide->command->undeploy;
+    const struct bytes key = key_name(decide->arena, target->namespace_name, target->name);
+    TRY(changes_get(&decide->changes, TABLE_LATEST, key, latest_out));
+    if (!version_is_later(target->version, *latest_out))
+        return PAWL_OK;
+
+    TRY(release_replace(decide, *latest_out, target->version));
+    *latest_out = arena_copy(decide->arena, target->version);
+    return latest_out->data != NULL ? changes_put(&decide->changes, TABLE_LATEST, key, *latest_out)
+                                    : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error withdrawal_check(struct decide *decide)
+{
+    const struct undeploy *target = &decide->command->undeploy;
+    if (!decide->context->is_scan_current)
+        return diag_fail(
+            &decide->decision->diag, PAWL_E_BUSY,
+            "the definition was changed during the check; nothing was withdrawn; try again");
+    if (has_other_release(target))
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "version %.*s of '%.*s' was not withdrawn: no other release could replace it; "
+                     "deploy or restore one first",
+                     TEXT_OF(target->version), TEXT_OF(target->name));
+}
+
+static enum pawl_error version_change(struct decide *decide, struct bytes key,
+                                      struct bytes *latest_out)
+{
+    const uint8_t operation = decide->command->undeploy.operation;
+    struct definition_row row;
+    TRY(row_get(decide, key, &row));
+    if (operation == UNDEPLOY_DELETE) {
+        TRY(unused_check(decide));
+        TRY(latest_replace(decide, latest_out));
+        return changes_delete(&decide->changes, TABLE_DEFINITION, key);
+    }
+
+    row.is_withdrawn = operation == UNDEPLOY_WITHDRAW;
+    if (row.is_withdrawn) {
+        TRY(withdrawal_check(decide));
+        TRY(latest_replace(decide, latest_out));
+    } else {
+        TRY(latest_restore(decide, latest_out));
+    }
+    return changes_put_row(&decide->changes, TABLE_DEFINITION, key, &schema_definition_row, &row,
+                           false);
+}
+
 static enum pawl_error answer_make(struct decide *decide, struct bytes latest)
 {
     const struct undeploy *target = &decide->command->undeploy;
@@ -89,7 +157,11 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes latest)
     struct bytes scheduled;
     TRY(scheduled_version(decide, &scheduled));
     const size_t begin = out->size;
-    pack_map(out, 5);
+    pack_map(out, target->operation == UNDEPLOY_DELETE ? 5 : 6);
+    if (target->operation != UNDEPLOY_DELETE) {
+        pack_text(out, "withdrawn");
+        pack_bool(out, target->operation == UNDEPLOY_WITHDRAW);
+    }
     pack_pair_string(out, "namespace", target->namespace_name);
     pack_pair_string(out, "name", target->name);
     pack_pair_string(out, "version", target->version);
@@ -107,17 +179,26 @@ static enum pawl_error replay_check(struct decide *decide)
 {
     const struct undeploy *target = &decide->command->undeploy;
     const struct bytes first = decide->decision->answer;
-    if (bytes_equal(value_map_string(first, BYTES_LITERAL("namespace")), target->namespace_name) &&
+    uint8_t operation = UNDEPLOY_DELETE;
+    if (value_map_part(first, BYTES_LITERAL("withdrawn")).size > 0)
+        operation = value_map_is_true(first, BYTES_LITERAL("withdrawn")) ? UNDEPLOY_WITHDRAW
+                                                                         : UNDEPLOY_RESTORE;
+    if (operation == target->operation &&
+        bytes_equal(value_map_string(first, BYTES_LITERAL("namespace")), target->namespace_name) &&
         bytes_equal(value_map_string(first, BYTES_LITERAL("name")), target->name) &&
         bytes_equal(value_map_string(first, BYTES_LITERAL("version")), target->version))
         return PAWL_OK;
     decide->decision->answer = value_null;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "the request id was used to delete another version; nothing was changed");
+    return diag_fail(
+        &decide->decision->diag, PAWL_E_CONFLICT,
+        "the request id was used for another version or operation; nothing was changed");
 }
 
 enum pawl_error wf_undeploy(struct decide *decide)
 {
+    static const char *const audited[] = {[UNDEPLOY_DELETE] = "definition-deleted",
+                                          [UNDEPLOY_WITHDRAW] = "definition-withdrawn",
+                                          [UNDEPLOY_RESTORE] = "definition-restored"};
     const struct undeploy *target = &decide->command->undeploy;
     const struct bytes key =
         key_definition(decide->arena, target->namespace_name, target->name, target->version);
@@ -127,10 +208,8 @@ enum pawl_error wf_undeploy(struct decide *decide)
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return replay_check(decide);
-    TRY(unused_check(decide, key));
-    TRY(latest_replace(decide, &latest));
-    TRY(changes_delete(&decide->changes, TABLE_DEFINITION, key));
-    TRY(wf_audit_in(decide, target->namespace_name, "definition-deleted",
+    TRY(version_change(decide, key, &latest));
+    TRY(wf_audit_in(decide, target->namespace_name, audited[target->operation],
                     wf_text(decide, "%.*s/%.*s %.*s", TEXT_OF(target->namespace_name),
                             TEXT_OF(target->name), TEXT_OF(target->version))));
     TRY(answer_make(decide, latest));

@@ -23,6 +23,7 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/execute/id_queue.h"
 #include "workflow/run/recovery/freeze.h"
+#include "workflow/run/recovery/recovered.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/time/time.h"
@@ -67,6 +68,8 @@ static enum pawl_error control_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (control->act == CONTROL_MIGRATE && control->version.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "missing target version");
+    if (control->renews_compensations && control->act != CONTROL_MIGRATE)
+        return diag_fail(diag, PAWL_E_INVALID, "only a migration can renew compensations");
     if (control->visit.size > 0 && control_needs_descendants(control))
         return diag_fail(diag, PAWL_E_INVALID, "a deletion takes no visit");
     return PAWL_OK;
@@ -166,6 +169,25 @@ static void unpaused_pack(struct buffer *out, const struct run *run, uint32_t co
     }
 }
 
+/* Packs the counts that are not zero, unless `out` is NULL, and returns their number. */
+static uint32_t counts_pack(struct buffer *out, const struct run *run)
+{
+    const struct {
+        const char *key;
+        uint32_t count;
+    } pairs[] = {{"discardedSignals", run->discarded_signal_count},
+                 {"discardedCompensations", run->discarded_compensation_count},
+                 {"renewedCompensations", run->renewed_count},
+                 {"outdatedCompensations", run->outdated_count}};
+    uint32_t packed = 0;
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        packed += pairs[i].count > 0;
+        if (pairs[i].count > 0 && out != NULL)
+            pack_pair_unsigned(out, pairs[i].key, pairs[i].count);
+    }
+    return packed;
+}
+
 /* What a person has changed is only shown before it is: the answer is kept. */
 static enum pawl_error answer_make(struct decide *decide, const struct run *run)
 {
@@ -180,9 +202,9 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     const uint32_t unpaused = unpaused_count(decide, run);
     const uint32_t draining = wf_draining_count(run), unknown = run->row.unknown_count;
     pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children +
-                      (run->discarded_signal_count > 0) + (run->discarded_compensation_count > 0) +
-                      (unpaused > 0) + (draining > 0) + (unknown > 0) + (run->collected.size > 0) +
-                      run->is_unchecked + (run->warning.reason != NULL) +
+                      counts_pack(NULL, run) + (unpaused > 0) + (draining > 0) + (unknown > 0) +
+                      (run->collected.size > 0) + run->is_unchecked +
+                      (run->warning.reason != NULL) +
                       (decide->descendants != NULL ? DESCENDANTS_PAIRS : 0u));
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
@@ -204,10 +226,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
         unpaused_pack(out, run, unpaused);
     if (decide->descendants != NULL)
         descendants_pack(out, decide->descendants);
-    if (run->discarded_signal_count > 0)
-        pack_pair_unsigned(out, "discardedSignals", run->discarded_signal_count);
-    if (run->discarded_compensation_count > 0)
-        pack_pair_unsigned(out, "discardedCompensations", run->discarded_compensation_count);
+    (void)counts_pack(out, run);
     if (has_variables)
         setting_pack(out, "variables", &run->variables_set);
     if (has_input)
@@ -326,6 +345,9 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     } pairs[] = {{"variables", control->variables},
                  {"input", control->input},
                  {"map", control->map},
+                 {"recovered", wf_recovered(decide)},
+                 {"renewCompensations",
+                  control->renews_compensations ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
                  {"newKey", control->renews_key ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
                  {"sparesUnknown",
                   wf_retry_spares_unknown(decide, run) ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
@@ -447,15 +469,20 @@ static bool is_so(const struct decide *decide, const struct run *run, const stru
 {
     const struct msg_control *control = &decide->command->control;
     return run->row.status == act->ends_as ||
-           (control->act == CONTROL_MIGRATE && bytes_equal(control->version, run->row.version));
+           (control->act == CONTROL_MIGRATE && bytes_equal(control->version, run->row.version) &&
+            !(control->renews_compensations && run->undo_count > 0));
 }
 
 enum pawl_error wf_control_once(struct decide *decide)
 {
     const struct msg_control *control = &decide->command->control;
     struct run run;
+    TRY(control_check(decide));
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
-    return is_so(decide, &run, &acts[control->act]) ? PAWL_OK : wf_control_carry_out(decide, &run);
+    if (!is_so(decide, &run, &acts[control->act]))
+        TRY(wf_control_carry_out(decide, &run));
+    const bool is_shown = decide->context->evaluated != NULL && control->act == CONTROL_MIGRATE;
+    return is_shown ? answer_make(decide, &run) : PAWL_OK;
 }
 
 static bool names_incident(const struct msg_control *control)

@@ -4,7 +4,8 @@
  * counterpart (definition/analysis/counterpart.h). All that is in the way is told at once, and then
  * nothing changes.
  * 2. What has begun goes on as it began: the step that a worker has, a wait until its moment, a
- * loop over its items, a time limit, what a compensation will be called with.
+ * loop over its items, a time limit, what a compensation will be called with (unless the command
+ * renews that).
  * 3. A call that no worker has begins anew if the other version calls otherwise; but not while
  * the child that had it has work that is not undone.
  * 4. Work keeps its idempotency key (name.c).
@@ -20,6 +21,7 @@
 #include "workflow/run/eval/starter.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
+#include "workflow/run/recovery/recovered.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
@@ -74,6 +76,7 @@ struct place {
     uint32_t frame_count;
     uint32_t anew;    /* task there that begins in the place of the innermost one; 0: none */
     uint32_t input;   /* of the innermost one, if it is not at hand; or of that one */
+    uint32_t seen;    /* that input after `input.from`, if it was recovered; otherwise 0 */
     uint32_t task;    /* there, that the row names */
     struct flow flow; /* there, of the innermost one if that is about to be left */
 };
@@ -90,6 +93,7 @@ struct migration {
     } *met;
     size_t met_count, met_capacity;
     bool is_input_taken;
+    struct observer *needs; /* not NULL: only find out what has to be recovered */
 };
 
 static const struct task *task_from(const struct migration *migration, uint32_t task)
@@ -222,6 +226,15 @@ static bool ignores_input(const struct task *task)
            task->extension == NULL;
 }
 
+static enum pawl_error input_recover(struct migration *migration, struct place *place)
+{
+    const struct token at = {.frames = place->frames, .frame_count = place->frame_count};
+    if (migration->needs != NULL)
+        return wf_observer_want_input(migration->decide, migration->run, migration->needs, &at,
+                                      &place->row->awaited);
+    return wf_recovered_input(migration->decide, migration->run, &at, &place->input, &place->seen);
+}
+
 /* A step that no worker has is the other version's from now on: there it may even be a task of
  * another kind. */
 static enum pawl_error innermost_check(struct migration *migration, struct place *place,
@@ -274,6 +287,8 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (place->input == 0 && place->anew == to->index && ignores_input(to) &&
         migration->decide->context->level >= LEVEL_WIDER_MIGRATION)
         return wf_value_add(migration->decide, migration->run, value_empty_map, &place->input);
+    if (place->input == 0 && !is_set)
+        TRY(input_recover(migration, place));
     return place->input == 0 ? meet(migration, LACKS_INPUT, frame->task) : PAWL_OK;
 }
 
@@ -511,7 +526,8 @@ static void place_carry(const struct migration *migration, struct place *place)
     if (row->awaited.state != 0 && !row->awaited.is_undo)
         step_carry(migration, &row->awaited);
     if (place->anew == 0 && place->input != 0) {
-        top_of(place)->raw_input = top_of(place)->input = place->input;
+        top_of(place)->raw_input = place->input;
+        top_of(place)->input = place->seen != 0 ? place->seen : place->input;
     } else if (place->anew != 0 && place->token != NULL && row->halt.kind != HALT_INCIDENT) {
         wf_token_enter(place->token, place->anew, place->input);
     } else if (place->anew != 0) {
@@ -575,23 +591,64 @@ static enum pawl_error carry(struct migration *migration)
     return wf_names_carry(migration->decide, run, &migration->tasks);
 }
 
+static enum pawl_error tasks_find(struct migration *migration)
+{
+    struct decide *decide = migration->decide;
+    const struct msg_control *control = &decide->command->control;
+    struct run_row other = migration->run->row;
+    const struct definition *to;
+    other.version = control->version;
+    TRY(wf_version_get(decide, &other, &to));
+    /* A repeated renewal finds runs at the target version, to which its map no longer applies. */
+    const bool is_there = bytes_equal(control->version, migration->run->row.version);
+    return counterparts_find(migration->run->definition, to,
+                             is_there ? bytes_of(NULL, 0) : control->map, decide->arena,
+                             &migration->tasks, &decide->decision->diag);
+}
+
+enum pawl_error wf_migration_needs(struct decide *decide, struct run *run,
+                                   struct observer *observer)
+{
+    struct migration migration = {.decide = decide, .run = run, .needs = observer};
+    TRY(tasks_find(&migration));
+    observer->target = migration.tasks.to;
+
+    TRY(places_open(&migration));
+    for (size_t i = 0; i < migration.place_count; i++)
+        TRY(place_check(&migration, &migration.places[i]));
+
+    for (size_t i = 0; i < run->undo_count && decide->command->control.renews_compensations; i++)
+        TRY(wf_observer_want_compensation(decide, run, observer, run->undos[i].number,
+                                          counterpart(&migration, run->undos[i].task)));
+    return PAWL_OK;
+}
+
+static enum pawl_error compensations_carry(struct migration *migration)
+{
+    struct run *run = migration->run;
+    if (migration->decide->command->control.renews_compensations)
+        return wf_migration_renew(migration->decide, run);
+    for (size_t i = 0; i < run->undo_count; i++)
+        run->outdated_count +=
+            !compensation_is_same(&migration->tasks, task_from(migration, run->undos[i].task));
+    return PAWL_OK;
+}
+
 enum pawl_error wf_migrate(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
     struct migration migration = {.decide = decide, .run = run};
-    struct run_row other = run->row;
-    const struct definition *to;
-    other.version = control->version;
-    TRY(wf_version_get(decide, &other, &to));
-    TRY(counterparts_find(run->definition, to, control->map, decide->arena, &migration.tasks,
-                          &decide->decision->diag));
+    if (control->renews_compensations && bytes_equal(control->version, run->row.version))
+        return wf_migration_renew(decide, run);
+    TRY(tasks_find(&migration));
     TRY(wf_items_migration_check(decide, run, &migration.tasks));
     if (!run->definition->reads_starter)
-        TRY(wf_starter_require(decide, &run->row, to));
+        TRY(wf_starter_require(decide, &run->row, migration.tasks.to));
     TRY(places_open(&migration));
     TRY(all_check(&migration));
     if (control->is_dry_run)
         TRY(mapping_pack(&migration));
+    TRY(compensations_carry(&migration));
     TRY(carry(&migration));
     return wf_migration_data_check(decide, run, &migration.tasks);
 }

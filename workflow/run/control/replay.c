@@ -364,6 +364,8 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     if (control.act == 0)
         return otherwise(replay, event);
     control.version = value_map_string(event->value, BYTES_LITERAL("to"));
+    control.renews_compensations =
+        value_map_is_true(event->value, BYTES_LITERAL("renewCompensations"));
     control.signals = value_map_string(event->value, BYTES_LITERAL("signals"));
     control.effect =
         (uint8_t)step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect")));
@@ -377,6 +379,7 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
         if (next->kind == EV_STEP_SKIPPED)
             control.output = next->value;
     replay->command = (struct command){.kind = CMD_CONTROL, .control = control};
+    replay->command.past.found = value_map_part(event->value, BYTES_LITERAL("recovered"));
     TRY(wf_journal(replay->decide, replay->run, event));
     if (control.act == CONTROL_RESUME)
         TRY(resume_prepare(replay, lived));
@@ -530,7 +533,10 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
         if (lived->is_first)
             TRY(record_begin(replay, lived->record));
         self_find(replay, i, past, old);
-        TRY(wf_items_event_check(replay->decide, replay->run, lived->event));
+        const enum pawl_error error =
+            wf_items_event_check(replay->decide, replay->run, lived->event);
+        if (error != PAWL_OK) /* what an observer has seen up to an ambiguous event is valid */
+            return replay->run->observer != NULL ? PAWL_OK : error;
         TRY(input_again(replay, lived, start));
         if (i + 1 == replay->branch)
             TRY(past_finish(replay));
@@ -566,6 +572,6 @@ enum pawl_error wf_replay(struct decide *decide, struct run *run, const struct p
     if (error != PAWL_OK && error != PAWL_E_CONFLICT)
         return error;
     TRY(wf_used_zones_check(decide, past->records));
-    TRY(wf_items_fork_check(decide, run, past, error == PAWL_OK));
+    TRY(wf_items_fork_check(decide, run, past, error == PAWL_OK && run->observer == NULL));
     return error;
 }

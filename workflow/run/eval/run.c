@@ -300,6 +300,21 @@ enum pawl_error wf_timeouts_stop(struct decide *decide, struct run *run, struct 
     return PAWL_OK;
 }
 
+/* Records decide->fault in the kinds of incident that an error raises. */
+static void error_note(const struct decide *decide, struct incident_row *incident)
+{
+    enum { TEXT_BYTES_KEPT = 256 };
+    const struct problem *problem = &decide->fault.problem;
+    const bool has_error = bytes_equal(incident->kind, BYTES_LITERAL("fault")) ||
+                           bytes_equal(incident->kind, BYTES_LITERAL("compensation-exhausted"));
+    if (!has_error || decide->context->level < LEVEL_BULK_REPAIRS)
+        return;
+
+    incident->error_type = utf8_cut(problem->type, TEXT_BYTES_KEPT);
+    incident->error_title = utf8_cut(problem->title, TEXT_BYTES_KEPT);
+    incident->error_status = (uint32_t)problem->status;
+}
+
 enum pawl_error wf_incident_raise(struct decide *decide, struct run *run, struct token *token,
                                   const char *kind, struct bytes pointer, struct bytes detail)
 {
@@ -309,6 +324,7 @@ enum pawl_error wf_incident_raise(struct decide *decide, struct run *run, struct
                                     .raised_us = decide->context->now_us,
                                     .step = token->row.step,
                                     .is_listed = decide->context->level >= LEVEL_INCIDENTS};
+    error_note(decide, &incident);
     TRY(incident_put(decide, run, token, &incident));
     struct journal_event event = {.kind = EV_WORKFLOW_PAUSED, .task = pointer, .detail = detail};
     return wf_journal_at(decide, run, token, &event);

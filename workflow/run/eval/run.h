@@ -55,7 +55,7 @@ struct run {
     struct bytes collected;    /* likewise, the results of its batch loops */
     struct unknowns *unknowns; /* storage/unknown.h; NULL: not loaded */
     struct reliving *reliving; /* NULL: what happens to it happens now */
-    struct observer *observer; /* of that replay (recovery/observer.h); NULL: none */
+    struct observer *observer; /* of that replay (observer.h); NULL: none */
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;

@@ -7,6 +7,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/observer.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/name.h"
@@ -248,7 +249,8 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     token->ended_task = 0;
     TRY(wf_name_get(decide, run, task, &undo.name));
     TRY(same_visit_drop(decide, run, token, &undo));
-    return undo_add(decide, run, token, &undo);
+    TRY(undo_add(decide, run, token, &undo));
+    return run->observer != NULL ? wf_observe_capture(decide, run, token, output, &undo) : PAWL_OK;
 }
 
 enum pawl_error wf_undo_of_work(struct decide *decide, struct run *run, struct token *token,
@@ -280,6 +282,8 @@ enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct run *run
         undo->error = BYTES_LITERAL("those of the interrupted steps are too large together");
     }
     TRY(undo_add(decide, run, token, undo));
+    if (run->observer != NULL)
+        TRY(wf_observe_capture(decide, run, token, bytes_of(NULL, 0), undo));
     run->undos[run->undo_count - 1].is_unknown = true;
     return PAWL_OK;
 }

@@ -17,6 +17,7 @@
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/checkpoint.h"
+#include "workflow/run/eval/observer.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/limit.h"
@@ -496,6 +497,8 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
     TRY(retried_find(decide, run, token, step, &number));
     if (number == 0)
         number = ++run->row.step_last;
+    if (run->observer != NULL)
+        TRY(wf_observe_step(decide, run, token, step));
     /* A migration may open a human task again. */
     if (!task->keeps_input && !(task->is_human && decide->context->level >= LEVEL_WIDER_MIGRATION))
         frame->raw_input = frame->input = 0;

@@ -1,6 +1,6 @@
 import { lazy, Suspense, useState } from 'react';
 import { Link, useSearchParams } from 'react-router-dom';
-import type { Schemas } from '../../api/client';
+import { api, type Schemas } from '../../api/client';
 import { useDefinition, useVersions } from '../../api/definitions';
 import { isCode } from '../../code/code';
 import { download } from '../../lib/files';
@@ -24,6 +24,7 @@ import {
   Tabs,
   Time,
 } from '../../ui';
+import { ConfirmButton } from '../common';
 import { literal } from '../search/completion';
 import { DiagramTab } from './DiagramTab';
 import { StartDialog } from './StartDialog';
@@ -122,6 +123,27 @@ function DiffTab({ definition, versions }: { definition: Definition; versions: V
   );
 }
 
+function Withdrawal({ namespace, name, version, withdrawn }: Schemas['DefinitionSummary']) {
+  const verb = withdrawn ? 'restore' : 'withdraw';
+  return (
+    <ConfirmButton
+      label={withdrawn ? 'Restore' : 'Withdraw'}
+      subject={`version ${version}`}
+      permission="deploy"
+      done={`Version ${version} was ${withdrawn ? 'restored' : 'withdrawn'}.`}
+      send={(requestId) =>
+        api.post(`/v1/namespaces/{namespace}/definitions/{name}/versions/{version}/${verb}`, {
+          path: { namespace, name, version },
+          requestId,
+        })
+      }
+    >
+      New starts use the highest release that is not withdrawn, with its schedule and its limits.
+      Open workflows keep their version.
+    </ConfirmButton>
+  );
+}
+
 function VersionsTab({ versions }: { versions: Versions }) {
   const latest = latestRelease(versions);
   return (
@@ -137,6 +159,7 @@ function VersionsTab({ versions }: { versions: Versions }) {
               <span className="row">
                 <Link to={definitionLink(row.namespace, row.name, row.version)}>{row.version}</Link>
                 {row === latest && <Badge tone="accent">Latest</Badge>}
+                {row.withdrawn && <Badge tone="warning">Withdrawn</Badge>}
               </span>
             ),
           },
@@ -155,6 +178,12 @@ function VersionsTab({ versions }: { versions: Versions }) {
                 Workflows
               </Link>
             ),
+          },
+          {
+            header: 'Actions',
+            hideHeader: true,
+            right: true,
+            cell: (row) => <Withdrawal {...row} />,
           },
         ]}
       />

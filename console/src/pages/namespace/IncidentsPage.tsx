@@ -11,7 +11,7 @@ import { capitalize, plural, sentence, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
 import { tryParseJson } from '../../lib/json';
 import { ErrorChoice } from '../../repairs/ErrorChoice';
-import { pageLink } from '../../shell/links';
+import { pageLink, searchLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
   Badge,
@@ -256,6 +256,18 @@ export function CauseLink({ cause }: { cause: Cause }) {
   );
 }
 
+/** Each count leads to the workflows with that error, where a bulk action can change them. */
+function CauseErrors({ cause }: { cause: Cause }) {
+  return (cause.errors ?? [cause]).map((error) => (
+    <div key={error.cause}>
+      <Link to={searchLink(cause.namespace, `@cause = "${error.cause}"`)}>
+        {plural(error.count, 'incident')}
+      </Link>
+      , such as {error.detail}
+    </div>
+  ));
+}
+
 export function IncidentsPage() {
   const list = useIncidentCauses(useNamespace());
   const [wanted] = useSearchParam('cause');
@@ -265,7 +277,7 @@ export function IncidentsPage() {
   const columns: Column<Cause>[] = [
     { header: 'Cause', cell: (row) => <CauseLink cause={row} /> },
     { header: 'Kind', cell: (row) => <Badge tone="danger">{sentence(row.kind)}</Badge> },
-    { header: 'One of its errors', cell: (row) => row.detail },
+    { header: 'Errors', cell: (row) => <CauseErrors cause={row} /> },
     { header: 'Workflows', right: true, cell: (row) => formatCapped(row.count, row.countCapped) },
     {
       header: 'Actions',

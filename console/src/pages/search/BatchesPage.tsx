@@ -82,13 +82,17 @@ function Progress({ batch }: { batch: Batch }) {
       }
       actions={<BatchActions batch={batch} />}
     >
-      <Link className="mono wrap" to={searchLink(batch.namespace, batch.query)}>
-        {batch.query}
-      </Link>
+      {batch.query && (
+        <Link className="mono wrap" to={searchLink(batch.namespace, batch.query)}>
+          {batch.query}
+        </Link>
+      )}
       <progress aria-label="Progress" value={visited} max={visited + remaining || 1} />
       <Facts
         inline
         items={[
+          ['Listed', batch.listed && formatNumber(batch.listed)],
+          ['Effect', batch.effect],
           ['Applied', formatNumber(batch.applied)],
           ['Skipped', formatNumber(batch.skipped)],
           ['Rejected', formatNumber(batch.rejected)],
@@ -99,11 +103,15 @@ function Progress({ batch }: { batch: Batch }) {
           ['Reason', batch.reason],
         ]}
       />
-      {batch.rejections.map(({ reason, count, run }) => (
+      {batch.rejections.map(({ reason, count, run, entry }) => (
         <Notice key={reason} tone="warning" title={plural(count, 'rejection')}>
           <p>
             {capitalize(reason)}.{' '}
-            <Link to={workflowLink(batch.namespace, undefined, run)}>Open an example</Link>
+            {run ? (
+              <Link to={workflowLink(batch.namespace, undefined, run)}>Open an example</Link>
+            ) : (
+              <code>{entry}</code>
+            )}
           </p>
         </Notice>
       ))}
@@ -131,7 +139,7 @@ const columns: Column<Batch>[] = [
     header: 'Query',
     cell: (row) => (
       <code className="clamp" title={row.query}>
-        {row.query}
+        {row.query || `A list of ${formatNumber(row.listed ?? 0)}`}
       </code>
     ),
   },

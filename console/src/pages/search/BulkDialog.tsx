@@ -7,19 +7,24 @@ import { JsonField } from '../../forms/JsonField';
 import { capitalize, plural } from '../../lib/format';
 import { tryParseJson } from '../../lib/json';
 import { BulkMigration, type Migration } from '../../repairs/BulkMigration';
+import { BulkSettlement, type Effect } from '../../repairs/BulkSettlement';
 import { ErrorChoice } from '../../repairs/ErrorChoice';
+import { Evaluation } from '../../repairs/Evaluation';
 import { pageLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
-import { Checkbox, ErrorState, Field, Input, Notice, Select } from '../../ui';
+import { Checkbox, ErrorState, Field, Input, Notice, Select, TextArea } from '../../ui';
 import { ReasonField } from '../common';
 import type { WorkflowRow } from './columns';
 import { useCount } from './count';
 import { errorsBeside, narrowTo, readStopped, RUN_IDS_MAX, STOPPED_MAX } from './errors';
 
 type Operation = Schemas['BatchOperation'];
+type Scope = 'search' | 'ids' | 'keys';
 
 const EFFECTS: Record<Operation, string> = {
   retry: 'Continues each failed or blocked workflow. Completed steps stay completed.',
+  skip: 'Continues each workflow without the step at which it has stopped.',
+  settle: 'States whether the steps with unknown outcomes have taken effect.',
   pause: 'Starts no further task or step. Running steps can still report.',
   resume: 'Continues each paused workflow.',
   signal: 'Sends the same event to each workflow.',
@@ -105,7 +110,20 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   const total = narrowed === undefined ? undefined : count.data;
   const error = existing.error ?? count.error ?? errors.error;
   const [operation, setOperation] = useState<Operation>('retry');
-  const [form, setForm] = useState({ rate: '100/s', reason: '', type: '', data: '' });
+  const [form, setForm] = useState({
+    rate: '100/s',
+    reason: '',
+    type: '',
+    data: '',
+    task: '',
+    output: '',
+    list: '',
+  });
+  const [effect, setEffect] = useState<Effect>();
+  const [scope, setScope] = useState<Scope>('search');
+  const isListed = scope !== 'search';
+  const entries = [...new Set(form.list.split('\n').map((line) => line.trim()))].filter(Boolean);
+  const isForSteps = operation === 'skip' || operation === 'settle';
   const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
   const input = (name: keyof typeof form, pattern?: string) => (
     <Input
@@ -117,7 +135,12 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   );
   const body = {
     operation,
-    query: narrowed ?? query,
+    query: isListed ? '' : (narrowed ?? query),
+    ids: scope === 'ids' ? entries : undefined,
+    keys: scope === 'keys' ? entries : undefined,
+    task: (isForSteps && form.task) || undefined,
+    output: operation === 'skip' ? tryParseJson(form.output).value : undefined,
+    effect: operation === 'settle' ? effect : undefined,
     rate: form.rate,
     reason: form.reason || undefined,
     ...(operation === 'migrate' && migration),
@@ -126,20 +149,18 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   };
   const isDestructive = ['cancel', 'terminate', 'delete'].includes(operation);
   const subject = total === undefined ? 'workflows' : plural(total, 'workflow');
+  const listed = plural(entries.length, scope === 'keys' ? 'key' : 'workflow');
+  let obstacle: string | undefined;
+  if (isListed) obstacle = entries.length ? undefined : 'The list is empty.';
+  else if (isTooMany) obstacle = TOO_MANY;
+  else if (total === 0) obstacle = 'No workflow matches.';
+  else if (!total || !errors.data) obstacle = 'The workflows have not been counted yet.';
   return (
     <ActionDialog
       title="Bulk action"
-      submitLabel={`${capitalize(operation)} ${subject}`}
+      submitLabel={`${capitalize(operation)} ${isListed ? listed : subject}`}
       danger={isDestructive}
-      disabledReason={
-        isTooMany
-          ? TOO_MANY
-          : total && errors.data
-            ? undefined
-            : total === 0
-              ? 'No workflow matches.'
-              : 'The workflows have not been counted yet.'
-      }
+      disabledReason={obstacle}
       values={body}
       send={(requestId) =>
         api.post('/v1/namespaces/{namespace}/batches', { path: { namespace }, body, requestId })
@@ -147,7 +168,22 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
       onDone={({ batchId }) => navigate(pageLink(namespace, 'batches', { id: batchId }))}
       onClose={onClose}
     >
-      {error ? (
+      <Field label="Apply to">
+        <Select value={scope} onChange={(event) => setScope(event.target.value as Scope)}>
+          <option value="search">The {selected.length ? 'selected' : 'matching'} workflows</option>
+          <option value="ids">A list of workflow IDs or run IDs</option>
+          <option value="keys">A list of idempotency keys</option>
+        </Select>
+      </Field>
+      {isListed ? (
+        <Field label="Entries" hint="One on each line. The search does not apply.">
+          <TextArea
+            rows={5}
+            value={form.list}
+            onChange={(event) => set('list')(event.target.value)}
+          />
+        </Field>
+      ) : error ? (
         <ErrorState error={error} />
       ) : isTooMany ? (
         <Notice role="status" tone="warning" title={TOO_MANY} />
@@ -171,7 +207,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
           </p>
         </Notice>
       )}
-      {errors.data && (
+      {!isListed && errors.data && (
         <ErrorChoice
           errors={errors.data.all}
           beside={only ? errorsBeside(only, stopped) : []}
@@ -179,7 +215,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
           onChange={setOnly}
         />
       )}
-      {stopped.length >= STOPPED_MAX && (
+      {!isListed && stopped.length >= STOPPED_MAX && (
         <p className="muted">
           These are the errors of the newest {plural(stopped.length, 'workflow')}.
         </p>
@@ -196,11 +232,24 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
           ))}
         </Select>
       </Field>
-      <Checkbox
-        label="Apply even if a workflow has moved on"
-        checked={isAnywhere}
-        onChange={(event) => setAnywhere(event.target.checked)}
-      />
+      {!isListed && (
+        <Checkbox
+          label="Apply even if a workflow has moved on"
+          checked={isAnywhere}
+          onChange={(event) => setAnywhere(event.target.checked)}
+        />
+      )}
+      {operation === 'settle' && (
+        <BulkSettlement query={narrowed ?? query} value={effect} onChange={setEffect} />
+      )}
+      {isForSteps && (
+        <Field label="Task (optional)" hint="Applies to this task only, even if it has not failed.">
+          <Input value={form.task} onChange={(event) => set('task')(event.target.value)} />
+        </Field>
+      )}
+      {operation === 'skip' && (
+        <JsonField label="Output (optional)" text={form.output} onChange={set('output')} />
+      )}
       {operation === 'migrate' && narrowed && (
         <BulkMigration query={narrowed} value={migration} onChange={setMigration} />
       )}
@@ -214,6 +263,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
         {input('rate', '[1-9][0-9]{0,6}\\/[smh]')}
       </Field>
       <ReasonField value={form.reason} onChange={set('reason')} />
+      <Evaluation request={body} disabledReason={obstacle} />
     </ActionDialog>
   );
 }

@@ -44,6 +44,7 @@ const FIELDS = new Map<string, { note: string; values?: string[] }>([
   ['@postponed', { note: 'a worker has put off a retry', values: ['true', 'false'] }],
   ['@assignedAt', { note: 'start of the oldest running step', values: TIMES }],
   ['@task', { note: 'name or path of a current task' }],
+  ['@cause', { note: 'ID of the cause or error of an incident' }],
   ['@error', { note: 'error or open incident' }],
   ['@parent', { note: 'workflow ID or run ID of the parent' }],
   ['@run', { note: 'run ID' }],

@@ -67,6 +67,8 @@ class ControlResult(TypedDict):
     draining: NotRequired[int]
     unknownOutcomes: NotRequired[int]
     warning: NotRequired[SetWarning]
+    renewedCompensations: NotRequired[int]
+    outdatedCompensations: NotRequired[int]
 
 
 class DefinitionWarning(TypedDict):
@@ -271,6 +273,16 @@ class HumanTaskChange(TypedDict):
 IncidentKind = str
 
 
+class IncidentError(TypedDict):
+    cause: str
+    count: int
+    detail: str
+    workflowId: str
+    type: NotRequired[str]
+    status: NotRequired[int]
+    title: NotRequired[str]
+
+
 class IncidentCause(TypedDict):
     cause: str
     namespace: str
@@ -284,6 +296,7 @@ class IncidentCause(TypedDict):
     incident: int
     count: int
     countCapped: bool
+    errors: NotRequired[list[IncidentError]]
 
 
 class Position(TypedDict):
@@ -387,3 +400,4 @@ class WorkflowSummary(TypedDict):
     attributes: NotRequired[Attributes]
     tasks: NotRequired[list[str]]
     errorMessage: NotRequired[str]
+    unknownKeys: NotRequired[list[str]]

@@ -121,6 +121,18 @@ static void run_check(const struct page *page, const struct move *move, struct i
                  (int)run.workflow_id.size, (const char *)run.workflow_id.data);
 }
 
+/* A batch with a list has counted exactly the lines before its offset, and all at its end. */
+static void list_check(const struct page *page, const struct move *move)
+{
+    const struct bytes list = move->row.asked.list;
+    const size_t end = move->after.state == BATCH_IS_DONE ? list.size : move->after.offset;
+    uint64_t line_count = 0;
+    for (size_t i = 0; i < end && i < list.size; i++)
+        line_count += list.data[i] == '\n';
+    if (count_of(&move->after) != line_count)
+        sim_fail(page->sim, "batch", "entry %llu repeats or omits a listed run", (ull)page->index);
+}
+
 static void move_check(const struct page *page, const struct move *move)
 {
     const struct id128 none = {{0}};
@@ -179,7 +191,10 @@ void batching_entry(struct sim *sim, uint64_t index, const struct entry *entry)
         if (has_ended)
             move.after = ended.end;
         done_count += move.after.done_count - move.before.done_count;
-        move_check(&page, &move);
+        if (move.row.listed_count > 0)
+            list_check(&page, &move);
+        else
+            move_check(&page, &move);
     }
     if (!sim_has_failed(sim) && act_count(&page) > done_count)
         sim_fail(sim, "batch", "entry %llu asks more than its batch counts", (ull)index);

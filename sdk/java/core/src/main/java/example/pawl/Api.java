@@ -33,7 +33,8 @@ public final class Api {
       @Nullable List<TaskMigration> tasks, @Nullable Long discardedSignals,
       @Nullable Long discardedCompensations, @Nullable List<CollectedResults> collected,
       boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes,
-      @Nullable SetWarning warning) {
+      @Nullable SetWarning warning, @Nullable Long renewedCompensations,
+      @Nullable Long outdatedCompensations) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -43,7 +44,7 @@ public final class Api {
         @Nullable List<TaskMigration> tasks) {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
-          variables, input, tasks, null, null, null, false, null, null, null);
+          variables, input, tasks, null, null, null, false, null, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -58,7 +59,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
-          dataUnchecked, draining, unknownOutcomes, null);
+          dataUnchecked, draining, unknownOutcomes, null, null, null);
     }
   }
 
@@ -197,10 +198,22 @@ public final class Api {
   /** The schema IncidentCause. */
   public record IncidentCause(String cause, String namespace, String kind, String definition,
       String task, String detail, Instant raisedAt, String workflowId, String run, long incident,
-      long count, boolean countCapped) {}
+      long count, boolean countCapped, @Nullable List<IncidentError> errors) {
+    /** Sets the components of later releases to null or false. */
+    public IncidentCause(String cause, String namespace, String kind, String definition,
+        String task, String detail, Instant raisedAt, String workflowId, String run, long incident,
+        long count, boolean countCapped) {
+      this(cause, namespace, kind, definition, task, detail, raisedAt, workflowId, run, incident,
+          count, countCapped, null);
+    }
+  }
 
   /** The schema IncidentCauseList. */
   public record IncidentCauseList(List<IncidentCause> causes, @Nullable String next) {}
+
+  /** The schema IncidentError. */
+  public record IncidentError(String cause, long count, String detail, String workflowId,
+      @Nullable String type, @Nullable Long status, @Nullable String title) {}
 
   /** The schema LoopProgress. */
   public record LoopProgress(String task, List<Long> items, long finished, long total) {}
@@ -347,5 +360,14 @@ public final class Api {
   public record WorkflowSummary(String namespace, String workflowId, String run, String definition,
       String version, String status, Instant startedAt, @Nullable Instant finishedAt,
       @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
-      @Nullable String errorMessage) {}
+      @Nullable String errorMessage, @Nullable List<String> unknownKeys) {
+    /** Sets the components of later releases to null or false. */
+    public WorkflowSummary(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
+        @Nullable String errorMessage) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, tasks, errorMessage, null);
+    }
+  }
 }

@@ -1,0 +1,180 @@
+/* Migrations that recover inputs and renew compensations from the history. */
+#include <stdio.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
+#include "tests/workflow/recovery/steps.h"
+
+#define SECOND       SAFE_HEAD("w", "2.0.0")
+#define THIRD        SAFE_HEAD("w", "3.0.0")
+#define PRICE(total) TASK("price", "set: { total: " total " }")
+#define CHARGE(name) TASK("a", "call: work, with: { " name ": '${ .total }' }")
+#define REFUNDED(with)                                                                             \
+    TASK("a", "call: work, metadata: { pawl: { compensate: { call: undo, with: " with " } } }")
+/* Item 0 does nothing, because its key is a part of the others. */
+#define TWO_ITEMS(tasks)                                                                           \
+    TASK("each", "for: { in: '[0, 5, 6]' }, metadata: { pawl: { concurrency: 3 } }, do: [ " TASK(  \
+                     "some", "if: '$item > 0', do: [ " tasks " ]") " ]")
+#define TO(number)           CONTROL_MIGRATE, .version = BYTES_LITERAL(number ".0.0")
+#define RENEW(number)        TO(number), .renews_compensations = true
+#define N_IS_NINE            BYTES_LITERAL("\x81\xa1n\x09")
+#define RECEIVED(part, json) assert_string_equal(json_of(step_find(part)->handout.input), json)
+#define ANSWERED(part)       assert_non_null(strstr(json_of(driven.decision.answer), part))
+
+static const char *json_of(struct bytes value)
+{
+    static char text[1024];
+    struct buffer json = {0};
+    json_write(value, JSON_COMPACT, &json);
+    snprintf(text, sizeof text, "%.*s", (int)json.size, (const char *)json.data);
+    buffer_done(&json);
+    return text;
+}
+
+static const char *key_of(size_t assignment)
+{
+    const struct bytes key = driven.handouts[assignment].handout.idempotency_key;
+    return memcpy(arena_alloc(&driven.lasting, key.size + 1), key.data, key.size);
+}
+
+static void test_a_failed_run_recovers_its_input_twice_and_can_be_forked(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(PRICE("7") CHARGE("x") WORK("b")));
+    driver_deploy(SECOND DO(PRICE("8") CHARGE("y") WORK("b")));
+    driver_deploy(THIRD DO(PRICE("8") CHARGE("z") WORK("b")));
+    step_fail("/a/", 400);
+    ACCEPTED(TO("2"));
+    ACCEPTED(CONTROL_RETRY);
+    RECEIVED("/a/", "{\"y\":7}");
+
+    step_fail("/a/", 400);
+    ACCEPTED(TO("3"));
+    ACCEPTED(CONTROL_RETRY);
+    RECEIVED("/a/", "{\"z\":7}");
+
+    step_complete("/a/");
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("b"), .new_id = BYTES_LITERAL("copy"));
+}
+
+static void test_each_item_recovers_its_own_input_after_a_vain_retry(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TWO_ITEMS(PRICE("'${ $item }'") CHARGE("x"))));
+    driver_deploy(SECOND DO(TWO_ITEMS(PRICE("'${ $item }'") CHARGE("y"))));
+    const char *first = key_of(0), *second = key_of(1);
+    for (int round = 0; round < 2; round++) {
+        step_fail(first, 400);
+        step_fail(second, 400);
+        if (round == 1)
+            ACCEPTED(TO("2"));
+        ACCEPTED(CONTROL_RETRY);
+    }
+    RECEIVED(first, "{\"y\":5}");
+    RECEIVED(second, "{\"y\":6}");
+}
+
+static void test_a_heavy_expression_is_replayed(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(PRICE("'${ [range(60000)] | length }'") CHARGE("x")));
+    driver_deploy(SECOND DO(PRICE("1") CHARGE("y")));
+    step_fail("/a/", 400);
+    ACCEPTED(TO("2"));
+    ACCEPTED(CONTROL_RETRY);
+    RECEIVED("/a/", "{\"y\":60000}");
+}
+
+static void test_corrected_arguments_are_not_reversed(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(PRICE("7") CHARGE("n")));
+    driver_deploy(SECOND DO(PRICE("7") CHARGE("y")));
+    step_fail("/a/", 400);
+    ACCEPTED(CONTROL_SET, .input = N_IS_NINE);
+    REJECTED("specify the input", TO("2"));
+}
+
+static void test_an_older_cluster_recovers_nothing(void **state)
+{
+    (void)state;
+    driven.level = LEVEL_BULK_REPAIRS - 1;
+    steps_start(SAFE DO(PRICE("7") CHARGE("x")));
+    driver_deploy(SECOND DO(PRICE("7") CHARGE("y")));
+    step_fail("/a/", 400);
+    REJECTED("specify the input", TO("2"));
+}
+
+static void test_each_compensation_is_renewed_with_the_data_of_its_time(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TWO_ITEMS(PRICE("'${ $item * 2 }'") SAGA("a")) WORK("b")));
+    driver_deploy(
+        SECOND DO(TWO_ITEMS(PRICE("0") REFUNDED("{ n: '${ [$item, .total] }' }")) WORK("b")));
+    step_complete(key_of(0));
+    step_complete(key_of(1));
+    ACCEPTED(TO("2"));
+    ANSWERED("\"outdatedCompensations\":2");
+    ACCEPTED(CONTROL_CANCEL);
+    REJECTED("a worker is running", RENEW("2"));
+
+    (void)step_report("/undo", (struct msg_report){.outcome = REPORT_FAILED,
+                                                   .fault = {.status = 400, .is_final = true}});
+    ACCEPTED(RENEW("2"));
+    ANSWERED("\"renewedCompensations\":2");
+    ACCEPTED(CONTROL_RETRY);
+    RECEIVED("/undo", "{\"n\":[6,12]}");
+    step_complete("/undo");
+    RECEIVED("/undo", "{\"n\":[5,10]}");
+}
+
+static void test_a_renewal_is_whole_reversible_and_inherited_by_a_fork(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(REFUNDED("{ n: 1 }") WORK("b") WORK("c")));
+    driver_deploy(SECOND DO(REFUNDED("{ n: 2 }") WORK("b") WORK("c")));
+    driver_deploy(THIRD DO(REFUNDED("{ n: '${ error(\"typo\") }' }") WORK("b") WORK("c")));
+    step_complete("/a/");
+    REJECTED("typo", RENEW("3"));
+    SHOWS(".version", "\"1.0.0\"");
+
+    ACCEPTED(RENEW("2"));
+    ACCEPTED(RENEW("1"));
+    ANSWERED("\"renewedCompensations\":1");
+    ACCEPTED(RENEW("2"));
+    step_complete("/b/");
+    ACCEPTED(CONTROL_TERMINATE);
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"));
+    ACCEPTED(CONTROL_CANCEL);
+    RECEIVED("/undo", "{\"n\":2}");
+}
+
+static void test_a_compensation_after_the_scan_rejects_the_renewal(void **state)
+{
+    (void)state;
+    struct command command = {.kind = CMD_CONTROL,
+                              .request = world_id(9),
+                              .control = {.namespace_name = BYTES_LITERAL("test"),
+                                          .workflow_id = BYTES_LITERAL("w"),
+                                          .act = RENEW("2")}};
+    steps_start(SAFE DO(REFUNDED("{ n: 1 }") WORK("b")));
+    driver_deploy(SECOND DO(REFUNDED("{ n: 2 }") WORK("b")));
+    world_past(&driven, &command);
+    step_complete("/a/");
+    assert_non_null(strstr(world_decide(&driven, &command)->diag.text, "changed meanwhile"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(test_a_failed_run_recovers_its_input_twice_and_can_be_forked),
+        CASE(test_each_item_recovers_its_own_input_after_a_vain_retry),
+        CASE(test_a_heavy_expression_is_replayed),
+        CASE(test_corrected_arguments_are_not_reversed),
+        CASE(test_an_older_cluster_recovers_nothing),
+        CASE(test_each_compensation_is_renewed_with_the_data_of_its_time),
+        CASE(test_a_renewal_is_whole_reversible_and_inherited_by_a_fork),
+        CASE(test_a_compensation_after_the_scan_rejects_the_renewal),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
