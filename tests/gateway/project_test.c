@@ -29,9 +29,10 @@ static struct bytes value_of(const char *text, struct arena *arena)
 
 static const struct shape *shape_of(const char *schema, struct arena *arena)
 {
-    struct shape_compiler compiler = {
-        .document = value_of("{'kind': {'type': 'string', 'x-values': {'a': 'b'}}}", arena),
-        .arena = arena};
+    const struct bytes document =
+        value_of("{'kind': {'type': 'string', 'x-values': {'a': 'b'}}}", arena);
+    struct shape_compiler compiler = {.resolver = {.document = document, .arena = arena},
+                                      .arena = arena};
     const struct shape *shape;
     assert_int_equal(shape_compile(&compiler, value_of(schema, arena), &shape), PAWL_OK);
     return shape;

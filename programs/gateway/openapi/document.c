@@ -112,7 +112,30 @@ enum pawl_error document_merge(const struct fragment *fragments, struct arena *a
     return error;
 }
 
-enum pawl_error document_resolve(struct bytes document, struct bytes object,
+struct document_part {
+    struct document_part *next;
+    struct bytes path; /* such as "#/components/schemas" */
+    struct bytes value;
+};
+
+/* Returns the member `key` of `parent`. `path` is the reference to that member. */
+static struct bytes part_find(struct document_resolver *resolver, struct bytes parent,
+                              struct bytes key, struct bytes path)
+{
+    for (const struct document_part *at = resolver->found; at != NULL; at = at->next)
+        if (bytes_equal(at->path, path))
+            return at->value;
+
+    const struct bytes value = value_map_part(parent, key);
+    struct document_part *part = ARENA_NEW(resolver->arena, struct document_part);
+    if (part != NULL) { /* otherwise the next call searches again */
+        *part = (struct document_part){.next = resolver->found, .path = path, .value = value};
+        resolver->found = part;
+    }
+    return value;
+}
+
+enum pawl_error document_resolve(struct document_resolver *resolver, struct bytes object,
                                  struct bytes *object_out, struct pawl_diag *diag)
 {
     for (unsigned followed = 0;; followed++) {
@@ -120,9 +143,12 @@ enum pawl_error document_resolve(struct bytes document, struct bytes object,
         struct bytes rest = reference;
         if (reference.size == 0)
             break;
-        object = text_is(text_split(&rest, '/'), "#") ? document : bytes_of(NULL, 0);
-        while (rest.data != NULL)
-            object = value_map_part(object, text_split(&rest, '/'));
+        object = text_is(text_split(&rest, '/'), "#") ? resolver->document : bytes_of(NULL, 0);
+        while (rest.data != NULL) {
+            const struct bytes key = text_split(&rest, '/');
+            const size_t path_bytes = (size_t)(key.data - reference.data) + key.size;
+            object = part_find(resolver, object, key, bytes_of(reference.data, path_bytes));
+        }
         if (object.size == 0 || followed == REFERENCES_MAX)
             return diag_fail(diag, PAWL_E_INVALID, "cannot resolve %.*s", SHOWN(reference));
     }

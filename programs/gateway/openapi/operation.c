@@ -58,7 +58,7 @@ static enum pawl_error responses_compile(struct shape_compiler *compiler,
         struct response *response = &responses[operation->response_count];
         struct bytes source;
         const char *status;
-        TRY(document_resolve(compiler->document, at.value, &source, compiler->diag));
+        TRY(document_resolve(&compiler->resolver, at.value, &source, compiler->diag));
         TRY(text_keep(compiler, at.key, &status));
         if (strspn(status, "0123456789") != 3)
             continue;
@@ -91,7 +91,7 @@ static enum pawl_error parameter_compile(struct shape_compiler *compiler, const 
     static const char *const kinds[] = {
         [IN_PATH] = "path parameter", [IN_QUERY] = "query parameter", [IN_HEADER] = "header"};
     char text[128];
-    TRY(document_resolve(compiler->document, source, &source, compiler->diag));
+    TRY(document_resolve(&compiler->resolver, source, &source, compiler->diag));
     const struct bytes location = value_map_string(source, BYTES_LITERAL("in"));
     const struct bytes schema = member_of(source, "schema");
     TRY(text_keep(compiler, value_map_string(source, BYTES_LITERAL("name")), &parameter->name));
@@ -178,7 +178,7 @@ static enum pawl_error operation_compile(struct shape_compiler *compiler,
     operation->has_open_query = value_map_is_true(operation->source, BYTES_LITERAL("x-open-query"));
     TRY(parameters_compile(compiler, path->value, operation));
     TRY(segments_compile(compiler, operation));
-    TRY(document_resolve(compiler->document, member_of(operation->source, "requestBody"), &body,
+    TRY(document_resolve(&compiler->resolver, member_of(operation->source, "requestBody"), &body,
                          compiler->diag));
     operation->needs_body = value_map_is_true(body, BYTES_LITERAL("required"));
     TRY(contents_compile(compiler, body, &operation->bodies, &operation->body_count));
@@ -206,8 +206,9 @@ enum pawl_error api_init(struct api *api, const struct fragment *fragments, stru
     size_t count = 1;
     *api = (struct api){0};
     TRY(document_merge(fragments, &api->arena, &api->document, diag));
-    struct shape_compiler compiler = {
-        .document = api->document, .arena = &api->arena, .diag = &why};
+    struct shape_compiler compiler = {.resolver = {.document = api->document, .arena = &api->arena},
+                                      .arena = &api->arena,
+                                      .diag = &why};
     const struct members paths = members_of(member_of(api->document, "paths"));
     for (struct members path = paths; members_next(&path);)
         count += members_of(path.value).count;

@@ -55,7 +55,7 @@ static enum pawl_error flatten(struct shape_compiler *compiler, struct bytes sch
                                struct bytes *merged)
 {
     struct buffer out = {0};
-    TRY(document_resolve(compiler->document, schema, &schema, compiler->diag));
+    TRY(document_resolve(&compiler->resolver, schema, &schema, compiler->diag));
     for (struct members at = members_of(member_of(schema, "allOf")); members_next(&at);)
         TRY(flatten(compiler, at.value, merged));
     if (merged->size == 0) {
@@ -186,7 +186,7 @@ static enum pawl_error keywords_check(struct shape_compiler *compiler, struct by
 enum pawl_error shape_compile(struct shape_compiler *compiler, struct bytes schema,
                               const struct shape **shape_out)
 {
-    TRY(document_resolve(compiler->document, schema, &schema, compiler->diag));
+    TRY(document_resolve(&compiler->resolver, schema, &schema, compiler->diag));
     for (const struct compiled_shape *at = compiler->compiled; at != NULL; at = at->next)
         if (bytes_equal(at->schema, schema)) {
             *shape_out = &at->shape;

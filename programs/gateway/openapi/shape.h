@@ -7,6 +7,7 @@
 #ifndef PAWL_GATEWAY_SHAPE_H
 #define PAWL_GATEWAY_SHAPE_H
 
+#include "programs/gateway/openapi/document.h"
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
 #include "workflow/regex/regex.h"
@@ -65,7 +66,7 @@ struct shape {
 struct compiled_shape;
 
 struct shape_compiler {
-    struct bytes document;
+    struct document_resolver resolver;
     struct arena *arena; /* holds the shapes */
     struct pawl_diag *diag;
     struct compiled_shape *compiled;
