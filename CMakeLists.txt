@@ -24,9 +24,12 @@ endif()
 include(CTest)
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON) # what is packaged needs no tests
 
-# What a user runs; the tests are built by `all`.
-add_custom_target(programs DEPENDS order-payment order-inventory order-shipping order-review
-                                   order-feed order-audit)
+# What scripts/demo runs, and what a user runs. The tests are built by `all`.
+add_custom_target(demo)
+add_dependencies(demo pawld pawl_command order-payment order-inventory order-shipping order-review
+                 order-feed order-audit)
+add_custom_target(programs)
+add_dependencies(programs demo)
 
 add_subdirectory(raft)
 add_subdirectory(runtime)

@@ -15,7 +15,12 @@ set(CMAKE_C_FLAGS_RELEASE
 if(CMAKE_C_COMPILER_ID STREQUAL GNU)
   string(APPEND CMAKE_C_FLAGS_RELEASE " --param max-inline-insns-auto=24")
 endif()
-set(PAWL_OPTIMIZE "-O2 -g1" CACHE STRING "Optimisation and debug flags of RelWithDebInfo builds")
+# The test build compiles in half the time with -Og. The search preset overrides this.
+set(optimize "-O2 -g1")
+if(PAWL_MUTANTS)
+  set(optimize "-Og -g1")
+endif()
+set(PAWL_OPTIMIZE ${optimize} CACHE STRING "Optimisation and debug flags of RelWithDebInfo builds")
 set(CMAKE_C_FLAGS_RELWITHDEBINFO "${PAWL_OPTIMIZE}")
 # A step crosses many rooms.
 include(CheckIPOSupported)
@@ -58,11 +63,8 @@ find_program(PAWL_LLD ld.lld)
 if(PAWL_LLD AND PAWL_FAILPOINTS)
   add_link_options(-fuse-ld=lld)
 endif()
-# Paths relative to the source tree let all clones share one cache.
-find_program(PAWL_CCACHE ccache)
-if(PAWL_CCACHE AND NOT CMAKE_C_COMPILER_LAUNCHER)
-  set(CMAKE_C_COMPILER_LAUNCHER
-    env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${PAWL_CCACHE})
+if(NOT CMAKE_C_COMPILER_LAUNCHER)
+  set(CMAKE_C_COMPILER_LAUNCHER sh ${CMAKE_CURRENT_LIST_DIR}/compile ${PROJECT_SOURCE_DIR})
 endif()
 
 add_compile_definitions(_GNU_SOURCE)
@@ -108,6 +110,14 @@ function(pawl_room name)
   pawl_limit_lto(pawl_${name})
   if(PAWL_FUZZ)
     target_compile_options(pawl_${name} PRIVATE -fsanitize=fuzzer-no-link)
+  endif()
+endfunction()
+
+# pawl_hot(SOURCE...): files that the test build optimises fully, because the tests spend much time
+# in them. Inlined xxHash also needs this: it does not compile with -Og.
+function(pawl_hot)
+  if(CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo AND PAWL_OPTIMIZE MATCHES -Og)
+    set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS -O2)
   endif()
 endfunction()
 
@@ -159,6 +169,7 @@ endfunction()
 
 # pawl_mutants(FAMILY PROGRAM MUTANT...): the randomised test PROGRAM must kill each mutant.
 function(pawl_mutants family program)
+  add_dependencies(searches ${program})
   if(PAWL_MUTANTS)
     add_test(NAME ${family}_mutants
       COMMAND ${PROJECT_SOURCE_DIR}/tests/mutants/kill.py ${family} $<TARGET_FILE:${program}>

@@ -10,3 +10,4 @@ pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pawl_room(proto
   FOLDERS base value text reasons codec messages
   LIBRARIES PkgConfig::MSGPACK PkgConfig::SODIUM PkgConfig::YAML)
+pawl_hot(value/value.c)

@@ -7,6 +7,8 @@ export jobs
 # Debian's Go is the one that its staticcheck understands.
 export PATH=/usr/bin:$PATH
 unset GOROOT
+# Container images often set this. Every start of a tool or a test would compile its modules again.
+unset PYTHONDONTWRITEBYTECODE
 
 # usage [PROBLEM]: print the calling script's header comment and exit.
 usage() {
@@ -25,6 +27,91 @@ digest_of() {
     find "$@" -regextype egrep -regex '.*/(node_modules|dist|target|__pycache__|openapi\.ts)' \
         -prune -o -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum
 }
+
+# cache_entry KEY: print the key's path in the cache that all clones of this user share.
+cache_entry() {
+    local folder=${XDG_CACHE_HOME:-$HOME/.cache}/pawl/outputs
+    mkdir -p "$folder"
+    echo "$folder/$(cat - /etc/os-release <<<"$HOSTTYPE $1" | sha256sum | cut -c1-32)"
+}
+
+# cached KEY PATH... -- COMMAND...: create the relative paths with the command, or restore what it
+# created for the same key. The key must cover all inputs. An entry lasts two weeks after its use.
+# Do not call this in a condition: it relies on `set -e`.
+cached() {
+    local key=$1 paths=() entry partial path
+    while shift && [[ $1 != -- ]]; do paths+=("$1"); done
+    entry=$(cache_entry "$key ${paths[*]} ${*:2}").tar
+
+    if [[ -f $entry ]]; then
+        # An interrupted extraction must not look like a result.
+        partial=$(mktemp -d "$(dirname "${paths[0]}")/.restoring.XXXXXX")
+        if tar --extract --touch --file "$entry" --directory "$partial"; then
+            rm -rf "${paths[@]}"
+            for path in "${paths[@]}"; do mv "$partial/$path" "$path"; done
+            rm -r "$partial"
+            touch "$entry"
+            return
+        fi
+        rm -r "$partial"
+    fi
+
+    "${@:2}"
+    partial=$(mktemp "$entry.XXXXXX")
+    tar --create --file "$partial" "${paths[@]}"
+    mv "$partial" "$entry"
+    find "${entry%/*}" -maxdepth 1 -ignore_readdir_race -name '*.tar*' -mtime +14 -delete
+}
+
+# npm_install [OPTION...]: install the locked packages of the current directory.
+npm_install() {
+    cached "$(node --version) $(digest_of package-lock.json)" node_modules -- \
+        npm ci --prefer-offline --no-audit --no-fund --loglevel=error "$@" >&2
+}
+
+# shared_pip ARGUMENT...: one pip serves every environment.
+shared_pip() {
+    local home
+    home=$(cache_entry pip)
+    (
+        flock 9
+        [[ -x $home/bin/pip ]] || /usr/bin/python3 -m venv --clear "$home"
+    ) 9>"$home.lock"
+    "$home/bin/pip" --quiet --disable-pip-version-check "$@"
+}
+
+# environment NAME FOLDER: provide the packages of the folder's requirements.txt and
+# package-lock.json in build/tools/NAME. That is a link into the cache, because a virtual
+# environment cannot be moved.
+environment() (
+    local link=build/tools/$1 lists=() list to
+    for list in "$2"/{requirements.txt,package-lock.json}; do
+        [[ ! -f $list ]] || lists+=("$list")
+    done
+    ! cat "${lists[@]}" | cmp -s - "$link/installed" || return 0
+
+    to=$(cache_entry "$(cat "${lists[@]}")")
+    exec 9>"$to.lock"
+    flock 9
+    if ! cat "${lists[@]}" | cmp -s - "$to/installed"; then
+        echo "installing: ${lists[*]}"
+        rm -rf "$to"
+        mkdir "$to"
+        if [[ -f $2/requirements.txt ]]; then
+            /usr/bin/python3 -m venv --without-pip "$to"
+            shared_pip --python "$to" install --no-compile --requirement "$2/requirements.txt"
+        fi
+        if [[ -f $2/package-lock.json ]]; then
+            cp "$2"/{.npmrc,package.json,package-lock.json} "$to"
+            (cd "$to" && npm ci --prefer-offline --loglevel=error)
+        fi
+        cat "${lists[@]}" >"$to/installed"
+    fi
+
+    mkdir -p build/tools
+    rm -rf "$link"
+    ln -s "$to" "$link"
+)
 
 # open_log NAME: set `log` to an empty directory for this run's output.
 open_log() {

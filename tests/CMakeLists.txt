@@ -3,6 +3,10 @@ find_package(cmocka REQUIRED)
 # The simulated disk and its random numbers, which many unit tests use.
 pawl_support(disk SOURCES sim/world/disk.c sim/world/random.c ROOMS proto)
 
+# The programs of the tests with the labels `random` and `search`. pawl_mutants adds to them.
+add_custom_target(searches)
+add_dependencies(searches raft_explore_test pawl_command)
+
 foreach(room raft proto workflow workflow/regex workflow/expression node/log node/store node/backup
   node/replica node/host node/http node/cluster node wire client programs gateway sim fuzz bench
   runtime architecture style docs)

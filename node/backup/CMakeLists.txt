@@ -6,3 +6,4 @@ pawl_room(backup
   LIBRARIES PkgConfig::ZSTD PkgConfig::XXHASH)
 # As in node/store.
 target_compile_definitions(pawl_backup PRIVATE $<$<CONFIG:Debug>:XXH_NO_INLINE_HINTS=1>)
+pawl_hot(block.c)

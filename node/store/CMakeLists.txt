@@ -21,3 +21,4 @@ pawl_room(store_lmdb
   FOLDERS lmdb
   ROOMS store
   LIBRARIES PkgConfig::LMDB)
+pawl_hot(row_digest.c)

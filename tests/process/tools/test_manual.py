@@ -32,7 +32,7 @@ def example(name):
 def start_shell(test, name, script):
     """Run the script from the top of the tree, with the case's directory and build."""
     script = script.replace('/tmp/', test.path(''))
-    script = script.replace('$PWD/build/release', test.options.build)
+    script = re.sub(r'\$PWD/build/(release|sim)', lambda _: test.options.build, script)
     with open(test.path(f'{name}.log'), 'w') as output:
         shell = subprocess.Popen(['bash', '-euo', 'pipefail', '-c', script], cwd=ROOT,
                                  env=test.environment, stdin=subprocess.DEVNULL, stdout=output,

@@ -27,3 +27,14 @@ def test_warnings_are_errors_only_for_the_tests(tmp_path: Path) -> None:
                                env=os.environ | {'PAWL_WERROR': value}, capture_output=True,
                                text=True, check=False)
         assert ended.returncode == status and 'unused-variable' in ended.stdout, ended
+
+
+def test_the_demo_tolerates_warnings_and_the_tests_reuse_its_objects(tmp_path: Path) -> None:
+    (tmp_path / 'a.c').write_text('static int unused;\n')
+    (tmp_path / 'CMakeLists.txt').write_text(
+        'cmake_minimum_required(VERSION 3.25)\nproject(a C)\n'
+        f'include("{ROOT}/cmake/pawl.cmake")\nadd_library(a a.c)\n')
+    for value, expected in (('0', 'unused-variable'), ('1', 'no work to do')):
+        assert expected in subprocess.check_output(
+            'cmake -G Ninja -B out -DPAWL_FAILPOINTS=ON && ninja -C out', shell=True, cwd=tmp_path,
+            env=os.environ | {'PAWL_WERROR': value}, text=True)
