@@ -63,7 +63,7 @@ cached() {
     find "${entry%/*}" -maxdepth 1 -ignore_readdir_race -name '*.tar*' -mtime +14 -delete
 }
 
-# npm_install [OPTION...]: install the locked packages of the current directory.
+# npm_install OPTION...: install the locked packages of the current directory.
 npm_install() {
     cached "$(node --version) $(digest_of package-lock.json)" node_modules -- \
         npm ci --prefer-offline --no-audit --no-fund --loglevel=error "$@" >&2

@@ -7,6 +7,7 @@ import types
 
 import pytest
 
+import first_tier
 from cluster import ROOT, Test
 from namespaces import private_network
 from shipped import is_sanitized
@@ -45,6 +46,8 @@ def pytest_collection_modifyitems(items):
     for item in items:
         if is_sanitized(item.nodeid) and item.get_closest_marker('unsanitized') is None:
             item.add_marker('sanitized')
+        if item.nodeid.startswith(first_tier.CASES) or item.get_closest_marker('quick'):
+            item.add_marker('first')
     items.sort(key=lambda item: item.get_closest_marker('slow') is None)
 
 
@@ -109,16 +112,24 @@ def _cost(request):
 @pytest.fixture
 def test(request):
     """One case: a temporary directory, a private network, and the processes started in them."""
-    options = _options(request)
-    needs_network = request.node.get_closest_marker('integration') is not None
-    with contextlib.nullcontext(False) if needs_network else private_network() as is_isolated:
-        case = Test(options, re.sub(r'\W+', '_', request.node.name.removeprefix('case_')))
-        case.is_isolated = is_isolated
+    case = Test(_options(request), re.sub(r'\W+', '_', request.node.name.removeprefix('case_')))
+    if request.node.get_closest_marker('integration'):
+        network = contextlib.nullcontext(False)
+    elif request.node.get_closest_marker('shared'):
+        servers = request.getfixturevalue('shared_servers')
+        network, case.is_shared = servers.serving(case), True
+    else:
+        network = private_network()
+
+    with network as case.is_isolated:
         yield case
         case.close()
+
     findings = case.sanitizer_reports()
+    has_failed = any(report.failed for report in request.node.stash.get(REPORTS, []))
+    if case.is_shared and (findings or has_failed):
+        servers.stop()  # so that one failure causes no others
     if findings:
         pytest.fail('\n'.join(findings), pytrace=False)
-    has_failed = any(report.failed for report in request.node.stash.get(REPORTS, []))
     if not has_failed and not request.config.option.keep:
         case.remove()

@@ -1,6 +1,6 @@
 """Chooses the jobs of scripts/test --changed: the tests that use a changed file, directly or not.
 
-A file whose users are unknown selects the whole first tier.
+A file whose users are unknown selects every case that runs on build/sim.
 """
 import contextlib
 import dataclasses
@@ -10,7 +10,7 @@ import sys
 from collections.abc import Collection, Iterator
 
 from jobs import ROOT, Job
-from tiers import CASE_FOLDERS, JOBS, TIERS, workers
+from tiers import CASE_FOLDERS, JOBS, STAGES, workers
 from users import BUILD, Users
 
 # Nodes that stand for whole jobs. The first pattern that matches decides.
@@ -156,14 +156,14 @@ def select(paths: Collection[str], users: Users) -> list[Job]:
         whole.update(*map(_whole, found))
         if re.match(C_SOURCE, path):
             whole.add('layering')
-        if not _is_known(path, found) and not whole.issuperset(TIERS['features']):
+        if not _is_known(path, found) and not whole.issuperset(STAGES['all-cases']):
             print(f'{path} may affect any test')
-            whole.update(TIERS['features'])
+            whole.update(STAGES['all-cases'])
     tests = sorted(node.removeprefix('ctest:') for node in nodes if node.startswith('ctest:'))
     named = ('-R', f'^({"|".join(tests)})$')
     chosen = [*_linters(paths), JOBS['ctest'].only(*named), *_cases('cases', CASE_FOLDERS, nodes)]
     for job in _cases('sdk-cases', ('tests/sdk',), nodes):
-        # Only the cases of the packages need the libraries that sdk-unit downloads.
+        # Only the cases of the packages need the libraries that sdk-libraries downloads.
         chosen.append(job if 'test_packages.py' in job.line else
                       dataclasses.replace(job, needs=('build-sim', 'build-sdks')))
     if users.labelled('random').intersection(tests):

@@ -1,6 +1,7 @@
 """Install what is missing, build, and run the tests. The verdict depends on the source alone.
 
-Without an option, test every feature on one C build, with real processes, the SDKs and a browser.
+Without an option, run the unit tests and the simulator, and test every program, every SDK and the
+console with real processes, all on one C build.
 """
 import argparse
 import fcntl
@@ -17,7 +18,6 @@ from jobs import ROOT, Job, Lane
 from tiers import JOBS, STAGES, TIERS
 
 LOGS = ROOT / 'build' / 'test-log'
-INSTALL = Job('install', Lane.SERIAL, 'scripts/install --tests', needs_terminal=True)
 EPILOG = """
 A job that fails stops only the jobs that need it. A job also fails if it has fewer cases than
 tests/minimum lists; a case that cannot run here is reported as skipped, and counts. build/test-log
@@ -38,8 +38,8 @@ def _parse() -> argparse.Namespace:
         EPILOG, allow_abbrev=False)
     choice = parser.add_mutually_exclusive_group()
     for tier, text in (
-            ('thorough', 'run what the default leaves out: linters, sanitizers, mutants, more '
-                         'seeds, old releases, the release build and its budget'),
+            ('thorough', 'run what the default leaves out: the other cases, linters, sanitizers, '
+                         'mutants, more seeds, old releases, the release build and its budget'),
             ('quick', 'run the linters, the unit tests, some seeds and a few process cases'),
             ('integration', 'run the cases that need root, large downloads or minutes of set-up')):
         choice.add_argument(f'--{tier}', dest='tier', action='store_const', const=tier, help=text)
@@ -71,6 +71,11 @@ def _choose(options: argparse.Namespace) -> list[Job]:
     names = TIERS.get(options.tier) or [name for stage in options.only
                                         for name in STAGES.get(stage, (stage,))]
     return jobs.with_needs((JOBS[name] for name in names), JOBS)
+
+
+def _install(tier: str) -> Job:
+    option = '--features' if tier == 'features' else '--tests'
+    return Job('install', Lane.SERIAL, f'scripts/install {option}', needs_terminal=True)
 
 
 def read_minimum() -> dict[str, int]:
@@ -113,7 +118,7 @@ def main() -> int:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit('scripts/test is already running in this checkout; wait until it finishes')
-        finished = _run([INSTALL])
+        finished = _run([_install(options.tier)])
         if not finished[0].failed:
             finished += _run(_choose(options))
         _report(options.tier, finished, time.monotonic() - started)

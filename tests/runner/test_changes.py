@@ -5,7 +5,7 @@ import pytest
 
 import changes
 from shipped import CASES
-from tiers import TIERS
+from tiers import STAGES
 
 
 def test_the_changed_files(tmp_path, monkeypatch):
@@ -60,4 +60,4 @@ def test_the_selection():
     for path in ('unknown.xyz', 'raft/deleted.c', 'cmake/pawl.cmake', 'examples/hello/hello.yaml',
                  'tests/gateway/test_deleted.py'):
         chosen = select('docs/start.md', path)
-        assert {chosen[name] for name in TIERS['features']} == {'all'}, path
+        assert {chosen[name] for name in STAGES['all-cases']} == {'all'}, path

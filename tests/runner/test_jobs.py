@@ -4,6 +4,7 @@ import sys
 
 import pytest
 
+import first_tier
 import jobs
 import results
 from jobs import ROOT, Job, Lane
@@ -73,12 +74,18 @@ def test_the_results_of_pytest(tmp_path, workers):
 
 
 def test_every_job_is_in_a_tier_and_the_gate_has_a_minimum_for_each():
-    named = [name for names in TIERS.values() for name in names]
+    named = [name for names in (*TIERS.values(), STAGES['all-cases']) for name in names]
     assert jobs.with_needs(map(JOBS.get, named), JOBS) == [*JOBS.values()]
     assert {name for names in STAGES.values() for name in names} <= JOBS.keys()
     assert {name for job in JOBS.values() for name in job.after} <= JOBS.keys()
     assert read_minimum().keys() == {*TIERS['features'], *TIERS['thorough']} - {
         'collect', 'sdk-lint', 'console-lint'}
+
+
+def test_the_first_tier_names_cases_that_exist():
+    for case in first_tier.CASES:
+        path, _, name = case.partition('[')[0].partition('::')
+        assert (ROOT / path).is_dir() or f'def {name}' in (ROOT / path).read_text(), case
 
 
 def scripts_test(*words):

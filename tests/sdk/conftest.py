@@ -3,6 +3,14 @@ import pytest
 from drivers import LANGUAGES, Sdk
 from gateway import Gateway
 from ingress import ROUTES, behind
+from sharing import SharedServers
+
+
+@pytest.fixture(scope='session')
+def shared_servers():
+    servers = SharedServers()
+    yield servers
+    servers.stop()
 
 
 @pytest.fixture(params=ROUTES)
@@ -12,7 +20,10 @@ def route(request):
 
 @pytest.fixture(params=LANGUAGES)
 def sdk(request, test, route):
-    """One SDK, with a node and a gateway of its own."""
+    """One SDK. It has a node and a gateway of its own unless the case has the marker `shared`."""
+    if test.is_shared:
+        return Sdk(test, request.param, *(test.environment[f'PAWL_{name}']
+                                          for name in ('URL', 'TOKEN', 'NAMESPACE')))
     test.cluster(1, worker_lease='5s').form()
     gateway = Gateway(test).start()
     return Sdk(test, request.param, behind(test, route, gateway.url), gateway.token)

@@ -2,12 +2,15 @@
 import json
 import uuid
 
+import pytest
+
 from cluster import wait_until
 from proxy import Proxy, script
 
 LARGE = 2**63 - 1
 
 
+@pytest.mark.shared
 def test_signal_with_start_and_reply(sdk):
     client = sdk.client()
     client.deploy('reply')
@@ -36,6 +39,7 @@ def test_human_tasks(sdk):
     assert set(client.call('humanTasks', pageSize=2)) == others
 
 
+@pytest.mark.shared
 def test_calls(sdk):
     client = sdk.client()
     client.deploy('listen')
@@ -121,6 +125,7 @@ def test_paging_and_the_feed(test, sdk):
                for event in history) == 10_100
 
 
+@pytest.mark.shared
 def test_failover_and_outcomes(test, sdk):
     url, down = sdk.environment['PAWL_URL'], f'http://{test.unused_address()}'
     proxy, direct = Proxy(test, [url]), sdk.client()

@@ -50,6 +50,7 @@ def until_combined(sdk: Any, proxy: Any, client: Any, text: bytes) -> Iterator[A
 
 
 @pytest.mark.parametrize('fault', ['pass', 'drop-response', 'cut-response', 'bad-gateway', 'older'])
+@pytest.mark.shared
 def test_each_start_has_its_own_answer_and_acts_once(sdk: Any, fault: str) -> None:
     plan = script('calls', then=NO_ROUTE) if fault == 'older' else script('calls', fault, fault)
     proxy, client = open_proxy(sdk)
@@ -70,6 +71,7 @@ def test_each_start_has_its_own_answer_and_acts_once(sdk: Any, fault: str) -> No
 
 # To delay a response, the proxy buffers all of it.
 @pytest.mark.parametrize('fault', ['pass', 'delay-response'])
+@pytest.mark.shared
 def test_a_slow_workflow_holds_back_no_result(sdk: Any, fault: str) -> None:
     proxy, client = open_proxy(sdk)
     proxy.plan = script('calls', then=fault)

@@ -26,6 +26,7 @@ def pair(client, op, **members):
     return [client.send(op, **members) for _ in range(2)]
 
 
+@pytest.mark.shared
 def test_a_client_takes_no_foreign_response_for_an_answer(test, sdk):
     proxy = Proxy(test, [sdk.environment['PAWL_URL']])
     client = sdk.client(30_000, PAWL_URL=proxy.url)
@@ -66,6 +67,7 @@ def test_a_client_takes_no_foreign_response_for_an_answer(test, sdk):
             assert part in errors[0].message
 
 
+@pytest.mark.shared
 def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, sdk):
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     for name in ('echo', 'large'):
@@ -99,6 +101,7 @@ def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, sdk):
     assert worker.is_running()
 
 
+@pytest.mark.shared
 def test_a_drain_delivers_its_results_after_an_outage(test, sdk):
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     client.deploy_task('hold', call='hold', metadata={'pawl': {'atMostOnce': True}})
@@ -121,6 +124,7 @@ def test_a_drain_delivers_its_results_after_an_outage(test, sdk):
 
 
 @pytest.mark.parametrize('outage_s', [1, pytest.param(25, marks=pytest.mark.integration)])
+@pytest.mark.shared
 def test_result_waits_through_an_outage_and_a_short_timeout(test, sdk, outage_s):
     direct, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     direct.deploy_task('instant', set={'done': True})
@@ -138,6 +142,7 @@ def test_result_waits_through_an_outage_and_a_short_timeout(test, sdk, outage_s)
     assert 'Bad Gateway' in client.log() or 'Gateway Timeout' in client.log()
 
 
+@pytest.mark.shared
 def test_waits_that_return_early_do_not_spin(test, sdk):
     direct, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     direct.deploy_task('listen', listen={'to': {'one': {'with': {'type': 'go'}}}})
@@ -167,6 +172,7 @@ def test_waits_that_return_early_do_not_spin(test, sdk):
     assert client.call('events', types=['workflow-completed'], count=1)['events']
 
 
+@pytest.mark.shared
 def test_dead_connections_cost_one_timeout(test, sdk):
     proxy = Proxy(test, [sdk.environment['PAWL_URL']], lambda request: 'delay-response')
     client, search = sdk.client(6000, PAWL_URL=proxy.url), {'query': '', 'pageSize': 1}
@@ -184,6 +190,7 @@ def test_dead_connections_cost_one_timeout(test, sdk):
     assert [fault for _, fault in proxy.requests].count('silence') == 2
 
 
+@pytest.mark.shared
 def test_retry_after_headers_and_causes(test, sdk):
     earliest = {}  # by route, when the proxy allows the next request
 
@@ -215,6 +222,7 @@ def test_retry_after_headers_and_causes(test, sdk):
 
 
 @pytest.mark.integration
+@pytest.mark.shared
 def test_retry_after_does_not_cost_a_worker_its_steps(test, sdk):
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     sdk.worker(PAWL_URL=proxy.url)
@@ -227,6 +235,7 @@ def test_retry_after_does_not_cost_a_worker_its_steps(test, sdk):
     assert client.result('held') == {'fence': fence}
 
 
+@pytest.mark.shared
 def test_proxy_variables(test, sdk):
     url = sdk.environment['PAWL_URL']
     proxy = Proxy(test, [url])

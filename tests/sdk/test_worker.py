@@ -15,6 +15,7 @@ DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'Dec
 FOREVER_MS = 3_600_000
 
 
+@pytest.mark.shared
 def test_results_and_errors(sdk):
     client = sdk.client()
     for name in ('echo', 'throw', 'unserialisable', 'large'):
@@ -66,6 +67,7 @@ def test_results_and_errors(sdk):
     assert worker.is_running()
 
 
+@pytest.mark.shared
 def test_concurrency_and_revocation(test, sdk):
     client = sdk.client()
     client.deploy_task('hold')
@@ -84,6 +86,7 @@ def test_concurrency_and_revocation(test, sdk):
 
 
 @pytest.mark.slow
+@pytest.mark.shared
 def test_a_busy_handler_keeps_the_lease(test, sdk):
     client = sdk.client()
     client.deploy_task('busy', call='busy', metadata={'pawl': {'atMostOnce': True}})
@@ -97,6 +100,7 @@ def test_a_busy_handler_keeps_the_lease(test, sdk):
     assert client.result('busy') == {'fence': line['fence']}
 
 
+@pytest.mark.shared
 def test_a_drain_finishes_started_steps_and_takes_no_others(test, sdk):
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     client.deploy_task('hold')
@@ -115,6 +119,7 @@ def test_a_drain_finishes_started_steps_and_takes_no_others(test, sdk):
     assert sdk.wait_begin('late')['attempt'] == 1
 
 
+@pytest.mark.shared
 def test_a_drain_is_bounded(test, sdk):
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     client.deploy_task('hold')
@@ -141,6 +146,7 @@ def test_a_drain_is_bounded(test, sdk):
     assert worker.wait() == 0
 
 
+@pytest.mark.shared
 def test_failover_and_rejection(test, sdk):
     url = sdk.environment['PAWL_URL']
     client, silent = sdk.client(), Proxy(test, [url])
@@ -170,6 +176,7 @@ def test_handlers_get_the_trace_context_of_their_attempt(test, sdk):
     assert len(exported) == 3
 
 
+@pytest.mark.shared
 def test_a_detached_step_frees_its_slot_and_is_finished_by_its_key(sdk):
     client = sdk.client()
     client.deploy_task('detach')

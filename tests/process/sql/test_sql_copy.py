@@ -4,6 +4,8 @@ import re
 import signal
 from pathlib import Path
 
+import pytest
+
 from cluster import ROOT, wait_until
 from databases import PostgreSQL, SqlService
 
@@ -211,6 +213,7 @@ def check_example(copier):
         assert copier.target.query(digest('recipients')) == copier.source.query(digest('customers'))
 
 
+@pytest.mark.plain
 def case_batches_are_copied_exactly_once(test):
     copier = Copier(test)
     for check in (check_memory, check_values, check_upserts, check_errors, check_crashes,

@@ -482,6 +482,7 @@ class Test:
         self.seed = options.seed
         self.random = random.Random(f'{options.seed} {name}')
         self.is_isolated = False  # True: it has a network namespace of its own
+        self.is_shared = False  # True: it uses the servers of sharing.py
         self.deferred = contextlib.ExitStack()
 
     def check(self, what, holds, detail=''):

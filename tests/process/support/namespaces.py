@@ -56,3 +56,15 @@ def private_network():
         if is_private:
             _check(_libc.setns(outer, CLONE_NEWNET))
         os.close(outer)
+
+
+@contextlib.contextmanager
+def joined_network(descriptor):
+    """Runs the block in a namespace that open_current_network() has kept alive."""
+    outer = open_current_network()
+    try:
+        _check(_libc.setns(descriptor, CLONE_NEWNET))
+        yield
+    finally:
+        _check(_libc.setns(outer, CLONE_NEWNET))
+        os.close(outer)
