@@ -109,10 +109,12 @@ static void site_init(struct site *site, const char *self, const char *members)
 
 static const char *letters_take(bool *flags)
 {
-    char *letters = arena_alloc(&arena, 27), *end = letters;
+    static char letters[27];
+    char *end = letters;
     for (int letter = 'a'; letter <= 'z'; flags[letter++] = false)
         if (flags[letter])
             *end++ = (char)letter;
+    *end = 0;
     return letters;
 }
 

@@ -102,7 +102,7 @@ static void test_the_clients_of_every_former_cluster_are_welcome(void **state)
 {
     (void)state;
     leader_init(0);
-    for (uint8_t count = 1; count <= FORMER_CLUSTERS_MAX; count++) {
+    for (uint8_t count = 1; count <= (uint8_t)FORMER_CLUSTERS_MAX; count++) {
         assert_int_equal(greet(count, 0, 1), PAWL_E_WRONG_CLUSTER);
         assert_int_equal(greet(77, count, 1), PAWL_E_WRONG_CLUSTER);
         replica.former_clusters[count - 1].byte[0] = count;

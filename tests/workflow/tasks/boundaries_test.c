@@ -87,7 +87,7 @@ static void test_requests_of_several_namespaces_are_merged_by_time(void **state)
     for (char name[] = "a"; name[0] <= 'e'; name[0]++)
         form_deploy(name, "f", OFFER("title: '${ .a }'"));
     for (int i = 0; i < 10; i++) {
-        char input[20];
+        char input[32];
         snprintf(input, sizeof input, "{\"a\": \"%d\"}", i);
         assert_int_equal(submit((char[]){"adebedacad"[i], '\0'}, input), PAWL_OK);
     }
