@@ -51,7 +51,9 @@ test('the overview leads to a finished run with an unknown outcome', async ({ pa
   await cluster.api('POST', `${API}/workflows/abandoned/terminate`, {});
   await page.goto('/n/outcomes');
   await page.getByRole('link', { name: 'Finished with unknown outcomes' }).click();
-  await expect(page.getByRole('table', { name: 'Workflows', exact: true })).toContainText('abandoned');
+  await expect(page.getByRole('table', { name: 'Workflows', exact: true })).toContainText(
+    'abandoned',
+  );
 });
 
 test('a retry repeats the work of a child only with consent', async ({ page, cluster }) => {

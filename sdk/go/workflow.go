@@ -198,6 +198,13 @@ func (w *Workflow) Skip(
 	return do[api.ControlResult](ctx, w.client, w.post("skip", &r), opts...)
 }
 
+// Settle states whether a step with an unknown outcome happened.
+func (w *Workflow) Settle(
+	ctx context.Context, r api.SettleRequest, opts ...CallOption,
+) (*api.ControlResult, error) {
+	return do[api.ControlResult](ctx, w.client, w.post("settle", &r), opts...)
+}
+
 // GiveUp resolves an incident as a failure.
 func (w *Workflow) GiveUp(
 	ctx context.Context, r api.GiveUpRequest, opts ...CallOption,

@@ -52,7 +52,7 @@ struct fake_node {
     uint64_t index;
     uint64_t request_count;
     uint32_t controls;
-    _Atomic uint64_t starts, reports, goodbyes, attaches, stale;
+    _Atomic uint64_t starts, reports, goodbyes, attaches, stale, effect;
 };
 
 static void tell(struct fake_node *node, uint64_t connection, uint8_t type,
@@ -251,6 +251,7 @@ static void take_report(struct fake_node *node, uint64_t connection,
     if (!workflow->is_ended) {
         workflow->is_ended = true;
         workflow->has_failed = report.outcome == REPORT_FAILED;
+        node->effect = report.fault.effect;
         workflow->is_final = workflow->has_failed && report.fault.is_final;
         if (workflow->has_failed)
             pack_string(&workflow->output, report.fault.detail);
@@ -520,5 +521,6 @@ struct fake_counts fake_node_counts(struct fake_node *node)
                                 .reports = node->reports,
                                 .goodbyes = node->goodbyes,
                                 .attaches = node->attaches,
-                                .stale = node->stale};
+                                .stale = node->stale,
+                                .effect = node->effect};
 }

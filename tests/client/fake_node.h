@@ -21,6 +21,7 @@ struct fake_options {
 
 struct fake_counts {
     uint64_t starts, reports, goodbyes, attaches, stale;
+    uint64_t effect; /* of the last report */
 };
 
 /* The line by which a fake node at this port is reached. */

@@ -517,6 +517,8 @@ static void test_handler_that_does_not_end_its_task_fails_it(void **state)
         struct pawl_worker *worker = worker_start(&bed, NULL, "m", rows[i].handler, NULL);
         char *id = start_one(&bed, "m", NULL);
         assert_int_equal(result_of(&bed, id, rows[i].result), PAWL_E_WORKFLOW_FAILED);
+        assert_int_equal(fake_node_counts(bed.node).effect,
+                         rows[i].handler == forget ? PAWL_EFFECT_UNKNOWN : PAWL_EFFECT_DONE);
         free(id);
         pawl_worker_free(worker);
         bed_close(&bed);

@@ -94,6 +94,25 @@ def failing(test, api, worker):
     assert (error['type'], error['detail']) == ('urn:virus', 'a virus')
 
 
+def stating_effects(test, api, worker):
+    def failure(workflow):
+        events = api.getWorkflowHistory(workflowId=workflow)['events']
+        (event,) = (event for event in events if event['event'] == 'step-failed')
+        return event['effect'], event['retryable'], event.get('inferred', False)
+
+    api.start('one', 'stated')
+    words = ('step', 'fail', worker.detach(), '--type', 'validation', '--retryable')
+    for wrong in (['--final'], ['--effect', 'done'], ['--effect', 'maybe']):
+        assert test.pawl(*words, *wrong, namespace='shop').code != 0
+    test.pawl_ok(*words, '--effect', 'unknown', namespace='shop')
+    assert failure('stated') == ('unknown', True, False)
+
+    # Released SDKs send `retryable: true` with a declined card, which must not be retried.
+    api.start('one', 'released')
+    worker.report(worker.take(), outcome='failed', error={'status': 402, 'retryable': True})
+    assert failure('released') == ('none', False, True)
+
+
 def ending(api, worker):
     deploy(api, 'late', {'guard': {
         'try': [{'scan': SCAN}, {'rest': {'wait': 'PT1H'}}], 'timeout': {'after': 'PT1H'},
@@ -152,5 +171,6 @@ def test_detached_steps(test):
     completing(test, api, worker)
     retrying(api, worker)
     failing(test, api, worker)
+    stating_effects(test, api, worker)
     ending(api, worker)
     repairing(api, worker)

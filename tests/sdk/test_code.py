@@ -155,7 +155,7 @@ def test_retry_does_not_repeat_work_that_was_accepted(programs, language):
                                    ('book', 'done', 1), ('twice', 'done', 1)):
         before = len(programs.ledger())
         name = programs.start(f'{step}-{effect}', [step, {'effect': effect}])
-        programs.incident(name)
+        assert ('retry does not repeat it' in programs.incident(name)) == (attempts == 1)
         programs.request('POST', f'workflows/{name}/retry', {})
         programs.incident(name)
         assert len(programs.ledger()) - before == attempts, name

@@ -58,4 +58,8 @@ def test_failures_state_their_effect(sdk):
     client.call('failStep', key=key, type='communication', detail='never submitted')
     assert first_failure(client, 'detached') == ('none', False)
     assert 'unknownSteps' not in client.call('show', workflowId='detached')
-    assert len(client.call('show', workflowId='case-0')['unknownSteps']) == 1
+
+    (step,) = client.call('show', workflowId='case-0')['unknownSteps']
+    assert 'case-0' in client.call('search', query='@unsettled = true', pageSize=50)
+    client.call('settle', workflowId='case-0', key=step['key'])
+    assert 'case-0' not in client.call('search', query='@unsettled = true', pageSize=50)

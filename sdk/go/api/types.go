@@ -625,6 +625,31 @@ type SetWarning struct {
 	Reason string `json:"reason"`
 }
 
+// SettleRequest is a schema of the HTTP API.
+type SettleRequest struct {
+	// The user on whose behalf you act, recorded after your credential's name.
+	Actor string `json:"actor,omitempty"`
+	// Settle every unknown outcome that matches, not just one.
+	All bool `json:"all,omitempty"`
+	// Return the result without changing anything.
+	DryRun bool `json:"dryRun,omitempty"`
+	// Whether the step happened. "done" keeps its compensation.
+	Effect string `json:"effect"`
+	// Apply the operation only to the incident with this number.
+	Incident int64 `json:"incident,omitempty"`
+	// The idempotency key of a step of the run or of one of its descendants.
+	Key string `json:"key,omitempty"`
+	// With "done", the result with which a stopped step completes.
+	Output any `json:"output,omitempty"`
+	// The reason to record in the history.
+	Reason string `json:"reason,omitempty"`
+	// The name or path of the task, if the workflow is at several tasks. Append the index to
+	// select an item of a batch loop, as in "charge[3]".
+	Task string `json:"task,omitempty"`
+	// A "visit" from "why". The answer is 409 if the run has moved on since.
+	Visit string `json:"visit,omitempty"`
+}
+
 // SignalWithStartRequest is a schema of the HTTP API.
 type SignalWithStartRequest struct {
 	Definition string      `json:"definition"`

@@ -177,6 +177,11 @@ export class WorkflowHandle<Output = unknown> {
     return this.#post('skip', options);
   }
 
+  /** States whether a step with an unknown outcome happened. */
+  settle(options: Control<'SettleRequest'>): Controlled {
+    return this.#post('settle', options);
+  }
+
   /** Resolves an incident as a failure. */
   giveUp(options?: Control<'GiveUpRequest'>): Controlled {
     return this.#post('give-up', options);

@@ -9,7 +9,7 @@ import { replay, run } from '../../../sdk/typescript/dist/testing.js';
 const [command, path, cacheSize] = process.argv.slice(2);
 
 function effect({ id = null, fails, failsUntil = '/', status = 402, effect: stated }) {
-  if (stated) throw new pawl.StepError('stated', { status: 502, effect: stated });
+  if (stated) throw new pawl.StepError('stated', { status: 402, effect: stated });
   if (!fails && existsSync(failsUntil)) return { id };
   throw new pawl.StepError('declined', { type: 'validation', status });
 }

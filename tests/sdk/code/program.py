@@ -14,7 +14,7 @@ import pawl.testing
 
 def effect(arguments):
     if 'effect' in arguments:
-        raise pawl.StepError('stated', status=502, effect=arguments['effect'])
+        raise pawl.StepError('stated', status=402, effect=arguments['effect'])
     if arguments.get('fails') or not os.path.exists(arguments.get('failsUntil', '/')):
         raise pawl.StepError('declined', type='validation', status=arguments.get('status', 402))
     return {'id': arguments.get('id')}

@@ -11,9 +11,11 @@
 
 #define D(name, tasks) DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
 #define WORK           "{ work: { call: work } }"
-#define CHARGE         "{ charge: { call: work, metadata: { pawl: { compensate: { call: undo } } } } }"
-#define CHILD          "{ child: { run: { workflow: { namespace: test, name: leaf, version: latest } } } }"
-#define TRIED(catch)   "{ guard: { try: [ " WORK " ], catch: { " catch " } } }"
+
+#define CHARGE "{ charge: { call: work, metadata: { pawl: { compensate: { call: undo } } } } }"
+#define CHILD  "{ child: { run: { workflow: { namespace: test, name: leaf, version: latest } } } }"
+
+#define TRIED(catch) "{ guard: { try: [ " WORK " ], catch: { " catch " } } }"
 
 enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };
 
@@ -145,6 +147,33 @@ static void test_unknown_outcomes_are_unsettled_once_the_run_has_finished(void *
     assert_null(world_first(&driven, TABLE_SEARCH));
 }
 
+static void test_a_settled_family_gets_the_usual_retention(void **state)
+{
+    (void)state;
+    const struct msg_retention rule = {
+        .namespace_name = BYTES_LITERAL("test"), .keep_s = 60, .keep_failed_s = UINT64_MAX};
+    assert_int_equal(driver_decide((struct command){.kind = CMD_RETAIN, .retention = rule}),
+                     PAWL_OK);
+    driver_deploy(D("leaf", TRIED("")));
+    driver_deploy(D("parent", CHILD));
+    start("parent", "parent");
+    step_fail(unanswered);
+    const struct msg_control settle = {.act = CONTROL_SETTLE,
+                                       .effect = EFFECT_NONE,
+                                       .key = driven.handouts[0].handout.idempotency_key};
+    start("leaf", "other");
+    step_fail(unanswered);
+    driver_advance_ms(DAY_MS);
+    sweep();
+    assert_int_equal(counted(CONCERN_OUTCOMES), 3);
+
+    assert_int_equal(driver_control("parent", settle), PAWL_OK);
+    assert_found("@unsettled = true", "other");
+    assert_int_equal(counted(CONCERN_OUTCOMES), 1);
+    sweep();
+    assert_found("status = completed", "other");
+}
+
 static void test_runs_of_an_older_cluster_version_are_found_without_new_rows(void **state)
 {
     (void)state;
@@ -249,6 +278,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_pending_compensations_are_found_until_the_run_is_repaired),
         TEST(test_unknown_outcomes_are_unsettled_once_the_run_has_finished),
+        TEST(test_a_settled_family_gets_the_usual_retention),
         TEST(test_runs_of_an_older_cluster_version_are_found_without_new_rows),
         TEST(test_only_a_long_delay_that_a_worker_asks_for_is_postponed),
         TEST(test_the_age_of_a_step_counts_from_its_assignment),

@@ -33,7 +33,15 @@ function Attention({ namespace }: { namespace: string }) {
   const concerns = useConcerns(namespace);
   // Older nodes reject these searches, which must not hide the other items.
   const runs: Item[] | undefined = concerns.error
-    ? [{ key: 'runs', tone: 'warning', kind: 'Unknown', subject: 'Cannot count unsettled runs', detail: concerns.error.message }]
+    ? [
+        {
+          key: 'runs',
+          tone: 'warning',
+          kind: 'Unknown',
+          subject: 'Cannot count unsettled runs',
+          detail: concerns.error.message,
+        },
+      ]
     : concerns.data?.map(({ q, title, advice, count, isCapped }) => ({
         key: q,
         tone: 'warning',
@@ -45,8 +53,9 @@ function Attention({ namespace }: { namespace: string }) {
   const link = (page: string, text: string) => <Link to={pageLink(namespace, page)}>{text}</Link>;
   const data: Item[] | undefined = causes.data &&
     queues.data &&
-    runs && limits.data && [
-...runs,
+    runs &&
+    limits.data && [
+      ...runs,
       ...limits.data.limits
         .filter(({ breaker, paused }) => paused || (breaker && breaker !== 'closed'))
         .map((limit): Item => ({
@@ -87,7 +96,8 @@ function Attention({ namespace }: { namespace: string }) {
         {(items) =>
           items.length === 0 ? (
             <Empty icon="success" title="Nothing needs attention">
-              There are no incidents, unsettled runs, stalled steps, open breakers or queues without a worker.
+              There are no incidents, unsettled runs, stalled steps, open breakers or queues without
+              a worker.
             </Empty>
           ) : (
             <ul className="attention">
@@ -100,9 +110,7 @@ function Attention({ namespace }: { namespace: string }) {
                   <Badge tone={tone}>{kind}</Badge>
                 </li>
               ))}
-              {items.length > shown && (
-                <li className="muted">and {items.length - shown} more</li>
-              )}
+              {items.length > shown && <li className="muted">and {items.length - shown} more</li>}
             </ul>
           )
         }

@@ -11,10 +11,26 @@ export interface Concern {
 }
 
 const SEARCHES = [
-  { q: '@pendingCompensations = true', title: 'Failed with pending compensations', advice: 'Retry to continue, or cancel to compensate.' },
-  { q: '@unsettled = true and @unknownOutcomes = true', title: 'Finished with unknown outcomes', advice: 'Look up the keys, and state what happened.' },
-  { q: '@assignedAt < 1h ago', title: 'Steps running for over an hour', advice: 'Restart the worker if its handler hangs.' },
-  { q: '@postponed = true', title: 'Retries put off by over an hour', advice: 'A worker asked for the delay. Retry to end it.' },
+  {
+    q: '@pendingCompensations = true',
+    title: 'Failed with pending compensations',
+    advice: 'Retry to continue, or cancel to compensate.',
+  },
+  {
+    q: '@unsettled = true and @unknownOutcomes = true',
+    title: 'Finished with unknown outcomes',
+    advice: 'Look up the keys, and state what happened.',
+  },
+  {
+    q: '@assignedAt < 1h ago',
+    title: 'Steps running for over an hour',
+    advice: 'Restart the worker if its handler hangs.',
+  },
+  {
+    q: '@postponed = true',
+    title: 'Retries put off by over an hour',
+    advice: 'A worker asked for the delay. Retry to end it.',
+  },
 ];
 
 /** Returns the concerns that at least one run has. */

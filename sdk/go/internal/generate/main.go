@@ -18,7 +18,7 @@ import (
 var roots = strings.Fields(`FinishedStep Problem Deployment StartRequest StartedWorkflow WorkflowResult
 	WorkflowList Workflow Explanation History FeedPage CloudEvent EventReceipt ControlRequest
 	RetryRequest SkipRequest GiveUpRequest SetRequest MoveRequest MigrateRequest ForkRequest
-	SignalWithStartRequest ControlResult ForkResult HumanTaskList HumanTaskChange`)
+	SettleRequest SignalWithStartRequest ControlResult ForkResult HumanTaskList HumanTaskChange`)
 
 type schema struct {
 	Ref                  string `json:"$ref"`

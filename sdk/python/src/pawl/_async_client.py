@@ -610,13 +610,14 @@ class AsyncWorkflow(Generic[_Output]):
 
     async def retry(
         self, task: str | None = None, *, incident: int | None = None, repeat: bool | None = None,
-        **options: Unpack[_ControlOptions],
+        new_key: bool | None = None, **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """Retry a failed or blocked workflow now.
 
-        `repeat` accepts that a new child workflow repeats uncompensated work of the old one.
+        `repeat` accepts that a step or a new child workflow repeats work that may have been done.
+        `new_key` gives a corrected step a new idempotency key.
         """
-        members = _given(task=task, incident=incident, repeat=repeat)
+        members = _given(task=task, incident=incident, repeat=repeat, newKey=new_key)
         return await self._control("retry", members, **options)
 
     async def skip(
@@ -626,6 +627,18 @@ class AsyncWorkflow(Generic[_Output]):
         """Stop waiting for a task, and continue with `output` as its result."""
         members = _given(task=task, output=output, incident=incident)
         return await self._control("skip", members, **options)
+
+    async def settle(
+        self, effect: Literal["done", "none"], *, key: str | None = None, task: str | None = None,
+        incident: int | None = None, all: bool | None = None, output: Any = None,
+        **options: Unpack[_ControlOptions],
+    ) -> api.ControlResult:
+        """State whether a step with an unknown outcome happened.
+
+        With `"done"`, `output` is the result with which a stopped step completes.
+        """
+        members = _given(key=key, task=task, incident=incident, all=all, output=output)
+        return await self._control("settle", members | {"effect": effect}, **options)
 
     async def give_up(
         self, *, incident: int | None = None, **options: Unpack[_ControlOptions]

@@ -144,7 +144,11 @@ export class Host {
           detail +=
             `; retry does not repeat ${cause.step}, because other operations followed it: ` +
             'fork or cancel the run';
-        } else if (use?.kind === 'child' || (use?.atMostOnce && cause.status === 408)) {
+        } else if (
+          use?.kind === 'child' ||
+          'effect' in cause.problem ||
+          (use?.atMostOnce && cause.status === 408)
+        ) {
           detail += '; retry does not repeat it: skip it with a result, or fork the run';
         }
         throw new StepError(detail, { ...problemOf(cause), retryable: false, effect: 'none' });

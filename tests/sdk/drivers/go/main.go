@@ -126,6 +126,8 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return workflow.Resume(ctx, api.ControlRequest{})
 	case "retry":
 		return workflow.Retry(ctx, api.RetryRequest{})
+	case "settle":
+		return workflow.Settle(ctx, api.SettleRequest{Effect: "none", Key: c.Key})
 	case "request":
 		var answer any
 		err := client.Request(ctx, c.Method, c.Path, nil, &answer)

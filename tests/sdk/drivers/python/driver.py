@@ -32,11 +32,11 @@ class Binary:
     data: bytes
 
 
-def post(step):
-    url = urllib.parse.urlsplit(step.input['url'])
+def post(address, key):
+    url = urllib.parse.urlsplit(address)
     with contextlib.closing(http.client.HTTPConnection(url.netloc)) as connection:
         connection.request('POST', url._replace(scheme='', netloc='').geturl(),
-                           headers={'Idempotency-Key': step.idempotency_key, 'Connection': 'close'})
+                           headers={'Idempotency-Key': key, 'Connection': 'close'})
         response = connection.getresponse()
         response.read()
     match status := response.status:
@@ -127,11 +127,6 @@ def make_worker(ledger, concurrency, drain_ms):
         time.sleep(begin(step).get('sleepMs', 0) / 1000)
         return {'fence': step.fence}
 
-    @worker.step('ledger.post')
-    def ledger_post(step):
-        begin(step)
-        return post(step)
-
     @worker.step('fail')
     def fail(step):
         raise pawl.StepError(**begin(step))
@@ -177,6 +172,7 @@ def make_worker(ledger, concurrency, drain_ms):
         lambda step: {'value': UNSERIALISABLE[begin(step).get('kind', 'nan')]})
     worker.step('wrapped')(lambda step: (begin(step), pawl.log_fields())[1])
     worker.step('large')(lambda step: 'x' * begin(step)['bytes'])
+    worker.step('ledger.post')(lambda step: post(begin(step)['url'], step.idempotency_key))
     return worker
 
 
@@ -250,6 +246,8 @@ async def execute(client, command):
         return {'reply': await call(workflow.signal_and_wait, command['type'], value)}
     if op == 'signal':
         return await call(workflow.signal, command['type'], value)
+    if op == 'settle':
+        return await call(workflow.settle, 'none', key=command['key'])
     return await call(getattr(workflow, op))
 
 

@@ -181,6 +181,8 @@ async function execute(client, command) {
       const options = { type: command.type, retryable: false, effect: 'none' };
       return client.failStep(command.key, new pawl.StepError(command.detail, options));
     }
+    case 'settle':
+      return client.workflow(id).settle({ effect: 'none', key: command.key });
     case 'request':
       return client.request(command.method, command.path);
     case 'search': {

@@ -107,7 +107,8 @@ class Host:
             if execution.is_late:
                 detail += (f"; retry does not repeat {error.step}, because other operations "
                            "followed it: fork or cancel the run")
-            elif use["kind"] == "child" or ("atMostOnce" in use and error.status == 408):
+            elif (use["kind"] == "child" or "effect" in error.problem
+                  or ("atMostOnce" in use and error.status == 408)):
                 detail += "; retry does not repeat it: skip it with a result, or fork the run"
             raise StepError(detail, type=error.type, status=error.status, title=error.title,
                             retryable=False, effect="none") from None

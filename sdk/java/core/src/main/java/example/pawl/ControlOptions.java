@@ -1,5 +1,6 @@
 package example.pawl;
 
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -34,19 +35,39 @@ public final class ControlOptions extends Options<ControlOptions> {
     return member("visit", value);
   }
 
-  /** Selects the task of retry, skip, set, move or fork. */
+  /** Selects the task of retry, skip, settle, set, move or fork. */
   public ControlOptions task(@Nullable String value) {
     return member("task", value);
   }
 
-  /** Selects the incident of retry, skip or giveUp. */
+  /** Selects the incident of retry, skip, settle or giveUp. */
   public ControlOptions incident(long value) {
     return member("incident", value);
   }
 
-  /** Accepts that retry or migrate starts a new child that repeats uncompensated work. */
+  /** Accepts that retry or migrate repeats work that may have been done. */
   public ControlOptions repeat(boolean value) {
     return member("repeat", value);
+  }
+
+  /** Makes retry give a corrected step a new idempotency key. */
+  public ControlOptions newKey(boolean value) {
+    return member("newKey", value);
+  }
+
+  /** Sets what settle states about the step: DONE or NONE. */
+  public ControlOptions effect(StepEffect value) {
+    return member("effect", value.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** Selects the step of settle by its idempotency key. */
+  public ControlOptions stepKey(@Nullable String value) {
+    return member("key", value);
+  }
+
+  /** Makes settle apply to every unknown outcome that matches. */
+  public ControlOptions all(boolean value) {
+    return member("all", value);
   }
 
   /** Sets the input of set, move, migrate or fork. */
@@ -54,7 +75,7 @@ public final class ControlOptions extends Options<ControlOptions> {
     return payload("input", value);
   }
 
-  /** Sets the output of skip. */
+  /** Sets the output of skip or settle. */
   public ControlOptions output(@Nullable Object value) {
     return payload("output", value);
   }

@@ -299,6 +299,11 @@ public final class Workflow<O extends @Nullable Object> {
     return caller.call(command("skip", options), Api.ControlResult.class);
   }
 
+  /** States whether a step with an unknown outcome happened. Set {@link ControlOptions#effect}. */
+  public Api.ControlResult settle(ControlOptions options) {
+    return caller.call(command("settle", options), Api.ControlResult.class);
+  }
+
   public Api.ControlResult giveUp() {
     return giveUp(new ControlOptions());
   }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
+import example.pawl.ControlOptions;
 import example.pawl.Definition;
 import example.pawl.Event;
 import example.pawl.EventFeed;
@@ -164,6 +165,8 @@ public final class Driver {
       case "pause" -> workflow.pause();
       case "resume" -> workflow.resume();
       case "retry" -> workflow.retry();
+      case "settle" ->
+          workflow.settle(new ControlOptions().effect(StepEffect.NONE).stepKey(text.apply("key")));
       case "request" ->
           client.request(text.apply("method"), text.apply("path"), null, Object.class);
       case "search" ->
