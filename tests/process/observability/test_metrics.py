@@ -289,6 +289,8 @@ def check_alerts_of_losses(test, cluster, gateway, prometheus):
     api.start('lost', 'lost')
     Worker(api, 'lost').take()
     api.terminateWorkflow({}, workflowId='lost')
+    api.start('lost', 'hung')
+    Worker(api, 'lost').take()  # only a running step has an age
     wait_until('an alert for the step', lambda: 'PawlUnknownOutcomes' in prometheus.alerts())
     standby = Cluster(test, 1).start().nodes[0]
     test.pawl_ok('cluster', 'join', cluster.leader().token(), at=standby)
