@@ -12,6 +12,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "proto/text/yaml.h"
+#include "runtime/mistake.h"
 #include "runtime/variables.h"
 #include "workflow/time/duration.h"
 
@@ -152,8 +153,9 @@ enum pawl_error settings_option(struct settings *settings, size_t number, const 
     const struct setting *setting = &setting_table[number];
     const char *problem = problem_of(setting, value);
     if (problem != NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "--%s: \"%s\" is not %s", setting->name, value,
-                         problem);
+        return mistake_in_option(setting->name,
+                                 diag_fail(diag, PAWL_E_INVALID, "--%s: \"%s\" is not %s",
+                                           setting->name, value, problem));
     put(settings, number, value != NULL ? value : "", SETTING_OPTION);
     return PAWL_OK;
 }

@@ -82,6 +82,7 @@ static enum joining_verdict try_again(struct joining *joining, uint32_t after_ms
 static void note(struct joining *joining, enum pawl_error error, struct bytes why)
 {
     joining->error = error;
+    joining->reason[0] = '\0';
     (void)diag_fail(&joining->trouble, error, "%.*s: %.*s", (int)joining->asked.size,
                     joining->asked.text, (int)why.size, (const char *)why.data);
 }
@@ -129,6 +130,9 @@ enum joining_verdict joining_answered(struct joining *joining, const struct msg_
     const struct bytes detail =
         answer->detail.size > 0 ? answer->detail : bytes_string(pawl_error_text(error));
     note(joining, error == PAWL_OK ? PAWL_E_INTERNAL : error, detail);
+    if (answer->reason.size > 0)
+        snprintf(joining->reason, sizeof joining->reason, "%.*s", (int)answer->reason.size,
+                 (const char *)answer->reason.data);
     if (pawl_error_is_retryable(error))
         return try_again(joining, AGAIN_MS, now_us);
     (void)try_again(joining, AGAIN_LATER_MS, now_us);

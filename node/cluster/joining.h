@@ -32,6 +32,7 @@ struct joining {
     uint64_t begun_us;
     enum pawl_error error;
     struct pawl_diag trouble; /* what stood in the way last; empty: nothing yet */
+    char reason[64];          /* of that trouble, if the member stated one */
 };
 
 enum joining_verdict {

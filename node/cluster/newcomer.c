@@ -112,13 +112,16 @@ static void send(struct newcomer *newcomer, uint64_t connection, uint8_t type,
 }
 
 static void respond(struct newcomer *newcomer, const struct asker *asker, enum pawl_error error,
-                    const char *detail, struct bytes answer)
+                    const char *reason, const char *detail, struct bytes answer)
 {
     const char *text = detail[0] != '\0' ? detail : pawl_error_text(error);
     const struct msg_response response = {.correlation = asker->correlation,
                                           .error = (uint32_t)error,
                                           .detail = bytes_string(error != PAWL_OK ? text : ""),
-                                          .answer = answer};
+                                          .answer = answer,
+                                          .reason = bytes_string(reason),
+                                          /* It may be relaying the error of an older leader. */
+                                          .states_reasons = bytes_string(reason).size > 0};
     send(newcomer, asker->connection, FRAME_RESPONSE, &schema_response, &response);
 }
 
@@ -139,12 +142,12 @@ static void answer_so(struct newcomer *newcomer, const struct asker *asker, bool
     pack_pair_string(&answer, "peerAddress", newcomer->options.peer_address);
     pack_text(&answer, "existing");
     pack_bool(&answer, is_existing);
-    respond(newcomer, asker, PAWL_OK, "", buffer_bytes(&answer));
+    respond(newcomer, asker, PAWL_OK, NULL, "", buffer_bytes(&answer));
     buffer_done(&answer);
 }
 
 static void answer_all(struct newcomer *newcomer, enum request_kind kind, enum pawl_error error,
-                       const char *detail)
+                       const char *reason, const char *detail)
 {
     const struct bytes none = {NULL, 0};
     size_t kept = 0;
@@ -155,7 +158,7 @@ static void answer_all(struct newcomer *newcomer, enum request_kind kind, enum p
         else if (error == PAWL_OK)
             answer_so(newcomer, asker, false);
         else
-            respond(newcomer, asker, error, detail, none);
+            respond(newcomer, asker, error, reason, detail, none);
     }
     newcomer->asker_count = kept;
 }
@@ -244,14 +247,14 @@ static void found_when_ready(struct newcomer *newcomer, uint64_t now_us)
             "To rejoin, run pawl cluster join with a token of that cluster");
     else
         error = found_cluster(newcomer, voters, &diag);
-    answer_all(newcomer, REQUEST_INIT, error, diag.text);
+    answer_all(newcomer, REQUEST_INIT, error, NULL, diag.text);
 }
 
 static void joining_ended(struct newcomer *newcomer, uint64_t now_us)
 {
     const struct joining *joining = &newcomer->joining;
     newcomer->is_joining = false;
-    answer_all(newcomer, REQUEST_JOIN, joining->error, joining->trouble.text);
+    answer_all(newcomer, REQUEST_JOIN, joining->error, joining->reason, joining->trouble.text);
     (void)join_unattended(newcomer, now_us, NULL);
 }
 
@@ -315,8 +318,8 @@ static void take_joined(struct newcomer *newcomer, struct bytes body, uint64_t n
     memcpy(identity.contacts, joined.contacts.elements,
            joined.contacts.count * sizeof identity.contacts[0]);
     const enum pawl_error error = become(newcomer, &identity, &diag);
-    answer_all(newcomer, REQUEST_JOIN, error, diag.text);
-    answer_all(newcomer, REQUEST_INIT, PAWL_E_WRONG_CLUSTER,
+    answer_all(newcomer, REQUEST_JOIN, error, NULL, diag.text);
+    answer_all(newcomer, REQUEST_INIT, PAWL_E_WRONG_CLUSTER, NULL,
                "this node has already joined a cluster");
 }
 
@@ -451,7 +454,7 @@ static void answer_status(struct newcomer *newcomer, const struct asker *asker, 
     pack_text(&answer, "waiting");
     pack_text(&answer, "waitingFor");
     pack_text(&answer, waits_for(newcomer, now_us));
-    respond(newcomer, asker, PAWL_OK, "", buffer_bytes(&answer));
+    respond(newcomer, asker, PAWL_OK, NULL, "", buffer_bytes(&answer));
     buffer_done(&answer);
 }
 
@@ -513,7 +516,7 @@ void newcomer_request(struct newcomer *newcomer, uint64_t connection,
         if (error == PAWL_OK)
             answer_so(newcomer, &asker, true);
         else
-            respond(newcomer, &asker, error, diag.text, none);
+            respond(newcomer, &asker, error, NULL, diag.text, none);
         return;
     }
     if (newcomer->options.forming != NULL)
@@ -527,7 +530,7 @@ void newcomer_request(struct newcomer *newcomer, uint64_t connection,
     else
         error = take_join(newcomer, request->body, now_us, &diag);
     if (error != PAWL_OK)
-        respond(newcomer, &asker, error, diag.text, none);
+        respond(newcomer, &asker, error, NULL, diag.text, none);
     else
         newcomer->askers[newcomer->asker_count++] = asker;
 }
@@ -561,5 +564,5 @@ void newcomer_client_event(struct newcomer *newcomer, const struct wire_event *e
     else if (request.kind == REQUEST_STATUS)
         answer_status(newcomer, &asker, now_us);
     else
-        respond(newcomer, &asker, PAWL_E_NOT_BOOTSTRAPPED, "", (struct bytes){NULL, 0});
+        respond(newcomer, &asker, PAWL_E_NOT_BOOTSTRAPPED, NULL, "", (struct bytes){NULL, 0});
 }

@@ -1,6 +1,7 @@
 #include "node/daemon/timing.h"
 
 #include "node/replica/replica.h"
+#include "runtime/mistake.h"
 
 enum {
     /* The grace of a disconnected worker, four election timeouts and a reconnect backoff, must
@@ -23,8 +24,9 @@ static enum pawl_error check_range(const char *name, uint32_t value_ms, uint32_t
 {
     if (value_ms >= min_ms && value_ms <= max_ms)
         return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID, "%s is %ums; it must be between %ums and %ums", name,
-                     value_ms, min_ms, max_ms);
+    return mistake_in_option(name, diag_fail(diag, PAWL_E_INVALID,
+                                             "%s is %ums; it must be between %ums and %ums", name,
+                                             value_ms, min_ms, max_ms));
 }
 
 enum pawl_error timing_check(const struct timing *timing, struct pawl_diag *diag)
@@ -40,17 +42,21 @@ enum pawl_error timing_check(const struct timing *timing, struct pawl_diag *diag
                     FLUSH_INTERVAL_MS_MAX, diag));
     const uint32_t timeout_ms_min = HEARTBEATS_PER_TIMEOUT_MIN * timing->heartbeat_interval_ms;
     if (timeout_ms < timeout_ms_min)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "election-timeout (%ums) is less than %d times heartbeat-interval (%ums); "
-                         "set election-timeout to at least %ums",
-                         timeout_ms, HEARTBEATS_PER_TIMEOUT_MIN, timing->heartbeat_interval_ms,
-                         timeout_ms_min);
+        return mistake_in_option(
+            "election-timeout",
+            diag_fail(diag, PAWL_E_INVALID,
+                      "election-timeout (%ums) is less than %d times heartbeat-interval (%ums); "
+                      "set election-timeout to at least %ums",
+                      timeout_ms, HEARTBEATS_PER_TIMEOUT_MIN, timing->heartbeat_interval_ms,
+                      timeout_ms_min));
     const uint32_t lease_ms_min = TIMEOUTS_PER_LEASE_MIN * timeout_ms;
     if (timing->worker_lease_ms < lease_ms_min)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "worker-lease (%ums) is less than %d times election-timeout (%ums); set "
-                         "worker-lease to at least %ums",
-                         timing->worker_lease_ms, TIMEOUTS_PER_LEASE_MIN, timeout_ms, lease_ms_min);
+        return mistake_in_option(
+            "worker-lease",
+            diag_fail(diag, PAWL_E_INVALID,
+                      "worker-lease (%ums) is less than %d times election-timeout (%ums); set "
+                      "worker-lease to at least %ums",
+                      timing->worker_lease_ms, TIMEOUTS_PER_LEASE_MIN, timeout_ms, lease_ms_min));
     return PAWL_OK;
 }
 

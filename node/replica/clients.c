@@ -32,6 +32,7 @@
 #include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
 #include "node/replica/welcome.h"
+#include "proto/reasons/reasons.h"
 
 static void close_connection(struct replica *replica, struct client_connection *connection)
 {
@@ -247,7 +248,11 @@ static void answer_unformed(struct replica *replica, struct origin origin)
                   "the cluster has %zu of %u voters and rejects work until all have joined; join "
                   "more nodes, or lower the number of voters",
                   configuration_voter_count(now), (unsigned)now->voters_wanted);
-    connection_respond(replica, origin, error, bytes_string(diag.text), (struct bytes){NULL, 0}, 0);
+    const struct reason reason = REASON_WITH(&replica->turn_arena, CLUSTER_NOT_FORMED,
+                                             named_number("voters", configuration_voter_count(now)),
+                                             named_number("targetVoters", now->voters_wanted));
+    connection_respond_reason(replica, origin, error, reason, bytes_string(diag.text),
+                              (struct bytes){NULL, 0}, 0);
 }
 
 static void take_command(struct replica *replica, const struct msg_request *request,

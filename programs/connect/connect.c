@@ -19,6 +19,7 @@
 #include "programs/connect/sql.h"
 #include "proto/text/callback_token.h"
 #include "runtime/clock.h"
+#include "runtime/mistake.h"
 
 struct connection {
     const char *type;
@@ -194,6 +195,7 @@ static enum exit_code types_check(const struct service *service, const struct ar
                  : strncmp(arguments->words[i], "sql", 3) == 0
                      ? ", and each sql.NAME in the file of --resources"
                      : "");
+        mistake_in_element("types", bytes_string(arguments->words[i]));
         (void)error_print(arguments, PAWL_E_INVALID, text, NULL);
         return EXIT_USAGE;
     }
@@ -221,8 +223,9 @@ static enum pawl_error types_select(struct service *service, const struct argume
         else if (next < service->types + CONNECTIONS)
             *next++ = arguments->words[i];
     if (service->connector.serves_mcp_stdio && !is_listed(arguments, "mcp"))
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "--mcp-stdio needs the type mcp: pawl connect mcp --mcp-stdio");
+        return mistake_in_option(
+            "mcp-stdio", diag_fail(diag, PAWL_E_INVALID,
+                                   "--mcp-stdio needs the type mcp: pawl connect mcp --mcp-stdio"));
     for (size_t i = 0; i < resources->count; i++) {
         if (has_selection && !is_listed(arguments, resources->at[i].type))
             continue;

@@ -9,6 +9,7 @@
 #include "programs/common/shell/sibling.h"
 #include "programs/gateway/base/fields.h"
 #include "proto/messages/address.h"
+#include "runtime/mistake.h"
 
 static enum pawl_error cluster_read(const struct arguments *arguments, struct config *config,
                                     struct pawl_diag *diag)
@@ -28,8 +29,10 @@ static enum pawl_error rate_read(const struct arguments *arguments, enum option 
     const char *text = arguments->values[option] != NULL ? arguments->values[option] : otherwise;
     if (rate_parse(text, rate_out) && rate_out->period_s <= 24 * 3600)
         return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID, "--%s must be a rate such as 100/s, 5/m or 20/h",
-                     option_rows[option].name);
+    return mistake_in_option(option_rows[option].name,
+                             diag_fail(diag, PAWL_E_INVALID,
+                                       "--%s must be a rate such as 100/s, 5/m or 20/h",
+                                       option_rows[option].name));
 }
 
 static uint32_t number_read(const struct arguments *arguments, enum option option,
@@ -50,11 +53,13 @@ static enum pawl_error origins_check(const char *origins, struct pawl_diag *diag
             list_has("http:,https:", scheme) && text_split(&host, '/').size == 0;
         if (!text_is(origin, "*") &&
             (!has_scheme || host.size == 0 || memchr(host.data, '/', host.size) != NULL ||
-             memchr(host.data, '*', host.size) != NULL))
+             memchr(host.data, '*', host.size) != NULL)) {
+            mistake_in_element("cors-origins", origin);
             return diag_fail(diag, PAWL_E_INVALID,
                              "\"%.*s\" is not an origin; write it without a path or a wildcard, "
                              "as in https://app.example.com",
                              SHOWN(origin));
+        }
     }
     return PAWL_OK;
 }
@@ -70,7 +75,8 @@ static enum pawl_error console_find(const char *given, const char **folder_out,
     *folder_out = given != NULL ? given : installed;
     snprintf(folder, sizeof folder, "%s/index.html", given != NULL ? given : "");
     if (given != NULL && access(folder, R_OK) != 0)
-        return diag_fail(diag, PAWL_E_INVALID, "--console: cannot read %s", folder);
+        return mistake_in_option(
+            "console", diag_fail(diag, PAWL_E_INVALID, "--console: cannot read %s", folder));
     return PAWL_OK;
 }
 

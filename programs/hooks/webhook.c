@@ -4,11 +4,13 @@
 #include <microhttpd.h>
 #include <pthread.h>
 
+#include "client/lib/answer.h"
 #include "programs/common/rules/numbers.h"
 #include "programs/common/rules/request.h"
 #include "programs/hooks/form.h"
 #include "proto/base/failpoint.h"
 #include "proto/base/limits.h"
+#include "proto/reasons/reasons.h"
 #include "runtime/clock.h"
 
 /* One delivery at a time is parsed and evaluated, which bounds the memory of all together. */
@@ -190,19 +192,22 @@ static struct reply rejection_of(enum pawl_error error)
 }
 
 /* Other conflicts, such as a failed run that an operator can still retry, must stay visible. */
-static bool is_acknowledged(const struct in_rule *rule, enum pawl_error error, const char *detail)
+static bool is_acknowledged(const struct in_rule *rule, enum pawl_error error, struct reason reason)
 {
     return (rule->acknowledges[TARGET_MISSING] && error == PAWL_E_NOT_FOUND) ||
-           (rule->acknowledges[TARGET_FINISHED] && error == PAWL_E_CONFLICT &&
-            strstr(detail, "cannot be changed any more") != NULL) ||
+           (rule->acknowledges[TARGET_FINISHED] && reason_is(reason, REASON_RUN_FINISHED)) ||
            (rule->acknowledges[TARGET_EXISTING] && error == PAWL_E_EXISTS);
 }
 
 static struct reply request_answer(struct pawl *pawl, const struct request *request,
                                    struct pawl_diag *diag)
 {
-    const enum pawl_error error = request_call(pawl, request, diag);
-    const enum request_outcome outcome = request_outcome(request, error, diag->text);
+    struct pawl_answer *answer = NULL;
+    const enum pawl_error error = request_call(pawl, request, &answer, diag);
+    const enum request_outcome outcome = request_outcome(request, error, answer_reason(answer));
+    const bool is_skipped = is_acknowledged(request->rule, error, answer_reason(answer));
+    pawl_answer_free(answer);
+
     /* The default workflow ID is the request ID, so only an earlier delivery can have used it. */
     const bool is_late_repeat = request->rule->action == ACTION_START &&
                                 request->start.workflow_id == NULL &&
@@ -212,7 +217,7 @@ static struct reply request_answer(struct pawl *pawl, const struct request *requ
         return (struct reply){VERDICT_ACCEPTED, MHD_HTTP_OK, "accepted"};
     if (diag->text[0] == '\0')
         (void)diag_fail(diag, error, "%s", pawl_error_text(error));
-    if (is_acknowledged(request->rule, error, diag->text))
+    if (is_skipped)
         return skipped;
     if (outcome == OUTCOME_REJECTED && error != PAWL_E_INTERNAL)
         return rejection_of(error);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "client/lib/answer.h"
 #include "programs/common/shell/print.h"
 #include "programs/kafka/records/request.h"
 #include "proto/base/failpoint.h"
@@ -137,11 +138,12 @@ static void record_retry(struct record *record, const char *cause, const char *d
     pause_log(record, cause, detail);
 }
 
-static void request_settle(struct record *record, enum pawl_error error, const char *detail)
+static void request_settle(struct record *record, enum pawl_error error, struct reason reason,
+                           const char *detail)
 {
     struct partition *partition = record->partition;
     const uint64_t now_ms = clock_monotonic_ms();
-    enum request_outcome outcome = request_outcome(&record->request, error, detail);
+    enum request_outcome outcome = request_outcome(&record->request, error, reason);
     if (partition->delivery->is_any_held)
         window_hold(&partition->window, now_ms);
     if (outcome == OUTCOME_WAIT &&
@@ -167,7 +169,8 @@ static void request_answered(struct pawl_answer *answer, void *user)
     if (record->partition == NULL)
         record_free(record);
     else
-        request_settle(record, pawl_answer_error(answer), pawl_answer_detail(answer));
+        request_settle(record, pawl_answer_error(answer), answer_reason(answer),
+                       pawl_answer_detail(answer));
 }
 
 static void dead_letter_settle(struct record *record, rd_kafka_resp_err_t error)
@@ -204,7 +207,7 @@ static void record_send(struct delivery *delivery, struct record *record)
     const enum pawl_error error =
         request_send(delivery->pawl, &record->request, request_answered, record, &diag);
     if (error != PAWL_OK)
-        request_settle(record, error, diag.text);
+        request_settle(record, error, NO_REASON, diag.text);
 }
 
 static void dead_letter_send(struct delivery *delivery, struct record *record)

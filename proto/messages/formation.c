@@ -5,6 +5,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/address.h"
 #include "proto/messages/credential.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 
 static const struct bytes format_name = BYTES_INITIAL("pawl-formation-1");
@@ -100,7 +101,8 @@ static bool is_reserved(const struct formation *formation, const struct formatio
 
 enum pawl_error formation_add_credential(struct formation *formation, struct bytes name,
                                          struct bytes can, const uint8_t public_key[KEY_BYTES],
-                                         struct arena *arena, struct pawl_diag *diag)
+                                         struct arena *arena, struct reason *reason_out,
+                                         struct pawl_diag *diag)
 {
     struct formation_credential credential = {.name = name, .can = can};
     struct pawl_diag why = {.text = ""};
@@ -117,8 +119,11 @@ enum pawl_error formation_add_credential(struct formation *formation, struct byt
     enum pawl_error error = rights_parse(text, bytes_of(NULL, 0), arena, &credential.rights, &why);
     if (error == PAWL_OK && (strlen(text) != can.size || !utf8_is_valid(can)))
         error = diag_fail(&why, PAWL_E_INVALID, "the permissions are not valid text");
-    if (error == PAWL_OK && has_verb(&credential.rights, VERB_JOIN))
+    if (error == PAWL_OK && has_verb(&credential.rights, VERB_JOIN)) {
         error = diag_fail(&why, PAWL_E_INVALID, "the join permission belongs only to join tokens");
+        if (reason_out != NULL)
+            *reason_out = REASON(JOIN_PERMISSION);
+    }
     if (error == PAWL_OK && is_reserved(formation, &credential))
         error = diag_fail(&why, PAWL_E_INVALID, "a name has the prefix of an issue permission");
     if (error != PAWL_OK)
@@ -228,7 +233,7 @@ static enum pawl_error read_value(struct bytes value, struct arena *arena,
         TRY(value_take(&cursor, &item));
         TRY(read_key(item, "publicKey", key, diag));
         TRY(formation_add_credential(formation, value_map_string(item, BYTES_LITERAL("name")),
-                                     value_map_string(item, BYTES_LITERAL("can")), key, arena,
+                                     value_map_string(item, BYTES_LITERAL("can")), key, arena, NULL,
                                      diag));
     }
     return formation_check_size(formation, diag);

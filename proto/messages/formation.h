@@ -15,6 +15,7 @@
 #define PAWL_PROTO_FORMATION_H
 
 #include "proto/base/limits.h"
+#include "proto/base/reason.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/key_text.h"
 
@@ -48,7 +49,8 @@ MUST_USE enum pawl_error formation_add_member(struct formation *formation, struc
 MUST_USE enum pawl_error formation_add_credential(struct formation *formation, struct bytes name,
                                                   struct bytes can,
                                                   const uint8_t public_key[KEY_BYTES],
-                                                  struct arena *arena, struct pawl_diag *diag);
+                                                  struct arena *arena, struct reason *reason_out,
+                                                  struct pawl_diag *diag);
 MUST_USE enum pawl_error formation_check_size(const struct formation *formation,
                                               struct pawl_diag *diag);
 

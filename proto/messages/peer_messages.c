@@ -164,6 +164,8 @@ static const struct field joined_fields[] = {
     FIELD(struct msg_joined, name, 7, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "name of a sender that has no cluster"),
     FIELD(struct msg_joined, process, 8, FIELD_ID, .meaning = "set by a sender that confirms"),
+    FIELD(struct msg_joined, reason, 9, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "why not, for programs"),
 };
 const struct schema schema_joined = SCHEMA("joined", struct msg_joined, joined_fields);
 

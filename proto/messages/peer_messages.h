@@ -92,6 +92,7 @@ enum {
     LEVEL_REQUESTS = 12,     /* also reassigned human tasks, and the options of their forms */
     LEVEL_ITEM_INDICES = 12, /* in history events */
     LEVEL_EFFECTS = 13,      /* a failure states its effect, and whether a retry can help */
+    LEVEL_REASONS = 13,      /* the stored warnings of a deployment have reasons */
     LEVEL_BULK_REPAIRS = 13, /* errors of incidents, withdrawals, recovered data, listed batches */
     RELEASE_LEVEL = 13,
 };
@@ -198,6 +199,7 @@ struct msg_join {
 struct msg_joined {
     uint32_t error;      /* enum pawl_error: NOT_LEADER, ask the first of contacts */
     struct bytes detail; /* why not, for people */
+    struct bytes reason; /* the same for programs; may be empty */
     struct id128 cluster;
     uint64_t node;        /* the new member's id, given out once */
     struct list contacts; /* struct bytes: peer addresses of members; of a refusal: the leader's for

@@ -31,6 +31,8 @@ var (
 	_ map[pawl.Workflow]bool
 	_ map[pawl.ClientOptions]bool
 	_ map[api.EventReceipt]bool
+	_ map[api.DefinitionWarning]bool
+	_ map[api.DefinitionFinding]bool
 )
 
 func must[Value any](value Value, err error) Value {

@@ -197,6 +197,8 @@ static void test_refused_start_says_why(void **state)
     assert_int_equal(pawl_start(bed.pawl, &start, &answer, &diag), PAWL_E_NOT_FOUND);
     assert_non_null(answer);
     assert_string_equal(pawl_answer_detail(answer), pawl_error_text(PAWL_E_NOT_FOUND));
+    assert_string_equal(pawl_answer_reason(answer), "");
+    assert_string_equal(pawl_answer_values_json(answer), "{}");
     pawl_answer_free(answer);
     assert_int_equal(pawl_start(bed.pawl, &start, NULL, NULL), PAWL_E_NOT_FOUND);
     bed_close(&bed);

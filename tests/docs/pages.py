@@ -51,17 +51,6 @@ def unlisted_guarantees(page, code):
     return [f"guarantee {name} is cited, but not listed" for name in sorted(cited - listed)]
 
 
-def unknown_messages(page, code):
-    """The first cell of each row quotes an error code or a fragment of a message in the code."""
-    code = re.sub(r'"\s*\n\s*"', "", code)
-    for legacy, standard in re.findall(r'NAMES_VALUE\("([A-Z_]+)", "([A-Z_]+)"\)', code):
-        code = code.replace(f"PAWL_ERROR({legacy},", f"PAWL_ERROR({standard},")
-    cells = re.findall(r"^\| (`.*?`) \|", page, re.M)
-    quoted = [text for cell in cells for text in re.findall(r"`(.+?)`", cell)]
-    return [f"no program prints '{text}'" for text in quoted
-            if re.sub(r"^PAWL_(\w+)$", r"PAWL_ERROR(\1,", text) not in code]
-
-
 def check_installed(build):
     with tempfile.TemporaryDirectory() as root:
         subprocess.run(["cmake", "--install", build, "--prefix", "/usr", "--component", "node"],
@@ -80,9 +69,9 @@ def check_can_fail():
     with tempfile.TemporaryDirectory() as directory:
         page = pathlib.Path(directory, "a.md")
         page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md)\n")
-        found = broken_links([page]) + unknown_messages("| `a b`, `c` | |\n", '"a "\n  "b"')
+        found = broken_links([page])
         found += unlisted_guarantees("| P1 | a |\n", "P1 and P2 for P3D or P4.5D")
-    return [] if len(found) == 4 else [f"the wrong fixtures gave {found}"]
+    return [] if len(found) == 3 else [f"the wrong fixtures gave {found}"]
 
 
 def written_files(top, endings):
@@ -99,7 +88,6 @@ def main():
     code = "".join(path.read_text() for top in PRODUCT for pattern in ("*.[ch]", "*.def")
                    for path in (source / top).rglob(pattern))
     errors = broken_links(pages) + unlisted_pages(source) + check_installed(build)
-    errors += unknown_messages((source / "docs/operating/troubleshooting.md").read_text(), code)
     tests = "".join(path.read_text() for path in
                     written_files(source / "tests", (".c", ".h", ".py", ".md", "seeds.txt")))
     errors += unlisted_guarantees((source / "docs/reference/guarantees.md").read_text(),

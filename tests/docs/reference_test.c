@@ -116,6 +116,7 @@ static void test_reference_errors_page_is_current(void **state)
         "it with the same request ID. A\nretryable request may succeed later without "
         "changes. If a start also waits for its run, any error\nof that wait has the outcome "
         "`accepted` instead, because the run exists.\n\n"
+        "Many errors also have a more specific [reason](reasons.md).\n"
         "See [troubleshooting](../operating/troubleshooting.md) for remedies, and\n"
         "[error handling](language/error-handling.md) for errors inside a workflow. This "
         "page is generated\nfrom `proto/base/errors.def` by `scripts/generate`.\n\n"
@@ -130,6 +131,73 @@ static void test_reference_errors_page_is_current(void **state)
 #include "proto/base/errors.def"
 #undef PAWL_ERROR
     page_compare(&page, "docs/reference/errors.md");
+}
+
+static void reasons_print(FILE *stream, const char *group, const char *introduction)
+{
+    static const struct {
+        const char *group, *name, *meaning;
+    } rows[] = {
+#define REASON_ROW(group, id, name, meaning) {#group, name, meaning},
+#include "proto/reasons/reasons.def"
+#undef REASON_ROW
+    };
+    fprintf(stream, "\n%s\n| Reason | Meaning and values |\n|---|---|\n", introduction);
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
+        if (strcmp(rows[i].group, group) == 0)
+            fprintf(stream, "| `%s` | %s |\n", rows[i].name, rows[i].meaning);
+}
+
+static void test_reference_reasons_page_is_current(void **state)
+{
+    struct page page;
+    (void)state;
+    page_open(&page,
+              "# Reasons\n"
+              "\n"
+              "A message is written for people, and any release may reword it. Programs decide\n"
+              "by the `reason` beside it, and read the details from `values`:\n"
+              "\n"
+              "```json\n"
+              "{\"code\": \"CONFLICT\", \"reason\": \"run-finished\",\n"
+              " \"values\": {\"status\": \"completed\"}}\n"
+              "```\n"
+              "\n"
+              "The names of reasons and values are stable. Later releases add more, so expect\n"
+              "unknown ones. A value that does not apply is absent. During an upgrade, a leader\n"
+              "of an older release provides only some reasons and values. This page is generated\n"
+              "from `proto/reasons/reasons.def` by `scripts/generate`.\n");
+    reasons_print(page.stream, "ERROR",
+                  "## Errors\n"
+                  "\n"
+                  "A reason refines the [error code](errors.md). An error that is not listed\n"
+                  "here has only its code.\n"
+                  "\n"
+                  "| Interface | Reason | Values |\n"
+                  "|---|---|---|\n"
+                  "| HTTP, `pawl -o json`, Python, TypeScript | `reason` | `values` |\n"
+                  "| Go | `Reason()` | `Values()` |\n"
+                  "| Java | `reason()` | `values()` |\n"
+                  "| libpawl | `pawl_answer_reason()` | `pawl_answer_values_json()` |\n");
+    reasons_print(page.stream, "FINDING",
+                  "## Findings\n"
+                  "\n"
+                  "The linter reports these, and so do the warnings of a deployment. The values\n"
+                  "`data` and `other` describe data by its `kinds`, its `origin` (input,\n"
+                  "initial-context, context or data), the `task` that produced it, the `path`\n"
+                  "that reads it, its first `fields` and `hasMoreFields`. A later release may\n"
+                  "give an `invalid`, `unsupported` or `too-large` error a specific reason.\n");
+    reasons_print(page.stream, "WAIT",
+                  "## Waits\n"
+                  "\n"
+                  "Each wait in an answer of `why` has one of these. Its task, step type and\n"
+                  "times are members of the wait itself. In libpawl, and in `pawl -o json`\n"
+                  "without `--names standard`, some have [legacy names](legacy-names.md).\n");
+    reasons_print(page.stream, "CLUSTER",
+                  "## Cluster problems\n"
+                  "\n"
+                  "The cluster status has one in `problemReasons` for each of its `problems`.\n");
+    page_compare(&page, "docs/reference/reasons.md");
 }
 
 static void limit_print(FILE *stream, const struct limit *limit)
@@ -175,6 +243,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_reference_errors_page_is_current),
+        cmocka_unit_test(test_reference_reasons_page_is_current),
         cmocka_unit_test(test_reference_limits_page_is_current),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

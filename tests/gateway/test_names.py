@@ -203,14 +203,6 @@ def test_messages_that_reach_http_name_no_option_or_command():
             if pattern.search(text) and not any(part in text for part in NOT_MESSAGES)] == []
 
 
-def test_every_hint_belongs_to_a_message():
-    source = (names.ROOT / 'programs/common/vocabulary/hints.c').read_text()
-    fragments = re.findall(r'^    \{"(.+?)",', source, re.MULTILINE)
-    messages = '\n'.join(strings_reaching_http())
-    assert len(fragments) > 20
-    assert [fragment for fragment in fragments if fragment not in messages] == []
-
-
 def test_the_manual_teaches_only_standard_names():
     pattern = names.legacy_pattern(names.read_table())
     assert pattern.findall('`asked-for` or "setBackTo", not missingUpToIndex') == [

@@ -7,6 +7,7 @@
 
 #include "programs/kafka/formats/avro_type.h"
 #include "programs/kafka/records/request.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "tests/programs/kafka_mapping.h"
 
@@ -289,10 +290,9 @@ static void a_signal_waits_for_its_workflow_and_its_mailbox(void **state)
     rules(RULE("signal: { workflowId: w }"));
     translate("1", NULL);
     assert_int_equal(request.rule->wait_ms, 30000);
-    assert_int_equal(request_outcome(&request, PAWL_E_NOT_FOUND, ""), OUTCOME_WAIT);
-    assert_int_equal(request_outcome(&request, PAWL_E_CONFLICT, ""), OUTCOME_REJECTED);
-    assert_int_equal(request_outcome(&request, PAWL_E_LIMIT, "the run already has 256 unconsumed"),
-                     OUTCOME_RETRY);
+    assert_int_equal(request_outcome(&request, PAWL_E_NOT_FOUND, NO_REASON), OUTCOME_WAIT);
+    assert_int_equal(request_outcome(&request, PAWL_E_CONFLICT, NO_REASON), OUTCOME_REJECTED);
+    assert_int_equal(request_outcome(&request, PAWL_E_LIMIT, REASON(MAILBOX_FULL)), OUTCOME_RETRY);
     rules(RULE("signal: { workflowId: w, wait: 0 }"));
     assert_int_equal(mapping.topics->rules->wait_ms, 0);
 }
@@ -348,17 +348,17 @@ static void only_a_fault_of_the_record_makes_a_dead_letter(void **state)
     (void)state;
     rules(RULE("start: { definition: '${ . }' }"));
     translate("\"a\"", NULL);
-    assert_int_equal(request_outcome(&request, PAWL_OK, ""), OUTCOME_ACKNOWLEDGED);
+    assert_int_equal(request_outcome(&request, PAWL_OK, NO_REASON), OUTCOME_ACKNOWLEDGED);
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         enum request_outcome expected = OUTCOME_RETRY;
         for (size_t k = 0; k < sizeof rejected / sizeof *rejected; k++)
             expected = rejected[k] == all[i] ? OUTCOME_REJECTED : expected;
-        if (request_outcome(&request, all[i], "some reason") != expected)
+        if (request_outcome(&request, all[i], NO_REASON) != expected)
             fail_msg("%s has the wrong outcome", pawl_error_name(all[i]));
     }
-    assert_int_equal(request_outcome(&request, PAWL_E_CONFLICT, "the request id was used for a"),
+    assert_int_equal(request_outcome(&request, PAWL_E_CONFLICT, REASON(REQUEST_ID_REUSED)),
                      OUTCOME_ACKNOWLEDGED);
-    assert_int_equal(request_outcome(&request, PAWL_E_LIMIT, "the namespace keeps 9 events"),
+    assert_int_equal(request_outcome(&request, PAWL_E_LIMIT, REASON(EVENT_BUDGET_FULL)),
                      OUTCOME_RETRY);
 }
 
@@ -375,8 +375,9 @@ static void a_missing_definition_pauses_unless_the_record_chose_it(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         rules(cases[i].rule);
         translate("1", NULL);
-        assert_int_equal(request_outcome(&request, PAWL_E_NOT_FOUND, ""), cases[i].outcome);
-        assert_int_equal(request_outcome(&request, PAWL_E_QUOTA_PAYLOAD, ""), OUTCOME_REJECTED);
+        assert_int_equal(request_outcome(&request, PAWL_E_NOT_FOUND, NO_REASON), cases[i].outcome);
+        assert_int_equal(request_outcome(&request, PAWL_E_QUOTA_PAYLOAD, NO_REASON),
+                         OUTCOME_REJECTED);
     }
 }
 

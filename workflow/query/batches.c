@@ -1,4 +1,5 @@
 /* What is asked of many runs, and how far that has come. */
+#include "proto/reasons/reasons.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/batching.h"
 #include "workflow/run/commands/batch.h"
@@ -28,8 +29,10 @@ static enum pawl_error one_pack(struct query *query, const struct msg_batch *wan
     const enum pawl_error error = wf_batch_get(&query->rows, namespace_name, wanted->batch, &batch);
     id128_format(wanted->batch, id);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(query->diag, error, "there is no batch %s in namespace \"%.*s\"", id,
-                         (int)namespace_name.size, (const char *)namespace_name.data);
+        return query_fail(query, error,
+                          REASON_WITH(query->arena, BATCH_NOT_FOUND, named_string("batch", id)),
+                          "there is no batch %s in namespace \"%.*s\"", id,
+                          (int)namespace_name.size, (const char *)namespace_name.data);
     TRY(error);
     pack_array(query->scratch, 1);
     pack_map(query->scratch, wf_batch_pair_count(&batch) + 2);

@@ -1,6 +1,7 @@
 /* Definitions: by name, and one in full. */
 #include "workflow/query/scan/answer.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/time/time.h"
 
 enum {
@@ -159,12 +160,14 @@ enum pawl_error query_definition_show(struct query *query, const struct msg_defi
                                 key_definition(query->arena, namespace_name, wanted->name, version),
                                 &schema_definition_row, &row);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(query->diag, error,
-                         "there is no definition \"%.*s\"%s%.*s in namespace \"%.*s\"",
-                         (int)wanted->name.size, (const char *)wanted->name.data,
-                         wanted->version.size > 0 ? " of version " : "", (int)wanted->version.size,
-                         (const char *)wanted->version.data, (int)namespace_name.size,
-                         (const char *)namespace_name.data);
+        return query_fail(
+            query, error,
+            REASON_WITH(query->arena, DEFINITION_NOT_FOUND, named_text("definition", wanted->name),
+                        named_text("version", wanted->version)),
+            "there is no definition \"%.*s\"%s%.*s in namespace \"%.*s\"", (int)wanted->name.size,
+            (const char *)wanted->name.data, wanted->version.size > 0 ? " of version " : "",
+            (int)wanted->version.size, (const char *)wanted->version.data, (int)namespace_name.size,
+            (const char *)namespace_name.data);
     TRY(error);
     struct buffer *out = query->scratch;
     size_t begin = out->size;

@@ -104,8 +104,9 @@ static enum pawl_error one_show(struct query *query, const struct msg_tasks *ask
     if (wf_human_id_parse(asked->id, &run, &number))
         TRY(task_find(query, asked->namespace_name, run, number, &found));
     if (found.step == NULL)
-        return wf_human_admit(HUMAN_STRANGER, query->diag);
-    TRY(wf_human_admit(wf_human_standing(&found.task, &asked->viewer), query->diag));
+        return wf_human_admit(HUMAN_STRANGER, &query->reason, query->diag);
+    TRY(wf_human_admit(wf_human_standing(&found.task, &asked->viewer), &query->reason,
+                       query->diag));
     return task_pack(query, &found, DETAIL_WHOLE);
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/reasons/reasons.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/cause_errors.h"
 #include "workflow/rows/find.h"
@@ -118,9 +119,11 @@ static enum pawl_error page_open(struct query *query, const struct msg_incidents
                           .limit = wanted->limit == 0 ? PAGE_DEFAULT : wanted->limit};
     page->limit = page->limit > PAGE_MAX ? PAGE_MAX : page->limit;
     if (wanted->cause.size > 0 && digits_read(wanted->cause, cause, sizeof cause) != 8)
-        return diag_fail(query->diag, PAWL_E_INVALID,
-                         "\"%.*s\" is not an incident cause; use one from the list of incidents",
-                         (int)wanted->cause.size, (const char *)wanted->cause.data);
+        return query_fail(
+            query, PAWL_E_INVALID,
+            REASON_WITH(query->arena, INVALID_CAUSE, named_text("cause", wanted->cause)),
+            "\"%.*s\" is not an incident cause; use one from the list of incidents",
+            (int)wanted->cause.size, (const char *)wanted->cause.data);
     if (wanted->cause.size > 0)
         page->cause = arena_copy(query->arena, bytes_of(cause, sizeof cause));
     if (page->namespace_name.size > 0) {

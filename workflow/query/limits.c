@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/dispatch/dispatch.h"
 #include "workflow/gate/gate.h"
 #include "workflow/query/scan/answer.h"
@@ -334,9 +335,11 @@ enum pawl_error query_limits(struct query *query, const struct msg_list *list,
     bool are_more;
     const enum pawl_error error = limits_pack(query, list, &count, &are_more);
     if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && count == 0 && list->definition.size > 0))
-        return diag_fail(query->diag, PAWL_E_NOT_FOUND, "the step type '%.*s' has no limits",
-                         (int)utf8_cut(list->definition, 80).size,
-                         (const char *)list->definition.data);
+        return query_fail(
+            query, PAWL_E_NOT_FOUND,
+            REASON_WITH(query->arena, LIMIT_NOT_FOUND, named_text("type", list->definition)),
+            "the step type '%.*s' has no limits", (int)utf8_cut(list->definition, 80).size,
+            (const char *)list->definition.data);
     TRY(error);
     if (count > 0)
         TRY(query_answer_take(query, begin, &packed));

@@ -1,6 +1,7 @@
 /* Reads over a view: which run is meant, and which answer is wanted. */
 #include "workflow/query/query.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
@@ -70,9 +71,11 @@ static enum pawl_error query_open(struct query *query, struct id128 run, bool is
         return diag_fail(query->diag, PAWL_E_NOT_READY, "the run has not finished");
     TRY(changes_get_row(&query->rows, TABLE_INCIDENT, key_run_number(query->arena, run, number),
                         &schema_incident_row, &incident));
-    return diag_fail(query->diag, PAWL_E_WAITS_FOR_PERSON,
-                     "an operator must resolve incident %u: %.*s", number,
-                     (int)incident.detail.size, (const char *)incident.detail.data);
+    return query_fail(query, PAWL_E_WAITS_FOR_PERSON,
+                      REASON_WITH(query->arena, INCIDENT_OPEN, named_number("incident", number),
+                                  named_text("incidentKind", incident.kind)),
+                      "an operator must resolve incident %u: %.*s", number,
+                      (int)incident.detail.size, (const char *)incident.detail.data);
 }
 
 static enum pawl_error query_result(struct query *query, struct id128 run,
@@ -163,11 +166,15 @@ static enum pawl_error run_missed(struct query *query, const struct msg_target *
         target->namespace_name.size > 0 ? target->namespace_name : BYTES_LITERAL("default");
     id128_format(target->run, run);
     if (!id128_is_none(target->run))
-        return diag_fail(query->diag, PAWL_E_NOT_FOUND, "there is no run %s", run);
-    return diag_fail(query->diag, PAWL_E_NOT_FOUND,
-                     "there is no workflow \"%.*s\" in namespace \"%.*s\"",
-                     (int)target->workflow_id.size, (const char *)target->workflow_id.data,
-                     (int)space.size, (const char *)space.data);
+        return query_fail(query, PAWL_E_NOT_FOUND,
+                          REASON_WITH(query->arena, RUN_NOT_FOUND, named_string("run", run)),
+                          "there is no run %s", run);
+    return query_fail(query, PAWL_E_NOT_FOUND,
+                      REASON_WITH(query->arena, WORKFLOW_NOT_FOUND,
+                                  named_text("workflowId", target->workflow_id)),
+                      "there is no workflow \"%.*s\" in namespace \"%.*s\"",
+                      (int)target->workflow_id.size, (const char *)target->workflow_id.data,
+                      (int)space.size, (const char *)space.data);
 }
 
 static enum pawl_error target_query(struct query *query, enum request_kind kind, struct bytes body,
@@ -222,7 +229,8 @@ static enum pawl_error control_query(struct query *query, struct bytes body,
     if (control.act == CONTROL_MIGRATE)
         return recovery_find(query->engine, &query->rows, run.id, &control, &work, answer_out);
     if (control.task.size == 0)
-        return diag_fail(query->diag, PAWL_E_INVALID, "missing the step to fork from");
+        return query_fail(query, PAWL_E_INVALID, REASON(FORK_STEP_MISSING),
+                          "missing the step to fork from");
     return query_past(query, &run, control.task, answer_out);
 }
 

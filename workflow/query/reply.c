@@ -1,4 +1,5 @@
 /* The reply to a signal. */
+#include "proto/reasons/reasons.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/run/decision/sum.h"
 
@@ -16,8 +17,8 @@ static enum pawl_error state_get(struct query *query, struct id128 run,
     const enum pawl_error error =
         changes_get(&query->rows, TABLE_TAKEN, key_taken(query->arena, run, sum), row_out);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(
-            query->diag, error,
+        return query_fail(
+            query, error, REASON(SIGNAL_NOT_FOUND),
             "the run has received no signal with that ID, or an operator has discarded it");
     return error;
 }
@@ -33,9 +34,11 @@ enum pawl_error query_reply(struct query *query, const struct query_run *run,
                          "the signal with that ID was first sent without asking for a reply");
     const bool has_reply = row.data[0] == REPLY_SENT;
     if (!has_reply && !run_status_is_open(run->row.status))
-        return diag_fail(query->diag, PAWL_E_CONFLICT,
-                         "the signal was delivered, but the run finished as %s without a reply",
-                         query_status(&run->row));
+        return query_fail(query, PAWL_E_CONFLICT,
+                          REASON_WITH(query->arena, FINISHED_WITHOUT_REPLY,
+                                      named_string("status", query_status(&run->row))),
+                          "the signal was delivered, but the run finished as %s without a reply",
+                          query_status(&run->row));
     const size_t begin = out->size;
     pack_map(out, 2u + has_reply);
     pack_pair_id(out, "run", run->id);

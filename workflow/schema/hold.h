@@ -3,6 +3,7 @@
 #define PAWL_WORKFLOW_SCHEMA_HOLD_H
 
 #include "proto/base/error.h"
+#include "proto/base/reason.h"
 #include "workflow/expression/data/work.h"
 #include "workflow/schema/schema.h"
 
@@ -19,6 +20,7 @@ struct hold {
     struct bytes source;    /* the root, encoded */
     uint32_t depth;         /* schemas inside of schemas, `$ref` among them */
     struct pawl_diag *diag; /* the first thing that does not fit */
+    struct reason mismatch; /* the same for programs */
     /* Called for each of them, in the place of that; NULL: the first is enough. */
     schema_each each;
     void *user;

@@ -3,6 +3,7 @@
 #include <float.h>
 #include <math.h>
 
+#include "proto/reasons/reasons.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/text.h"
 #include "workflow/schema/discriminator.h"
@@ -410,8 +411,14 @@ KEYWORD(required)
         bool is_there;
         if (!datum_object_get(hold->work, question->value, name, &member, &is_there))
             return false;
-        if (!is_there)
-            return DENY("must have '%.*s'", BRIEF(name));
+        if (is_there)
+            continue;
+
+        const bool is_done = DENY("must have '%.*s'", BRIEF(name));
+        if (hold->diag != NULL)
+            hold->mismatch =
+                REASON_ADD(hold->work->arena, hold->mismatch, named_text("missing", name));
+        return is_done;
     }
     return true;
 }

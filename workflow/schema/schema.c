@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "proto/base/limits.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/schema/dialect.h"
@@ -71,6 +72,10 @@ bool hold_deny(struct hold *hold, const struct way *way, bool *fits_out, const c
                     what);
     if (hold->each != NULL)
         hold->each(hold->user, &found);
+    else
+        hold->mismatch =
+            REASON_WITH(hold->work->arena, SCHEMA_MISMATCH,
+                        named_text("path", bytes_of(place, size)), named_string("problem", what));
     return true;
 }
 
@@ -534,5 +539,7 @@ enum pawl_error schema_hold(struct bytes schema, struct bytes value,
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = hold_schema(&hold, hold.root, datum_of_value(value), &whole, &fits);
+    if (!fits && means->mismatch != NULL)
+        *means->mismatch = hold.mismatch.values;
     return outcome(&work, means, is_done, fits, diag);
 }

@@ -12,6 +12,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -57,10 +58,13 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
         return PAWL_E_NO_MEMORY;
     if (compile_concurrent_loop(compile, task) != NULL)
         CHECK(compile,
-              compile_fail(compile, node_key(task->source, "listen"), PAWL_E_INVALID,
-                           "'listen' cannot be used in a 'for' with 'concurrency', because "
-                           "the items would compete for the events of one run; listen in "
-                           "a child workflow"));
+              compile_explain(
+                  compile,
+                  FINDING(compile, NOT_IN_CONCURRENT_LOOP, named_string("construct", "listen")),
+                  compile_fail(compile, node_key(task->source, "listen"), PAWL_E_INVALID,
+                               "'listen' cannot be used in a 'for' with 'concurrency', because "
+                               "the items would compete for the events of one run; listen in "
+                               "a child workflow")));
     CHECK(compile, node_want_keys(compile, node, "'listen'", rules));
     TRY(node_want(compile, node, "'listen'", "to", &to));
     CHECK(compile, node_want_keys(compile, to, "listen.to", to_rules));

@@ -1,4 +1,5 @@
 /* switch: the first case whose condition holds says where the flow goes on. */
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
@@ -46,8 +47,9 @@ static enum pawl_error switch_read(struct compile *compile, struct bytes node, s
         spec->count++;
         default_count += out->is_default;
         if (default_count > 1)
-            return compile_fail(compile, element, PAWL_E_INVALID,
-                                "a switch can have only one case without 'when'");
+            return compile_explain(compile, REASON(SEVERAL_DEFAULT_CASES),
+                                   compile_fail(compile, element, PAWL_E_INVALID,
+                                                "a switch can have only one case without 'when'"));
     }
     return PAWL_OK;
 }

@@ -7,7 +7,8 @@ import { cookbook } from './cookbook';
 import { renameChoice } from './data/declarations';
 import { momentFrom, momentText, parseMoment } from './data/moments';
 import { parseSource } from './edit/source';
-import { plainMessage, review } from './review';
+import { plainMessage, type Finding } from './findings';
+import { review } from './review';
 import { templateGroups } from './templates';
 import { overwriteWarning } from './versions';
 
@@ -30,10 +31,10 @@ const reminded = (count: number) => `r: { fork: { compete: true, branches: [${LI
 
 const documentOf = (tasks: string) => parseSource(`${HEAD}do: [${tasks}]`).value;
 
-function lint(input: string): string[] {
+function lint(input: string): Finding[] {
   const words = 'def lint - -o json --names standard'.split(' ');
   const { stdout } = spawnSync(pawlProgram(), words, { input, encoding: 'utf8' });
-  return (JSON.parse(stdout) as { message: string }[]).map(({ message }) => message);
+  return JSON.parse(stdout) as Finding[];
 }
 
 test.each([
@@ -78,6 +79,15 @@ test('every new task that addresses something is reported until it is filled in'
 
 test.each([
   [LISTEN, 'under Correlation'],
+[LISTEN, 'has no deadline: if no event arrives'],
+[`f: { for: { in: .price }, do: [a: { wait: PT1S }] }`, 'needs a list, but gives a number'],
+[`a: { if: '.price + "x" == 1', wait: PT1S }`, 'a number (the start form) with a string;'],
+[`a: { if: '.price.net == 1', wait: PT1S }`, 'because the start form is a number'],
+[`a: { set: { x: 1 } }, b: { if: '.other == 1', wait: PT1S }`, "always empty, because the data from 'a' has no such field; it has x"],
+[`a: { call: b }, c: { if: '.price == 1', wait: PT1S }`, "pick 'Price', or list the fields"],
+[`s: { switch: [a: { then: end }, b: { then: end }] }`, 'only one case without condition'],
+[`s: { switch: [a: { when: .note, then: b }, c: { then: d }] }, b: { wait: PT1S },
+      d: { wait: PT1S }`, "'b' the flow falls through to 'd', as in the case 'c'; if that is intended, choose"],
   [
     `f: { for: { in: .lines }, metadata: { pawl: { concurrency: 2 } },
       do: [a: { wait: PT1S, then: end }] }`,
@@ -92,10 +102,10 @@ test.each([
   [`s: { switch: [a: { when: .note, then: b }, c: { then: b }] }, b: { wait: PT1S }`, 'next task'],
 ])("the linter's warning about %s is in words", (tasks, expected) => {
   const messages = lint(`${HEAD}do: [${tasks}]`)
-    .map((message) => plainMessage(message))
+    .map((finding) => plainMessage({ ...finding, message: 'any other wording' }))
     .join();
   expect(messages).toContain(expected);
-  expect(messages).not.toMatch(/[${]|'then'|'when'|schema/);
+  expect(messages).not.toMatch(/[${]|'then'|'when'|schema|undefined/);
 });
 
 test.each(cookbook('n').filter(({ isProcess }) => isProcess))(

@@ -1,11 +1,10 @@
-// The problems that only the designer can know, and the linter's findings in the designer's words.
+// The problems that only the designer can know.
 import { compensationOf } from '../diagram/describe';
 import { buildGraph, lineage, stringAt, valueAt, type Graph, type Task } from '../diagram/graph';
-import { conditionWords, pathWords } from '../diagram/words';
+import { pathWords } from '../diagram/words';
 import { formOf } from '../forms/schema';
-import { capitalize } from '../lib/format';
 import { isObject } from '../lib/json';
-import { isOrdering, isPath } from './data/conditions';
+import { isOrdering } from './data/conditions';
 import { conditionsOf, declarationOf } from './data/declarations';
 import { parseMoment } from './data/moments';
 import { requiredOf } from './data/schemas';
@@ -165,41 +164,4 @@ export function review(document: unknown): Remark[] {
     ...[...textRemarks(valueAt(document, ['input']))].map((message) => ({ message })),
     ...tasks.flatMap((task) => ofTask(task).map((message) => ({ task, message }))),
   ];
-}
-
-/** The linter's phrases that name YAML, and what the user does in a form instead. */
-const REWORDINGS: [RegExp, string][] = [
-  [
-    /; add "correlate: .*/,
-    '; under Correlation, enter the field of the event that identifies this run',
-  ],
-  [/; make its last task go back to .*/, '; use "Remind every" on the waiting task instead'],
-  [/give one case another 'then'/, 'choose another next task for one case'],
-  [/add a 'then'/, 'choose its next task under Flow'],
-  [/(its|the|same|without) '(?:when|if|while)'/g, '$1 condition'],
-  [/the schema allows only (.*); correct the value or the schema/, 'the options are $1'],
-  [/the \$context from/g, 'the results up to'],
-  [/the workflow's input/g, 'the start form'],
-  [/is always null/, 'is always empty'],
-  [/; write '(?=[$.])/, "; pick '"],
-  [/declare the (result|column) in output\.schema/, 'list the fields of that result'],
-  [/^'reminders\d*' comes too late/, 'the first reminder comes too late'],
-  [
-    /'then: end' cannot be used in a 'for' with .*/,
-    'the run cannot end in a loop with several items at a time; go to the next item instead, or clear "Items at a time"',
-  ],
-  [/a 'for' with 'concurrency'/, 'a loop with several items at a time'],
-  [/has no timeout/, 'has no deadline'],
-  [/'for\.in' must give an array/, 'the loop needs a list'],
-];
-
-export function plainMessage(message: string, task?: Task): string {
-  const reworded = REWORDINGS.reduce((text, [from, to]) => text.replace(from, to), message);
-  return capitalize(
-    reworded.replace(/'([$.(][^']+)'/g, (quoted, code: string) =>
-      code.startsWith('${')
-        ? quoted
-        : `'${isPath(code) ? pathWords(code, task) : conditionWords(code, task)}'`,
-    ),
-  );
 }

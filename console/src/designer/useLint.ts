@@ -12,7 +12,8 @@ import { taskAt, tokenAt, type Range } from './edit/positions';
 import { entryAt, nodeAt, type Source } from './edit/source';
 import { exitOf, waitingOf } from './edit/waiting';
 import type { Editor } from './editor';
-import { plainMessage, review } from './review';
+import { plainMessage } from './findings';
+import { review } from './review';
 
 export const TYPING_PAUSE_MS = 250;
 
@@ -36,7 +37,8 @@ async function lint(source: Source, signal: AbortSignal) {
   const { text } = source;
   const { findings } = await api.post('/v1/authoring/lint', { body: { source: text }, signal });
   const graph = buildGraph(source.value);
-  const problems = findings.map(({ severity, message, line, column }): Problem => {
+  const problems = findings.map((finding): Problem => {
+const { severity, message, line, column } = finding;
     const range = tokenAt(text, line, column);
     const found = taskAt(source, graph, range.from);
     const waiting = waitingOf(found);
@@ -49,7 +51,7 @@ async function lint(source: Source, signal: AbortSignal) {
     const detail = capitalize(message);
     return {
       severity,
-      message: plainMessage(message, task),
+      message: plainMessage(finding, task),
       detail,
       place,
       ...range,

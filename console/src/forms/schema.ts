@@ -1,5 +1,6 @@
 /** Derives a form from a JSON Schema. The cluster remains the judge of the value. */
 
+import { ApiError } from '../api/request';
 import { capitalize, sentence } from '../lib/format';
 import { isObject, stringifyJson, valueAt, valueAtPointer } from '../lib/json';
 import { isNumeric, numberText, readNumber } from '../lib/numbers';
@@ -167,24 +168,33 @@ export interface FieldError {
   message: string;
 }
 
-/** `text` is `/items/0/sku must …`. Its names are not escaped, so they are matched, not split. */
-function locate(field: FormField, path: string[], text: string): FieldError | undefined {
-  const index = /^\/(\d+)[/ ]/.exec(text)?.[1];
-  if (field.kind === 'list' && field.item && index)
-    return locate(field.item, [...path, index], text.slice(index.length + 1));
+/** The values of the reason `schema-mismatch`. */
+interface Mismatch {
+  path?: string;
+  problem?: string;
+  missing?: string;
+}
+
+/** The names in a path such as `/items/0/sku` are not escaped, so they are matched, not split. */
+function locate(field: FormField, path: string[], mismatch: Mismatch): FieldError | undefined {
+  const { path: rest = '', problem = '' } = mismatch;
+  const descend = (inner: FormField, name: string) => locate(inner, [...path, name], { ...mismatch, path: rest.slice(name.length + 1) });
+
+  const index = /^\/(\d+)(\/|$)/.exec(rest)?.[1];
+  if (field.kind === 'list' && field.item && index) return descend(field.item, index);
   const [member] = field.fields
-    .filter(({ name }) => text.startsWith(`/${name}/`) || text.startsWith(`/${name} `))
+    .filter(({ name }) => `${rest}/`.startsWith(`/${name}/`))
     .sort((a, b) => b.name.length - a.name.length);
-  if (member) return locate(member, [...path, member.name], text.slice(member.name.length + 1));
-  const missing = field.fields.find(({ name }) => text === ` must have '${name}'`);
+  if (member) return descend(member, member.name);
+
+  const missing = field.fields.find(({ name }) => rest === '' && name === mismatch.missing);
   if (missing) return { path: [...path, missing.name], message: 'This field is required.' };
   if (path.length === 0 && field.kind === 'object') return undefined;
-  return { path, message: `${capitalize(text.trim())}.` };
+  return { path, message: `${capitalize(`${rest} ${problem}`.trim())}.` };
 }
 
 /** Finds the field that the cluster's rejection of a value refers to. */
 export function fieldErrorOf(form: FormField, error: unknown): FieldError | undefined {
-  const message = error instanceof Error ? error.message : '';
-  const found = /does not fit its schema: (?:it(?= ))?(.*?)(?:; [^;']*)?$/s.exec(message);
-  return found?.[1] ? locate(form, [], found[1]) : undefined;
+if (!(error instanceof ApiError) || error.reason !== 'schema-mismatch') return undefined;
+return error.values.problem ? locate(form, [], error.values) : undefined;
 }

@@ -4,16 +4,14 @@ import { ApiError } from '../api/client';
 import { outcomeOf } from './outcomes';
 import { Shown } from './Shown';
 
-const decided = (name: string) => `the task was already completed by "${name}" at 2030-01-01`;
-
 test.each([
-  ['CONFLICT', decided('a" at "b'), 'a" at "b decided first', true],
-  ['CONFLICT', decided('me'), 'You have already decided', true],
-  ['CONFLICT', 'the task is claimed by "b"; nothing', 'b has claimed this task', undefined],
-  ['NOT_FOUND', 'you have no open task', 'This task is not open', true],
-  ['INVALID', decided('b'), undefined, undefined],
-])('%s: %s', (code, message, title, isClosed) => {
-  const outcome = outcomeOf(new ApiError(message, 400, code, 'none', false), 'me');
+  ['CONFLICT', 'task-completed', 'b', 'b decided first', true],
+  ['CONFLICT', 'task-completed', 'me', 'You have already decided', true],
+  ['CONFLICT', 'task-claimed', 'b', 'b has claimed this task', undefined],
+  ['NOT_FOUND', 'task-not-found', undefined, 'This task is not open', true],
+  ['CONFLICT', 'request-id-reused', undefined, undefined, undefined],
+])('%s: %s by %s', (code, reason, user, title, isClosed) => {
+  const outcome = outcomeOf(new ApiError('', 400, code, 'none', false, reason, { user }), 'me');
   expect([outcome?.title, outcome?.isClosed]).toEqual([title, isClosed]);
 });
 

@@ -16,14 +16,13 @@ export function outcomeOf(error: unknown, user: string): Outcome | undefined {
     const text = 'It was completed or cancelled, its time ran out, or it is not assigned to you.';
     return { title: 'This task is not open', text, isClosed: true };
   }
-  if (error.code !== 'CONFLICT') return undefined;
-  const decider = /^the task was already completed by "(.*)" at /s.exec(error.message)?.[1];
-  if (decider !== undefined) {
+  if (error.reason === 'task-completed') {
+const decider = String(error.values.user);
     const title = decider === user ? 'You have already decided' : `${decider} decided first`;
     return { title, text: 'That decision stands, and nothing was changed.', isClosed: true };
   }
-  const claimedBy = /^the task is claimed by "(.*)";/s.exec(error.message)?.[1];
-  if (claimedBy === undefined) return undefined;
+if (error.reason !== 'task-claimed') return undefined;
+const claimedBy = String(error.values.user);
   const text = 'Nothing was changed. You can decide after the task is released.';
   return { title: `${claimedBy} has claimed this task`, text, claimedBy };
 }

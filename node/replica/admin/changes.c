@@ -13,6 +13,7 @@
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/sessions/callers.h"
+#include "proto/reasons/reasons.h"
 
 static const struct bytes nothing;
 
@@ -56,13 +57,14 @@ static enum pawl_error propose(struct partition *partition, struct configuration
 /* ---- answers ---- */
 
 static void refuse_join(struct partition *partition, uint64_t connection, enum pawl_error error,
-                        const char *detail)
+                        struct reason reason, const char *detail)
 {
     const struct msg_member *leader = members_find(partition, partition->role.leader);
     struct bytes contact = leader != NULL ? leader->client_address : nothing;
     const struct msg_joined joined = {
         .error = (uint32_t)error,
         .detail = bytes_string(detail),
+        .reason = reason.name,
         .contacts = {.elements = &contact, .count = error == PAWL_E_NOT_LEADER && leader != NULL}};
     connection_send(partition->replica, connection, FRAME_PEER_JOINED, &schema_joined, &joined);
 }
@@ -128,7 +130,7 @@ void changes_fail_all(struct partition *partition)
     for (size_t i = 0; i < changes->asked_count; i++) {
         const struct change_asked *asked = &changes->asked[i];
         if (asked->node != 0)
-            refuse_join(partition, asked->origin.connection, PAWL_E_NO_LEADER, "");
+            refuse_join(partition, asked->origin.connection, PAWL_E_NO_LEADER, NO_REASON, "");
         else
             connection_respond(partition->replica, asked->origin, PAWL_E_UNKNOWN_OUTCOME, nothing,
                                nothing, 0);
@@ -154,7 +156,8 @@ static bool is_for_one(const struct credential_row *by)
 
 /* A token lets in nodes of its names, or a single one: from the same data it may be asked again. */
 static enum pawl_error token_check(struct partition *partition, const struct msg_join *join,
-                                   struct origin origin, struct pawl_diag *diag)
+                                   struct origin origin, struct reason *reason_out,
+                                   struct pawl_diag *diag)
 {
     const struct bytes none = {NULL, 0};
     struct client_connection *connection = connection_find(partition->replica, origin.connection);
@@ -168,9 +171,11 @@ static enum pawl_error token_check(struct partition *partition, const struct msg
         return diag_fail(diag, PAWL_E_FORBIDDEN,
                          "this token is not valid for a node named \"%.*s\"", (int)join->name.size,
                          (const char *)join->name.data);
-    if (is_for_one(by) && !id128_is_none(by->joined) && !id128_equal(by->joined, join->data))
+    if (is_for_one(by) && !id128_is_none(by->joined) && !id128_equal(by->joined, join->data)) {
+        *reason_out = REASON(JOIN_TOKEN_USED);
         return diag_fail(diag, PAWL_E_FORBIDDEN,
                          "this token was already used by another node; create one token per node");
+    }
     return PAWL_OK;
 }
 
@@ -186,13 +191,14 @@ static bool redeem(struct partition *partition, const struct msg_join *join, str
 
 /* PAWL_OK: it is a member by the newest configuration. */
 static enum pawl_error let_in(struct partition *partition, const struct msg_join *join,
-                              struct origin origin, uint64_t *node_out, struct pawl_diag *diag)
+                              struct origin origin, uint64_t *node_out, struct reason *reason_out,
+                              struct pawl_diag *diag)
 {
     struct member_seen seen[MEMBERS_MAX];
     struct configuration next = partition->members.latest.is;
     if (partition->role.kind != RAFT_LEADER)
         return PAWL_E_NOT_LEADER;
-    TRY(token_check(partition, join, origin, diag));
+    TRY(token_check(partition, join, origin, reason_out, diag));
     for (size_t i = 0; i < next.member_count; i++)
         if (id128_equal(next.members[i].data, join->data) && !id128_is_none(join->data)) {
             *node_out = next.members[i].node;
@@ -209,7 +215,7 @@ static enum pawl_error let_in(struct partition *partition, const struct msg_join
                          "cannot join: the log is compacted and this pawld version cannot receive "
                          "snapshots; upgrade pawld on this node");
     look(partition, seen);
-    TRY(configuration_join(&next, join, seen, node_out, diag));
+    TRY(configuration_join(&next, join, seen, node_out, reason_out, diag));
     if (!redeem(partition, join, origin))
         return PAWL_E_BUSY;
     return propose(partition, &next);
@@ -220,13 +226,14 @@ void changes_join(struct partition *partition, struct bytes body, uint64_t conne
     const struct origin origin = {.connection = connection};
     struct msg_join join;
     struct pawl_diag diag = {.text = ""};
+    struct reason reason = NO_REASON;
     uint64_t node = 0;
     enum pawl_error error =
         codec_decode(&schema_join, body, &partition->replica->turn_arena, &join, NULL);
     if (error == PAWL_OK)
-        error = let_in(partition, &join, origin, &node, &diag);
+        error = let_in(partition, &join, origin, &node, &reason, &diag);
     if (error != PAWL_OK)
-        refuse_join(partition, connection, error, diag.text);
+        refuse_join(partition, connection, error, reason, diag.text);
     else if (partition->changes.asked_count < CHANGES_ASKED_MAX)
         answer_later(partition, origin, node);
 }
@@ -280,7 +287,8 @@ static bool awaits_learner(const struct partition *partition, const struct membe
 
 /* A leader that is to leave hands over first, and the next one is asked again. */
 static enum pawl_error change(struct partition *partition, const struct msg_request *request,
-                              struct origin origin, struct pawl_diag *diag)
+                              struct origin origin, struct reason *reason_out,
+                              struct pawl_diag *diag)
 {
     struct member_seen seen[MEMBERS_MAX];
     struct configuration next = partition->members.latest.is;
@@ -294,7 +302,7 @@ static enum pawl_error change(struct partition *partition, const struct msg_requ
         look(partition, seen);
         if (awaits_learner(partition, seen))
             return PAWL_E_BUSY;
-        TRY(configuration_change(&next, &members, seen, diag));
+        TRY(configuration_change(&next, &members, seen, reason_out, diag));
         if (!configuration_votes(&next, partition->replica->options.node))
             return transfer_within(partition, &next, origin, diag);
         next.change = id;
@@ -310,13 +318,15 @@ void changes_take(struct partition *partition, const struct msg_request *request
                   struct origin origin)
 {
     struct pawl_diag diag = {.text = ""};
+    struct reason reason = NO_REASON;
     enum pawl_error error = PAWL_E_BUSY;
     if (id128_is_none(request->request))
         error = PAWL_E_INVALID;
     else if (partition->changes.asked_count < CHANGES_ASKED_MAX)
-        error = change(partition, request, origin, &diag);
+        error = change(partition, request, origin, &reason, &diag);
     if (error != PAWL_OK)
-        connection_respond(partition->replica, origin, error, bytes_string(diag.text), nothing, 0);
+        connection_respond_reason(partition->replica, origin, error, reason,
+                                  bytes_string(diag.text), nothing, 0);
 }
 
 /* ---- what happens by itself ---- */

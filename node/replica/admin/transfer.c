@@ -10,6 +10,7 @@
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
+#include "proto/reasons/reasons.h"
 
 enum { AGAIN_US = 5 * 1000 * 1000, DRAINED_AGAIN_US = 1000 * 1000 };
 
@@ -150,13 +151,15 @@ static enum pawl_error answer_successor(struct partition *partition, struct orig
 }
 
 static enum pawl_error give_to(struct partition *partition, struct bytes name, struct origin origin,
-                               struct pawl_diag *diag)
+                               struct reason *reason_out, struct pawl_diag *diag)
 {
     const struct members *members = &partition->members;
     const size_t place = configuration_find(&members->latest.is, name);
-    if (place == members->count)
+    if (place == members->count) {
+        *reason_out = REASON(MEMBER_NOT_FOUND);
         return diag_fail(diag, PAWL_E_NOT_FOUND, "there is no member %.*s", (int)name.size,
                          (const char *)name.data);
+    }
     const struct member *member = &members->at[place];
     if (member->who.node == partition->replica->options.node) {
         if (raft_transferee(partition->raft) != 0)
@@ -182,14 +185,16 @@ void transfer_take(struct partition *partition, const struct msg_request *reques
                    struct origin origin)
 {
     struct pawl_diag diag = {.text = ""};
+    struct reason reason = NO_REASON;
     struct msg_transfer wanted;
     enum pawl_error error = codec_decode(&schema_transfer, request->body,
                                          &partition->replica->turn_arena, &wanted, &diag);
     if (error == PAWL_OK)
         error = wanted.node.size == 0 ? answer_successor(partition, origin, &diag)
-                                      : give_to(partition, wanted.node, origin, &diag);
+                                      : give_to(partition, wanted.node, origin, &reason, &diag);
     if (error != PAWL_OK)
-        respond(partition, origin, error, &diag);
+        connection_respond_reason(partition->replica, origin, error, reason,
+                                  bytes_string(diag.text), nothing, 0);
 }
 
 /* ---- draining ---- */

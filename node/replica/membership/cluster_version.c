@@ -5,6 +5,7 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
+#include "proto/reasons/reasons.h"
 
 enum hold { HOLD_NONE, HOLD_RELEASE, HOLD_SETTING, HOLD_UNREACHABLE, HOLD_COUNT };
 
@@ -95,22 +96,27 @@ void replica_version_holders(const struct replica *replica, char text_out[VERSIO
 }
 
 /* A request that an older release rejects with another code keeps that code. */
-static bool is_version_error(enum pawl_error error, struct bytes detail)
+static bool is_version_error(enum pawl_error error, struct reason reason)
 {
-    static const char term[] = " cluster version ";
-    return detail.size > 0 && (error == PAWL_E_VERSION ||
-                               memmem(detail.data, detail.size, term, sizeof term - 1) != NULL);
+    return error == PAWL_E_VERSION || reason_has(reason, "requiredVersion");
 }
 
 struct bytes cluster_version_explain(const struct partition *partition, enum pawl_error error,
-                                     struct bytes detail, struct pawl_diag *space)
+                                     struct reason *reason, struct bytes detail,
+                                     struct pawl_diag *space)
 {
     char holders[VERSION_HOLDERS_BYTES];
-    if (!is_below_release(partition) || !is_version_error(error, detail))
+    if (!is_below_release(partition) || detail.size == 0 || !is_version_error(error, *reason))
         return detail;
     replica_version_holders(partition->replica, holders);
     if (holders[0] == '\0')
         return detail;
+
+    if (reason->name.size == 0)
+        *reason = REASON(CLUSTER_VERSION_TOO_LOW);
+    *reason = REASON_ADD(&partition->replica->turn_arena, *reason,
+                         named_number("clusterVersion", partition->members.latest.is.level),
+                         named_string("heldBy", holders));
     (void)diag_fail(space, error, "%.*s; the cluster version stays at %u because %s",
                     (int)detail.size, (const char *)detail.data,
                     (unsigned)partition->members.latest.is.level, holders);

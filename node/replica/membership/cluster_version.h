@@ -11,6 +11,7 @@
 
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
+#include "proto/base/reason.h"
 
 struct partition;
 
@@ -20,8 +21,9 @@ uint32_t cluster_version_target(const struct partition *partition);
  * "unreachable". Returns NULL if it does not, or if this node is not the leader. */
 const char *cluster_version_hold(const struct partition *partition, size_t index);
 /* Returns the detail of an error. If the cluster version has caused the error, the result is in
- * `space`, and also names the members that hold the version back. */
+ * `space`, and also names the members that hold the version back, as `reason` then does. */
 struct bytes cluster_version_explain(const struct partition *partition, enum pawl_error error,
-                                     struct bytes detail, struct pawl_diag *space);
+                                     struct reason *reason, struct bytes detail,
+                                     struct pawl_diag *space);
 
 #endif

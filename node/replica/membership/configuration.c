@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "node/replica/base/mutant.h"
+#include "proto/reasons/reasons.h"
 
 enum { HEARD_MS = 3000 }; /* a member that was silent for no longer counts as up */
 
@@ -332,7 +333,7 @@ static enum pawl_error refuse_name(const struct msg_member *member, uint64_t sil
 
 enum pawl_error configuration_join(struct configuration *configuration, const struct msg_join *join,
                                    const struct member_seen *seen, uint64_t *node_out,
-                                   struct pawl_diag *diag)
+                                   struct reason *reason_out, struct pawl_diag *diag)
 {
     size_t replaced = configuration->member_count;
     for (size_t i = 0; i < configuration->member_count; i++) {
@@ -365,9 +366,11 @@ enum pawl_error configuration_join(struct configuration *configuration, const st
         newcomer.is_standby = old->is_standby && !NODE_MUTANT(STANDBY_NOT_INHERITED);
         drop(configuration, old->votes == 0 ? bit_of(replaced) : 0);
     }
-    if (configuration->member_count == MEMBERS_MAX)
+    if (configuration->member_count == MEMBERS_MAX) {
+        *reason_out = REASON(TOO_MANY_MEMBERS);
         return diag_fail(diag, PAWL_E_LIMIT, "the cluster already has %d members; remove one first",
                          MEMBERS_MAX);
+    }
     *node_out = configuration->last_node = newcomer.node;
     configuration->members[configuration->member_count++] = newcomer;
     return PAWL_OK;
@@ -389,7 +392,7 @@ static bool has_left(const struct configuration *configuration, struct bytes nam
 
 static enum pawl_error find_named(const struct configuration *configuration,
                                   const struct list *names, member_set *named_out,
-                                  struct pawl_diag *diag)
+                                  struct reason *reason_out, struct pawl_diag *diag)
 {
     const struct bytes *name = names->elements;
     member_set named = 0;
@@ -398,9 +401,11 @@ static enum pawl_error find_named(const struct configuration *configuration,
         for (size_t k = 0; k < configuration->member_count; k++)
             if (is_named(&configuration->members[k], name[i]))
                 named |= bit_of(k);
-        if (named == before && !has_left(configuration, name[i]))
+        if (named == before && !has_left(configuration, name[i])) {
+            *reason_out = REASON(MEMBER_NOT_FOUND);
             return diag_fail(diag, PAWL_E_NOT_FOUND, "no other member is named %.*s",
                              (int)name[i].size, (const char *)name[i].data);
+        }
     }
     *named_out = named;
     return PAWL_OK;
@@ -413,7 +418,8 @@ static size_t survivable(size_t voter_count)
 
 /* "removing n2: 3 -> 2 voters, then no failure is survived" */
 static enum pawl_error refuse_plan(const struct configuration *configuration, member_set leaving,
-                                   size_t before, size_t after, struct pawl_diag *diag)
+                                   size_t before, size_t after, struct reason *reason_out,
+                                   struct pawl_diag *diag)
 {
     char names[256] = "";
     size_t size = 0;
@@ -422,6 +428,7 @@ static enum pawl_error refuse_plan(const struct configuration *configuration, me
             size += (size_t)snprintf(names + size, sizeof names - size, "%s%.*s",
                                      size > 0 ? ", " : "", (int)configuration->members[i].name.size,
                                      (const char *)configuration->members[i].name.data);
+    *reason_out = REASON(LOWERS_TOLERANCE);
     return diag_fail(diag, PAWL_E_CONFLICT,
                      "removing %s: %zu -> %zu voters, which tolerates %s. Join another node first, "
                      "or %slower the number of voters to %zu",
@@ -435,7 +442,7 @@ static enum pawl_error refuse_plan(const struct configuration *configuration, me
 
 static enum pawl_error check_plan(const struct configuration *configuration, member_set voters,
                                   member_set leaving, const struct member_seen *seen,
-                                  struct pawl_diag *diag)
+                                  struct reason *reason_out, struct pawl_diag *diag)
 {
     const size_t before = configuration_voter_count(configuration), after = count_of(voters);
     size_t up = 0;
@@ -449,7 +456,7 @@ static enum pawl_error check_plan(const struct configuration *configuration, mem
     const size_t wanted =
         before < configuration->voters_wanted ? before : configuration->voters_wanted;
     if (survivable(after) < survivable(wanted))
-        return refuse_plan(configuration, leaving, before, after, diag);
+        return refuse_plan(configuration, leaving, before, after, reason_out, diag);
     return PAWL_OK;
 }
 
@@ -478,7 +485,8 @@ static enum pawl_error standby_mark(struct configuration *configuration, struct 
 
 enum pawl_error configuration_change(struct configuration *configuration,
                                      const struct msg_members *change,
-                                     const struct member_seen *seen, struct pawl_diag *diag)
+                                     const struct member_seen *seen, struct reason *reason_out,
+                                     struct pawl_diag *diag)
 {
     struct configuration next = *configuration;
     member_set leaving = 0, voters;
@@ -486,7 +494,7 @@ enum pawl_error configuration_change(struct configuration *configuration,
         TRY(standby_mark(&next, change->standby, true, diag));
     if (change->end_standby.size > 0)
         TRY(standby_mark(&next, change->end_standby, false, diag));
-    TRY(find_named(&next, &change->remove, &leaving, diag));
+    TRY(find_named(&next, &change->remove, &leaving, reason_out, diag));
     if (change->voters > MEMBERS_MAX || (change->voters > 0 && change->voters % 2 == 0))
         return diag_fail(diag, PAWL_E_INVALID,
                          "a cluster must have 1, 3, 5, 7 or 9 voters: an even number tolerates no "
@@ -494,12 +502,14 @@ enum pawl_error configuration_change(struct configuration *configuration,
     if (change->voters > 0)
         next.voters_wanted = change->voters;
     voters = voters_of(&next) & ~leaving;
-    if (count_of(voters) > next.voters_wanted)
+    if (count_of(voters) > next.voters_wanted) {
+        *reason_out = REASON(TOO_MANY_VOTERS);
         return diag_fail(diag, PAWL_E_CONFLICT,
                          "the cluster has %zu voters. Specify which nodes to remove, to leave %u",
                          count_of(voters), (unsigned)next.voters_wanted);
+    }
     voters = fill_up(voters, ready_of(&next, seen) & ~leaving, next.voters_wanted);
-    TRY(check_plan(&next, voters, leaving, seen, diag));
+    TRY(check_plan(&next, voters, leaving, seen, reason_out, diag));
     take_on(&next, voters, leaving);
     *configuration = next;
     return PAWL_OK;

@@ -10,6 +10,7 @@
 #define PAWL_NODE_REPLICA_CONFIGURATION_H
 
 #include "proto/base/limits.h"
+#include "proto/base/reason.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/peer_messages.h"
 #include "raft/raft.h"
@@ -75,7 +76,7 @@ struct raft_configuration configuration_for_raft(const struct configuration *con
 MUST_USE enum pawl_error configuration_join(struct configuration *configuration,
                                             const struct msg_join *join,
                                             const struct member_seen *seen, uint64_t *node_out,
-                                            struct pawl_diag *diag);
+                                            struct reason *reason_out, struct pawl_diag *diag);
 /* Learners that are level become voters: in the place of whom they replace, and while fewer vote
  * than wanted, to an odd number. False: there is nothing to change. */
 bool configuration_promote(struct configuration *configuration, const struct member_seen *seen);
@@ -86,7 +87,7 @@ bool configuration_promote(struct configuration *configuration, const struct mem
 MUST_USE enum pawl_error configuration_change(struct configuration *configuration,
                                               const struct msg_members *change,
                                               const struct member_seen *seen,
-                                              struct pawl_diag *diag);
+                                              struct reason *reason_out, struct pawl_diag *diag);
 /* The member is reached elsewhere now. False: that was known. */
 bool configuration_move(struct configuration *configuration, uint64_t node,
                         struct bytes peer_address, struct bytes client_address);

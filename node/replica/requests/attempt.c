@@ -10,6 +10,7 @@
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "proto/base/random.h"
+#include "proto/reasons/reasons.h"
 
 struct engine_call {
     struct partition *partition;
@@ -108,6 +109,7 @@ static enum pawl_error reject(const struct engine_call *call, const struct suspe
     struct decision *decision = call->decision;
     *decision = (struct decision){.answer = value_null};
     decision->rejection = defects_explain(call->partition, suspect, &decision->diag);
+    decision->reason = REASON(REQUEST_BLOCKED);
     if (call->command->kind == CMD_STEP_REPORT)
         decision->rejection = PAWL_E_BUSY;
     return PAWL_OK;
@@ -138,6 +140,8 @@ static void quarantine_conclude(const struct engine_call *call, const struct sus
         defects_quarantined(call->partition, suspect);
     id128_format(suspect->run, run);
     decision->has_more = true; /* a dispatch continues with the other runs */
+    decision->reason = REASON_WITH(&call->partition->replica->turn_arena, RUN_QUARANTINED,
+                                   named_string("run", run));
     decision->rejection =
         diag_fail(&decision->diag, PAWL_E_INTERNAL,
                   "the request hit a defect in pawl (%s); it was not applied, and run %s is "

@@ -5,6 +5,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/io/jobs.h"
 #include "node/replica/membership/timekeeper.h"
+#include "proto/reasons/reasons.h"
 
 enum { SUSPECT_ASSERTION_US = 10 * 1000 * 1000, REPEAT_US = 100 * 1000 };
 
@@ -305,6 +306,7 @@ void defects_job_failed(struct partition *partition, struct job *job)
 {
     job->has_failed_assertion = false;
     (void)defects_work_failed(partition, &job->work, &job->diag);
+    job->reason = REASON(REQUEST_BLOCKED);
 }
 
 /* The scan for batches skips those that are suspects, so that the others continue. */

@@ -7,6 +7,7 @@
 #include "node/replica/requests/reads.h"
 #include "node/replica/sessions/progress.h"
 #include "node/replica/sessions/registry.h"
+#include "proto/reasons/reasons.h"
 
 static enum pawl_error call_guarded(struct loop_query *query, void (*call)(void *user), void *user)
 {
@@ -17,6 +18,7 @@ static enum pawl_error call_guarded(struct loop_query *query, void (*call)(void 
         return query->error;
     engine_discard_cache(partition->engine);
     query->answer = bytes_of(NULL, 0);
+    query->reason = REASON(REQUEST_BLOCKED);
     return defects_work_failed(partition, &work, &query->diag);
 }
 

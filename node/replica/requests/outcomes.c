@@ -53,14 +53,15 @@ static void encode_response(const struct partition *partition, struct outcome *o
                             const struct decision *decision)
 {
     struct pawl_diag space;
+    struct reason reason = decision->reason;
     const struct bytes detail =
         decision->rejection == PAWL_OK
             ? (struct bytes){NULL, 0}
-            : cluster_version_explain(partition, decision->rejection,
+            : cluster_version_explain(partition, decision->rejection, &reason,
                                       bytes_string(decision->diag.text), &space);
     outcome->response_bytes = connection_encode_response(
-        outcome->origin, decision->rejection, decision->reason, detail, decision->answer,
-        outcome->index, PAWL_E_UNKNOWN_OUTCOME, &outcome->frames);
+        outcome->origin, decision->rejection, reason, detail, decision->answer, outcome->index,
+        PAWL_E_UNKNOWN_OUTCOME, &outcome->frames);
 }
 
 static void encode_handout(const struct partition *partition, struct outcome *outcome,

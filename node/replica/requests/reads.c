@@ -19,6 +19,7 @@
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/registry.h"
+#include "proto/reasons/reasons.h"
 
 /* Answers of one turn; the rest waits for the next, so that heartbeats leave in time. */
 enum { ANSWER_BYTES_PER_TURN = 256 << 10, ANSWER_BYTES_MIN = 512 };
@@ -481,10 +482,12 @@ static bool is_refused(struct partition *partition, struct reading *reading,
     enum pawl_error error =
         caller_permit_read(caller_committed(partition, connection), (uint8_t)reading->kind,
                            body_of(reading), scratch, &diag);
-    if (error == PAWL_OK && partition->defects.count > 0)
+    const bool is_permitted = error == PAWL_OK;
+    if (is_permitted && partition->defects.count > 0)
         error = defects_screen_query(partition, reading->kind, body_of(reading), &diag);
     if (error != PAWL_OK)
-        respond(partition, reading, error, NO_REASON, bytes_string(diag.text), none, 0);
+        respond(partition, reading, error, is_permitted ? REASON(REQUEST_BLOCKED) : NO_REASON,
+                bytes_string(diag.text), none, 0);
     return error != PAWL_OK;
 }
 

@@ -151,7 +151,7 @@ void connection_respond_reason(struct replica *replica, struct origin origin, en
     tally_refused(&replica->partition, error);
     struct pawl_diag space;
     if (error != PAWL_OK)
-        detail = cluster_version_explain(&replica->partition, error, detail, &space);
+        detail = cluster_version_explain(&replica->partition, error, &reason, detail, &space);
     buffer_reset(&replica->frame);
     (void)connection_encode_response(origin, error, reason, detail, answer, index, PAWL_E_LIMIT,
                                      &replica->frame);

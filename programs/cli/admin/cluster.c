@@ -218,7 +218,8 @@ static void holders_print(struct bytes report)
 
 static void report_print(struct bytes report)
 {
-    static const char *const apart[] = {"versionHeldBy", "problems", "nodes", NULL};
+    static const char *const apart[] = {"versionHeldBy", "problems", "problemReasons", "nodes",
+                                        NULL};
     struct buffer map = {0}, converted = {0};
     map_without(report, apart, &map);
     answer_map_print(API_Cluster, buffer_bytes(&map));

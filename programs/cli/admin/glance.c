@@ -205,8 +205,9 @@ static void pair_pack(struct buffer *out, const char *name, struct bytes map, co
 
 void glance_make(const struct glance_sources *sources, struct buffer *out)
 {
-    static const char *const told[] = {"cluster",      "leader",   "survives",        "nodes",
-                                       "stepsWaiting", "stepsOut", "incidentsWaiting"};
+    static const char *const told[] = {
+        "cluster",      "leader",   "survives",         "nodes",
+        "stepsWaiting", "stepsOut", "incidentsWaiting", "problemReasons"};
     enum { TOLD = sizeof told / sizeof told[0] };
     pack_map(out, TOLD + 10);
     for (size_t i = 0; i < TOLD; i++)

@@ -25,6 +25,7 @@ struct preparation {
     uint32_t file_count;
     struct buffer files; /* the same as a map */
     struct pawl_diag diag;
+    struct reason reason;
 };
 
 /* Generating */
@@ -103,7 +104,8 @@ static enum pawl_error add_credential(struct preparation *preparation, const cha
     randombytes_buf(line.secret, sizeof line.secret);
     (void)crypto_scalarmult_base(public_key, line.secret);
     TRY(formation_add_credential(formation, bytes_of(pair, size), bytes_string(pair + size + 1),
-                                 public_key, &preparation->arena, &preparation->diag));
+                                 public_key, &preparation->arena, &preparation->reason,
+                                 &preparation->diag));
     choose_namespace(&formation->credentials[formation->credential_count - 1].rights, &line);
     connection_line_write(&line, text);
     add_text_file(preparation, file, text);
@@ -355,6 +357,7 @@ enum exit_code cluster_prepare(const struct arguments *arguments)
     buffer_done(&preparation.files);
     if (error == PAWL_OK)
         return EXIT_OK;
-    const enum exit_code code = error_print(arguments, error, preparation.diag.text, NULL);
+    const enum exit_code code =
+        error_print_reason(arguments, error, preparation.reason, preparation.diag.text, NULL);
     return error == PAWL_E_INVALID || error == PAWL_E_LIMIT ? EXIT_USAGE : code;
 }

@@ -186,9 +186,9 @@ static enum exit_code counted_show(struct session *session)
         error = own_ask(session);
     }
     if (error != PAWL_OK)
-        return error_print_outcome(session->arguments, error, session->diag.text,
-                                   "the quota is set; pawl quota show prints the usage",
-                                   "accepted");
+        return error_print_outcome(
+            session->arguments, error, session_reason(session, error), session->diag.text,
+            "the quota is set; pawl quota show prints the usage", "accepted");
     return session_answered(session, error, quotas_print);
 }
 

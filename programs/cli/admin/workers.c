@@ -7,6 +7,7 @@
 #include "programs/cli/workflow/outcomes.h"
 #include "programs/cli/workflow/wait.h"
 #include "programs/common/shell/target.h"
+#include "programs/common/vocabulary/hints.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
@@ -238,7 +239,7 @@ static void why_print(struct bytes answer)
         putchar('\n');
         repairs_print(answer, wait);
         progress_print(wait);
-        hint_print(value_map_string(wait, BYTES_LITERAL("says")));
+        hint_print(hint_for_wait(wait));
     }
     loops_print(answer);
     unknown_outcomes_print(answer);

@@ -8,6 +8,7 @@
 #include "programs/cli/definition/lint.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
+#include "programs/common/vocabulary/hints.h"
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
@@ -46,7 +47,7 @@ static void warnings_print(const char *path, struct bytes answer)
                                  .column = place_of(warning, "column")};
         (void)diag_fail(&diag, PAWL_OK, "%.*s", (int)text.size, (const char *)text.data);
         place_print(path, &diag, "warning");
-        hint_print(text);
+        hint_print(hint_for_warning(warning));
     }
 }
 

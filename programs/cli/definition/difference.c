@@ -4,8 +4,11 @@
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/definition/lint.h"
 #include "programs/common/shell/print.h"
+#include "programs/common/vocabulary/hints.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/shape/migration/version_check.h"
 
 static bool is_empty(struct bytes list)
@@ -33,7 +36,12 @@ static void difference_print(struct bytes difference, const struct definition *t
            (int)version.size, (const char *)version.data);
     if (!is_empty(refused))
         table_print(refused, refusals);
-    hint_print(refused);
+
+    const char *hint = NULL;
+    struct node_elements blockers = node_elements_of(refused);
+    for (struct bytes blocker; hint == NULL && node_element_next(&blockers, &blocker);)
+        hint = hint_for_reason((struct reason){REASON(MIGRATION_BLOCKED).name, blocker});
+    hint_print(hint);
 }
 
 enum exit_code difference_run(const struct arguments *arguments)

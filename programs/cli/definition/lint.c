@@ -10,6 +10,7 @@
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 
 static const char *severity(const struct finding *finding)
@@ -32,7 +33,8 @@ void finding_print(const char *path, const struct finding *finding)
 
 static void finding_pack(const char *path, const struct finding *finding, struct buffer *out)
 {
-    pack_map(out, (finding->diag.line > 0 ? 5U : 3U) + (finding->code != NULL));
+    pack_map(out, (finding->diag.line > 0 ? 5U : 3U) + (finding->code != NULL) +
+                      reason_pair_count(finding->reason));
     pack_pair_string(out, "file", bytes_string(path));
     if (finding->diag.line > 0) {
         pack_text(out, "line");
@@ -44,6 +46,7 @@ static void finding_pack(const char *path, const struct finding *finding, struct
     pack_pair_string(out, "text", bytes_string(finding->diag.text));
     if (finding->code != NULL)
         pack_pair_string(out, "code", bytes_string(finding->code));
+    reason_pack(out, finding->reason);
 }
 
 /* What is found in a file; one that cannot be read is an error, too. */

@@ -8,7 +8,10 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/pawld.h"
+#include "proto/messages/redact.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
+#include "runtime/mistake.h"
 
 enum { PATIENCE_MS = 60000 };
 
@@ -29,13 +32,39 @@ static const char *message_find(struct arena *arena, struct bytes output)
     return message;
 }
 
-/* *message_out stays unchanged if the program accepts its settings. */
+/* Returns the values of the last report of runtime/mistake.h, or no bytes. */
+static struct bytes report_find(struct arena *arena, struct bytes output)
+{
+    struct buffer record = {0};
+    struct bytes values = {0};
+    while (output.size > 0) {
+        const uint8_t *end = memchr(output.data, '\n', output.size);
+        const size_t size = end != NULL ? (size_t)(end - output.data) + 1 : output.size;
+
+        buffer_reset(&record);
+        if (json_read(bytes_of(output.data, size), NULL, &record, NULL) == PAWL_OK) {
+            const struct reason reason = reason_unpack(buffer_bytes(&record));
+            if (reason_is(reason, REASON_INVALID_SETTING))
+                values = arena_copy(arena, reason.values);
+        }
+        output = bytes_of(output.data + size, output.size - size);
+    }
+    buffer_done(&record);
+    return values;
+}
+
+struct rejection {
+    const char *message;
+    struct bytes report; /* names the setting; empty if the program has not */
+};
+
+/* *rejection stays unchanged if the program accepts its settings. */
 static enum pawl_error program_ask(const struct plan *plan, const struct spec *spec,
-                                   struct arena *arena, const char **message_out,
+                                   struct arena *arena, struct rejection *rejection,
                                    struct pawl_diag *diag)
 {
     struct launch launch = spec_launch(plan, spec);
-    struct texts words = spec->words;
+    struct texts words = spec->words, environment = spec->environment;
     struct child child = {0};
     struct buffer output = {0};
     char chunk[1024];
@@ -47,7 +76,9 @@ static enum pawl_error program_ask(const struct plan *plan, const struct spec *s
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));
     TEXTS_ADD(arena, &words, spec->role == ROLE_NODE ? "--check-config" : "--check");
     TEXTS_ADD(arena, &words, "--log-format=json");
+    TEXTS_ADD(arena, &environment, MISTAKE_VARIABLE "=1");
     launch.words = words.at;
+    launch.environment = environment.at;
     launch.output_fd = ends[1];
     const enum pawl_error error = child_start(&child, &launch, diag);
     close(ends[1]);
@@ -58,54 +89,70 @@ static enum pawl_error program_ask(const struct plan *plan, const struct spec *s
     close(ends[0]);
     (count == 0 ? child_wait : child_kill)(&child);
     if (child_exit_code(&child) == PAWLD_NOT_INSTALLED)
-        *message_out = texts_format(arena, "%s was not found; install it beside pawl", words.at[0]);
+        rejection->message =
+            texts_format(arena, "%s was not found; install it beside pawl", words.at[0]);
     else if (child_exit_code(&child) != 0)
-        *message_out = message_find(arena, buffer_bytes(&output));
+        *rejection = (struct rejection){message_find(arena, buffer_bytes(&output)),
+                                        report_find(arena, buffer_bytes(&output))};
     buffer_done(&output);
     return error;
 }
 
-/* Removes FILE:LINE:COLUMN from a message, and returns the start of the innermost node there. */
-static struct bytes position_take(const struct document *document, const char **message)
+/* Returns the start of the innermost node at the reported position, and then replaces the message with one that does not repeat the position. */
+static struct bytes position_take(struct config *config, struct rejection *rejection)
 {
-    const size_t size = strlen(document->path);
+    const struct document *document = &config->document;
+    const struct bytes report = rejection->report;
     struct bytes node = {0};
-    char *end;
-    if (strncmp(*message, document->path, size) != 0 || (*message)[size] != ':')
+    int64_t line, column;
+    if (!bytes_equal(value_map_string(report, BYTES_LITERAL("file")),
+                     bytes_string(document->path)) ||
+        !value_integer(member_of(report, "line"), &line) ||
+        !value_integer(member_of(report, "column"), &column))
         return node;
-    const unsigned long line = strtoul(*message + size + 1, &end, 10);
-    const unsigned long column = *end == ':' ? strtoul(end + 1, &end, 10) : 0;
+
     for (size_t i = 0; i < document->places.count; i++) {
         const struct yaml_place *place = &document->places.place[i];
         if (place->line == line && place->column == column)
             node = bytes_of(document->root.data + place->offset, 1);
     }
-    *message = end + strspn(end, ": ");
+
+    char *problem =
+        texts_format(&config->arena, "%s", config_text(config, member_of(report, "problem")));
+    secrets_redact(problem);
+    rejection->message = problem;
     return node;
 }
 
-/* Returns the setting whose option or value a message without a position mentions. */
-static struct bytes setting_find(struct config *config, const struct spec *spec,
-                                 const char *message)
+/* Returns the setting that became an option: --read-timeout is readTimeout. */
+static struct bytes setting_of_option(struct config *config, const struct spec *spec,
+                                      const char *option)
 {
-    char *letters = texts_format(&config->arena, "%s", message), *end = letters;
-    struct node_pair pair;
-    struct bytes element;
-    for (const char *at = message; *at != '\0'; at++)
-        if (isalpha((unsigned char)*at))
-            *end++ = *at;
+    if (strcmp(option, "tls-cert") == 0)
+        return member_of(config_get(config, "tls"), "certificate");
+    if (strcmp(option, "tls-key") == 0)
+        return member_of(config_get(config, "tls"), "key");
+
+    char *key = texts_format(&config->arena, "%s", option), *end = key;
+    for (const char *at = option; *at != '\0'; at++)
+        if (*at != '-')
+            *end++ = at > option && at[-1] == '-' ? (char)toupper((unsigned char)*at) : *at;
     *end = '\0';
-    EACH_PAIR (pair, config_get(config, "tls"))
-        if (strstr(message, config_path(config, pair.value)) != NULL)
-            return pair.value;
-    EACH_PAIR (pair, spec->origin) {
-        EACH_ELEMENT (element, pair.value)
-            if (strstr(message, config_text(config, element)) != NULL)
-                return element;
-        if (strcasestr(letters, config_text(config, pair.key_node)) != NULL)
-            return pair.value;
-    }
-    return spec->origin;
+    return member_of(spec->origin, key);
+}
+
+/* Returns the reported setting or its element, or else the program's whole section. */
+static struct bytes setting_find(struct config *config, const struct spec *spec,
+                                 struct bytes report)
+{
+    const struct bytes setting =
+        setting_of_option(config, spec, config_text(config, member_of(report, "option")));
+    const char *rejected = config_text(config, member_of(report, "element"));
+    struct bytes element;
+    EACH_ELEMENT (element, setting)
+        if (strcmp(config_text(config, element), rejected) == 0)
+            return element;
+    return setting.size > 0 ? setting : spec->origin;
 }
 
 /* The later rules of a path depend on its first rule. */
@@ -157,17 +204,17 @@ static enum pawl_error spec_check(struct plan *plan, struct spec *spec, struct p
     struct config *config = &plan->config;
     const uint8_t *previous = NULL;
     for (size_t round = 0; round < MISTAKES_MAX; round++) {
-        const char *message = NULL;
-        TRY(program_ask(plan, spec, &config->arena, &message, diag));
-        if (message == NULL)
+        struct rejection rejection = {0};
+        TRY(program_ask(plan, spec, &config->arena, &rejection, diag));
+        if (rejection.message == NULL)
             break;
-        const struct bytes node = position_take(&config->document, &message);
+        const struct bytes node = position_take(config, &rejection);
         const bool is_entry = node.data != previous && entry_omit(spec, node.data);
-        const struct bytes setting = setting_find(config, spec, message);
+        const struct bytes setting = setting_find(config, spec, rejection.report);
         if (node.size > 0 && (is_entry || round == 0))
-            config_reject(config, node, message);
+            config_reject(config, node, rejection.message);
         else if (round == 0 && !has_mistake(config, setting))
-            config_reject(config, setting, message);
+            config_reject(config, setting, rejection.message);
         if (!is_entry)
             break;
         previous = node.data;
@@ -187,13 +234,13 @@ enum pawl_error plan_check(struct plan *plan, struct pawl_diag *diag)
 bool spec_can_start(const struct plan *plan, const struct spec *spec, struct pawl_diag *why)
 {
     struct arena arena = {0};
-    const char *message = NULL;
+    struct rejection rejection = {0};
     enum pawl_error error = PAWL_OK;
     for (const struct spec *at = plan->specs; at <= spec && error == PAWL_OK; at++)
         if (at == spec || (spec->role == ROLE_HOOKS && at->role == ROLE_GATEWAY))
-            error = program_ask(plan, at, &arena, &message, why);
-    if (message != NULL)
-        error = diag_fail(why, PAWL_E_INVALID, "%s", message);
+            error = program_ask(plan, at, &arena, &rejection, why);
+    if (rejection.message != NULL)
+        error = diag_fail(why, PAWL_E_INVALID, "%s", rejection.message);
     arena_done(&arena);
     return error == PAWL_OK;
 }

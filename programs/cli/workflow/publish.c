@@ -41,7 +41,7 @@ static enum exit_code reply_await(struct session *session, const char *request_i
                                                          session->timeout_ms < WAIT_MS_MAX
                                                      ? session->timeout_ms
                                                      : WAIT_MS_MAX};
-    struct pawl_answer *answer;
+    struct pawl_answer *answer = NULL;
     struct buffer text = {0};
     struct bytes reply = {0};
     char hint[128];
@@ -60,12 +60,13 @@ static enum exit_code reply_await(struct session *session, const char *request_i
         putchar('\n');
     }
     buffer_done(&text);
-    pawl_answer_free(answer);
     snprintf(hint, sizeof hint, "to keep waiting, repeat the command with --request %s",
              request_id != NULL ? request_id : "UUID");
+    session_answer_take(session, answer);
     return error == PAWL_OK
                ? EXIT_OK
-               : error_print_outcome(session->arguments, error, session->diag.text,
+               : error_print_outcome(session->arguments, error, session_reason(session, error),
+                                     session->diag.text,
                                      pawl_error_is_retryable(error) ? hint : NULL, "accepted");
 }
 
@@ -174,7 +175,8 @@ enum exit_code workflow_signal(const struct arguments *arguments)
     if (arguments->values[OPTION_START] != NULL)
         return signal_with_start(arguments);
     if (arguments->values[OPTION_INPUT] != NULL || arguments->values[OPTION_VERSION] != NULL)
-        return error_print_outcome(arguments, PAWL_E_INVALID, "--input and --version need --start",
+        return error_print_outcome(arguments, PAWL_E_INVALID, NO_REASON,
+                                   "--input and --version need --start",
                                    "pass the event's data with --data", "none");
     return with_target(arguments, signal_send);
 }

@@ -7,6 +7,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "client/lib/answer.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
@@ -39,6 +40,7 @@ struct pending {
     enum pawl_error error;
     bool has_faulted, exceeds_rate;
     char run[37];
+    struct pawl_answer *rejection; /* kept for its reason; NULL if it is not reported */
     struct pawl_diag diag;
 };
 
@@ -133,6 +135,8 @@ static void start_answered(struct pawl_answer *answer, void *user)
     snprintf(pending->run, sizeof pending->run, "%s", run != NULL ? run : "");
     if (pending->error != PAWL_OK)
         (void)diag_fail(&pending->diag, pending->error, "%s", pawl_answer_detail(answer));
+    if (pending->error != PAWL_OK && pending->error != PAWL_E_EXISTS && !pending->exceeds_rate)
+        pending->rejection = answer_keep(answer);
     (void)sem_post(pending->answered);
 }
 
@@ -195,9 +199,13 @@ static void result_record(struct job *job, const struct pending *pending)
         return;
     }
     job->is_outcome_unknown |= pawl_error_outcome(pending->error) == PAWL_OUTCOME_UNKNOWN;
-    if (job->error == PAWL_OK)
-        job->error = diag_fail(&job->session.diag, pending->error, "%s:%u: %s", job->file,
-                               pending->line->number, pending->diag.text);
+    if (job->error != PAWL_OK) {
+        pawl_answer_free(pending->rejection);
+        return;
+    }
+    session_answer_take(&job->session, pending->rejection);
+    job->error = diag_fail(&job->session.diag, pending->error, "%s:%u: %s", job->file,
+                           pending->line->number, pending->diag.text);
 }
 
 /* Returns how many starts the rate quota has deferred. They move to the front of the round. */
@@ -259,8 +267,9 @@ static enum exit_code job_run(struct job *job)
     const char *outcome = job->is_outcome_unknown  ? "unknown"
                           : job->started_count > 0 ? "accepted"
                                                    : "none";
-    return error_print_outcome(job->session.arguments, job->error, job->session.diag.text, hint,
-                               outcome);
+    return error_print_outcome(job->session.arguments, job->error,
+                               session_reason(&job->session, job->error), job->session.diag.text,
+                               hint, outcome);
 }
 
 static enum pawl_error job_read(struct job *job, const struct arguments *arguments,
@@ -296,7 +305,7 @@ enum exit_code workflow_start_file(const struct arguments *arguments,
     enum exit_code code = error == PAWL_OK ? session_open(&job->session, arguments) : EXIT_USAGE;
     if (error != PAWL_OK)
         (void)error_print_outcome(
-            arguments, error, diag.text,
+            arguments, error, NO_REASON, diag.text,
             "nothing was started; --from takes a file with one JSON input on each line", "none");
     if (code == EXIT_OK) {
         (void)sem_init(&job->answered, 0, 0);

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "client/lib/answer.h"
+#include "programs/common/vocabulary/hints.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 
@@ -19,6 +21,7 @@ struct ending {
     enum pawl_error error;
     char *json; /* the output, or the error of the workflow; NULL: none */
     struct pawl_diag diag;
+    struct pawl_answer *failure; /* kept for its reason */
 };
 
 static void ending_take(struct pawl_answer *answer, void *user)
@@ -31,6 +34,7 @@ static void ending_take(struct pawl_answer *answer, void *user)
     (void)pawl_answer_msgpack(answer, &size);
     const char *json = ending->error == PAWL_OK || size > 0 ? pawl_answer_json(answer) : NULL;
     ending->json = json != NULL ? strdup(json) : NULL;
+    ending->failure = ending->error != PAWL_OK ? answer_keep(answer) : NULL;
     ending->has_come = true;
     pthread_cond_signal(&ending->changed);
     pthread_mutex_unlock(&ending->mutex);
@@ -57,6 +61,7 @@ static bool ending_wait(struct ending *ending, uint32_t ms)
 struct hindrance {
     char because[32]; /* "": nothing unusual does */
     struct pawl_diag says;
+    const char *hint;
 };
 
 /* What whoever waits for an end would not expect. */
@@ -90,6 +95,7 @@ static void hindrance_find(struct bytes why, struct hindrance *hindrance)
             continue;
         snprintf(hindrance->because, sizeof hindrance->because, "%.*s", TEXT(because));
         (void)diag_fail(&hindrance->says, PAWL_OK, "%.*s", TEXT(says));
+        hindrance->hint = hint_for_wait(wait);
         return;
     }
 }
@@ -123,7 +129,7 @@ static void look(struct session *session, const struct pawl_target *target, stru
     fputs("waiting: ", stderr);
     text_print(stderr, bytes_string(now.says.text));
     fputc('\n', stderr);
-    hint_print(bytes_string(now.says.text));
+    hint_print(now.hint);
 }
 
 /* An event of a type that the run listens for can still be buffered: a later decision consumes it,
@@ -201,8 +207,8 @@ void replaced_run_print(struct bytes answer)
 
 /* The end */
 
-static void overdue_tell(struct session *session, const struct pawl_target *target,
-                         bool has_started)
+static const char *overdue_tell(struct session *session, const struct pawl_target *target,
+                                bool has_started)
 {
     struct hindrance hindrance = {.because = ""};
     const char *within = session->arguments->values[OPTION_TIMEOUT];
@@ -211,26 +217,28 @@ static void overdue_tell(struct session *session, const struct pawl_target *targ
                     has_started ? "the workflow has started" : "the workflow is running",
                     within != NULL ? within : "the time limit",
                     hindrance.because[0] != '\0' ? ": " : "; it continues", hindrance.says.text);
+    return hindrance.hint;
 }
 
 /* After a start, no error of the wait may report that nothing changed. */
 static enum exit_code failure_print(struct session *session, enum pawl_error error,
                                     const char *hint, bool has_started)
 {
-    return error_print_outcome(session->arguments, error, session->diag.text, hint,
-                               has_started ? "accepted" : "none");
+    return error_print_outcome(session->arguments, error, session_reason(session, error),
+                               session->diag.text, hint, has_started ? "accepted" : "none");
 }
 
 /* No end was heard of. The run goes on all the same. */
 static enum exit_code unheard_print(struct session *session, const struct pawl_target *target,
                                     enum pawl_error error, bool has_started)
 {
-    char hint[256];
+    char hint[512];
     const char *id = target->run != NULL ? target->run : target->workflow_id;
-    if (error == PAWL_E_TIMEOUT)
-        overdue_tell(session, target, has_started);
-    snprintf(hint, sizeof hint, "pawl wf result %s keeps waiting; pawl wf show prints its state",
-             id);
+    const char *advice =
+        error == PAWL_E_TIMEOUT ? overdue_tell(session, target, has_started) : NULL;
+    snprintf(hint, sizeof hint,
+             "%s%spawl wf result %s keeps waiting; pawl wf show prints its state",
+             advice != NULL ? advice : "", advice != NULL ? "; " : "", id);
     return failure_print(session, error, has_started || error == PAWL_E_TIMEOUT ? hint : NULL,
                          has_started);
 }
@@ -268,7 +276,12 @@ enum exit_code result_await(struct session *session, const struct pawl_target *t
         return failure_print(session, error, NULL, has_started);
     for (uint32_t ms = FIRST_LOOK_MS; !ending_wait(&ending, ms); ms = LOOK_MS)
         look(session, target, &told);
+
+    /* The target can borrow from the answer of the start. */
+    struct pawl_answer *started = session->answer;
+    session->answer = ending.failure;
     enum exit_code code = ending_print(session, target, &ending, has_started);
+    session_answer_take(session, started);
     free(ending.json);
     return code;
 }

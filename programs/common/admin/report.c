@@ -7,6 +7,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/client_messages.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 
 enum {
@@ -33,7 +34,8 @@ struct scene {
     uint64_t version, supported_version; /* the highest that a node reports; 0: none does */
     struct node nodes[MEMBERS_MAX];
     size_t node_count;
-    struct buffer problems;
+    struct buffer problems, reasons;
+    struct arena arena; /* for the values of the reasons */
     uint32_t problem_count;
 };
 
@@ -265,9 +267,9 @@ static void put_version(struct buffer *out, const struct scene *scene)
 
 /* ---- what is wrong ---- */
 
-static void problem(struct scene *scene, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static void problem(struct scene *scene, const char *format, ...)
+static void problem(struct scene *scene, struct reason reason, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+static void problem(struct scene *scene, struct reason reason, const char *format, ...)
 {
     char text[TEXT_BYTES];
     va_list arguments;
@@ -275,6 +277,8 @@ static void problem(struct scene *scene, const char *format, ...)
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     pack_string(&scene->problems, utf8_cut(bytes_string(text), sizeof text));
+    pack_map(&scene->reasons, reason_pair_count(reason));
+    reason_pack(&scene->reasons, reason);
     scene->problem_count++;
 }
 
@@ -285,32 +289,46 @@ static void node_problems(struct scene *scene, const struct node *node)
     const struct bytes quarantined = text_of(node->status, "quarantinedBecause");
     const struct bytes unfit = text_of(node->status, "unfitToLead");
     if (node->status.size == 0) {
-        problem(scene, "%.*s does not answer at %.*s", TEXT(node->name),
+        problem(scene, REASON_WITH(&scene->arena, NODE_DOWN, named_text("node", node->name)),
+                "%.*s does not answer at %.*s", TEXT(node->name),
                 TEXT(text_of(node->member, "clientAddress")));
         return;
     }
     if (stopped.size > 0)
-        problem(scene, "%.*s has stopped: %.*s", TEXT(node->name), TEXT(stopped));
+        problem(scene, REASON_WITH(&scene->arena, NODE_STOPPED, named_text("node", node->name)),
+                "%.*s has stopped: %.*s", TEXT(node->name), TEXT(stopped));
     else if (quarantined.size > 0)
-        problem(scene, "%.*s has a corrupt store and cannot be the leader: %.*s", TEXT(node->name),
+        problem(scene, REASON_WITH(&scene->arena, STORE_CORRUPT, named_text("node", node->name)),
+                "%.*s has a corrupt store and cannot be the leader: %.*s", TEXT(node->name),
                 TEXT(quarantined));
     else if (waits.size > 0)
-        problem(scene, "%.*s waits for %.*s", TEXT(node->name), TEXT(waits));
+        problem(scene,
+                REASON_WITH(&scene->arena, NODE_WAITING, named_text("node", node->name),
+                            named_flag("isNonVoting", flag_of(node->status, "voteWithheld") &&
+                                                          !scene->has_leader)),
+                "%.*s waits for %.*s", TEXT(node->name), TEXT(waits));
     else if (flag_of(node->status, "voteWithheld"))
-        problem(scene, "%.*s lost data and is non-voting until it has caught up", TEXT(node->name));
+        problem(scene, REASON_WITH(&scene->arena, NODE_RECOVERING, named_text("node", node->name)),
+                "%.*s lost data and is non-voting until it has caught up", TEXT(node->name));
     else if (node->votes && node->behind > LEVEL_ENTRIES)
-        problem(scene, "%.*s is %llu entries behind", TEXT(node->name),
-                (unsigned long long)node->behind);
+        problem(scene,
+                REASON_WITH(&scene->arena, NODE_BEHIND, named_text("node", node->name),
+                            named_number("entries", node->behind)),
+                "%.*s is %llu entries behind", TEXT(node->name), (unsigned long long)node->behind);
     if (text_of(node->status, "rowsDisputed").size > 0)
-        problem(scene, "%.*s has data that differs from another node: %.*s", TEXT(node->name),
+        problem(scene, REASON_WITH(&scene->arena, DATA_DIFFERS, named_text("node", node->name)),
+                "%.*s has data that differs from another node: %.*s", TEXT(node->name),
                 TEXT(text_of(node->status, "rowsDisputed")));
     if (flag_of(node->status, "drained"))
-        problem(scene, "%.*s is drained and cannot be the leader until the node is resumed",
+        problem(scene, REASON_WITH(&scene->arena, NODE_DRAINED, named_text("node", node->name)),
+                "%.*s is drained and cannot be the leader until the node is resumed",
                 TEXT(node->name));
     else if (unfit.size > 0 && quarantined.size == 0)
-        problem(scene, "%.*s is unfit to be the leader: %.*s", TEXT(node->name), TEXT(unfit));
+        problem(scene, REASON_WITH(&scene->arena, NODE_UNFIT, named_text("node", node->name)),
+                "%.*s is unfit to be the leader: %.*s", TEXT(node->name), TEXT(unfit));
     if (flag_of(node->status, "clockOff"))
-        problem(scene, "the clock of %.*s is off; synchronize it with NTP", TEXT(node->name));
+        problem(scene, REASON_WITH(&scene->arena, CLOCK_OFF, named_text("node", node->name)),
+                "the clock of %.*s is off; synchronize it with NTP", TEXT(node->name));
 }
 
 static void part_problems(struct scene *scene, const struct node *node)
@@ -325,9 +343,11 @@ static void part_problems(struct scene *scene, const struct node *node)
         const struct bytes state = text_of(part, "state");
         /* Without a leader no part is ready, and these lines would bury the cause. */
         if (is_text(state, "down") || (is_text(state, "not-ready") && scene->has_leader))
-            problem(scene, "%.*s on %.*s is %s; see that machine's log",
-                    TEXT(text_of(part, "name")), TEXT(node->name),
-                    is_text(state, "down") ? "down" : "not ready");
+            problem(scene,
+                    REASON_WITH(&scene->arena, PART_UNAVAILABLE, named_text("node", node->name),
+                                named_text("part", text_of(part, "name"))),
+                    "%.*s on %.*s is %s; see that machine's log", TEXT(text_of(part, "name")),
+                    TEXT(node->name), is_text(state, "down") ? "down" : "not ready");
     }
 }
 
@@ -335,7 +355,10 @@ static void standby_problem(struct scene *scene, const struct node *node)
 {
     const uint64_t lag_ms = number_of(node->member, "lagMs");
     if (lag_ms > STANDBY_LAG_MS_MAX)
-        problem(scene, "the standby %.*s is %llu s behind, and promoting it would lose that work",
+        problem(scene,
+                REASON_WITH(&scene->arena, STANDBY_BEHIND, named_text("node", node->name),
+                            named_number("lagMs", lag_ms)),
+                "the standby %.*s is %llu s behind, and promoting it would lose that work",
                 TEXT(node->name), (unsigned long long)(lag_ms / 1000));
 }
 
@@ -345,6 +368,8 @@ static void space_problem(struct scene *scene, const struct node *node)
     if (value_integer(value_map_part(node->status, BYTES_LITERAL("daysUntilFull")), &days) &&
         days < SPACE_LOW_DAYS && text_of(node->status, "unfitToLead").size == 0)
         problem(scene,
+                REASON_WITH(&scene->arena, DISK_FILLING, named_text("node", node->name),
+                            named_number("days", (uint64_t)days + 1)),
                 "the disk of %.*s will be full within %d day%s; enlarge it, or shorten the "
                 "retention period",
                 TEXT(node->name), (int)days + 1, days == 0 ? "" : "s");
@@ -356,6 +381,7 @@ static void setting_problem(struct scene *scene, const struct node *node)
     if (setting > 0 && setting < scene->version)
         problem(
             scene,
+            REASON_WITH(&scene->arena, VERSION_SETTING_OBSOLETE, named_text("node", node->name)),
             "%.*s sets max-cluster-version to %llu, but the cluster version is already %llu and "
             "cannot fall; remove the setting",
             TEXT(node->name), setting, (unsigned long long)scene->version);
@@ -378,6 +404,8 @@ static void votes_problem(struct scene *scene, bool of_before)
     }
     if (voters - lost < voters / 2 + 1)
         problem(scene,
+                REASON_WITH(&scene->arena, QUORUM_LOST, named_number("lost", lost),
+                            named_number("voters", voters)),
                 "%zu of %zu voters are permanently lost, so no leader can be elected; stop all "
                 "nodes, then restore copies of their data directories, or recover from a remaining "
                 "node",
@@ -394,6 +422,7 @@ static void version_problems(struct scene *scene)
         return;
     while (value_take(&cursor, &element) == PAWL_OK && value_string(element, &version))
         problem(scene,
+                REASON_WITH(&scene->arena, VERSION_QUARANTINED, named_text("version", version)),
                 "%.*s is quarantined after repeated crashes; unblock the cluster when the defect "
                 "is fixed",
                 TEXT(version));
@@ -414,30 +443,38 @@ static void find_problems(struct scene *scene)
     }
     version_problems(scene);
     if (scene->node_count > 0 && !scene->has_leader)
-        problem(scene, "there is no leader; the cluster cannot process requests");
+        problem(scene, REASON(NO_LEADER),
+                "there is no leader; the cluster cannot process requests");
     if (scene->node_count > 0 && !scene->has_leader)
         votes_problem(scene, false);
     if (scene->is_joint && !scene->has_leader)
         votes_problem(scene, true);
     if (wanted > 0 && !flag_of(scene->best, "formed"))
         problem(scene,
+                REASON_WITH(&scene->arena, VOTERS_MISSING, named_number("voters", voters),
+                            named_number("targetVoters", wanted)),
                 "%zu of %llu voters; the cluster accepts no work until all have joined; join more "
                 "nodes",
                 voters, (unsigned long long)wanted);
     else if (voters < wanted)
-        problem(scene, "%zu voters, but %llu are configured; join more nodes", voters,
+        problem(scene,
+                REASON_WITH(&scene->arena, VOTERS_MISSING, named_number("voters", voters),
+                            named_number("targetVoters", wanted)),
+                "%zu voters, but %llu are configured; join more nodes", voters,
                 (unsigned long long)wanted);
     else if (voters < intended)
         problem(
             scene,
+            REASON_WITH(&scene->arena, VOTERS_BELOW_INTENDED, named_number("voters", voters),
+                        named_number("intendedVoters", intended)),
             "%zu of %llu intended voters; raise the number of voters to %llu once the nodes have "
             "joined",
             voters, (unsigned long long)intended, (unsigned long long)intended);
     if (scene->is_joint)
-        problem(scene,
+        problem(scene, REASON(MEMBERSHIP_CHANGING),
                 "a membership change is in progress; do not restart a node until it completes");
     if (flag_of(scene->best, "outOfSpace"))
-        problem(scene, "disks are full; new workflows are rejected");
+        problem(scene, REASON(DISKS_FULL), "disks are full; new workflows are rejected");
 }
 
 /* ---- writing ---- */
@@ -500,7 +537,7 @@ void cluster_report(const struct bytes *statuses, size_t status_count, struct bu
             number_of(scene.nodes[i].member, "node") == number_of(scene.best, "node"))
             leader = &scene.nodes[i];
     const int survives = spare(&scene);
-    pack_map(out, 13);
+    pack_map(out, 14);
     put_value(out, "cluster", scene.best);
     put_value(out, "formed", scene.best);
     put_value(out, "votersWanted", scene.best);
@@ -514,9 +551,14 @@ void cluster_report(const struct bytes *statuses, size_t status_count, struct bu
     pack_text(out, "problems");
     pack_array(out, scene.problem_count);
     pack_value(out, buffer_bytes(&scene.problems));
+    pack_text(out, "problemReasons");
+    pack_array(out, scene.problem_count);
+    pack_value(out, buffer_bytes(&scene.reasons));
     pack_text(out, "nodes");
     pack_array(out, (uint32_t)scene.node_count);
     for (size_t i = 0; i < scene.node_count; i++)
         put_node(out, &scene.nodes[i]);
     buffer_done(&scene.problems);
+    buffer_done(&scene.reasons);
+    arena_done(&scene.arena);
 }

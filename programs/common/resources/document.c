@@ -6,6 +6,7 @@
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
 #include "runtime/file.h"
+#include "runtime/mistake.h"
 
 static enum pawl_error text_parse(struct document *document, struct bytes text)
 {
@@ -62,8 +63,12 @@ enum pawl_error document_fail(const struct document *document, struct bytes node
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
+
+    const uint32_t line = place != NULL ? place->line : 1,
+                   column = place != NULL ? place->column : 1;
+    mistake_in_file(document->path, line, column, text);
     return diag_fail(document->diag, PAWL_E_INVALID, "%s:%u:%u: %s", path_name(document->path),
-                     place != NULL ? place->line : 1, place != NULL ? place->column : 1, text);
+                     line, column, text);
 }
 
 const char *document_path(const struct document *document, const char *path)

@@ -5,6 +5,7 @@
 #include "programs/common/rules/numbers.h"
 #include "programs/common/rules/template.h"
 #include "proto/base/limits.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "runtime/zones.h"
 
@@ -208,30 +209,20 @@ enum pawl_error request_send(struct pawl *pawl, const struct request *request,
 }
 
 enum pawl_error request_call(struct pawl *pawl, const struct request *request,
-                             struct pawl_diag *diag)
+                             struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     return request->rule->action == ACTION_START
-               ? pawl_start(pawl, &request->start, NULL, diag)
-               : pawl_publish(pawl, &request->publish, NULL, diag);
+               ? pawl_start(pawl, &request->start, answer_out, diag)
+               : pawl_publish(pawl, &request->publish, answer_out, diag);
 }
 
 /* ---- answers ---- */
 
-static bool starts_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
-bool request_id_is_taken(enum pawl_error error, const char *detail)
-{
-    return error == PAWL_E_CONFLICT && starts_with(detail, "the request id was used");
-}
-
 enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
-                                     const char *detail)
+                                     struct reason reason)
 {
     /* The message has taken effect under an earlier version of its rule. */
-    if (error == PAWL_OK || request_id_is_taken(error, detail))
+    if (error == PAWL_OK || reason_is(reason, REASON_REQUEST_ID_REUSED))
         return OUTCOME_ACKNOWLEDGED;
     /* A definition that is not deployed yet is no fault of the message. */
     if (error == PAWL_E_NOT_FOUND && request->rule->is_definition_fixed)
@@ -240,8 +231,8 @@ enum request_outcome request_outcome(const struct request *request, enum pawl_er
         request->publish.definition == NULL)
         return OUTCOME_WAIT;
     /* Earlier releases report a namespace that is full of events, and a full mailbox, like this. */
-    if (error == PAWL_E_LIMIT && (starts_with(detail, "the namespace keeps ") ||
-                                  starts_with(detail, "the run already has ")))
+    if (error == PAWL_E_LIMIT &&
+        (reason_is(reason, REASON_EVENT_BUDGET_FULL) || reason_is(reason, REASON_MAILBOX_FULL)))
         return OUTCOME_RETRY;
     const bool is_about_message =
         error == PAWL_E_INVALID || error == PAWL_E_LIMIT || error == PAWL_E_UNSUPPORTED ||

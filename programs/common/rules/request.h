@@ -5,6 +5,7 @@
 
 #include "programs/common/rules/outcome.h"
 #include "programs/common/rules/rule.h"
+#include "proto/base/reason.h"
 
 enum { REQUEST_UUID_BYTES = 37 };
 
@@ -52,13 +53,11 @@ MUST_USE enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *
 /* Sends a request that has a rule, as pawl_start_async does. */
 MUST_USE enum pawl_error request_send(struct pawl *pawl, const struct request *request,
                                       pawl_answered answered, void *user, struct pawl_diag *diag);
-/* The same, but waits for the answer, whose detail is in `diag`. */
+/* The same, but waits for the answer, which the caller frees. */
 MUST_USE enum pawl_error request_call(struct pawl *pawl, const struct request *request,
-                                      struct pawl_diag *diag);
-/* Returns true if pawl did nothing, because another request had the same request ID. */
-bool request_id_is_taken(enum pawl_error error, const char *detail);
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Classifies pawl's answer to a request. */
 enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
-                                     const char *detail);
+                                     struct reason reason);
 
 #endif

@@ -7,6 +7,7 @@
 #include "programs/common/vocabulary/hints.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/redact.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "runtime/log.h"
 
@@ -92,12 +93,13 @@ static void pair_pack(struct buffer *out, const char *key, const char *text)
 }
 
 static void problem_print(const struct arguments *arguments, enum pawl_error error,
-                          const char *text, const char *hint, const char *outcome)
+                          struct reason reason, const char *text, const char *hint,
+                          const char *outcome)
 {
     struct buffer problem = {0}, json = {0};
     char code[64];
     snprintf(code, sizeof code, "PAWL_%s", pawl_error_name(error));
-    pack_map(&problem, hint != NULL ? 8 : 7);
+    pack_map(&problem, (hint != NULL ? 8U : 7U) + reason_pair_count(reason));
     pair_pack(&problem, "type", "about:blank");
     pair_pack(&problem, "title", pawl_error_text(error));
     pack_text(&problem, "status");
@@ -107,6 +109,7 @@ static void problem_print(const struct arguments *arguments, enum pawl_error err
     pack_text(&problem, "retryable");
     pack_bool(&problem, pawl_error_is_retryable(error));
     pair_pack(&problem, "outcome", outcome);
+    reason_pack(&problem, reason);
     if (hint != NULL)
         pair_pack(&problem, "hint", hint);
     json_write(buffer_bytes(&problem), JSON_COMPACT, &json);
@@ -158,7 +161,7 @@ static const char *advice_of(enum pawl_error error)
 {
     if (error == PAWL_E_INVALID)
         return NULL;
-    const char *hint = hint_for(bytes_string(pawl_error_text(error)));
+    const char *hint = hint_for_code(error);
     if (hint != NULL)
         return hint;
     const char *advice = strstr(pawl_error_text(error), "; ");
@@ -166,7 +169,8 @@ static const char *advice_of(enum pawl_error error)
 }
 
 enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_error error,
-                                   const char *text, const char *hint, const char *outcome)
+                                   struct reason reason, const char *text, const char *hint,
+                                   const char *outcome)
 {
     const bool is_own =
         text != NULL && text[0] != '\0' && strcmp(text, pawl_error_text(error)) != 0;
@@ -175,7 +179,7 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
     secrets_redact(redacted);
     text = redacted;
     char both[1024];
-    const char *advice = hint_for(bytes_string(text));
+    const char *advice = is_own ? hint_for_reason(reason) : hint_for_code(error);
     if (advice != NULL && hint != NULL) {
         snprintf(both, sizeof both, "%s; %s", advice, hint);
         advice = both;
@@ -183,7 +187,7 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
         advice = hint == NULL && is_own ? advice_of(error) : hint;
     }
     if (wants_json(arguments)) {
-        problem_print(arguments, error, text, advice, outcome);
+        problem_print(arguments, error, reason, text, advice, outcome);
         return exit_code_of(error);
     }
     if (log_is_json()) {
@@ -201,7 +205,13 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
 enum exit_code error_print(const struct arguments *arguments, enum pawl_error error,
                            const char *text, const char *hint)
 {
-    return error_print_outcome(arguments, error, text, hint,
+    return error_print_reason(arguments, error, NO_REASON, text, hint);
+}
+
+enum exit_code error_print_reason(const struct arguments *arguments, enum pawl_error error,
+                                  struct reason reason, const char *text, const char *hint)
+{
+    return error_print_outcome(arguments, error, reason, text, hint,
                                pawl_error_outcome(error) == PAWL_OUTCOME_UNKNOWN ? "unknown"
                                                                                  : "none");
 }
@@ -231,9 +241,8 @@ void answer_map_print(enum api_schema schema, struct bytes answer)
     buffer_done(&converted);
 }
 
-void hint_print(struct bytes message)
+void hint_print(const char *hint)
 {
-    const char *hint = hint_for(message);
     if (hint == NULL)
         return;
     (void)fflush(stdout);
@@ -466,12 +475,23 @@ void problems_print(FILE *file, struct bytes report)
     struct value_cursor cursor = value_cursor_of(problems);
     if (value_next(&cursor, &head) != PAWL_OK)
         return;
+
+    /* In the order of the problems. Those of an offline check have none. */
+    struct value_cursor reasons =
+        value_cursor_of(value_map_part(report, BYTES_LITERAL("problemReasons")));
+    struct value_head reasons_head;
+    const bool has_reasons = value_next(&reasons, &reasons_head) == PAWL_OK;
+
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &problem) == PAWL_OK; i++)
         if (value_string(problem, &text)) {
             fputs("problem: ", file);
             text_print(file, text);
             fputc('\n', file);
-            if (hint_for(text) != NULL)
-                fprintf(file, "hint: %s\n", hint_for(text));
+            struct bytes reason;
+            if (!has_reasons || value_take(&reasons, &reason) != PAWL_OK)
+                continue;
+            const char *hint = hint_for_reason(reason_unpack(reason));
+            if (hint != NULL)
+                fprintf(file, "hint: %s\n", hint);
         }
 }

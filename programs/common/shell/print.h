@@ -7,6 +7,7 @@
 #include "client/pawl.h"
 #include "programs/common/shell/command.h"
 #include "proto/base/bytes.h"
+#include "proto/base/reason.h"
 
 bool wants_json(const struct arguments *arguments);
 bool wants_standard_names(const struct arguments *arguments);
@@ -22,7 +23,11 @@ enum exit_code error_print(const struct arguments *arguments, enum pawl_error er
 /* The same, when more is known of what became of the request than the error says: "none",
  * "accepted" or "unknown". */
 enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_error error,
-                                   const char *text, const char *hint, const char *outcome);
+                                   struct reason reason, const char *text, const char *hint,
+                                   const char *outcome);
+/* error_print for an error that can have a reason. */
+enum exit_code error_print_reason(const struct arguments *arguments, enum pawl_error error,
+                                  struct reason reason, const char *text, const char *hint);
 enum exit_code exit_code_of(enum pawl_error error);
 
 /* A value as one line of JSON. */
@@ -34,8 +39,8 @@ void answer_json_print(const struct arguments *arguments, enum api_schema schema
                        struct bytes answer);
 /* Prints an answer as "key: value" lines, with standard names. */
 void answer_map_print(enum api_schema schema, struct bytes answer);
-/* Prints the hint for a message of the cluster on standard error, if it has one. */
-void hint_print(struct bytes message);
+/* Prints a hint to standard error. Accepts NULL. */
+void hint_print(const char *hint);
 
 /* A map without some of its pairs, appended to out; keys end with NULL. */
 void map_without(struct bytes map, const char *const *keys, struct buffer *out);

@@ -8,8 +8,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "client/lib/answer.h"
 #include "client/open.h"
 #include "programs/common/shell/context_files.h"
+#include "proto/reasons/reasons.h"
 #include "runtime/log.h"
 
 enum pawl_error session_options(const struct arguments *arguments, char path[ACCESS_PATH_BYTES],
@@ -99,28 +101,54 @@ void session_close(struct session *session)
 }
 
 /* Without a leader a node that still answers knows more than the last one that did not. */
-static void leader_lack_explain(const struct arguments *arguments, struct pawl_diag *diag)
+static struct reason leader_lack_explain(const struct arguments *arguments, struct arena *arena,
+                                         struct pawl_diag *diag)
 {
     enum { ASK_MS = 1000 };
+    struct reason found = NO_REASON;
     struct pawl *pawl = NULL;
     struct pawl_answer *answer = NULL;
     if (handle_open(arguments, ASK_MS, &pawl, NULL) == PAWL_OK &&
         pawl_status(pawl, &answer, NULL) == PAWL_OK) {
         const char *name = pawl_answer_text(answer, "name");
         const char *reason = pawl_answer_text(answer, "waitingFor");
-        if (reason != NULL)
+        if (reason != NULL) {
+            found = REASON_WITH(
+                arena, NODE_WAITING, named_string("node", name),
+                named_flag("isNonVoting",
+                           value_map_is_true(answer->value, BYTES_LITERAL("voteWithheld"))));
             (void)diag_fail(diag, PAWL_E_NO_LEADER, "node %s waits for %s",
                             name != NULL ? name : "-", reason);
+        }
     }
     pawl_answer_free(answer);
     pawl_close(pawl);
+    return found;
+}
+
+struct reason session_reason(const struct session *session, enum pawl_error error)
+{
+    const bool is_from_answer =
+        session->answer != NULL && pawl_answer_error(session->answer) == error;
+    return is_from_answer ? answer_reason(session->answer) : NO_REASON;
+}
+
+void session_answer_take(struct session *session, struct pawl_answer *answer)
+{
+    pawl_answer_free(session->answer);
+    session->answer = answer;
 }
 
 enum exit_code session_fail(struct session *session, enum pawl_error error, const char *hint)
 {
-    if (error == PAWL_E_NO_LEADER)
-        leader_lack_explain(session->arguments, &session->diag);
-    return error_print(session->arguments, error, session->diag.text, hint);
+    struct arena arena = {0};
+    const struct reason reason =
+        error == PAWL_E_NO_LEADER ? leader_lack_explain(session->arguments, &arena, &session->diag)
+                                  : session_reason(session, error);
+    const enum exit_code code =
+        error_print_reason(session->arguments, error, reason, session->diag.text, hint);
+    arena_done(&arena);
+    return code;
 }
 
 enum exit_code session_missed_or(struct session *session, const char *advice)

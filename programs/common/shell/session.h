@@ -23,6 +23,10 @@ MUST_USE enum pawl_error session_options(const struct arguments *arguments,
 /* EXIT_OK, or what was printed. */
 enum exit_code session_open(struct session *session, const struct arguments *arguments);
 void session_close(struct session *session);
+/* Returns the reason of `error` if it is the error of the session's answer. */
+struct reason session_reason(const struct session *session, enum pawl_error error);
+/* Replaces the session's answer, so that an error is printed with its reason. Accepts NULL. */
+void session_answer_take(struct session *session, struct pawl_answer *answer);
 /* Print the error of the last call, as its exit code. */
 enum exit_code session_fail(struct session *session, enum pawl_error error, const char *hint);
 /* The same of a thing that is not there: in which namespace it was looked for, since a forgotten -n

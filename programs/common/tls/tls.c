@@ -8,6 +8,7 @@
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/log.h"
+#include "runtime/mistake.h"
 #include "runtime/prometheus.h"
 
 /* Only forward-secret key exchanges and AEAD ciphers. */
@@ -55,27 +56,34 @@ static int validity_read(struct tls *tls)
 static enum pawl_error credentials_load(struct tls *tls, const struct tls_paths *paths,
                                         struct pem_files *files, struct pawl_diag *diag)
 {
-    TRY(file_read_regular(paths->certificate, "certificate", &files->certificate, diag));
-    TRY(file_read_regular(paths->key, "private key", &files->key, diag));
+    TRY(mistake_in_option("tls-cert", file_read_regular(paths->certificate, "certificate",
+                                                        &files->certificate, diag)));
+    TRY(mistake_in_option("tls-key",
+                          file_read_regular(paths->key, "private key", &files->key, diag)));
     const gnutls_datum_t certificate = datum_of(&files->certificate), key = datum_of(&files->key);
     int result = gnutls_certificate_set_x509_key_mem(tls->credentials, &certificate, &key,
                                                      GNUTLS_X509_FMT_PEM);
     if (result >= 0)
         result = validity_read(tls);
     if (result < 0)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "cannot use the certificate %s with the key %s (both must be PEM, and the "
-                         "key unencrypted): %s",
-                         paths->certificate, paths->key, gnutls_strerror(result));
+        return mistake_in_option(
+            "tls-cert",
+            diag_fail(diag, PAWL_E_INVALID,
+                      "cannot use the certificate %s with the key %s (both must be PEM, and the "
+                      "key unencrypted): %s",
+                      paths->certificate, paths->key, gnutls_strerror(result)));
     if (!tls->verifies_clients)
         return PAWL_OK;
-    TRY(file_read_regular(paths->client_ca, "client CA", &files->client_ca, diag));
+    TRY(mistake_in_option("tls-client-ca", file_read_regular(paths->client_ca, "client CA",
+                                                             &files->client_ca, diag)));
     const gnutls_datum_t client_ca = datum_of(&files->client_ca);
     result =
         gnutls_certificate_set_x509_trust_mem(tls->credentials, &client_ca, GNUTLS_X509_FMT_PEM);
     return result > 0 ? PAWL_OK
-                      : diag_fail(diag, PAWL_E_INVALID, "the client CA %s has no PEM certificate",
-                                  paths->client_ca);
+                      : mistake_in_option("tls-client-ca",
+                                          diag_fail(diag, PAWL_E_INVALID,
+                                                    "the client CA %s has no PEM certificate",
+                                                    paths->client_ca));
 }
 
 enum pawl_error tls_load(const struct tls_paths *paths, struct tls **tls_out,

@@ -1,77 +1,141 @@
 #include "programs/common/vocabulary/hints.h"
 
-#include <string.h>
+#include "proto/reasons/legacy.h"
 
-static const char map[] = "--map OLD=NEW maps a task to its replacement";
+static const char lift[] = "pawl wf retry lifts the quarantine; pawl wf terminate ends the run";
+static const char repeat[] = "--repeat accepts that the work may be done twice";
 static const char input[] = "pass the input with --input";
-static const char unblock[] = "pawl cluster unblock lifts the block";
-static const char members[] = "pawl cluster status lists the members";
+static const char earlier[] = "pass --from STEP, or use pawl wf move";
 static const char token[] = "pawl cluster token create prints a new join token";
+static const char join[] = "add a node with pawl cluster join TOKEN, or use pawl cluster voters N";
+static const char status[] = "run pawl cluster status";
 static const char resume[] = "pawl limit resume TYPE [KEY] ends the pause";
 static const char connector[] = "start one with pawl connect TYPE -n NAMESPACE";
 
-/* The first row whose fragment is in the message applies. */
+/* The first row applies that has the reason and, if the row names one, the value. */
 static const struct {
-    const char *fragment, *hint;
+    enum reason_id id;
+    const char *value, *hint;
 } hints[] = {
-    {"the cluster version stays at",
-     "to finish the upgrade, run these nodes with the new release and without max-cluster-version, "
-     "or remove them; no node can be downgraded afterwards"},
-    {"to lift the quarantine",
-     "pawl wf retry lifts the quarantine; pawl wf terminate ends the run"},
-    {"accept the repetition", "--repeat accepts that the work may be done twice"},
-    {"several tasks; specify one", "select the task with --task"},
-    {"map it to its replacement", map},
-    {"map it to another task", map},
-    {": specify the input", input},
-    {"set the missing data", "use pawl wf set with --variables or --input"},
-    {"specify the input to continue with", input},
-    {"with the correct input", "use pawl wf move --to TASK --input JSON"},
-    {"specify variables or an input", "pass --variables or --input"},
-    {"missing the step to fork from", "pass --from STEP"},
-    {"give the fork its own workflow ID", "pass --id ID"},
-    {"choose an earlier step, or move the run", "pass --from STEP, or use pawl wf move"},
-    {"is not an incident cause", "pawl incident ls lists the causes"},
-    {"an open incident blocks", "pawl incident ls lists it; pawl incident resolve resolves it"},
-    {"explain that run for details", "pawl wf why accepts the ID of that run"},
-    {" (task ", "pawl wf skip and pawl wf retry take the task as --task TASK"},
-    {"move with a new input", "use pawl wf move ID --to TASK --input JSON"},
-    {"; start a connector", connector},
-    {"until the limit is resumed", resume},
-    {"resume the limit", resume},
-    {"until they are removed", "pawl limit rm TYPE removes them"},
-    {"until an operator unblocks the cluster", unblock},
-    {"deploy with the command line", "pawl def deploy embeds functions"},
-    {"or lint the definition", "pawl def lint checks a definition"},
-    {"create one token per node", token},
-    {"belongs only to join tokens", token},
-    {"there is no member", members},
-    {"no other member is named", members},
-    {"members; remove one first", "use pawl cluster remove NODE"},
-    {"join more nodes", "add a node with pawl cluster join TOKEN, or use pawl cluster voters N"},
-    {"lower the number of voters to", "pass --voters N"},
-    {"raise the number of voters to", "use pawl cluster voters N"},
-    {"shorten the retention period", "pawl retention set changes the period"},
-    {"Specify which nodes to remove", "use pawl cluster remove NODE... --voters N"},
-    {"the cluster status shows", "run pawl cluster status"},
-    {"cannot be the leader until the node is resumed", "pawl node resume NODE ends the drain"},
-    {"skip unwanted signals", "this limit is fixed; pawl wf why lists the types, and pawl wf skip "
-                              "ID --signals TYPE discards one"},
-    {"bytes of unconsumed signals",
+    {REASON_CLUSTER_NOT_FORMED, NULL, join},
+    {REASON_COMPENSATION_HAS_OLD_INPUT, "canMove", "use pawl wf move --to TASK --input JSON"},
+    {REASON_DISK_FILLING, NULL, "pawl retention set changes the period"},
+    {REASON_FORK_AFTER_QUARANTINE, NULL, earlier},
+    {REASON_FORK_ID_IN_USE, NULL, "pass --id ID"},
+    {REASON_FORK_STEP_MISSING, NULL, "pass --from STEP"},
+    {REASON_FORK_TOO_LARGE, NULL, earlier},
+    {REASON_INPUT_REQUIRED, NULL, input},
+    {REASON_INVALID_CAUSE, NULL, "pawl incident ls lists the causes"},
+    {REASON_JOIN_PERMISSION, NULL, token},
+    {REASON_JOIN_TOKEN_USED, NULL, token},
+    {REASON_LIMITS_OVERRIDDEN, NULL, "pawl limit rm TYPE removes them"},
+    {REASON_LIMIT_DECLARED, "isPaused", resume},
+    {REASON_LIMIT_PAUSED, NULL, resume},
+    {REASON_LOWERS_TOLERANCE, NULL, "pass --voters N"},
+    {REASON_MAILBOX_FULL, "canSkip",
+     "this limit is fixed; pawl wf why lists the types, and pawl wf skip ID --signals TYPE "
+     "discards one"},
+    {REASON_MAILBOX_TOO_LARGE, NULL,
      "this limit is fixed; pawl wf why shows what the run is waiting for"},
-    {"has exceeded a quota",
-     "pawl quota show prints the usage; reduce it, or ask an administrator to raise the quota"},
-    {"does not have the required permission", "pawl auth whoami lists your permissions"},
-    {"this task excludes you",
+    {REASON_MEMBER_NOT_FOUND, NULL, "pawl cluster status lists the members"},
+    {REASON_MIGRATION_BLOCKED, "needsRepeat", repeat},
+    {REASON_MIGRATION_BLOCKED, "needsMapping", "--map OLD=NEW maps a task to its replacement"},
+    {REASON_MIGRATION_BLOCKED, "needsInput", input},
+    {REASON_MIGRATION_LACKS_DATA, NULL, "use pawl wf set with --variables or --input"},
+    {REASON_NODE_DRAINED, NULL, "pawl node resume NODE ends the drain"},
+    {REASON_NODE_WAITING, "isNonVoting", status},
+    {REASON_NOTHING_TO_SET, NULL, "pass --variables or --input"},
+    {REASON_QUORUM_LOST, NULL, "use pawl offline check, then pawl offline recover"},
+    {REASON_REPEATS_CHILD, NULL, repeat},
+    {REASON_REPEATS_STEP, NULL, repeat},
+    {REASON_REQUEST_BLOCKED, NULL, "pawl cluster unblock lifts the block"},
+    {REASON_RUN_QUARANTINED, NULL, lift},
+    {REASON_TASK_AMBIGUOUS, NULL, "select the task with --task"},
+    {REASON_TASK_EXCLUDES_CALLER, NULL,
      "the task's 'except' names you; pawl task ls --all lists its candidates"},
-    {"you have no open task with", "pawl task ls lists the IDs of your tasks"},
-    {"recover from a remaining node", "use pawl offline check, then pawl offline recover"},
+    {REASON_TASK_NOT_FOUND, NULL, "pawl task ls lists the IDs of your tasks"},
+    {REASON_TOO_MANY_MEMBERS, NULL, "use pawl cluster remove NODE"},
+    {REASON_TOO_MANY_VOTERS, NULL, "use pawl cluster remove NODE... --voters N"},
+    {REASON_UNSERVED_STEP_TYPE, "isConnector", connector},
+    {REASON_VOTERS_BELOW_INTENDED, NULL, "use pawl cluster voters N"},
+    {REASON_VOTERS_MISSING, NULL, join},
 };
 
-const char *hint_for(struct bytes message)
+static bool is_quarantined(struct reason reason)
 {
-    for (size_t i = 0; i < sizeof hints / sizeof hints[0] && message.size > 0; i++)
-        if (memmem(message.data, message.size, hints[i].fragment, strlen(hints[i].fragment)))
+    return bytes_equal(value_map_string(reason.values, BYTES_LITERAL("incidentKind")),
+                       BYTES_LITERAL("quarantine"));
+}
+
+const char *hint_for_reason(struct reason reason)
+{
+    if (reason_has(reason, "heldBy"))
+        return "to finish the upgrade, run these nodes with the new release and without "
+               "max-cluster-version, or remove them; no node can be downgraded afterwards";
+    if (is_quarantined(reason))
+        return lift;
+
+    for (size_t i = 0; i < sizeof hints / sizeof hints[0]; i++)
+        if (reason_is(reason, hints[i].id) &&
+            (hints[i].value == NULL || reason_has(reason, hints[i].value)))
             return hints[i].hint;
     return NULL;
+}
+
+const char *hint_for_code(enum pawl_error error)
+{
+    if (error == PAWL_E_WAITS_FOR_PERSON)
+        return "pawl incident ls lists it; pawl incident resolve resolves it";
+    if (error == PAWL_E_QUOTA)
+        return "pawl quota show prints the usage; reduce it, or ask an administrator to raise the "
+               "quota";
+    if (error == PAWL_E_FORBIDDEN)
+        return "pawl auth whoami lists your permissions";
+    return error == PAWL_E_NOT_BOOTSTRAPPED ? status : NULL;
+}
+
+static const char *hint_for_wait_values(struct reason wait)
+{
+    if (is_quarantined(wait))
+        return lift;
+
+    const struct reason rejection = {
+        .name = value_map_string(wait.values, BYTES_LITERAL("retryRejection"))};
+    const char *hint = hint_for_reason(rejection);
+    if (hint != NULL)
+        return hint;
+
+    if (reason_has(wait, "child") && !reason_has(wait, "blockedWorkflow"))
+        return "pawl wf why accepts the ID of that run";
+    if (reason_has(wait, "selector"))
+        return "pawl wf skip and pawl wf retry take the task as --task TASK";
+    if (reason_has(wait, "canMove"))
+        return "use pawl wf move ID --to TASK --input JSON";
+    if (reason_has(wait, "isConnector"))
+        return connector;
+    return reason_has(wait, "isPaused") ? resume : NULL;
+}
+
+const char *hint_for_wait(struct bytes wait)
+{
+    struct arena arena = {0};
+    struct reason reason = reason_unpack(wait);
+    if (reason.values.size == 0)
+        reason.values = legacy_wait_values(value_map_string(wait, BYTES_LITERAL("says")), &arena);
+
+    const char *hint = hint_for_wait_values(reason);
+    arena_done(&arena);
+    return hint;
+}
+
+const char *hint_for_warning(struct bytes warning)
+{
+    struct arena arena = {0};
+    struct reason reason = reason_unpack(warning);
+    if (reason.name.size == 0)
+        reason = legacy_reason(PAWL_OK, value_map_string(warning, BYTES_LITERAL("text")), &arena);
+
+    const char *hint = hint_for_reason(reason);
+    arena_done(&arena);
+    return hint;
 }

@@ -5,6 +5,7 @@
 
 #include "client/worker/assignment.h"
 #include "proto/text/callback_token.h"
+#include "runtime/mistake.h"
 
 enum pawl_error callback_base_check(const char *base, struct pawl_diag *diag)
 {
@@ -18,9 +19,10 @@ enum pawl_error callback_base_check(const char *base, struct pawl_diag *diag)
         end++;
     if (*host != '\0' && *host != '/' && *end == '\0')
         return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID,
-                     "--callback-url must be an address without a query, such as "
-                     "https://hooks.example.com");
+    return mistake_in_option("callback-url",
+                             diag_fail(diag, PAWL_E_INVALID,
+                                       "--callback-url must be an address without a query, such as "
+                                       "https://hooks.example.com"));
 }
 
 enum pawl_error callback_url_make(struct call *call, const char **url_out)

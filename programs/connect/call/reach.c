@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "proto/base/bytes.h"
+#include "runtime/mistake.h"
 
 struct network {
     const char *address;
@@ -190,6 +191,7 @@ enum pawl_error reach_read(const char *text, struct reach *reach_out, struct paw
         if (!network_read(text, size, rule)) {
             if (!is_host(text, size)) {
                 reach_done(&reach);
+                mistake_in_element("allow", bytes_of(text, size));
                 return diag_fail(diag, PAWL_E_INVALID,
                                  "\"%.*s\" is neither 'private' nor a host, address or network",
                                  (int)size, text);

@@ -151,6 +151,8 @@ components:
         code:
           type: string
           description: The rule of a warning about data or control flow, such as `no-such-field`.
+        reason: {type: string, description: 'The stable reason, such as `no-timeout`.'}
+        values: {type: object, additionalProperties: true, description: The values of the reason.}
         line: { type: integer, description: Starts at 1. Absent if the finding has no position. }
         column: { type: integer, description: Starts at 1 and counts Unicode code points. }
     LintResult:
@@ -333,6 +335,7 @@ components:
       properties:
         task: { type: string, description: A run at this task of `from` cannot migrate. }
         reason: { type: string, x-legacy: because }
+        needsMapping: { type: boolean, description: A task mapping can remove this obstacle. }
     DefinitionGraph:
       type: object
       required: [mermaid]

@@ -144,6 +144,10 @@ components:
           stepsRunning: {<<: *count, x-from: stepsOut}
           openIncidents: {<<: *count, x-from: incidentsWaiting}
         problems: {type: array, items: {type: string}, description: Empty if it is healthy.}
+        problemReasons:
+          type: array
+          description: The reason of each problem, in the same order.
+          items: {$ref: '#/components/schemas/ProblemReason'}
         nodes: {type: array, items: {$ref: '#/components/schemas/ClusterNode'}}
         clusterVersion:
           type: integer
@@ -166,6 +170,12 @@ components:
         nodes:
           - {nodeId: '1', name: n1, role: leader, up: true, lag: 0, version: 0.2.0,
              peerAddress: '10.0.0.1:4771', clientAddress: '10.0.0.1:4770'}
+    ProblemReason:
+      type: object
+      required: [reason, values]
+      properties:
+        reason: {type: string, description: 'The stable reason, such as `node-down`.'}
+        values: {type: object, additionalProperties: true, description: The values of the reason.}
     VersionHold:
       type: object
       required: [name, reason]

@@ -176,6 +176,8 @@ components:
       required: [message, line, column]
       properties: &finding
         message: {type: string, x-from: text}
+        reason: {type: string, description: 'The stable reason, such as `no-timeout`.'}
+        values: {type: object, additionalProperties: true, description: The values of the reason.}
         line: {type: integer, description: 'From 1, or 0 if there is no source position.'}
         column: {type: integer, description: 'From 1, or 0 if there is no source position.'}
     DefinitionFinding:

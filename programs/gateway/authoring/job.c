@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "proto/reasons/reasons.h"
+
 void job_done(struct job *job)
 {
     for (size_t i = 0; i < job->definition_count; i++)
@@ -45,7 +47,9 @@ void job_pack_finding(struct job *job, const struct finding *finding)
 {
     struct buffer *out = &job->response;
     const bool has_position = finding->diag.line > 0;
-    pack_map(out, (has_position ? 4U : 2U) + (finding->code != NULL));
+    pack_map(out, (has_position ? 4U : 2U) + (finding->code != NULL) +
+                      reason_pair_count(finding->reason));
+    reason_pack(out, finding->reason);
     if (finding->code != NULL)
         pack_pair_string(out, "code", bytes_string(finding->code));
     pack_pair_string(out, "severity",

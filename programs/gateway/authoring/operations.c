@@ -50,9 +50,14 @@ static void blockers_pack(struct bytes refusals, struct buffer *out)
     struct bytes refusal;
     pack_array(out, elements.left);
     while (node_element_next(&elements, &refusal)) {
-        pack_map(out, 2);
+        const bool needs_mapping = value_map_is_true(refusal, BYTES_LITERAL("needsMapping"));
+        pack_map(out, 2U + needs_mapping);
         pack_pair_string(out, "task", value_map_string(refusal, BYTES_LITERAL("task")));
         pack_pair_string(out, "reason", value_map_string(refusal, BYTES_LITERAL("because")));
+        if (needs_mapping) {
+            pack_text(out, "needsMapping");
+            pack_bool(out, true);
+        }
     }
 }
 

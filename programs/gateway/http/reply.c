@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "client/lib/answer.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/bounds.h"
@@ -11,6 +12,7 @@
 #include "programs/gateway/openapi/project.h"
 #include "programs/gateway/openapi/validate.h"
 #include "proto/base/utf8.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "runtime/clock.h"
 
@@ -53,7 +55,7 @@ void problem_write(const struct request *request, const struct problem *problem,
     struct buffer value = {0}, detail = {0};
     utf8_repair(bytes_string(has_detail ? problem->detail : pawl_error_text(problem->error)),
                 &detail);
-    pack_map(&value, 7 + more.count);
+    pack_map(&value, 7 + more.count + reason_pair_count(problem->reason));
     pack_pair_string(&value, "type", BYTES_LITERAL("about:blank"));
     pack_pair_string(&value, "title", bytes_string(MHD_get_reason_phrase_for(status_of(problem))));
     pack_pair_unsigned(&value, "status", status_of(problem));
@@ -62,6 +64,7 @@ void problem_write(const struct request *request, const struct problem *problem,
     pack_pair_string(&value, "outcome", bytes_string(outcome_of(request, problem->error)));
     pack_text(&value, "retryable");
     pack_bool(&value, pawl_error_is_retryable(problem->error));
+    reason_pack(&value, problem->reason);
     while (members_next(&more)) {
         pack_string(&value, more.key);
         pack_value(&value, more.value);
@@ -316,14 +319,12 @@ static void conflict_describe(struct bytes answer, struct problem *problem, stru
 /* The cluster's remedies name the request ID. An HTTP caller can repeat that ID only by having sent
  * an Idempotency-Key. */
 static const char *remedy_translate(struct request *request, enum pawl_error error,
-                                    const char *detail)
+                                    struct reason reason, const char *detail)
 {
-    static const char reused[] = "the request id was used";
-    if (error == PAWL_E_CONFLICT && strncmp(detail, reused, strlen(reused)) == 0) {
-        const char *rest = detail + strlen(reused);
-        const char *advice = strstr(rest, "; use another id"); /* of a leader of release 0.2.0 */
-        (void)diag_fail(&request->diag, error, "the Idempotency-Key was used%.*s",
-                        (int)(advice != NULL ? (size_t)(advice - rest) : strlen(rest)), rest);
+    if (reason_is(reason, REASON_REQUEST_ID_REUSED)) {
+        const struct bytes use = value_map_string(reason.values, BYTES_LITERAL("earlierUse"));
+        (void)diag_fail(&request->diag, error, "the Idempotency-Key was used %.*s", (int)use.size,
+                        use.size > 0 ? (const char *)use.data : "");
         return request->diag.text;
     }
     if (pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN || !pawl_error_is_retryable(error))
@@ -345,11 +346,12 @@ static bool is_jwt_outdated(const struct exchange *exchange, enum pawl_error err
 
 bool request_relay_error(struct request *request, struct pawl_answer *answer)
 {
-    struct problem problem = {.error = pawl_answer_error(answer)};
+    struct problem problem = {.error = pawl_answer_error(answer), .reason = answer_reason(answer)};
     struct buffer members = {0};
     if (problem.error == PAWL_OK)
         return false;
-    problem.detail = remedy_translate(request, problem.error, pawl_answer_detail(answer));
+    problem.detail =
+        remedy_translate(request, problem.error, problem.reason, pawl_answer_detail(answer));
     if (is_jwt_outdated(exchange_of(request), problem.error))
         problem = (struct problem){.error = PAWL_E_NOT_READY,
                                    .detail = "the token must be verified again; retry"};

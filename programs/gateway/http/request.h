@@ -13,6 +13,7 @@
 #include "client/pawl.h"
 #include "programs/gateway/base/loop.h"
 #include "programs/gateway/openapi/operation.h"
+#include "proto/base/reason.h"
 #include "proto/value/value.h"
 
 struct gateway;
@@ -93,6 +94,7 @@ struct problem {
     const char *detail;     /* NULL: the error's text */
     struct bytes members;   /* a map of further members, sent unchanged; may be empty */
     uint32_t retry_after_s; /* 0: one second if the error is retryable */
+    struct reason reason;
 };
 
 /* Replies with an RFC 9457 problem. Status, code, outcome and retryable come from errors.def. */

@@ -1,5 +1,6 @@
 #include "programs/common/authoring/authoring.h"
 #include "programs/gateway/routes/route.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/tasks/kinds.h"
 
@@ -13,12 +14,13 @@ static void pack_findings(const struct findings *findings, struct buffer *out)
     pack_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++) {
         const struct finding *finding = &findings->finding[i];
-        pack_map(out, 4);
+        pack_map(out, 4 + reason_pair_count(finding->reason));
         pack_text(out, "severity");
         pack_text(out, finding->error != PAWL_OK ? "error" : "warning");
         pack_pair_string(out, "message", bytes_string(finding->diag.text));
         pack_pair_unsigned(out, "line", (uint64_t)finding->diag.line);
         pack_pair_unsigned(out, "column", (uint64_t)finding->diag.column);
+        reason_pack(out, finding->reason);
     }
 }
 
@@ -69,6 +71,7 @@ static void reject(struct request *request, enum pawl_error error, const char *d
                         "the definition is invalid and has no line breaks; send the file "
                         "unchanged, as curl's option data-binary does");
     const struct problem problem = {.error = error,
+                                    .reason = REASON(DEFINITION_REJECTED),
                                     .detail = request->diag.text,
                                     .members = members.is_failed ? bytes_of(NULL, 0)
                                                                  : buffer_bytes(&members)};

@@ -2,11 +2,13 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "client/lib/answer.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/routes/route.h"
 #include "programs/gateway/routes/signals.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/base64.h"
 #include "proto/text/json.h"
 
@@ -276,9 +278,8 @@ static bool needs_legacy_reading(struct request *request, const struct pawl_answ
     if (error == PAWL_E_LIMIT || error == PAWL_E_QUOTA_PAYLOAD)
         return bytes_string(request_header(request, "Content-Type")).size == 0 &&
                starts_with_any(request->raw_body, "{[");
-    return error == PAWL_E_CONFLICT &&
-           bytes_have_prefix(bytes_string(pawl_answer_detail(answer)),
-                             BYTES_LITERAL("the request id was used for a different request"));
+    return reason_is(answer_reason(answer), REASON_REQUEST_ID_REUSED) &&
+           reason_has(answer_reason(answer), "hasOtherContent");
 }
 
 static void binary_sent(struct request *request, struct pawl_answer *answer)

@@ -1,5 +1,7 @@
 #include "programs/sql/outbox/delivery.h"
 
+#include "client/lib/answer.h"
+#include "proto/reasons/reasons.h"
 #include "runtime/clock.h"
 
 enum { IN_FLIGHT_MAX = 64 };
@@ -41,9 +43,10 @@ static uint64_t waiting_note(struct row *row)
     return now_ms - row->waiting_since_ms;
 }
 
-static void outcome_take(struct row *row, enum pawl_error error, const char *detail)
+static void outcome_take(struct row *row, enum pawl_error error, struct reason reason,
+                         const char *detail)
 {
-    switch (request_outcome(&row->request, error, detail)) {
+    switch (request_outcome(&row->request, error, reason)) {
     case OUTCOME_ACKNOWLEDGED:
         row->state = ROW_DELIVERED;
         break;
@@ -67,7 +70,7 @@ static const char *duplicate_of(const struct request *request, struct pawl_answe
     size_t size = 0;
     if (strcmp(request->id, request->request_id) != 0)
         return NULL;
-    if (request_id_is_taken(pawl_answer_error(answer), pawl_answer_detail(answer)))
+    if (reason_is(answer_reason(answer), REASON_REQUEST_ID_REUSED))
         return "a different request had the same id, so the row had no effect; give it a new id, "
                "unless it was delivered before its rule changed";
     if (pawl_answer_error(answer) != PAWL_OK || request->rule->action == ACTION_START)
@@ -89,7 +92,8 @@ static void answered(struct pawl_answer *answer, void *user)
     if (duplicate != NULL)
         row_fail(row, ROW_REJECTED, PAWL_E_CONFLICT, duplicate);
     else
-        outcome_take(row, pawl_answer_error(answer), pawl_answer_detail(answer));
+        outcome_take(row, pawl_answer_error(answer), answer_reason(answer),
+                     pawl_answer_detail(answer));
 }
 
 /* Only a start passes the signals that wait for it. */
@@ -113,7 +117,7 @@ static void row_advance(struct pawl *pawl, struct row *row)
     row->state = ROW_SENT;
     const enum pawl_error error = request_send(pawl, &row->request, answered, row, &diag);
     if (error != PAWL_OK)
-        outcome_take(row, error, diag.text);
+        outcome_take(row, error, NO_REASON, diag.text);
 }
 
 bool delivery_advance(struct delivery *delivery, bool may_send)

@@ -7,8 +7,11 @@
 #include <cmocka.h>
 
 #include "node/replica/membership/configuration.h"
+#include "proto/reasons/reasons.h"
 
 enum { NOW = 0, LONG = MEMBER_GONE_MS + 1 };
+
+static struct reason reason;
 
 static const char *const names[] = {"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9", "n10"};
 
@@ -58,7 +61,7 @@ static void join(struct configuration *cluster, const char *name, uint8_t data,
 {
     const struct msg_join asked = newcomer(name, data);
     uint64_t node;
-    assert_int_equal(configuration_join(cluster, &asked, seen, &node, NULL), PAWL_OK);
+    assert_int_equal(configuration_join(cluster, &asked, seen, &node, &reason, NULL), PAWL_OK);
 }
 
 static void test_configuration_grows_from_one_to_three_in_one_change(void **state)
@@ -88,17 +91,17 @@ static void test_configuration_gives_the_same_data_the_same_id_and_no_id_twice(v
     struct msg_join asked = newcomer("n2", 22);
     uint64_t first, second;
     (void)state;
-    assert_int_equal(configuration_join(&cluster, &asked, seen, &first, NULL), PAWL_OK);
+    assert_int_equal(configuration_join(&cluster, &asked, seen, &first, &reason, NULL), PAWL_OK);
     asked.peer_address = BYTES_LITERAL("elsewhere:3");
-    assert_int_equal(configuration_join(&cluster, &asked, seen, &second, NULL), PAWL_OK);
+    assert_int_equal(configuration_join(&cluster, &asked, seen, &second, &reason, NULL), PAWL_OK);
     assert_int_equal(first, second);
     assert_members(&cluster, "1v 2l");
     assert_true(bytes_equal(cluster.members[1].peer_address, asked.peer_address));
     struct bytes name = BYTES_LITERAL("n2");
     const struct msg_members removal = {.remove = {&name, 1}};
-    assert_int_equal(configuration_change(&cluster, &removal, seen, NULL), PAWL_OK);
+    assert_int_equal(configuration_change(&cluster, &removal, seen, &reason, NULL), PAWL_OK);
     assert_members(&cluster, "1v");
-    assert_int_equal(configuration_join(&cluster, &asked, seen, &second, NULL), PAWL_OK);
+    assert_int_equal(configuration_join(&cluster, &asked, seen, &second, &reason, NULL), PAWL_OK);
     assert_int_equal(second, first + 1);
 }
 
@@ -110,7 +113,8 @@ static void test_configuration_name_of_a_member_that_lives_is_refused(void **sta
     struct pawl_diag diag;
     uint64_t node;
     (void)state;
-    assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &diag), PAWL_E_EXISTS);
+    assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &reason, &diag),
+                     PAWL_E_EXISTS);
     assert_non_null(strstr(diag.text, "n2 already exists at h:1 and was last seen 29 s ago"));
     assert_members(&cluster, "1v 2v 3v");
 }
@@ -225,7 +229,7 @@ static void check_change(const struct change_row *row)
     }
     for (size_t i = 0; i < 3 && row->remove[i] != NULL; i++)
         remove[asked.remove.count++] = bytes_string(row->remove[i]);
-    assert_int_equal(configuration_change(&cluster, &asked, seen, &diag), row->error);
+    assert_int_equal(configuration_change(&cluster, &asked, seen, &reason, &diag), row->error);
     assert_members(&cluster, row->becomes);
     if (row->says != NULL)
         assert_non_null(strstr(diag.text, row->says));
@@ -250,7 +254,9 @@ static void test_configuration_has_room_for_nine(void **state)
     const struct msg_join asked = newcomer("n10", 22);
     uint64_t node;
     (void)state;
-    assert_int_equal(configuration_join(&cluster, &asked, seen, &node, NULL), PAWL_E_LIMIT);
+    assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &reason, NULL),
+                     PAWL_E_LIMIT);
+    assert_true(reason_is(reason, REASON_TOO_MANY_MEMBERS));
 }
 
 static void test_configuration_read_back_is_what_was_written(void **state)

@@ -40,6 +40,24 @@ def test_the_example_of_the_reference(test: Any) -> None:
     assert f'pawl.yaml:{line}:' in test.pawl('serve', path, '--check').err
 
 
+def test_a_program_names_the_setting_that_it_rejects(test: Any) -> None:
+    # The messages also contain the text of the valid settings before the wrong ones.
+    path = test.write('pawl.yaml', """http:
+  corsOrigins:
+    - https://app.example.com
+    - https://app.example.com/path
+    - https://other.example.com
+namespaces:
+  shop:
+    connect:
+      allow:
+        - private
+        - 10.0.0.0/99
+""")
+    outcome = test.pawl('serve', path, '--check')
+    assert re.findall(r'pawl.yaml:(\d+):', outcome.err) == ['4', '11'], outcome.err
+
+
 def keys_of(schema: Any) -> set[str]:
     if not isinstance(schema, dict):
         return set()

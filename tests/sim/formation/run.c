@@ -162,7 +162,7 @@ static void prepare(struct world *world)
         random_fill(&world->random, key, sizeof key);
         is_valid &= formation_add_credential(formation, bytes_string(credentials[i][0]),
                                              bytes_string(credentials[i][1]), key, &world->arena,
-                                             NULL) == PAWL_OK;
+                                             NULL, NULL) == PAWL_OK;
     }
     is_valid &=
         formation_credentials(formation, &world->arena, &world->initial.credentials) == PAWL_OK;

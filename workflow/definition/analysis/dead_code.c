@@ -28,11 +28,23 @@ static enum truth condition_truth(struct bytes map, const char *key)
     return text.size > 0 ? expression_truth(text_expression(text)) : TRUTH_UNKNOWN;
 }
 
-static enum pawl_error dead_warn(struct compile *compile, struct bytes node, const char *subject,
-                                 struct bytes name, const char *cause)
+/* A word for programs, and the same for people. */
+struct term {
+    const char *name, *text;
+};
+
+static const struct term part_task = {"task", ""}, part_case = {"case", "the case "},
+                         part_catch = {"catch", "the catch of "},
+                         part_body = {"body", "the body of "},
+                         part_function = {"function", "the function "};
+
+static enum pawl_error dead_warn(struct compile *compile, struct bytes node, struct term part,
+                                 struct bytes name, struct term cause)
 {
-    TRY(compile_warn(compile, node, FINDING(compile, DEAD_CODE, named_text("name", name)),
-                     "%s'%.*s' can never run: %s", subject, TEXT_OF(name), cause));
+    TRY(compile_warn(compile, node,
+                     FINDING(compile, DEAD_CODE, named_string("part", part.name),
+                             named_text("name", name), named_string("cause", cause.name)),
+                     "%s'%.*s' can never run: %s", part.text, TEXT_OF(name), cause.text));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }
@@ -87,15 +99,16 @@ static enum pawl_error cases_check(struct compile *compile, const struct task *t
     while (node_element_next(&cases, &element)) {
         const struct node_pair pair = case_of(element);
         const struct bytes when = part_of(pair.value, "when");
-        const char *cause = NULL;
+        struct term cause = {0};
         if (certain.size > 0 && (element.data > certain.data || when.size == 0))
-            cause = "the 'when' of another case is always true";
+            cause = (struct term){"other-case-always-matches",
+                                  "the 'when' of another case is always true"};
         else if (condition_truth(pair.value, "when") == TRUTH_NEVER)
-            cause = "its 'when' is always false";
+            cause = (struct term){"false-condition", "its 'when' is always false"};
         else if (when.size > 0 && is_repeated(task, element, when))
-            cause = "an earlier case has the same 'when'";
-        TRY(cause != NULL ? dead_warn(compile, pair.key, "the case ", pair.key, cause)
-                          : assignment_check(compile, pair.value, "when"));
+            cause = (struct term){"repeated-condition", "an earlier case has the same 'when'"};
+        TRY(cause.name != NULL ? dead_warn(compile, pair.key, part_case, pair.key, cause)
+                               : assignment_check(compile, pair.value, "when"));
     }
     return PAWL_OK;
 }
@@ -103,16 +116,15 @@ static enum pawl_error cases_check(struct compile *compile, const struct task *t
 static enum pawl_error catch_check(struct compile *compile, const struct task *task)
 {
     const struct bytes clause = part_of(task->source, "catch");
-    const char *cause = NULL;
+    struct term cause = {0};
     if (task->first == 0)
-        cause = "its 'try' is empty";
+        cause = (struct term){"empty-try", "its 'try' is empty"};
     else if (condition_truth(clause, "when") == TRUTH_NEVER)
-        cause = "its 'when' is always false";
+        cause = (struct term){"false-condition", "its 'when' is always false"};
     else if (condition_truth(clause, "exceptWhen") == TRUTH_ALWAYS)
-        cause = "its 'exceptWhen' is always true";
-    if (cause != NULL)
-        return dead_warn(compile, node_key(task->source, "catch"), "the catch of ", task->name,
-                         cause);
+        cause = (struct term){"always-excepted", "its 'exceptWhen' is always true"};
+    if (cause.name != NULL)
+        return dead_warn(compile, node_key(task->source, "catch"), part_catch, task->name, cause);
     TRY(assignment_check(compile, clause, "when"));
     return assignment_check(compile, clause, "exceptWhen");
 }
@@ -120,10 +132,11 @@ static enum pawl_error catch_check(struct compile *compile, const struct task *t
 static enum pawl_error loop_check(struct compile *compile, const struct task *task)
 {
     if (is_empty_list(part_of(part_of(task->source, "for"), "in")))
-        return dead_warn(compile, task->name, "the body of ", task->name, "its list is empty");
+        return dead_warn(compile, task->name, part_body, task->name,
+                         (struct term){"empty-list", "its list is empty"});
     if (condition_truth(task->source, "while") == TRUTH_NEVER)
-        return dead_warn(compile, task->name, "the body of ", task->name,
-                         "its 'while' is always false");
+        return dead_warn(compile, task->name, part_body, task->name,
+                         (struct term){"false-condition", "its 'while' is always false"});
     return assignment_check(compile, task->source, "while");
 }
 
@@ -132,7 +145,8 @@ static enum pawl_error conditions_check(struct compile *compile, const struct ta
     if (task->extension != NULL)
         return PAWL_OK;
     if (condition_truth(task->source, "if") == TRUTH_NEVER)
-        return dead_warn(compile, task->name, "", task->name, "its 'if' is always false");
+        return dead_warn(compile, task->name, part_task, task->name,
+                         (struct term){"false-condition", "its 'if' is always false"});
     TRY(assignment_check(compile, task->source, "if"));
     if (is_kind(task, "switch"))
         return cases_check(compile, task);
@@ -366,7 +380,8 @@ static enum pawl_error functions_check(struct compile *compile)
     struct node_pair pair;
     while (node_pair_next(&pairs, &pair))
         if (!has_call(compile->document, pair.key))
-            TRY(dead_warn(compile, pair.key, "the function ", pair.key, "nothing calls it"));
+            TRY(dead_warn(compile, pair.key, part_function, pair.key,
+                          (struct term){"never-called", "nothing calls it"}));
     return PAWL_OK;
 }
 

@@ -184,12 +184,17 @@ static enum pawl_error changes_find(struct difference *difference)
 
 /* ---- refusals ---- */
 
-static void blocker_pack(struct difference *difference, const struct task *task, const char *text)
+static void blocker_pack(struct difference *difference, const struct task *task, const char *text,
+                         bool needs_mapping)
 {
     struct buffer *list = &difference->list;
-    pack_map(list, 2);
+    pack_map(list, 2U + needs_mapping);
     pack_pair_string(list, "task", task->pointer);
     pack_pair_string(list, "because", bytes_string(text));
+    if (needs_mapping) {
+        pack_text(list, "needsMapping");
+        pack_bool(list, true);
+    }
     difference->count++;
 }
 
@@ -198,7 +203,7 @@ static void refusal_add(struct difference *difference, const struct task *task, 
 {
     char text[400];
     snprintf(text, sizeof text, "%.*s %s", TEXT_OF(other->pointer), because);
-    blocker_pack(difference, task, text);
+    blocker_pack(difference, task, text, difference->tasks.there[other->index] == 0);
 }
 
 /* A task that a run is in, or at. False: that was told. */
@@ -248,7 +253,7 @@ static void refusal_find(struct difference *difference, const struct task *task)
     struct pawl_diag reason = {.text = ""};
     difference->check(difference->user, task->index, &reason);
     if (reason.text[0] != '\0')
-        blocker_pack(difference, task, reason.text);
+        blocker_pack(difference, task, reason.text, false);
 }
 
 /* ---- all together ---- */

@@ -1,5 +1,6 @@
 #include "workflow/definition/clauses/flow.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 
 enum pawl_error compile_flow(struct compile *compile, struct bytes node, struct flow *flow_out)
@@ -19,9 +20,11 @@ enum pawl_error compile_flow(struct compile *compile, struct bytes node, struct 
     *flow_out = flow;
     if (flow.kind == FLOW_END && compile->task != NULL &&
         compile_concurrent_loop(compile, compile->task) != NULL)
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            "'then: end' cannot be used in a 'for' with 'concurrency', because it "
-                            "would abandon the other items; use 'exit', or raise an error");
+        return compile_explain(
+            compile, FINDING(compile, NOT_IN_CONCURRENT_LOOP, named_string("construct", "end")),
+            compile_fail(compile, node, PAWL_E_INVALID,
+                         "'then: end' cannot be used in a 'for' with 'concurrency', because it "
+                         "would abandon the other items; use 'exit', or raise an error"));
     if (flow.kind != FLOW_TASK)
         return PAWL_OK;
     struct pending_flow *pending = ARENA_NEW(compile->arena, struct pending_flow);

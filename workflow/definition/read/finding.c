@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "proto/base/array.h"
+#include "proto/reasons/reasons.h"
 
 struct finding *finding_new(struct findings *findings, enum pawl_error error)
 {
@@ -15,6 +16,10 @@ struct finding *finding_new(struct findings *findings, enum pawl_error error)
     findings->error_count += error != PAWL_OK;
     struct finding *finding = &findings->finding[findings->count++];
     *finding = (struct finding){.error = error};
+    if (error != PAWL_OK) /* until compile_explain refines it */
+        finding->reason = error == PAWL_E_UNSUPPORTED ? REASON(UNSUPPORTED)
+                          : error == PAWL_E_LIMIT     ? REASON(TOO_LARGE)
+                                                      : REASON(INVALID);
     return finding;
 }
 

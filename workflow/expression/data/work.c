@@ -1,5 +1,10 @@
 #include "workflow/expression/data/work.h"
 
+#include "workflow/regex/regex.h"
+
+static const char too_much_work[] = "it takes more work than one evaluation may do";
+static const char too_much_memory[] = "it takes more memory than one evaluation may use";
+
 bool work_limit_of(struct work *work, const char *limit, size_t max, const char *unit)
 {
     work->failure = PAWL_E_LIMIT;
@@ -18,10 +23,10 @@ enum pawl_error work_limit_report(struct work *work, const char *subject, uint64
                                   size_t bytes_max, struct pawl_diag *diag)
 {
     const char *limit = work->limit != NULL ? work->limit : "";
-    /* Only the caller knows these two, which the regular expressions report in the same words. */
-    if (strstr(limit, "takes more work") != NULL)
+    /* Only the caller knows the size of these two limits. */
+    if (limit == too_much_work || strcmp(limit, REGEX_TOO_MUCH_WORK) == 0)
         work_limit_of(work, limit, (size_t)fuel_max, "units of work");
-    else if (strstr(limit, "takes more memory") != NULL)
+    else if (limit == too_much_memory || strcmp(limit, REGEX_TOO_MUCH_MEMORY) == 0)
         work_limit_of(work, limit, bytes_max >> 20, "MiB");
     if (work->limit_unit == NULL)
         return diag_fail(diag, PAWL_E_LIMIT, "the %s was stopped: %s", subject, work->limit);
@@ -33,7 +38,7 @@ bool work_charge(struct work *work, uint64_t units)
 {
     if (units > work->fuel) {
         work->fuel = 0;
-        return work_limit(work, "it takes more work than one evaluation may do");
+        return work_limit(work, too_much_work);
     }
     work->fuel -= units;
     return true;
@@ -51,7 +56,7 @@ void *work_alloc_charged(struct work *work, size_t size)
         return NULL;
     void *memory = arena_alloc(work->arena, size);
     if (memory == NULL)
-        work_limit(work, "it takes more memory than one evaluation may use");
+        work_limit(work, too_much_memory);
     return memory;
 }
 

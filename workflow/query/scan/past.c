@@ -5,6 +5,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/rows/past.h"
@@ -220,10 +221,10 @@ static enum pawl_error record_add(struct search *search, const struct journal_re
     TRY(values_fill(search, added));
     if (search->record_count <= PAST_RECORDS_MAX && search->bytes <= PAST_BYTES_MAX)
         return PAWL_OK;
-    return diag_fail(query->diag, PAWL_E_LIMIT,
-                     "the history before that step is too large to fork; the limit is %d records "
-                     "and %zu MiB; choose an earlier step, or move the run",
-                     PAST_RECORDS_MAX, PAST_BYTES_MAX >> 20);
+    return query_fail(query, PAWL_E_LIMIT, REASON(FORK_TOO_LARGE),
+                      "the history before that step is too large to fork; the limit is %d records "
+                      "and %zu MiB; choose an earlier step, or move the run",
+                      PAST_RECORDS_MAX, PAST_BYTES_MAX >> 20);
 }
 
 /* Newest events first, up to the step that is meant; then its record is the newest of the past. */

@@ -6,6 +6,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -278,7 +279,8 @@ static enum pawl_error room_make(struct decide *decide, struct bytes namespace_n
             return changes_delete(&decide->changes, TABLE_BATCH, key);
         TRY(error);
     }
-    return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+    return wf_reject(decide, PAWL_E_LIMIT,
+                     REASON_WITH(decide->arena, TOO_MANY_BATCHES, named_number("limit", KEPT_MAX)),
                      "this namespace already has %d unfinished batches; stop one of them first",
                      KEPT_MAX);
 }
@@ -337,7 +339,8 @@ static enum pawl_error batch_find(struct decide *decide, struct bytes namespace_
     const enum pawl_error error =
         wf_batch_get(&decide->changes, namespace_name, decide->command->batch.batch, batch_out);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+        return wf_reject(decide, PAWL_E_NOT_FOUND,
+                         REASON_WITH(decide->arena, BATCH_NOT_FOUND, named_string("batch", id)),
                          "there is no batch %s in namespace \"%.*s\"", id, (int)namespace_name.size,
                          (const char *)namespace_name.data);
     return error;
@@ -360,7 +363,7 @@ static enum pawl_error batch_move(struct decide *decide, struct bytes namespace_
     if (batch.progress.state == acts[act].state)
         return answer_make(decide, &batch);
     if (batch.row.end.state != 0)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(BATCH_FINISHED),
                          "the batch has finished and cannot be changed");
     batch.progress.state = acts[act].state;
     if (act == BATCH_RESUME && batch.progress.due_us < decide->context->now_us)

@@ -5,6 +5,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/receipt.h"
 #include "workflow/run/decision/audit.h"
@@ -122,7 +123,9 @@ static enum pawl_error work_check(struct decide *decide)
     if (credential->groups.count > GROUPS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d groups", GROUPS_MAX);
     if (credential->groups.count > GROUPS_MAX_VERSION_11 && decide->context->level < LEVEL_SUBJECTS)
-        return diag_fail(diag, PAWL_E_LIMIT,
+        return wf_reject(decide, PAWL_E_LIMIT,
+                         REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
+                                     named_number("requiredVersion", LEVEL_SUBJECTS)),
                          "a credential can have at most %d groups below cluster version %d",
                          GROUPS_MAX_VERSION_11, LEVEL_SUBJECTS);
     for (size_t i = 0; i < credential->groups.count; i++)
@@ -155,8 +158,8 @@ static enum pawl_error credential_check(struct decide *decide)
     TRY(work_check(decide));
     if (is_token != has_join(&credential->rights) || (is_token && credential->rights.count > 1) ||
         (!is_token && credential->nodes.count > 0))
-        return diag_fail(
-            diag, PAWL_E_INVALID,
+        return wf_reject(
+            decide, PAWL_E_INVALID, REASON(JOIN_PERMISSION),
             "the join permission belongs only to join tokens; create a join token instead");
     return PAWL_OK;
 }
@@ -215,8 +218,11 @@ static enum pawl_error room_find(struct decide *decide)
     struct bytes value;
     TRY(look_through(decide, credential->name, true, &found));
     if (found.key.size > 0)
-        return diag_fail(diag, PAWL_E_EXISTS, "the credential \"%.*s\" already exists",
-                         (int)credential->name.size, (const char *)credential->name.data);
+        return wf_reject(
+            decide, PAWL_E_EXISTS,
+            REASON_WITH(decide->arena, CREDENTIAL_EXISTS, named_text("name", credential->name)),
+            "the credential \"%.*s\" already exists", (int)credential->name.size,
+            (const char *)credential->name.data);
     TRY(prefixes_check(decide, &found));
     if (found.count >= CREDENTIALS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT,

@@ -11,20 +11,28 @@
 #include "workflow/run/throttle/declared.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
 
-static void warning_pack(struct buffer *buffer, const struct pawl_diag *diag)
+static void warning_pack(const struct decide *decide, struct buffer *buffer,
+                         const struct definition_warning *warning)
 {
-    pack_map(buffer, 3);
+    const struct pawl_diag *diag = &warning->diag;
+    /* The answer is stored, and a release without reasons may have to repeat it. */
+    const struct reason reason =
+        decide->context->level >= LEVEL_REASONS ? warning->reason : NO_REASON;
+
+    pack_map(buffer, 3 + reason_pair_count(reason));
     pack_text(buffer, "line");
     pack_integer(buffer, diag->line);
     pack_text(buffer, "column");
     pack_integer(buffer, diag->column);
     pack_text(buffer, "text");
     pack_text(buffer, diag->text);
+    reason_pack(buffer, reason);
 }
 
 static bool is_called_before(const struct definition *definition, uint32_t task)
@@ -52,7 +60,10 @@ static uint32_t unserved_pack(struct decide *decide, const struct definition *de
                         (int)type.size, (const char *)type.data, (int)space.size,
                         (const char *)space.data,
                         connector_is_served(type) ? "; start a connector" : "");
-        warning_pack(buffer, &diag);
+        const struct reason reason =
+            REASON_WITH(decide->arena, UNSERVED_STEP_TYPE, named_text("type", type),
+                        named_flag("isConnector", connector_is_served(type)));
+        warning_pack(decide, buffer, &(struct definition_warning){diag, reason});
         count++;
     }
     return count;
@@ -64,11 +75,11 @@ static enum pawl_error dissents_pack(struct decide *decide, const struct definit
     struct node_pairs pairs = node_pairs_of(limits_declared(definition->value));
     struct node_pair pair;
     while (node_pair_next(&pairs, &pair)) {
-        struct pawl_diag dissent;
+        struct definition_warning dissent;
         TRY(wf_limits_dissent(decide, definition, pair.key, pair.value, &dissent));
-        if (dissent.text[0] == '\0')
+        if (dissent.diag.text[0] == '\0')
             continue;
-        warning_pack(buffer, &dissent);
+        warning_pack(decide, buffer, &dissent);
         ++*count;
     }
     return PAWL_OK;
@@ -100,7 +111,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     pack_text(buffer, "warnings");
     pack_array(buffer, (uint32_t)count + more_count);
     for (size_t i = 0; i < count; i++)
-        warning_pack(buffer, &warnings[i].diag);
+        warning_pack(decide, buffer, &warnings[i]);
     buffer_append(buffer, more.data, more.size);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
@@ -157,8 +168,10 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
         return error;
     bool is_existing = error == PAWL_OK;
     if (is_existing && !bytes_equal(row.value, definition->value))
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_EXISTS,
+        return wf_reject(
+            decide, PAWL_E_EXISTS,
+            REASON_WITH(decide->arena, VERSION_EXISTS, named_text("definition", definition->name),
+                        named_text("version", definition->version)),
             "version %.*s of '%.*s' is already deployed with different content; raise the version",
             (int)definition->version.size, (const char *)definition->version.data,
             (int)definition->name.size, (const char *)definition->name.data);
@@ -188,6 +201,9 @@ static enum pawl_error refusal_check(struct decide *decide, const struct computa
     if (error != PAWL_E_NOT_FOUND && (error != PAWL_OK || bytes_equal(row.value, known->value)))
         return error;
     decide->decision->diag = read->diag;
+    decide->decision->reason = REASON_WITH(decide->arena, DEFINITION_REJECTED,
+                                           named_number("line", (uint64_t)read->diag.line),
+                                           named_number("column", (uint64_t)read->diag.column));
     return read->error;
 }
 

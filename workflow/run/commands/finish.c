@@ -12,6 +12,7 @@
  *    ID, so a failure leaves a sum too: its repeat is recognised until the next dispatch.
  */
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "proto/text/callback_token.h"
 #include "proto/value/value_sum.h"
 #include "workflow/run/decision/commands.h"
@@ -53,8 +54,10 @@ static enum pawl_error finish_check(struct decide *decide)
     if (finish->outcome != REPORT_COMPLETED && finish->outcome != REPORT_FAILED)
         return diag_fail(diag, PAWL_E_INVALID, "the outcome must be completed or failed");
     if (finish->output.size > VALUE_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "an output can have at most %zu bytes",
-                         VALUE_BYTES_MAX);
+        return wf_reject(
+            decide, PAWL_E_LIMIT,
+            REASON_WITH(decide->arena, VALUE_TOO_LARGE, named_number("limit", VALUE_BYTES_MAX)),
+            "an output can have at most %zu bytes", VALUE_BYTES_MAX);
     return PAWL_OK;
 }
 
@@ -184,7 +187,6 @@ static enum pawl_error attempt_find(struct decide *decide, struct run *run, bool
 /* Answers for a step that no worker has and that is not detached. */
 static enum pawl_error idle_answer(struct decide *decide, struct run *run, bool is_due)
 {
-    struct pawl_diag *diag = &decide->decision->diag;
     struct bytes sum = {NULL, 0};
     uint8_t room[9];
     if (!is_due)
@@ -204,9 +206,9 @@ static enum pawl_error idle_answer(struct decide *decide, struct run *run, bool 
     if (is_due)
         return PAWL_E_BETWEEN_ATTEMPTS;
     if (was_completed)
-        return diag_fail(diag, PAWL_E_STALE,
+        return wf_reject(decide, PAWL_E_STALE, REASON(STEP_COMPLETED),
                          "the step was already completed with another result; nothing was changed");
-    return diag_fail(diag, PAWL_E_STALE,
+    return wf_reject(decide, PAWL_E_STALE, REASON(STEP_NOT_AWAITED),
                      "the run awaits no step with this key: the step has finished, timed out "
                      "or was cancelled, or the key is wrong; nothing was changed");
 }

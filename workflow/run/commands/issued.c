@@ -3,8 +3,10 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/run/commands/receipt.h"
 #include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
 
 #define SHOWN(text) (int)(text).size, (const char *)(text).data
@@ -209,7 +211,8 @@ static enum pawl_error block_check(struct decide *decide, const struct credentia
                           issued_key(decide->arena, ISSUED_BLOCKED, given->subject), &name);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, CREDENTIAL_BLOCKED, named_text("name", name)),
                      "the credential \"%.*s\" is blocked; ask an administrator to unblock it",
                      SHOWN(name));
 }
@@ -426,7 +429,8 @@ enum pawl_error wf_issued_block(struct decide *decide, struct bytes name, bool i
     if (utf8_is_name(name))
         TRY(find_by_name(decide, name, &old));
     if (old.name.size == 0 && !(is_reserved && utf8_is_name(name)))
-        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND,
+        return wf_reject(decide, PAWL_E_NOT_FOUND,
+                         REASON_WITH(decide->arena, CREDENTIAL_NOT_FOUND, named_text("name", name)),
                          "there is no credential \"%.*s\"", SHOWN(name));
     *is_matched_out = old.subject.size > 0;
     if (old.is_blocked)

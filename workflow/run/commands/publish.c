@@ -1,4 +1,5 @@
 /* Publishing an event: for all who listen in a namespace, or for one run alone. */
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/commands/signals.h"
 #include "workflow/run/control/control.h"
@@ -76,7 +77,7 @@ static enum pawl_error signal_give(struct decide *decide, struct run *run, struc
     if (*is_known_out || !decide->command->publish.wants_reply)
         return PAWL_OK;
     if (!run->definition->has_reply)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(NEVER_REPLIES),
                          "version %.*s of '%.*s' never calls pawl.reply; nothing was changed; send "
                          "the signal without asking for a reply",
                          TEXT_OF(run->row.version), TEXT_OF(run->row.definition));

@@ -10,6 +10,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -450,8 +451,8 @@ static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
                          "a backfill needs two timestamps in the past, the earlier one first");
     if (plan->row.fill_until_us != 0)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(
+            decide, PAWL_E_CONFLICT, REASON(BACKFILL_RUNNING),
             "an earlier backfill has not finished; nothing was changed; wait for it, or stop it");
     plan->row.filled_us = asked->from_us - (asked->from_us > 0); /* that moment included */
     plan->row.fill_until_us = asked->until_us;
@@ -482,7 +483,8 @@ static enum pawl_error trigger(struct decide *decide, struct plan *plan, bool re
         TRY(wf_schedule_open_runs(decide, &plan->row, &open));
     if (open.count > 0) {
         id128_format(*(const struct id128 *)open.elements, run);
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, SCHEDULE_OVERLAP, named_string("run", run)),
                          "run %s is open and the schedule has 'overlap: skip'; no workflow was "
                          "started; trigger it again when that run has finished",
                          run);
@@ -563,8 +565,9 @@ enum pawl_error wf_schedule(struct decide *decide)
         return PAWL_OK;
     const enum pawl_error error = plan_get(decide, &place, &plan);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_NOT_FOUND,
+        return wf_reject(
+            decide, PAWL_E_NOT_FOUND,
+            REASON_WITH(decide->arena, SCHEDULE_NOT_FOUND, named_text("definition", place.name)),
             "the definition '%.*s' does not exist, or its newest version has no schedule",
             (int)place.name.size, (const char *)place.name.data);
     TRY(error);

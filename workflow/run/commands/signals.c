@@ -1,6 +1,7 @@
 #include "workflow/run/commands/signals.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/event_filter.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
@@ -47,13 +48,19 @@ enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct 
         return PAWL_OK;
     const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
     if (!may_listen_for(run->definition, type))
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, MAILBOX_FULL,
+                                     named_number("limit", ARRIVALS_MAX),
+                                     named_flag("canSkip", true)),
                          "the run already has %d unconsumed signals, and its definition never "
                          "listens for '%.*s'; nothing was changed; check the signal's type, and "
                          "skip unwanted signals by their type",
                          ARRIVALS_MAX, TEXT_OF(type));
     if (decide->context->level < LEVEL_FULL_MAILBOX) /* an older node could not replay it */
-        return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+        return wf_reject(decide, PAWL_E_QUOTA,
+                         REASON_WITH(decide->arena, MAILBOX_FULL,
+                                     named_number("limit", ARRIVALS_MAX),
+                                     named_number("requiredVersion", LEVEL_FULL_MAILBOX)),
                          "the run already has %d unconsumed signals, and accepts no other below "
                          "cluster version %d; nothing was changed; send it again later",
                          ARRIVALS_MAX, LEVEL_FULL_MAILBOX);
@@ -62,7 +69,9 @@ enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct 
         TRY(error);
     if (run->row.arrivals.count <= ARRIVALS_MAX)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
+                                 named_flag("canSkip", true)),
                      "the run already has %d unconsumed signals, and no task can consume this one "
                      "now; nothing was changed; send it again later, or skip unwanted signals "
                      "by their type",
@@ -99,7 +108,7 @@ static enum pawl_error listen_check(struct decide *decide, const struct run *run
     for (uint32_t i = 0; i < run->definition->task_count; i++)
         if (run->definition->tasks[i]->filter_count > 0)
             return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(NEVER_LISTENS),
                      "version %.*s of '%.*s' has no 'listen' task to consume the signal; nothing "
                      "was changed",
                      TEXT_OF(run->row.version), TEXT_OF(run->row.definition));
@@ -121,7 +130,9 @@ static enum pawl_error room_check(struct decide *decide, const struct run *run, 
     if (run->row.arrivals.count == 0 || (run->row.arrivals.count < ARRIVALS_MAX &&
                                          starting_bytes(run) + event.size <= STARTING_BYTES_MAX))
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
+                                 named_flag("canSkip", true)),
                      "the failed workflow '%.*s' holds %zu unconsumed signals with start, and has "
                      "no room for this one; nothing was changed; retry that workflow, or skip "
                      "unwanted signals by their type",
@@ -158,7 +169,9 @@ static enum pawl_error open_run_check(struct decide *decide, struct run *run)
     struct pawl_diag *diag = &decide->decision->diag;
     const size_t bytes = starting_bytes(run);
     if (!bytes_equal(run->row.definition, decide->command->publish.definition))
-        return diag_fail(diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, OTHER_DEFINITION,
+                                     named_text("definition", run->row.definition)),
                          "the open workflow '%.*s' has the definition '%.*s', not '%.*s'; nothing "
                          "was changed",
                          TEXT_OF(run->row.workflow_id), TEXT_OF(run->row.definition),
@@ -171,7 +184,9 @@ static enum pawl_error open_run_check(struct decide *decide, struct run *run)
         return diag_fail(diag, PAWL_E_BUSY,
                          "the run is being cancelled; nothing was changed; repeat the request");
     if (bytes > STARTING_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_QUOTA,
+        return wf_reject(decide, PAWL_E_QUOTA,
+                         REASON_WITH(decide->arena, MAILBOX_TOO_LARGE, named_number("bytes", bytes),
+                                     named_number("limit", STARTING_BYTES_MAX)),
                          "the run would have %zu bytes of unconsumed signals with start; the limit "
                          "is %zu; nothing was changed; repeat the request when it has consumed one",
                          bytes, STARTING_BYTES_MAX);

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -44,7 +45,8 @@ static enum pawl_error admit(struct decide *decide, const struct act *act)
 {
     if (is_operator(decide))
         return PAWL_OK;
-    return wf_human_admit(wf_human_standing(&act->task, &act->viewer), &decide->decision->diag);
+    return wf_human_admit(wf_human_standing(&act->task, &act->viewer), &decide->decision->reason,
+                          &decide->decision->diag);
 }
 
 static enum pawl_error closed_fail(struct decide *decide, struct act *act)
@@ -54,12 +56,14 @@ static enum pawl_error closed_fail(struct decide *decide, struct act *act)
     const enum pawl_error error = changes_get_row(
         &decide->changes, TABLE_TAKEN, decision_key(decide, act), &schema_human_task, &act->task);
     if (error == PAWL_E_NOT_FOUND)
-        return wf_human_admit(HUMAN_STRANGER, diag);
+        return wf_human_admit(HUMAN_STRANGER, &decide->decision->reason, diag);
     TRY(error);
     assert(act->task.number == act->number);
     TRY(admit(decide, act));
     time_format(act->task.decided_us, at);
-    return diag_fail(diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, TASK_COMPLETED, named_text("user", act->task.by),
+                                 named_string("at", at)),
                      "the task was already completed by \"%.*s\" at %s; nothing was changed",
                      TEXT_OF(act->task.by), at);
 }
@@ -77,7 +81,7 @@ static enum pawl_error task_find(struct decide *decide, struct act *act)
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
     if (error == PAWL_E_NOT_FOUND || !bytes_equal(act->run.row.namespace_name, space))
-        return wf_human_admit(HUMAN_STRANGER, diag);
+        return wf_human_admit(HUMAN_STRANGER, &decide->decision->reason, diag);
     for (act->token = act->run.tokens; act->token != NULL; act->token = act->token->next) {
         bool is_found;
         TRY(wf_human_match(decide->arena, &act->token->row.awaited, act->number, &act->task,
@@ -131,7 +135,7 @@ static enum pawl_error data_check(struct decide *decide, struct act *act, struct
     const enum pawl_error error = wf_schema_hold(decide, &act->run, form, data, "data");
     if (error != PAWL_E_EXPRESSION)
         return error;
-    return diag_fail(diag, PAWL_E_INVALID, "%.*s; the task is still open",
+    return wf_reject(decide, PAWL_E_INVALID, decide->fault.reason, "%.*s; the task is still open",
                      (int)decide->fault.problem.detail.size,
                      (const char *)decide->fault.problem.detail.data);
 }
@@ -225,8 +229,7 @@ static enum pawl_error replay_check(struct decide *decide, struct act *act)
         return PAWL_OK;
     decision->answer = bytes_of(NULL, 0);
     TRY(task_find(decide, act));
-    return diag_fail(&decision->diag, PAWL_E_CONFLICT,
-                     "the request id was used by another user; nothing was changed");
+    return wf_request_reject(decide, false, BYTES_LITERAL("by another user; nothing was changed"));
 }
 
 enum pawl_error wf_task_act(struct decide *decide)
@@ -251,7 +254,8 @@ enum pawl_error wf_task_act(struct decide *decide)
     if (!is_operator(decide) && act.task.by.size > 0 &&
         !bytes_equal(act.task.by, act.viewer.name) &&
         !(asked->act == TASK_RELEASE && act.viewer.is_admin))
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, TASK_CLAIMED, named_text("user", act.task.by)),
                          "the task is claimed by \"%.*s\"; nothing was changed; that user or an "
                          "operator can release it",
                          TEXT_OF(act.task.by));

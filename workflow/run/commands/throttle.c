@@ -1,6 +1,7 @@
 /* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
  * once; steps that were out before a type had any limit do not count. */
 #include "proto/base/utf8.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -15,25 +16,30 @@
 static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
 {
     const struct bytes type = decide->command->limit.type, *paused = limit->paused.elements;
-    struct pawl_diag *diag = &decide->decision->diag;
     const bool is_paused = limit->whole.is_paused || limit->paused.count > 0;
     if (limit->is_removed)
-        return diag_fail(diag, PAWL_E_NOT_FOUND, "the step type '%.*s' has no limits",
-                         TEXT_OF(type));
+        return wf_reject(decide, PAWL_E_NOT_FOUND,
+                         REASON_WITH(decide->arena, LIMIT_NOT_FOUND, named_text("type", type)),
+                         "the step type '%.*s' has no limits", TEXT_OF(type));
     if (wf_rules_are_of_person(limit))
         return wf_rules_take_declared(decide, limit);
     if (limit->by.size > 0)
-        return diag_fail(diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, LIMIT_DECLARED, named_text("type", type),
+                                     named_text("definition", limit->by),
+                                     named_flag("isPaused", is_paused)),
                          "the definition '%.*s' declares the limits of '%.*s', so they remain; "
                          "deploy a version without them, or set other limits%s",
                          TEXT_OF(limit->by), TEXT_OF(type),
                          is_paused ? "; to end the pause, resume the limit" : "");
     if (limit->paused.count > 0 && !limit->whole.is_paused)
-        return diag_fail(diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, LIMIT_PAUSED, named_text("type", type)),
                          "'%.*s' has no limits, but its key '%.*s' remains paused; resume the "
                          "limit for that key",
                          TEXT_OF(type), TEXT_OF(paused[0]));
-    return diag_fail(diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, LIMIT_PAUSED, named_text("type", type)),
                      "'%.*s' has no limits, but remains paused; resume the limit", TEXT_OF(type));
 }
 

@@ -2,6 +2,7 @@
  * no use. If it was the latest, the next one takes over as if it had just been deployed.
  *
  * It also withdraws a version, which keeps its runs but is never the latest, and restores one. */
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
@@ -33,9 +34,12 @@ static enum pawl_error row_get(struct decide *decide, struct bytes key,
         changes_get_row(&decide->changes, TABLE_DEFINITION, key, &schema_definition_row, row_out);
     if (error != PAWL_E_NOT_FOUND)
         return error;
-    return diag_fail(
-        &decide->decision->diag, error, "there is no version %.*s of '%.*s' in namespace '%.*s'",
-        TEXT_OF(target->version), TEXT_OF(target->name), TEXT_OF(target->namespace_name));
+    return wf_reject(
+        decide, error,
+        REASON_WITH(decide->arena, DEFINITION_NOT_FOUND, named_text("definition", target->name),
+                    named_text("version", target->version)),
+        "there is no version %.*s of '%.*s' in namespace '%.*s'", TEXT_OF(target->version),
+        TEXT_OF(target->name), TEXT_OF(target->namespace_name));
 }
 
 static bool has_other_release(const struct undeploy *target)
@@ -54,8 +58,12 @@ static enum pawl_error unused_check(struct decide *decide)
     if (bytes_equal(scheduled, target->version))
         use = BYTES_LITERAL("its schedule uses it; deploy a later release first");
     if (use.size > 0)
-        return diag_fail(diag, PAWL_E_CONFLICT, "version %.*s of '%.*s' was not deleted: %.*s",
-                         TEXT_OF(target->version), TEXT_OF(target->name), TEXT_OF(use));
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, VERSION_IN_USE,
+                                     named_text("definition", target->name),
+                                     named_text("version", target->version)),
+                         "version %.*s of '%.*s' was not deleted: %.*s", TEXT_OF(target->version),
+                         TEXT_OF(target->name), TEXT_OF(use));
     if (!decide->context->is_scan_current && !WF_MUTANT(ERASE_STALE_SCAN))
         return diag_fail(diag, PAWL_E_BUSY,
                          "the definition was used or changed during the check; nothing was "
@@ -189,9 +197,8 @@ static enum pawl_error replay_check(struct decide *decide)
         bytes_equal(value_map_string(first, BYTES_LITERAL("version")), target->version))
         return PAWL_OK;
     decide->decision->answer = value_null;
-    return diag_fail(
-        &decide->decision->diag, PAWL_E_CONFLICT,
-        "the request id was used for another version or operation; nothing was changed");
+    return wf_request_reject(
+        decide, false, BYTES_LITERAL("for another version or operation; nothing was changed"));
 }
 
 enum pawl_error wf_undeploy(struct decide *decide)

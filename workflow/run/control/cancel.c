@@ -1,5 +1,7 @@
 /* Ending a run from outside: with what it has done undone, or at once. */
+#include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
@@ -8,7 +10,7 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);
     if (ending != NULL && ending->row.state == TOKEN_STOPPED)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
                          "the run is compensating and has an open incident; use retry to try "
                          "again, skip to continue without that compensation, or terminate");
     if (ending != NULL)

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/past.h"
@@ -80,9 +81,13 @@ static enum pawl_error missed(struct decide *decide, struct bytes workflow_id, s
     char run[37];
     id128_format(id, run);
     if (!id128_is_none(id))
-        return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND, "there is no run %s", run);
-    return diag_fail(&decide->decision->diag, PAWL_E_NOT_FOUND, "there is no workflow \"%.*s\"",
-                     (int)workflow_id.size, (const char *)workflow_id.data);
+        return wf_reject(decide, PAWL_E_NOT_FOUND,
+                         REASON_WITH(decide->arena, RUN_NOT_FOUND, named_string("run", run)),
+                         "there is no run %s", run);
+    return wf_reject(
+        decide, PAWL_E_NOT_FOUND,
+        REASON_WITH(decide->arena, WORKFLOW_NOT_FOUND, named_text("workflowId", workflow_id)),
+        "there is no workflow \"%.*s\"", (int)workflow_id.size, (const char *)workflow_id.data);
 }
 
 enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
@@ -253,12 +258,14 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
 enum pawl_error wf_refuse_ended(struct decide *decide, const struct run *run)
 {
     if (run->row.status == RUN_FAULTED)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_FAULTED),
                          "the run has failed; use retry, skip or move to continue it");
     static const char *const how[] = {[RUN_COMPLETED] = "has completed",
                                       [RUN_TERMINATED] = "was terminated",
                                       [RUN_CANCELLED] = "was cancelled"};
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, RUN_FINISHED,
+                                 named_string("status", run_status_name(run->row.status))),
                      "the run %s and cannot be changed any more", how[run->row.status]);
 }
 
@@ -275,10 +282,10 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
 {
     bool is_needed;
     if (run_status_is_open(run->row.status))
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_OPEN),
                          "the run has not finished; cancel or terminate it first");
     if (has_gone_on(&decide->command->control, &run->row))
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_CHANGED),
                          "the run has changed since it was read; it was not deleted");
     TRY(wf_child_is_needed(decide, &run->row, &is_needed));
     if (is_needed)
@@ -327,8 +334,8 @@ static enum pawl_error failed_mend(struct decide *decide, struct run *run, const
 /* Else it would have to be helped on again, and again. */
 static enum pawl_error refuse_again(struct decide *decide, const struct run *run)
 {
-    return diag_fail(
-        &decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(
+        decide, PAWL_E_CONFLICT, REASON(WOULD_FAIL),
         "it would stop again immediately: %.*s; fix that first, or use skip or give-up",
         (int)run->stopped_by.size, (const char *)run->stopped_by.data);
 }
@@ -385,7 +392,7 @@ static enum pawl_error drain_check(struct decide *decide, const struct run *run,
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.halt.frozen != 0 &&
             (act == &acts[CONTROL_MOVE] || act == &acts[CONTROL_MIGRATE]))
-            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+            return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_DRAINING),
                              "cannot %s the run while it waits for running steps or compensations "
                              "to finish; nothing was changed; wait, or skip them",
                              act->name);

@@ -10,6 +10,7 @@
  * 4. If the other run has finished, the new one receives the signals that came after the step,
  * except those taken by the tasks that it is asked to redo.
  */
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/branch.h"
@@ -125,13 +126,14 @@ static enum pawl_error undone_check(struct decide *decide, const struct run *run
     if (past->last_index != old->last_index || past->last_ordinal != old->last_ordinal)
         return diag_fail(diag, PAWL_E_BUSY, "the run has changed meanwhile; try again");
     if (is_undoing(old))
-        return diag_fail(diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_COMPENSATING),
                          "the run is compensating; wait until it has finished");
     if (id128_is_none(old->heir))
         return PAWL_OK;
     id128_format(old->heir, heir);
-    return diag_fail(
-        diag, PAWL_E_CONFLICT,
+    return wf_reject(
+        decide, PAWL_E_CONFLICT,
+        REASON_WITH(decide->arena, RUN_REPLACED, named_string("run", heir)),
         "run %s has taken over this run's work and compensations; fork that run instead", heir);
 }
 
@@ -203,14 +205,15 @@ static struct bytes version_first(const struct run_row *old)
 static enum pawl_error run_new(struct decide *decide, const struct command *start, struct run *run)
 {
     const struct command *asked = decide->command;
-    struct pawl_diag *diag = &decide->decision->diag;
     decide->command = start;
     const enum pawl_error error = wf_run_new(decide, run);
     decide->command = asked;
     if (error != PAWL_E_EXISTS)
         return error;
     decide->decision->answer = value_null;
-    return diag_fail(diag, error,
+    return wf_reject(decide, error,
+                     REASON_WITH(decide->arena, FORK_ID_IN_USE,
+                                 named_text("workflowId", start->start.workflow_id)),
                      "the workflow '%.*s' is running; give the fork its own workflow ID, or end "
                      "that workflow first",
                      (int)start->start.workflow_id.size,
@@ -301,7 +304,7 @@ static enum pawl_error size_check(struct decide *decide)
         bytes += writes[i].key.size + writes[i].value.size + 16;
     if (count < DECISION_WRITES_MAX && bytes < ENTRY_BYTES_MAX)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+    return wf_reject(decide, PAWL_E_LIMIT, REASON(FORK_TOO_LARGE),
                      "the history before that step is too large to fork; the limit is %d rows and "
                      "%zu KiB; choose an earlier step, or move the run",
                      DECISION_WRITES_MAX - 1, ENTRY_BYTES_MAX >> 10);

@@ -1,8 +1,10 @@
 #include "workflow/run/control/items.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/state/item.h"
 
 enum pawl_error wf_items_move_check(struct decide *decide, const struct run *run,
@@ -41,10 +43,12 @@ static enum pawl_error task_check(struct decide *decide, const struct run *run,
     const char *reason = NULL;
     if (to->index == 0) /* the migration reports a missing task itself */
         return PAWL_OK;
+    const bool needs_upgrade = batch_can_become(from, to) && !batch_is_same(from, to) &&
+                               decide->context->level < LEVEL_WIDER_MIGRATION;
     if (!batch_can_become(from, to))
         reason = "a running loop cannot gain or lose 'concurrency' or its list of results, and a "
                  "sequential one cannot gain 'tolerate': let it finish, or move the run out of it";
-    else if (decide->context->level < LEVEL_WIDER_MIGRATION && !batch_is_same(from, to))
+    else if (needs_upgrade)
         reason = "changing the concurrency, tolerate or collect of a running loop needs cluster "
                  "version 12: let it finish, or finish the upgrade";
     else if ((from->concurrency > 1 || (from->concurrency == 1 && run->row.has_lanes)) &&
@@ -56,9 +60,14 @@ static enum pawl_error task_check(struct decide *decide, const struct run *run,
                  "idempotency keys: retry inside the loop instead";
     if (reason == NULL)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "cannot migrate to version %.*s: %.*s (%s)", TEXT_OF(tasks->to->version),
-                     TEXT_OF(from->pointer), reason);
+
+    struct reason blocked =
+        REASON_WITH(decide->arena, MIGRATION_BLOCKED, named_text("version", tasks->to->version));
+    if (needs_upgrade)
+        blocked = REASON_ADD(decide->arena, blocked,
+                             named_number("requiredVersion", LEVEL_WIDER_MIGRATION));
+    return wf_reject(decide, PAWL_E_CONFLICT, blocked, "cannot migrate to version %.*s: %.*s (%s)",
+                     TEXT_OF(tasks->to->version), TEXT_OF(from->pointer), reason);
 }
 
 /* Counts the lanes of the running loops. The tokens of a lane are adjacent. */
@@ -117,11 +126,13 @@ enum pawl_error wf_items_migration_check(struct decide *decide, const struct run
     }
     if (width_of(tasks->to, tasks->to->tasks[0], census.most) <= BRANCHES_MAX)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "cannot migrate to version %.*s: with the items that are running, the run "
-                     "could exceed %d concurrent branches; migrate to a version that only lowers "
-                     "'concurrency' first",
-                     TEXT_OF(tasks->to->version), BRANCHES_MAX);
+    return wf_reject(
+        decide, PAWL_E_CONFLICT,
+        REASON_WITH(decide->arena, MIGRATION_BLOCKED, named_text("version", tasks->to->version)),
+        "cannot migrate to version %.*s: with the items that are running, the run "
+        "could exceed %d concurrent branches; migrate to a version that only lowers "
+        "'concurrency' first",
+        TEXT_OF(tasks->to->version), BRANCHES_MAX);
 }
 
 /* ---- forks ---- */

@@ -72,13 +72,15 @@ static bool is_asking(const struct token *token)
 }
 
 /* Nothing there, or not any more. */
-static enum pawl_error refuse_nothing(struct decide *decide, const char *what)
+static enum pawl_error refuse_nothing(struct decide *decide, struct reason reason, const char *what)
 {
     const uint32_t incident = decide->command->control.incident;
     if (incident == 0)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "%s", what);
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "incident %u of the run is already resolved or does not exist", incident);
+        return wf_reject(decide, PAWL_E_CONFLICT, reason, "%s", what);
+    return wf_reject(
+        decide, PAWL_E_CONFLICT,
+        REASON_WITH(decide->arena, INCIDENT_NOT_OPEN, named_number("incident", incident)),
+        "incident %u of the run is already resolved or does not exist", incident);
 }
 
 /* ---- retry ---- */
@@ -243,7 +245,8 @@ static enum pawl_error repetition_check(struct decide *decide, const struct run 
     if (found.count == 0)
         return PAWL_OK;
     const struct bytes reason = wf_repeated_describe(decide, &found);
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, REPEATS_CHILD, named_flag("needsRepeat", true)),
                      "%.*s; nothing was changed; skip such a child, or accept the repetition",
                      (int)reason.size, (const char *)reason.data);
 }
@@ -310,7 +313,7 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
         if (is_meant(decide, run, token))
             TRY(wf_child_incident_check(decide, run, &token->row.awaited));
     return refuse_nothing(
-        decide,
+        decide, REASON(NOT_AT_TASK),
         run->row.is_held
             ? "no task there is waiting for a retry; the run is paused, and resume continues it"
             : "no task there is waiting for a retry");
@@ -447,11 +450,13 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
     if (count == 1)
         return wf_token_skip(decide, run, found);
     if (count > 1 && wf_item_depth(run, found) != 0)
-        return refuse_nothing(decide, "the run is waiting at several tasks or loop items; specify "
-                                      "one, as in 'charge[3]'");
-    return refuse_nothing(
-        decide, count == 0 ? "the run is not waiting for anything there that can be skipped"
-                           : "the run is waiting at several tasks; specify one");
+        return refuse_nothing(decide, REASON(ITEM_AMBIGUOUS),
+                              "the run is waiting at several tasks or loop items; specify "
+                              "one, as in 'charge[3]'");
+    return refuse_nothing(decide, count == 0 ? REASON(NOT_AT_TASK) : REASON(TASK_AMBIGUOUS),
+                          count == 0
+                              ? "the run is not waiting for anything there that can be skipped"
+                              : "the run is waiting at several tasks; specify one");
 }
 
 /* ---- giving up ---- */
@@ -462,7 +467,7 @@ enum pawl_error wf_give_up(struct decide *decide, struct run *run)
     while (token != NULL && (!token_row_has_incident(&token->row) || !is_meant(decide, run, token)))
         token = token->next;
     if (token == NULL)
-        return refuse_nothing(decide, "the run has no open incident there");
+        return refuse_nothing(decide, REASON(NOT_AT_TASK), "the run has no open incident there");
     return is_asking(token) || wf_token_state(token).tag == BRANCH_FAILED
                ? wf_fault_let_go(decide, run, token)
                : wf_terminate(decide, run);

@@ -12,6 +12,7 @@
  */
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/items.h"
@@ -154,9 +155,19 @@ static enum pawl_error refuse(struct migration *migration)
     for (int obstacle = 0; obstacle < OBSTACLES; obstacle++)
         met_tell(migration, (enum obstacle)obstacle, decide->scratch->size == begin);
     TRY(wf_scratch_take(decide, begin, &told));
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "cannot migrate to version %.*s: %.*s", TEXT_OF(version), (int)told.size,
-                     (const char *)told.data);
+
+    bool is_met[OBSTACLES] = {false};
+    for (size_t i = 0; i < migration->met_count; i++)
+        is_met[migration->met[i].obstacle] = true;
+    return wf_reject(
+        decide, PAWL_E_CONFLICT,
+        REASON_WITH(decide->arena, MIGRATION_BLOCKED, named_text("version", version),
+                    named_flag("needsMapping",
+                               is_met[IS_MISSING] || is_met[IS_ELSEWHERE] || is_met[IS_OTHERWISE]),
+                    named_flag("needsInput", is_met[LACKS_INPUT] || is_met[HAS_OLD_INPUT]),
+                    named_flag("needsRepeat", is_met[HAS_CHILD])),
+        "cannot migrate to version %.*s: %.*s", TEXT_OF(version), (int)told.size,
+        (const char *)told.data);
 }
 
 /* The run is at the task, or in it. entry_out 0: something is in the way. */

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/evaluate.h"
@@ -93,7 +94,9 @@ static enum pawl_error queued_check(struct decide *decide, struct run *run)
 {
     struct bytes input;
     if (decide->context->level < LEVEL_QUEUED_MIGRATION)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
+                                     named_number("requiredVersion", LEVEL_QUEUED_MIGRATION)),
                          "the run is queued, and migrating it needs cluster version %d; nothing "
                          "was changed; upgrade all nodes first",
                          LEVEL_QUEUED_MIGRATION);

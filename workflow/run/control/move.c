@@ -1,6 +1,7 @@
 /* A run goes on at another task: one of a list that it is in. What it waits for is given up, and
  * what it has done stays done. Going back is a jump like that of a `then`: the tasks from there on
  * are another visit, and so is their work. */
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/items.h"
@@ -63,7 +64,8 @@ static enum pawl_error input_choose(struct decide *decide, struct run *run,
     *number_out = token->row.value != 0 ? token->row.value : wf_token_top(token)->input;
     if (*number_out != 0)
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, INPUT_REQUIRED, named_flag("needsInput", true)),
                      "the current step has consumed its input; specify the input to continue with");
 }
 
@@ -172,8 +174,8 @@ enum pawl_error wf_move(struct decide *decide, struct run *run)
     struct pawl_diag *diag = &decide->decision->diag;
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         if (token->row.undoing.is_on)
-            return diag_fail(
-                diag, PAWL_E_CONFLICT,
+            return wf_reject(
+                decide, PAWL_E_CONFLICT, REASON(RUN_COMPENSATING),
                 "the run is compensating; wait until it has finished, or skip the compensation");
         const struct goal found = goal_find(decide, run, token);
         if (goal.token == NULL)

@@ -1,6 +1,8 @@
 /* A run that a person has paused. Steps that are out go on, and their reports count; no task and no
  * step begins. Timers go on: what was to follow one waits, but the limits of tasks are kept. */
+#include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/execute/drain.h"
@@ -30,8 +32,8 @@ enum pawl_error wf_pause(struct decide *decide, struct run *run)
 enum pawl_error wf_unpause(struct decide *decide, struct run *run)
 {
     if (!run->row.is_held && run->row.status == RUN_PAUSED)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(
+            decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
             "the run has an open incident: retry tries again, skip continues without the task, %s",
             wf_ending_token(run) != NULL ? "terminate ends the run as it is"
                                          : "cancel and terminate end the run");

@@ -6,6 +6,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "proto/reasons/reasons.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 
 enum { VISIT_DIGITS = 16 };
@@ -75,7 +77,7 @@ enum pawl_error wf_precondition_check(struct decide *decide, const struct run *r
     for (*token_out = run->tokens; *token_out != NULL; *token_out = (*token_out)->next)
         if (is_visit(run, row++, visit))
             return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_CHANGED),
                      "the run has moved on from that task visit, or its data has changed; nothing "
                      "was changed; check what the run is waiting for now");
 }

@@ -1,6 +1,7 @@
 #include "workflow/run/control/quarantine.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/parked.h"
 #include "workflow/run/decision/decision.h"
@@ -141,7 +142,8 @@ enum pawl_error wf_quarantine_defer(struct decide *decide)
         return wf_header_put(decide, run.id, &run.row, false);
     }
     id128_format(decide->quarantined, id);
-    return diag_fail(&decide->decision->diag, PAWL_E_WAITS_FOR_PERSON,
+    return wf_reject(decide, PAWL_E_WAITS_FOR_PERSON,
+                     REASON_WITH(decide->arena, RUN_QUARANTINED, named_string("run", id)),
                      "run %s is quarantined; nothing was changed; retry the run to lift the "
                      "quarantine, or terminate it",
                      id);

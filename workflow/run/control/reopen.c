@@ -9,6 +9,7 @@
  * 4. One whose place another has taken can only be cancelled, and undoes what is its own. No two
  * that run have one workflow id: if its own is taken, its run id serves as one from then on.
  */
+#include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -82,7 +83,8 @@ static enum pawl_error heir_settle(struct decide *decide, struct run *run, enum 
     TRY(own_undos_find(decide, run, &has_own));
     id128_format(run->row.heir, text);
     if (act != CONTROL_CANCEL || !has_own)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT,
+                         REASON_WITH(decide->arena, RUN_REPLACED, named_string("run", text)),
                          "run %s goes on with what this one has done, and undoes it if need be%s",
                          text, rest_hint(has_own));
     for (size_t i = run->undo_count; i-- > 0;)
@@ -137,7 +139,8 @@ static enum pawl_error name_take(struct decide *decide, const struct run *run)
     bool has_own;
     TRY(own_undos_find(decide, run, &has_own));
     id128_format(newest, text);
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, RUN_REPLACED, named_string("run", text)),
                      "the run has failed, and run %s has its workflow id since%s", text,
                      rest_hint(has_own));
 }

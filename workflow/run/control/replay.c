@@ -11,10 +11,12 @@
  */
 #include "workflow/run/control/replay.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/items.h"
 #include "workflow/run/control/quarantine.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/decision/used_zones.h"
@@ -358,7 +360,7 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     if (is_branch(event))
         return branch_again(replay, event);
     if (bytes_equal(event->type, BYTES_LITERAL(QUARANTINE_LIFT_NAME)))
-        return diag_fail(&replay->decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(replay->decide, PAWL_E_CONFLICT, REASON(FORK_AFTER_QUARANTINE),
                          "cannot fork from a step after a quarantine of the run; nothing was "
                          "changed; choose an earlier step, or move the run");
     if (control.act == 0)
@@ -436,6 +438,7 @@ static enum pawl_error input_again(struct replay *replay, const struct lived *li
     for (struct token *token; error == PAWL_E_CONFLICT && lived->event->kind != EV_CONTROLLED &&
                               (token = yielded_find(replay->run)) != NULL;) {
         replay->decide->decision->diag = (struct pawl_diag){.text = ""};
+        replay->decide->decision->reason = NO_REASON;
         TRY(yielded_continue(replay, token));
         error = live(replay, lived, start);
     }
@@ -449,8 +452,8 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
     if (run->row.input != 0) /* it has begun */
         TRY(wf_run_tell(replay->decide, run));
     if (replay->decide->arena->used > ARENA_BYTES_MAX / 2)
-        return diag_fail(
-            &replay->decide->decision->diag, PAWL_E_LIMIT,
+        return wf_reject(
+            replay->decide, PAWL_E_LIMIT, REASON(FORK_TOO_LARGE),
             "replaying the history before that step needs too much memory; the limit is "
             "%zu MiB; choose an earlier step, or move the run",
             ARENA_BYTES_MAX / 2 >> 20);

@@ -1,5 +1,6 @@
 /* Changing the data of a run: its variables (`$context`), and what the task at hand works on. An
  * object is laid over the one that is there, key by key; anything else takes its place. */
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
@@ -131,12 +132,12 @@ static enum pawl_error data_choose(struct decide *decide, struct run *run, struc
     if (count == 1)
         return PAWL_OK;
     if (count > 1 && wf_item_depth(run, data_out->token) != 0)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(ITEM_AMBIGUOUS),
                          "the run is at several tasks or loop items; specify one, as in "
                          "'charge[3]'");
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     count == 0 ? "the run is not at that task"
-                                : "the run is at several tasks; specify one");
+    return wf_reject(
+        decide, PAWL_E_CONFLICT, count == 0 ? REASON(NOT_AT_TASK) : REASON(TASK_AMBIGUOUS),
+        count == 0 ? "the run is not at that task" : "the run is at several tasks; specify one");
 }
 
 /* ---- what else is made of the same data ---- */
@@ -172,7 +173,10 @@ static enum pawl_error undos_check(struct decide *decide, struct run *run,
         bool reads;
         TRY(undo_reads_input(decide, run, token, &token->frames[i], &reads));
         if (reads)
-            return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+            return wf_reject(decide, PAWL_E_CONFLICT,
+                             REASON_WITH(decide->arena, COMPENSATION_HAS_OLD_INPUT,
+                                         named_text("task", name),
+                                         named_flag("canMove", wf_item_depth(run, token) == 0)),
                              "the compensation of '%.*s' would still use the old input; %s",
                              (int)name.size, (const char *)name.data,
                              wf_item_depth(run, token) != 0
@@ -385,7 +389,7 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
     struct expecting *expecting;
     struct token *first;
     if (control->variables.size == 0 && control->input.size == 0)
-        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+        return wf_reject(decide, PAWL_E_INVALID, REASON(NOTHING_TO_SET),
                          "nothing to set; specify variables or an input");
     TRY(tokens_find(decide, run, &first));
     TRY(expecting_find(decide, run, first, &expecting));

@@ -1,5 +1,6 @@
 /* Discards a run's unconsumed signals of one type. */
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -75,7 +76,7 @@ enum pawl_error wf_skip_signals(struct decide *decide, struct run *run)
     if (!is_loaded)
         return PAWL_E_NOT_LOADED;
     if (kept == run->row.arrivals.count && run->reliving == NULL)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(SIGNAL_NOT_FOUND),
                          "the run has no unconsumed signal of the type '%.*s'; nothing was changed",
                          TEXT_OF(decide->command->control.signals));
     run->discarded_signal_count = (uint32_t)(run->row.arrivals.count - kept);

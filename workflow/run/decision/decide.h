@@ -19,7 +19,8 @@
 
 struct fault {
     struct problem problem;
-    struct bytes value; /* the problem packed; empty until it is raised */
+    struct bytes value;   /* the problem packed; empty until it is raised */
+    struct reason reason; /* for a request that is rejected because of the fault */
     bool is_final;
     bool is_deliberate; /* the author or an operator wants it to fail the run if it is uncaught */
     uint64_t retry_after_us;

@@ -189,6 +189,7 @@ enum pawl_error wf_decide_if_allowed(struct decide *decide, const struct command
         error == PAWL_E_CORRUPT)
         return error;
     *refusal_out = error;
+    decide->decision->reason = NO_REASON; /* a later error of this decision must not inherit it */
     wf_decision_forget(decide);
     return PAWL_OK;
 }

@@ -1,6 +1,7 @@
 #include "workflow/run/decision/quota.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/gate/gate.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/time/time.h"
@@ -90,7 +91,8 @@ static enum pawl_error open_check(struct decide *decide, struct bytes name,
     if (most == 0 || (uint64_t)row->used.open_count < most + WF_MUTANT(QUOTA_PASSED))
         return PAWL_OK;
     TRY(wf_quota_answer(decide, "open", most, 0));
-    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, OPEN_WORKFLOWS_QUOTA, named_number("limit", most)),
                      "namespace '%.*s' has used up its quota of open workflows, %llu: none begins "
                      "until fewer are open",
                      (int)name.size, (const char *)name.data, (ull)most);
@@ -103,7 +105,8 @@ static enum pawl_error stored_check(struct decide *decide, struct bytes name,
     if (most == 0 || (uint64_t)row->used.stored_bytes < most)
         return PAWL_OK;
     TRY(wf_quota_answer(decide, "stored", most, 0));
-    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, STORAGE_QUOTA, named_number("limit", most)),
                      "namespace '%.*s' has used up its quota of stored bytes, %llu: no workflow "
                      "begins until some that have ended are deleted, by hand or by retention",
                      (int)name.size, (const char *)name.data, (ull)most);
@@ -150,8 +153,9 @@ static enum pawl_error rate_take(struct decide *decide, struct bytes name, struc
     char until[25];
     time_format(until_us, until);
     TRY(wf_quota_answer(decide, "starts", rule.rate, until_us));
-    return diag_fail(
-        &decide->decision->diag, PAWL_E_QUOTA,
+    return wf_reject(
+        decide, PAWL_E_QUOTA,
+        REASON_WITH(decide->arena, START_RATE_QUOTA, named_string("until", until)),
         "namespace '%.*s' has used up its quota of starts: no workflow begins until %s",
         (int)name.size, (const char *)name.data, until);
 }

@@ -1,6 +1,7 @@
 #include "workflow/run/decision/request.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/value_sum.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
@@ -150,10 +151,20 @@ static enum pawl_error may_disclose(struct decide *decide, const struct request_
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
+enum pawl_error wf_request_reject(struct decide *decide, bool has_other_content,
+                                  struct bytes earlier_use)
+{
+    const struct reason reason = REASON_WITH(decide->arena, REQUEST_ID_REUSED,
+                                             named_flag("hasOtherContent", has_other_content),
+                                             named_text("earlierUse", earlier_use));
+    return wf_reject(decide, PAWL_E_CONFLICT, reason, "the request id was used %.*s",
+                     (int)earlier_use.size, (const char *)earlier_use.data);
+}
+
 /* Answers with the first result, and names it, unless it may be from another namespace. */
 static enum pawl_error conflict_fail(struct decide *decide, const struct request_row *row)
 {
-    static const char used[] = "the request id was used for a different request";
+    static const char used[] = "for a different request";
     struct decision *decision = decide->decision;
     const size_t begin = decide->scratch->size;
     char request[37];
@@ -161,7 +172,7 @@ static enum pawl_error conflict_fail(struct decide *decide, const struct request
     if (row->kind != CMD_FINISH && row->kind != CMD_TASK)
         TRY(may_disclose(decide, row, &is_disclosed));
     if (!is_disclosed)
-        return diag_fail(&decision->diag, PAWL_E_CONFLICT, "%s; nothing was changed", used);
+        return wf_request_reject(decide, true, wf_text(decide, "%s; nothing was changed", used));
     id128_format(decide->command->request, request);
     if (row->answer.size > 0) {
         pack_value(decide->scratch, row->answer);
@@ -178,8 +189,9 @@ static enum pawl_error conflict_fail(struct decide *decide, const struct request
     const char *result = is_event                 ? "sent the event"
                          : row->kind == CMD_START ? "started the run"
                                                   : "returned the run";
-    return diag_fail(&decision->diag, PAWL_E_CONFLICT, "%s, which %s %.*s; nothing was changed",
-                     used, result, (int)name.size, (const char *)name.data);
+    return wf_request_reject(decide, true,
+                             wf_text(decide, "%s, which %s %.*s; nothing was changed", used, result,
+                                     (int)name.size, (const char *)name.data));
 }
 
 enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_out,
@@ -197,8 +209,7 @@ enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_o
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     TRY(error);
     if (row_out->kind != command->kind)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "the request id was used for another kind of request");
+        return wf_request_reject(decide, false, BYTES_LITERAL("for another kind of request"));
     if (row_out->content != 0 && row_out->content != content_of(command, true) &&
         row_out->content != content_of(command, false))
         return conflict_fail(decide, row_out);

@@ -105,9 +105,12 @@ static enum pawl_error run(struct computation *computation, const struct schema_
     switch (computation->kind) {
     case COMPUTE_EXPRESSION:
         return expression_run(computation, means, result_out, &computation->diag);
-    case COMPUTE_SCHEMA:
-        return schema_hold(operands[OPERAND_PROGRAM], operands[OPERAND_INPUT], means,
+    case COMPUTE_SCHEMA: {
+        struct schema_means described = *means;
+        described.mismatch = result_out;
+        return schema_hold(operands[OPERAND_PROGRAM], operands[OPERAND_INPUT], &described,
                            &computation->diag);
+    }
     case COMPUTE_SOURCE:
         return source_run(computation);
     case COMPUTE_ROW:
@@ -130,6 +133,8 @@ void computations_run(struct computations *computations)
     last->fuel_spent = HEAVY_FUEL - fuel;
     if (last->error == PAWL_OK)
         last->error = copy(&computations->arena, result, &last->result);
+    else if (last->kind == COMPUTE_SCHEMA) /* describes the mismatch */
+        last->result = arena_copy(&computations->arena, result);
     arena_done(&work);
 }
 

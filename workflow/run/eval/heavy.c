@@ -1,5 +1,7 @@
 #include "workflow/run/eval/heavy.h"
 
+#include "proto/reasons/reasons.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/time/zone.h"
 
@@ -114,8 +116,8 @@ static enum pawl_error refuse(struct decide *decide, const struct evaluation *ev
                               struct pawl_diag *diag)
 {
     if (evaluation->is_relived)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_LIMIT,
+        return wf_reject(
+            decide, PAWL_E_LIMIT, REASON(FORK_TOO_LARGE),
             "the expressions before that step are too large to replay; the limit is %d heavy ones, "
             "with %zu MiB of data and the work of %d; choose an earlier step, or move the run",
             HEAVIES_MAX, HEAVIES_BYTES_MAX >> 20, HEAVIES_FUEL / HEAVY_FUEL);
@@ -133,10 +135,12 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
     heavy->next = wf_heavy_first(computed->next);
     heavy->count++;
     zone_uses_add(&decide->zones, &computed->zones);
-    heavy->bytes += (uint32_t)computed->result.size;
+    heavy->bytes += computed->error == PAWL_OK ? (uint32_t)computed->result.size : 0;
     heavy->fuel_spent += (uint32_t)computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)
         return computed->error;
+    if (computed->kind == COMPUTE_SCHEMA) /* its result describes a mismatch */
+        *value_out = arena_copy(decide->arena, computed->result);
     if (computed->error != PAWL_OK)
         return diag_fail(diag, PAWL_E_EXPRESSION, "%s", computed->diag.text);
     *value_out = arena_copy(decide->arena, computed->result);

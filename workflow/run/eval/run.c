@@ -2,6 +2,7 @@
 
 #include "proto/codec/codec_delta.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
@@ -89,9 +90,13 @@ enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
     const enum pawl_error error = definition_get(decide, row, definition_out);
     if (error != PAWL_E_NOT_FOUND)
         return error;
-    return diag_fail(&decide->decision->diag, error, "the definition '%.*s' has no version '%.*s'",
-                     (int)row->definition.size, (const char *)row->definition.data,
-                     (int)row->version.size, (const char *)row->version.data);
+    return wf_reject(decide, error,
+                     REASON_WITH(decide->arena, DEFINITION_NOT_FOUND,
+                                 named_text("definition", row->definition),
+                                 named_text("version", row->version)),
+                     "the definition '%.*s' has no version '%.*s'", (int)row->definition.size,
+                     (const char *)row->definition.data, (int)row->version.size,
+                     (const char *)row->version.data);
 }
 
 static struct msg_definition version_of(const struct run_row *row)

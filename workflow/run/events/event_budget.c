@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/quota.h"
@@ -34,13 +35,17 @@ static enum pawl_error holder_describe(struct decide *decide, const struct event
     return text_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-static enum pawl_error fixed_limits_check(struct decide *decide, size_t event_bytes,
-                                          const struct events_row *kept, struct pawl_diag *diag)
+static enum pawl_error fixed_limits_check(struct decide *decide, enum publisher publisher,
+                                          size_t event_bytes, const struct events_row *kept,
+                                          struct pawl_diag *diag)
 {
     struct bytes holder;
     if (kept->count < EVENTS_KEPT_MAX && kept->bytes + event_bytes <= EVENTS_KEPT_BYTES_MAX)
         return PAWL_OK;
     TRY(holder_describe(decide, kept, &holder));
+    if (publisher == PUBLISHER_CLIENT)
+        decide->decision->reason = REASON_WITH(decide->arena, EVENT_BUDGET_FULL,
+                                               named_number("requiredVersion", LEVEL_EVENT_BUDGET));
     return diag_fail(
         diag, PAWL_E_LIMIT,
         "the namespace keeps %llu events of %llu MiB, the most below cluster version %d; nothing "
@@ -64,8 +69,12 @@ static enum pawl_error budget_check(struct decide *decide, struct bytes namespac
         used + event_bytes + EVENT_OVERHEAD_BYTES <= (has_reserve ? 2 * budget : budget))
         return PAWL_OK;
     TRY(holder_describe(decide, kept, &holder));
-    if (publisher == PUBLISHER_CLIENT)
+    if (publisher == PUBLISHER_CLIENT) {
         TRY(wf_quota_answer(decide, "events", budget, 0));
+        decide->decision->reason =
+            REASON_WITH(decide->arena, EVENT_BUDGET_FULL, named_number("bytes", used),
+                        named_number("limit", budget));
+    }
     return diag_fail(diag, PAWL_E_QUOTA,
                      "the event budget is full (%llu of %llu bytes); nothing was published; retry "
                      "when events have expired, or raise the quota 'events'%.*s",
@@ -78,7 +87,7 @@ enum pawl_error wf_event_budget_charge(struct decide *decide, struct bytes names
 {
     TRY(decide->context->level >= LEVEL_EVENT_BUDGET
             ? budget_check(decide, namespace_name, publisher, event_bytes, kept, diag)
-            : fixed_limits_check(decide, event_bytes, kept, diag));
+            : fixed_limits_check(decide, publisher, event_bytes, kept, diag));
     kept->count++;
     kept->bytes += event_bytes;
     return PAWL_OK;

@@ -9,7 +9,9 @@
  */
 #include "workflow/run/execute/advance.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/variable.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
@@ -379,7 +381,7 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
     struct values_bytes bytes = wf_values_sweep(run);
     decide->fuel_spent += sweep_fuel(run);
     if (run->reliving != NULL && decide->fuel_spent > PAST_FUEL)
-        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+        return wf_reject(decide, PAWL_E_LIMIT, REASON(FORK_TOO_LARGE),
                          "the history before that step is too large to replay; the limit is %d "
                          "units of work; choose an earlier step, or move the run",
                          PAST_FUEL);

@@ -2,8 +2,10 @@
 
 #include <assert.h>
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -37,7 +39,9 @@ enum pawl_error wf_id_queue_check_room(struct decide *decide, struct bytes names
     if (queue.queued_count < QUEUED_RUNS_MAX)
         return PAWL_OK;
     TRY(wf_quota_answer(decide, "queued", QUEUED_RUNS_MAX, 0));
-    return diag_fail(&decide->decision->diag, PAWL_E_QUOTA,
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, QUEUE_FULL, named_text("workflowId", workflow_id),
+                                 named_number("limit", QUEUED_RUNS_MAX)),
                      "the workflow '%.*s' has %d queued runs, which is the limit; nothing was "
                      "started; try again when some have finished",
                      TEXT_OF(workflow_id), QUEUED_RUNS_MAX);
@@ -152,7 +156,7 @@ enum pawl_error wf_id_queue_reject(struct decide *decide, const struct run *run,
     TRY(queue_get(decide, run, &queue));
     if (is_allowed_next && id128_equal(queue.run, run->id))
         return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_QUEUED),
                      "the run is queued, and accepts only cancel, terminate and migrate until its "
                      "turn; nothing was changed");
 }

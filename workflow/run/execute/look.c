@@ -8,6 +8,7 @@
  */
 #include "workflow/run/execute/look.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
@@ -193,8 +194,9 @@ enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct 
     TRY(wf_event_receive_unbounded(decide, run, event, sent, is_known_out));
     if (run->row.arrivals.count <= ARRIVALS_MAX)
         return PAWL_OK;
-    return diag_fail(
-        &decide->decision->diag, PAWL_E_LIMIT,
+    return wf_reject(
+        decide, PAWL_E_LIMIT,
+        REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX)),
         "the run already has %d unconsumed events, and accepts no more until it listens",
         ARRIVALS_MAX);
 }

@@ -4,6 +4,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/traceparent.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
 #include "workflow/rows/attribute.h"
@@ -74,8 +75,10 @@ static enum pawl_error start_check(struct decide *decide)
     if (start->on_conflict == ON_CONFLICT_QUEUE)
         TRY(queue_policy_check(decide));
     if (start->input.size > VALUE_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "an input can have at most %zu bytes",
-                         VALUE_BYTES_MAX);
+        return wf_reject(
+            decide, PAWL_E_LIMIT,
+            REASON_WITH(decide->arena, VALUE_TOO_LARGE, named_number("limit", VALUE_BYTES_MAX)),
+            "an input can have at most %zu bytes", VALUE_BYTES_MAX);
     return PAWL_OK;
 }
 
@@ -200,9 +203,12 @@ static enum pawl_error exists_fail(struct decide *decide, const struct target *t
     id128_format(target->before, text);
     TRY(answer_make(decide, &(struct request_row){.run = target->before, .is_existing = true},
                     target->workflow_id));
-    return diag_fail(&decide->decision->diag, PAWL_E_EXISTS, "the workflow '%.*s' %s: run %s",
-                     (int)target->workflow_id.size, (const char *)target->workflow_id.data, why,
-                     text);
+    return wf_reject(decide, PAWL_E_EXISTS,
+                     REASON_WITH(decide->arena, WORKFLOW_EXISTS,
+                                 named_text("workflowId", target->workflow_id),
+                                 named_string("run", text)),
+                     "the workflow '%.*s' %s: run %s", (int)target->workflow_id.size,
+                     (const char *)target->workflow_id.data, why, text);
 }
 
 static enum pawl_error before_terminate(struct decide *decide, struct id128 id)
@@ -257,16 +263,21 @@ static enum pawl_error version_find(struct decide *decide, struct target *target
                     key_name(decide->arena, target->namespace_name, start_of(decide)->definition),
                     &target->version);
     if (error == PAWL_E_NOT_FOUND)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_NOT_FOUND,
+        return wf_reject(
+            decide, PAWL_E_NOT_FOUND,
+            REASON_WITH(decide->arena, DEFINITION_NOT_FOUND,
+                        named_text("definition", start_of(decide)->definition)),
             "there is no definition '%.*s' in namespace '%.*s'",
             (int)start_of(decide)->definition.size, (const char *)start_of(decide)->definition.data,
             (int)target->namespace_name.size, (const char *)target->namespace_name.data);
     TRY(error);
     if (version_is_release(target->version))
         return PAWL_OK;
-    return diag_fail(
-        &decide->decision->diag, PAWL_E_NOT_FOUND,
+    return wf_reject(
+        decide, PAWL_E_NOT_FOUND,
+        REASON_WITH(decide->arena, DEFINITION_UNRELEASED,
+                    named_text("definition", start_of(decide)->definition),
+                    named_text("version", target->version)),
         "the definition '%.*s' has no release yet; to start %.*s, ask for that version",
         (int)start_of(decide)->definition.size, (const char *)start_of(decide)->definition.data,
         (int)target->version.size, (const char *)target->version.data);

@@ -2,6 +2,7 @@
  * which is also the workflow ID, is hashed with the requester, so it cannot name another's run. */
 #include <assert.h>
 
+#include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -48,7 +49,7 @@ static enum pawl_error input_check(struct decide *decide, const struct run *run,
     if (error != PAWL_E_EXPRESSION)
         return error;
     const struct bytes detail = decide->fault.problem.detail;
-    return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "%.*s; nothing was submitted",
+    return wf_reject(decide, PAWL_E_INVALID, decide->fault.reason, "%.*s; nothing was submitted",
                      (int)detail.size, (const char *)detail.data);
 }
 
@@ -141,6 +142,6 @@ enum pawl_error wf_submit(struct decide *decide)
     if (error != PAWL_E_CONFLICT && error != PAWL_E_EXISTS)
         return error;
     decide->decision->answer = value_null; /* it names the other run */
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "the request id was used for an earlier request; nothing was submitted");
+    return wf_request_reject(decide, false,
+                             BYTES_LITERAL("for an earlier request; nothing was submitted"));
 }

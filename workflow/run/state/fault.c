@@ -1,5 +1,6 @@
 #include "workflow/run/state/fault.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/run/decision/decision.h"
 
 enum pawl_error wf_fault(struct decide *decide, enum problem_kind kind, const char *format, ...)
@@ -48,8 +49,11 @@ enum pawl_error wf_fault_replace(struct decide *decide, const struct fault *earl
 enum pawl_error wf_refuse_fault(struct decide *decide, const char *what)
 {
     const struct bytes reason = problem_reason(&decide->fault.problem);
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "%s: %.*s", what, (int)reason.size,
-                     (const char *)reason.data);
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, WOULD_FAIL,
+                                 named_flag("failsSchema", reason_is(decide->fault.reason,
+                                                                     REASON_SCHEMA_MISMATCH))),
+                     "%s: %.*s", what, (int)reason.size, (const char *)reason.data);
 }
 
 enum pawl_error wf_fault_describe(struct decide *decide, struct bytes task, struct bytes reason,

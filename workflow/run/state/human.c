@@ -6,6 +6,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/regex/character.h"
 #include "workflow/run/decision/decision.h"
@@ -77,13 +78,18 @@ enum human_standing wf_human_standing(const struct human_task *task,
                : HUMAN_CANDIDATE;
 }
 
-enum pawl_error wf_human_admit(enum human_standing standing, struct pawl_diag *diag)
+enum pawl_error wf_human_admit(enum human_standing standing, struct reason *reason_out,
+                               struct pawl_diag *diag)
 {
-    if (standing == HUMAN_STRANGER)
+    if (standing == HUMAN_STRANGER) {
+        *reason_out = REASON(TASK_NOT_FOUND);
         return diag_fail(diag, PAWL_E_NOT_FOUND, "you have no open task with this ID");
-    if (standing == HUMAN_EXCLUDED)
+    }
+    if (standing == HUMAN_EXCLUDED) {
+        *reason_out = REASON(TASK_EXCLUDES_CALLER);
         return diag_fail(diag, PAWL_E_FORBIDDEN,
                          "this task excludes you; another candidate must complete it");
+    }
     return PAWL_OK;
 }
 

@@ -32,7 +32,8 @@ enum human_standing { HUMAN_STRANGER, HUMAN_EXCLUDED, HUMAN_CANDIDATE };
 enum human_standing wf_human_standing(const struct human_task *task,
                                       const struct task_viewer *viewer);
 /* Returns the error for a client that is no candidate, or PAWL_OK. */
-MUST_USE enum pawl_error wf_human_admit(enum human_standing standing, struct pawl_diag *diag);
+MUST_USE enum pawl_error wf_human_admit(enum human_standing standing, struct reason *reason_out,
+                                        struct pawl_diag *diag);
 /* Checks the arguments of a call, and reads the candidates. PAWL_E_INVALID. */
 MUST_USE enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes arguments,
                                                  struct human_task *task_out,

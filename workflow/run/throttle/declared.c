@@ -1,5 +1,6 @@
 #include "workflow/run/throttle/declared.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/read/node.h"
 
@@ -89,24 +90,31 @@ enum pawl_error wf_limits_declare(struct decide *decide, const struct definition
 
 enum pawl_error wf_limits_dissent(struct decide *decide, const struct definition *definition,
                                   struct bytes type, struct bytes document,
-                                  struct pawl_diag *dissent_out)
+                                  struct definition_warning *dissent_out)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     struct queues queues;
     TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
     const struct limit_declared *declared = queues.limit.declared.elements;
-    *dissent_out = (struct pawl_diag){.text = ""};
-    if (wf_rules_are_of_person(&queues.limit))
+    *dissent_out = (struct definition_warning){0};
+    if (wf_rules_are_of_person(&queues.limit)) {
+        dissent_out->reason =
+            REASON_WITH(decide->arena, LIMITS_OVERRIDDEN, named_text("type", type));
         return diag_fail(
-            dissent_out, PAWL_OK,
+            &dissent_out->diag, PAWL_OK,
             "an operator has set the limits of '%.*s'; those apply until they are removed",
             TEXT_OF(type));
+    }
     for (size_t i = 0; i < queues.limit.declared.count; i++)
         if (!bytes_equal(declared[i].definition, definition->name) &&
-            !bytes_equal(declared[i].document, document))
+            !bytes_equal(declared[i].document, document)) {
+            dissent_out->reason =
+                REASON_WITH(decide->arena, LIMITS_CONFLICT, named_text("type", type),
+                            named_text("definition", queues.limit.by));
             return diag_fail(
-                dissent_out, PAWL_OK,
+                &dissent_out->diag, PAWL_OK,
                 "'%.*s' declares other limits for '%.*s'; those of '%.*s' apply to all",
                 TEXT_OF(declared[i].definition), TEXT_OF(type), TEXT_OF(queues.limit.by));
+        }
     return PAWL_OK;
 }

@@ -8,6 +8,7 @@
 #ifndef PAWL_WORKFLOW_RUN_DECLARED_H
 #define PAWL_WORKFLOW_RUN_DECLARED_H
 
+#include "workflow/definition/definition.h"
 #include "workflow/run/throttle/queue.h"
 
 /* The rules are those of this document from now on; pauses stay. PAWL_E_INVALID: it is none. */
@@ -24,6 +25,7 @@ wf_limits_declare(struct decide *decide, const struct definition *definition, st
  * an empty one: nobody. */
 MUST_USE enum pawl_error wf_limits_dissent(struct decide *decide,
                                            const struct definition *definition, struct bytes type,
-                                           struct bytes document, struct pawl_diag *dissent_out);
+                                           struct bytes document,
+                                           struct definition_warning *dissent_out);
 
 #endif

@@ -134,8 +134,12 @@ static enum pawl_error call_check(struct compile *compile, const struct data_flo
         return PAWL_OK;
     const bool passes_input = !has_with && given->field_count > 0;
     TRY(compile_warn(compile, comparison.node,
-                     FINDING(compile, BAD_ARGUMENTS, named_text("type", type)), "'%.*s' %s%s%s%s",
-                     TEXT_OF(type), comparison.mismatch.text,
+                     FINDING(compile, BAD_ARGUMENTS, named_text("type", type),
+                             named_string("problem", comparison.mismatch.text),
+                             named_flag("passesInput", passes_input),
+                             named_flag("isConnector", step == NULL),
+                             named_shape(compile_finding_arena(compile), "data", flow, given, "")),
+                     "'%.*s' %s%s%s%s", TEXT_OF(type), comparison.mismatch.text,
                      passes_input ? "; without 'with', it gets " : "",
                      passes_input ? origin_phrase(flow, given, "").text : "",
                      step == NULL ? " (for a worker of your own, declare the step type)" : ""));

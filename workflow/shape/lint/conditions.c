@@ -122,7 +122,8 @@ static bool is_quoted_number(const struct datum *literal)
     return digits > 0 && points <= 1 && digits + points + (text.data[0] == '-') == text.size;
 }
 
-static struct phrase order_explain(const struct data_flow *flow, const struct misuse *misuse)
+static struct phrase order_explain(const struct data_flow *flow, const struct misuse *misuse,
+                                   struct comparison_facts *facts)
 {
     const struct shape *target = misuse->target;
     if ((target->kinds & KIND_NUMBER) != 0 && is_quoted_number(misuse->literal))
@@ -139,21 +140,24 @@ static struct phrase order_explain(const struct data_flow *flow, const struct mi
     const struct bytes sql = flow->definition->tasks[target->origin - 1]->source;
     if (!shapes_charge(flow->shapes, 4 * sql.size) || is_plain_number(sql, misuse->path))
         return (struct phrase){""};
+    facts->is_column = true;
     return phrase_of("orders a SQL column against a number, but a decimal arrives as a string, "
                      "which is greater than every number; convert it with 'tonumber', or declare "
                      "the column in output.schema");
 }
 
-struct phrase comparison_explain(const struct data_flow *flow, const struct misuse *misuse)
+struct phrase comparison_explain(const struct data_flow *flow, const struct misuse *misuse,
+                                 struct comparison_facts *facts)
 {
     if (misuse->kind == MISUSE_ORDER)
-        return order_explain(flow, misuse);
+        return order_explain(flow, misuse, facts);
     if (misuse->literal == NULL)
         return (struct phrase){""};
     const struct phrase options =
         other_options(flow->shapes, misuse->target->schema, *misuse->literal);
     if (options.text[0] == '\0')
         return options;
+    facts->options = options;
     return phrase_of("compares with a value that never occurs, because the schema allows only %s; "
                      "correct the value or the schema",
                      options.text);

@@ -13,7 +13,14 @@ struct verdict {
 /* Returns TRUTH_UNKNOWN also for a literal condition, which dead_code.c judges. */
 struct verdict condition_judge(const struct data_flow *flow, const struct scope *scope,
                                const struct expression *condition);
+
+struct comparison_facts {
+    struct phrase options; /* the values that the schema allows */
+    bool is_column;        /* the ordered value is an undeclared SQL column */
+};
+
 /* Returns what is wrong with a MISUSE_EQUALITY or a MISUSE_ORDER, or an empty phrase. */
-struct phrase comparison_explain(const struct data_flow *flow, const struct misuse *misuse);
+struct phrase comparison_explain(const struct data_flow *flow, const struct misuse *misuse,
+                                 struct comparison_facts *facts);
 
 #endif

@@ -104,9 +104,8 @@ static bool roots_search(struct search *search, const struct root *roots, uint32
     return false;
 }
 
-/* Returns an empty phrase if there is no such path. */
-static struct phrase path_find(const struct data_flow *flow, const struct scope *scope,
-                               const struct misuse *misuse)
+struct phrase remedy_path(const struct data_flow *flow, const struct scope *scope,
+                          const struct misuse *misuse)
 {
     struct search search = {.name = misuse->field, .shapes_left = SEARCH_SHAPES_MAX};
     struct root roots[ROOTS_MAX], target = {.shape = misuse->target};
@@ -133,14 +132,14 @@ static struct phrase path_find(const struct data_flow *flow, const struct scope 
 struct phrase remedy_find(const struct data_flow *flow, const struct scope *scope,
                           const struct misuse *misuse)
 {
-    const struct phrase path = path_find(flow, scope, misuse);
+    const struct phrase path = remedy_path(flow, scope, misuse);
     return path.text[0] != '\0' ? phrase_of("; write '%s'", path.text) : path;
 }
 
 struct phrase remedy_for_uri(const struct data_flow *flow, const struct scope *scope,
                              const struct misuse *misuse)
 {
-    const struct phrase path = path_find(flow, scope, misuse);
+    const struct phrase path = remedy_path(flow, scope, misuse);
     return path.text[0] != '\0' ? phrase_of("; replace '{%.*s}' with '${ %s | @uri }'",
                                             TEXT_OF(misuse->field), path.text)
                                 : path;
@@ -154,7 +153,7 @@ static bool is_name_character(uint8_t c)
 bool remedy_is_new(const struct data_flow *flow, const struct scope *scope,
                    const struct misuse *misuse, struct bytes text)
 {
-    const struct phrase phrase = path_find(flow, scope, misuse);
+    const struct phrase phrase = remedy_path(flow, scope, misuse);
     const struct bytes path = bytes_string(phrase.text);
     for (size_t at = 0, end = path.size; end <= text.size; at++, end++)
         if (memcmp(text.data + at, path.data, path.size) == 0 &&
@@ -174,4 +173,37 @@ struct phrase fields_phrase(const struct shape *shape)
                            TEXT_OF(shape->fields[i].name));
     }
     return phrase;
+}
+
+static const char *origin_name(const struct shape *shape, const char *path)
+{
+    const bool is_context = strcmp(path, "$context") == 0;
+    if (shape->origin == 0)
+        return NULL;
+    if (shape->origin == 1)
+        return is_context ? "initial-context" : "input";
+    return is_context ? "context" : "data";
+}
+
+struct reason_value named_shape(struct arena *arena, const char *key, const struct data_flow *flow,
+                                const struct shape *shape, const char *path)
+{
+    enum { FIELDS_MAX = 12 };
+    const uint32_t count = shape->field_count < FIELDS_MAX ? shape->field_count : FIELDS_MAX;
+    struct buffer fields = {0};
+    pack_array(&fields, count);
+    for (uint32_t i = 0; i < count; i++)
+        pack_string(&fields, utf8_cut(shape->fields[i].name, FIELDS_SHOWN_BYTES));
+
+    const struct bytes none = {NULL, 0};
+    const struct phrase kinds = kinds_phrase(shape);
+    const struct reason described = REASON_ADD(
+        arena, NO_REASON, named_string("kinds", kinds.text),
+        named_string("origin", origin_name(shape, path)),
+        named_text("task",
+                   shape->origin > 1 ? flow->definition->tasks[shape->origin - 1]->name : none),
+        named_string("path", path), named_flag("hasMoreFields", count < shape->field_count),
+        named_packed("fields", fields.is_failed ? none : buffer_bytes(&fields)));
+    buffer_done(&fields);
+    return named_packed(key, described.values);
 }

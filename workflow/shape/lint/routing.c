@@ -80,7 +80,8 @@ static enum pawl_error decision_check(struct compile *compile, const struct task
                     : bytes_string(leaving == FLOW_END ? "the end" : "the end of its list");
     TRY(compile_warn(compile, task->name,
                      FINDING(compile, INEFFECTIVE_SWITCH, named_text("task", task->name),
-                             named_text("next", quote[0] != '\0' ? name : bytes_of(NULL, 0)),
+                             named_text("next", target != 0 ? name : bytes_of(NULL, 0)),
+                             named_flag("endsRun", target == 0 && leaving == FLOW_END),
                              named_flag("hasDefault", count <= spec->count)),
                      "'%.*s' decides nothing: it leads to %s%.*s%s whichever case matches%s",
                      TEXT_OF(task->name), quote, TEXT_OF(name), quote,

@@ -20,7 +20,7 @@ struct warning {
     const struct expression *expression;
     struct bytes node, field;
     enum truth truth; /* of a constant condition */
-    const char *code;
+    struct reason reason;
     struct pawl_diag diag;
 };
 
@@ -49,16 +49,16 @@ static const struct task *replacer_find(const struct data_flow *flow, const stru
     return NULL;
 }
 
-static const char *replacement_explain(const struct data_flow *flow, const struct scope *scope,
-                                       const struct misuse *misuse, const char *access,
-                                       struct pawl_diag *diag)
+static struct reason replacement_explain(struct arena *arena, const struct data_flow *flow,
+                                         const struct scope *scope, const struct misuse *misuse,
+                                         const char *access, struct pawl_diag *diag)
 {
     const bool reads_data = misuse->path[0] == '\0' || strcmp(misuse->path, "$input") == 0;
     const struct task *step = scope->is_condition && reads_data
                                   ? replacer_find(flow, misuse->target, misuse->field)
                                   : NULL;
     if (step == NULL)
-        return NULL;
+        return NO_REASON;
     struct phrase remedy = remedy_find(flow, scope, misuse);
     if (remedy.text[0] == '\0')
         remedy = phrase_of("; keep the data with 'output: { as: $input }' on '%.*s'",
@@ -67,41 +67,56 @@ static const char *replacement_explain(const struct data_flow *flow, const struc
                     "'%s' reads the result of '%.*s', which has replaced the data that had this "
                     "field%s, or declare the result in output.schema",
                     access, TEXT_OF(origin_task(flow, misuse->target)->name), remedy.text);
-    return "replaced-data";
+
+    const struct phrase suggestion = remedy_path(flow, scope, misuse);
+    return REASON_WITH(arena, REPLACED_DATA, named_string("field", access),
+                       named_text("task", origin_task(flow, misuse->target)->name),
+                       named_text("replacedBy", step->name),
+                       named_string("suggestion", suggestion.text));
 }
 
-static const char *field_explain(const struct data_flow *flow, const struct scope *scope,
-                                 const struct misuse *misuse, bool is_in_uri,
-                                 struct pawl_diag *diag)
+static struct reason field_explain(struct arena *arena, const struct data_flow *flow,
+                                   const struct scope *scope, const struct misuse *misuse,
+                                   bool is_in_uri, struct pawl_diag *diag)
 {
     const struct shape *target = misuse->target;
     char access[ACCESS_PATH_BYTES];
     memcpy(access, misuse->path, sizeof access);
     access_path_add_field(access, misuse->field);
     if (target->is_step_result)
-        return replacement_explain(flow, scope, misuse, access, diag);
+        return replacement_explain(arena, flow, scope, misuse, access, diag);
     /* Any other null comes from a missing field, or is the first value of a loop. */
     if (target->rest == REST_OPEN || (target->kinds == KIND_NULL && target->schema.size == 0))
-        return NULL;
+        return NO_REASON;
     const struct phrase origin = origin_phrase(flow, target, misuse->path);
     struct phrase remedy =
         is_in_uri ? remedy_for_uri(flow, scope, misuse) : remedy_find(flow, scope, misuse);
     if (remedy.text[0] == '\0')
         remedy = fields_phrase(target);
+
+    const struct phrase suggestion = remedy_path(flow, scope, misuse);
+    const struct bytes values =
+        REASON_ADD(arena, NO_REASON, named_string("field", access),
+                   named_string("suggestion", suggestion.text),
+                   named_text("placeholder", is_in_uri ? misuse->field : bytes_of(NULL, 0)),
+                   named_flag("isNull", target->kinds == KIND_NULL),
+                   named_shape(arena, "data", flow, target, misuse->path))
+            .values;
+
     if (misuse->kind == MISUSE_INDEX) {
         (void)diag_fail(diag, PAWL_E_INVALID, "'%s' always fails, because %s is %s%s", access,
                         origin.text, kinds_phrase(target).text, remedy.text);
-        return "wrong-kind";
+        return (struct reason){REASON(WRONG_KIND).name, values};
     }
     if (target->rest == REST_DECLARED) {
         (void)diag_fail(diag, PAWL_E_INVALID, "'%s' is not declared for %s%s", access, origin.text,
                         remedy.text);
-        return "undeclared-field";
+        return (struct reason){REASON(UNDECLARED_FIELD).name, values};
     }
     (void)diag_fail(diag, PAWL_E_INVALID, "'%s' is always null, because %s %s%s", access,
                     origin.text, target->kinds == KIND_NULL ? "is null" : "has no such field",
                     remedy.text);
-    return "no-such-field";
+    return (struct reason){REASON(NO_SUCH_FIELD).name, values};
 }
 
 /* Returns, for example, "a string (the data from 'read')". Literals have no origin worth naming. */
@@ -121,40 +136,66 @@ static struct bytes trimmed_text(const struct expression *expression)
     return text;
 }
 
-static const char *condition_explain(const struct data_flow *flow, const struct scope *scope,
-                                     struct warning *warning)
+static struct reason condition_explain(struct arena *arena, const struct data_flow *flow,
+                                       const struct scope *scope, struct warning *warning)
 {
     const struct verdict verdict = condition_judge(flow, scope, warning->expression);
     if (verdict.truth == TRUTH_UNKNOWN)
-        return NULL;
+        return NO_REASON;
     warning->truth = verdict.truth;
     (void)diag_fail(&warning->diag, PAWL_E_INVALID, "'%.*s' is always %s: %s",
                     TEXT_OF(trimmed_text(warning->expression)),
                     verdict.truth == TRUTH_ALWAYS ? "true" : "false", verdict.cause.text);
-    return "constant-condition";
+    return REASON_WITH(arena, CONSTANT_CONDITION,
+                       named_text("expression", trimmed_text(warning->expression)),
+                       named_flag("result", verdict.truth == TRUTH_ALWAYS));
 }
 
-/* Writes the text of a warning and returns its code, or NULL if the misuse is harmless. */
-static const char *misuse_explain(const struct data_flow *flow, const struct scope *scope,
-                                  const struct expression *expression, const struct misuse *misuse,
-                                  struct pawl_diag *diag)
+static struct reason operands_reason(struct arena *arena, const struct data_flow *flow,
+                                     const struct scope *scope, const struct misuse *misuse,
+                                     struct bytes text)
+{
+    const char *operation = misuse->kind == MISUSE_ITERATION  ? "iterate"
+                            : misuse->kind == MISUSE_INDEX    ? "index"
+                            : misuse->kind == MISUSE_OPERANDS ? "combine"
+                                                              : "compare";
+    const struct reason reason = REASON_WITH(
+        arena, WRONG_KIND, named_text("task", scope->task->name), named_text("expression", text),
+        named_string("operation", operation), named_shape(arena, "data", flow, misuse->target, ""));
+    if (misuse->kind == MISUSE_ITERATION)
+        return reason;
+    return REASON_ADD(arena, reason, named_shape(arena, "other", flow, misuse->other, ""));
+}
+
+/* Writes the text of a warning and returns its reason, or none if the misuse is harmless. */
+static struct reason misuse_explain(struct arena *arena, const struct data_flow *flow,
+                                    const struct scope *scope, const struct expression *expression,
+                                    const struct misuse *misuse, struct pawl_diag *diag)
 {
     if (misuse->kind == MISUSE_EQUALITY || misuse->kind == MISUSE_ORDER) {
-        const struct phrase mistake = comparison_explain(flow, misuse);
+        struct comparison_facts facts = {0};
+        const struct phrase mistake = comparison_explain(flow, misuse, &facts);
         if (mistake.text[0] == '\0')
-            return NULL;
+            return NO_REASON;
         (void)diag_fail(diag, PAWL_E_INVALID, "'%.*s' %s", TEXT_OF(trimmed_text(expression)),
                         mistake.text);
-        return misuse->kind == MISUSE_ORDER ? "string-order" : "constant-condition";
+        if (misuse->kind == MISUSE_ORDER)
+            return REASON_WITH(arena, STRING_ORDER,
+                               named_text("expression", trimmed_text(expression)),
+                               named_flag("isColumn", facts.is_column));
+        return REASON_WITH(arena, CONSTANT_CONDITION,
+                           named_text("expression", trimmed_text(expression)),
+                           named_string("options", facts.options.text));
     }
     /* A field that is tested for may be absent, but a default also hides a typo. */
     if (misuse->is_guarded && (misuse->target->rest == REST_OPEN ||
                                !remedy_is_new(flow, scope, misuse, expression_text(expression))))
-        return NULL;
+        return NO_REASON;
     if (misuse->field.size > 0)
-        return field_explain(flow, scope, misuse, uri_is_member(trimmed_text(expression)), diag);
+        return field_explain(arena, flow, scope, misuse, uri_is_member(trimmed_text(expression)),
+                             diag);
     if (misuse->kind == MISUSE_UNLISTED_FIELD)
-        return NULL;
+        return NO_REASON;
     const struct phrase target = operand_phrase(flow, scope, misuse->target);
     const struct bytes text = trimmed_text(expression);
     if (misuse->kind == MISUSE_ITERATION)
@@ -170,7 +211,7 @@ static const char *misuse_explain(const struct data_flow *flow, const struct sco
             diag, PAWL_E_INVALID, "'%.*s' %s %s with %s; convert one with %s", TEXT_OF(text),
             misuse->kind == MISUSE_OPERANDS ? "always fails: it combines" : "compares", target.text,
             operand_phrase(flow, scope, misuse->other).text, "'tonumber' or 'tostring'");
-    return "wrong-kind";
+    return operands_reason(arena, flow, scope, misuse, text);
 }
 
 static void misuse_note(void *user, const struct scope *scope, const struct expression *expression,
@@ -185,11 +226,13 @@ static void misuse_note(void *user, const struct scope *scope, const struct expr
         if (misuse->kind == MISUSE_CONDITION ||
             bytes_equal(linter->warnings[i - 1]->field, misuse->field))
             return;
-    draft.code = misuse->kind == MISUSE_CONDITION
-                     ? condition_explain(linter->flow, scope, &draft)
-                     : misuse_explain(linter->flow, scope, expression, misuse, &draft.diag);
+    struct arena *arena = compile_finding_arena(linter->compile);
+    draft.reason =
+        misuse->kind == MISUSE_CONDITION
+            ? condition_explain(arena, linter->flow, scope, &draft)
+            : misuse_explain(arena, linter->flow, scope, expression, misuse, &draft.diag);
     struct warning *warning =
-        draft.code != NULL ? shapes_alloc(linter->flow->shapes, 0, sizeof *warning) : NULL;
+        draft.reason.name.size > 0 ? shapes_alloc(linter->flow->shapes, 0, sizeof *warning) : NULL;
     if (warning == NULL)
         return;
     for (size_t i = 0; i < linter->compile->site_count; i++)
@@ -237,7 +280,9 @@ static enum pawl_error items_check(struct compile *compile, const struct data_fl
     if (items == NULL || (items->kinds & KIND_ARRAY) != 0 || items->kinds <= KIND_NULL)
         return PAWL_OK;
     TRY(compile_warn(compile, node_key(value_map_part(task->source, BYTES_LITERAL("for")), "in"),
-                     FINDING(compile, WRONG_KIND, named_text("task", task->name)),
+                     FINDING(compile, WRONG_KIND, named_text("task", task->name),
+                             named_string("operation", "loop"),
+                             named_shape(compile_finding_arena(compile), "data", flow, items, "")),
                      "'for.in' must give an array, but gives %s from %s%s",
                      kinds_phrase(items).text, origin_phrase(flow, items, "").text,
                      fields_phrase(items).text));
@@ -290,8 +335,7 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     for (size_t i = 0; i < linter.count; i++) {
         if (!holds_for_all_uses(&linter, linter.warnings[i]))
             continue;
-        TRY(compile_warn(compile, linter.warnings[i]->node,
-                         (struct reason){.name = bytes_string(linter.warnings[i]->code)}, "%s",
+        TRY(compile_warn(compile, linter.warnings[i]->node, linter.warnings[i]->reason, "%s",
                          linter.warnings[i]->diag.text));
         compile_mark_code(compile);
     }

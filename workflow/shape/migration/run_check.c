@@ -1,8 +1,10 @@
 #include "workflow/shape/migration/run_check.h"
 
 #include "proto/base/array.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/migrate_data.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/value.h"
@@ -204,8 +206,10 @@ static enum pawl_error tokens_check(struct run_check *check)
         return limit_report(check);
     if (missing.text[0] == '\0')
         return PAWL_OK;
-    return diag_fail(
-        &check->decide->decision->diag, PAWL_E_CONFLICT,
+    return wf_reject(
+        check->decide, PAWL_E_CONFLICT,
+        REASON_WITH(check->decide->arena, MIGRATION_LACKS_DATA,
+                    named_text("version", check->run->definition->version)),
         "cannot migrate to version %.*s: %s, which this run does not have; nothing "
         "was changed; set the missing data, or add a default with '//' to the new version",
         TEXT_OF(check->run->definition->version), missing.text);

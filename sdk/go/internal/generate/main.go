@@ -113,7 +113,11 @@ func (g *generator) fields(name string, s *schema) string {
 		}
 		property := s.Properties[key]
 		text += comment(property.Description)
-		text += fmt.Sprintf("%s %s `json:%q`\n", exported(key), g.typeOf(property, payload), tag)
+		goType := g.typeOf(property, payload)
+		if key == "values" && (name == "DefinitionWarning" || name == "DefinitionFinding") {
+			goType = "*" + goType // with a map, programs could not compare findings
+		}
+		text += fmt.Sprintf("%s %s `json:%q`\n", exported(key), goType, tag)
 	}
 	return text
 }

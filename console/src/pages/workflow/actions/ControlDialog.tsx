@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { Schemas } from '../../../api/client';
+import { ApiError, type Schemas } from '../../../api/client';
 import { useVersions } from '../../../api/definitions';
 import { isOutage } from '../../../api/queries';
 import { buildGraph } from '../../../diagram/graph';
@@ -203,8 +203,9 @@ export function ControlDialog({
   else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
   const dryRun = useDryRun(live.workflow, operation, missing ? undefined : body);
   const result = dryRun?.error ? undefined : dryRun?.data;
+const rejection = dryRun?.error instanceof ApiError ? dryRun.error.values : {};
   const hasFields =
-    !isMigrate || form.input !== undefined || /\binput\b/.test(dryRun?.error?.message ?? '');
+    !isMigrate || form.input !== undefined || rejection.needsInput === true || rejection.failsSchema === true;
 
   return (
     <ActionDialog
@@ -293,7 +294,7 @@ export function ControlDialog({
         {!result && !dryRun?.error && <p className="muted">{missing ?? 'Checking…'}</p>}
       </section>
       {(operation === 'retry' || isMigrate) &&
-        (repeat || dryRun?.error?.message.includes('accept the repetition')) && (
+        (repeat || rejection.needsRepeat === true) && (
           <Checkbox
             label="Repeat the uncompensated work of steps and child workflows"
             checked={repeat}

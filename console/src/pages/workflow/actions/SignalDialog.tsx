@@ -32,7 +32,7 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
   const at = visitOf(opened, live, wait?.task);
   const task = wait?.task && valueAtPointer(document, wait.task);
   const fields = fieldsOf(dataSchemaOf(task));
-  const expected = expectedEvents(task, wait?.detail ?? '');
+  const expected = expectedEvents(task, wait);
   const formOf = (index: number) => {
     const { data, ...event } = expected[index] ?? ANY_EVENT;
     return { ...event, index, text: stringifyJson({ ...defaultsOf(fields), ...data }, 2) };
@@ -61,8 +61,7 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
         });
   const others = live.waits
     .filter((other) => wait && other.reason === 'event' && other.task !== wait.task)
-    .filter(({ detail = '' }) =>
-      expectedEvents(undefined, detail).some(({ type }) => !type || type === form.type),
+    .filter((other) => expectedEvents(undefined, other).some(({ type }) => !type || type === form.type),
     );
   return (
     <ActionDialog

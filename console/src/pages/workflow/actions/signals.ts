@@ -1,6 +1,6 @@
 /** Works out the events that a waiting `listen` task would accept. */
 
-import { isObject, parseJson, valueAt } from '../../../lib/json';
+import { isObject,  valueAt } from '../../../lib/json';
 
 export interface ExpectedEvent {
   /** Empty if the filter accepts any type. */
@@ -10,13 +10,13 @@ export interface ExpectedEvent {
   attributes: Record<string, unknown>;
 }
 
-// `why` describes a filter as: 'order.paid' with .data.order "o-1" and .["subject"] "x"
-const VALUE = String.raw`"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*|true|false`;
-const PATH = String.raw`(?:\.?\["[^"\\]*"\]|\.\w+)+`;
-const PARTS = new RegExp(
-  String.raw`(?:^|, or )(?:'([^']*)'|any type)| (?:with|and) (${PATH}) (${VALUE})|${VALUE}`,
-  'g',
-);
+/** A filter that is not met yet, as `why` lists it. */
+interface OpenFilter {
+  type: string;
+  expected: { from: string; value?: unknown }[];
+}
+
+const PLAIN_PATH = /^(?:\.?\["[^"\\]*"\]|\.\w+)+$/;
 
 function withValue(target: unknown, [key, ...rest]: string[], value: unknown): unknown {
   if (key === undefined) return value;
@@ -30,26 +30,32 @@ function filtersOf(task: unknown): unknown[] {
   return ['one', 'any', 'all'].flatMap((strategy) => valueAt(to, strategy) ?? []);
 }
 
+const typeOf = (given: unknown) => {
+  const type = valueAt(given, 'type');
+  return typeof type === 'string' && isLiteral(type) ? type : '';
+};
+
 /**
- * Returns one event for each filter that is not met yet. `detail` has the values that the run
+ * Returns one event for each filter that is not met yet. `wait` has the values that the run
  * expects, and `task` the constants. A correlation that is not a plain path is left to the user.
  */
-export function expectedEvents(task: unknown, detail: string): ExpectedEvent[] {
-  const events: unknown[] = [];
-  for (const [text, type, path, value] of detail.matchAll(PARTS)) {
-    if (path && value) {
-      const keys = [...path.matchAll(/\["(.*?)"\]|\w+/g)].map(([word, quoted]) => quoted ?? word);
-      events.push(withValue(events.pop(), keys, parseJson(value)));
-    } else if (type !== undefined || text.endsWith('any type')) {
-      const given = filtersOf(task)
-        .map((filter) => valueAt(filter, 'with'))
-        .find((item) => valueAt(item, 'type') === type);
-      const constants = Object.entries(isObject(given) ? given : {}).filter(([, item]) =>
-        isLiteral(item),
-      );
-      events.push({ ...Object.fromEntries(constants), type });
+export function expectedEvents(task: unknown, wait?: { values?: unknown }): ExpectedEvent[] {
+  if (!wait) return [];
+  const written = filtersOf(task).map((filter) => valueAt(filter, 'with'));
+  // A leader of an older release lists no filters, so every filter of the task counts as open.
+  const open = (valueAt(wait.values, 'events') as OpenFilter[] | undefined) ?? written.map((given): OpenFilter => ({ type: typeOf(given), expected: [] }));
+
+  const events = open.map(({ type, expected }) => {
+    const given = written.find((item) => typeOf(item) === type);
+    const constants = Object.entries(isObject(given) ? given : {}).filter(([, item]) => isLiteral(item));
+    let event: unknown = { ...Object.fromEntries(constants), type };
+    for (const { from, value } of expected) {
+      if (value === undefined || value === null || !PLAIN_PATH.test(from.trim())) continue;
+      const keys = [...from.matchAll(/\["(.*?)"\]|\w+/g)].map(([word, quoted]) => quoted ?? word);
+      event = withValue(event, keys, value);
     }
-  }
+    return event;
+  });
   return events.filter(isObject).map(({ type, data, ...attributes }) => ({
     type: typeof type === 'string' ? type : '',
     data: isObject(data) ? data : {},

@@ -1,0 +1,19 @@
+/* Tells `pawl serve` which setting a program has rejected, so that it can name the line of its own
+ * file. A report is one line of JSON on standard error, before the program's error. The functions
+ * do nothing unless `pawl serve` has set the variable. */
+#ifndef PAWL_RUNTIME_MISTAKE_H
+#define PAWL_RUNTIME_MISTAKE_H
+
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
+
+#define MISTAKE_VARIABLE "PAWL_SERVE_CHECK"
+
+/* Reports the option, named without its leading hyphens, unless `error` is PAWL_OK. Returns `error`. */
+enum pawl_error mistake_in_option(const char *option, enum pawl_error error);
+/* Reports one element of an option that is a list. */
+void mistake_in_element(const char *option, struct bytes element);
+/* `problem` is the error's message without its position. */
+void mistake_in_file(const char *path, uint32_t line, uint32_t column, const char *problem);
+
+#endif

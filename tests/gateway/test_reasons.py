@@ -1,0 +1,171 @@
+"""Provokes errors, findings and waits, and checks their reasons, values, hints and manual pages."""
+import json
+import os
+import re
+from pathlib import Path
+
+import pytest
+from cluster import wait_until
+from gateway import Gateway
+
+DOCS = Path(__file__).parents[2] / 'docs'
+REFERENCE = (DOCS / 'reference/reasons.md').read_text()
+API = '/v1/namespaces/default/'
+LISTEN = """{listen: {to: {any: [{with: {type: paid},
+  correlate: {id: {from: .data.id, expect: '${ $workflow.workflowId }'}}}, {with: {type: b}}]}}}"""
+FORM = '{type: object, properties: {lines: {items: {required: [sku]}}}}'
+TASKS = {
+    'done': '{set: {a: 1}}',
+    'step': '{call: work}',
+    'web': '{call: http, with: {method: get, endpoint: "https://shop.example"}}',
+    'both': '{fork: {branches: [a: {call: work}, b: {call: work}]}}',
+    'listen': LISTEN,
+    'failed': '{raise: {error: {type: validation, status: 400}}}',
+    'parent': '{run: {workflow: {namespace: default, name: listen, version: 1.0.0}}}',
+    'human': f'{{call: pawl.human, with: {{title: Check, groups: [staff], form: {FORM}}}}}',
+}
+ERRORS = [
+    ('wf show nobody', 'workflow-not-found', {'workflowId': 'nobody'}, '-n selects'),
+    ('wf result nobody', 'workflow-not-found', {'workflowId': 'nobody'}, ''),
+    ('wf start nothing', 'definition-not-found', {'definition': 'nothing'}, ''),
+    ('wf start step --id step', 'workflow-exists', {'workflowId': 'step'}, ''),
+    ('wf pause done', 'run-finished', {'status': 'completed'}, ''),
+    ('wf signal failed paid', 'run-faulted', {}, ''),
+    ('wf skip both', 'task-ambiguous', {}, '--task'),
+    ('wf fork step --from first --id listen', 'fork-id-in-use', {'workflowId': 'listen'}, '--id'),
+    ('wf migrate step --to 2.0.0', 'migration-blocked', {'needsMapping': True}, '--map OLD=NEW'),
+    ('limit rm work', 'limit-paused', {'type': 'work'}, 'pawl limit resume'),
+    ('task show nothing', 'task-not-found', {}, 'pawl task ls'),
+    ('cluster remove nobody', 'member-not-found', {}, 'pawl cluster status'),
+]
+WAITS = [
+    ('web', 'no-worker', {'isConnector': True}, 'pawl connect TYPE'),
+    ('step', 'limit', {'isPaused': True}, 'pawl limit resume'),
+    ('parent', 'child-workflow', {}, 'pawl wf why accepts'),
+    ('failed', 'failed', {'canMove': True}, 'pawl wf move'),
+    ('listen', 'event', {'events': [
+        {'type': 'paid', 'expected': [{'from': '.data.id', 'value': 'listen'}]},
+        {'type': 'b', 'expected': []}]}, ''),
+]
+
+
+def source(name, task, version='1.0.0', key='first'):
+    return (f'document: {{dsl: 1.0.3, namespace: default, name: {name}, version: {version}}}\n'
+            f'do: [{key}: {task}]\n')
+
+
+def expect(found, reason, values):
+    """Also checks that the reference describes every value."""
+    assert found.get('reason') == reason, found
+    assert found['values'].items() >= values.items(), found
+    [row] = re.findall(rf'^\| `{reason}` \|(.*)', REFERENCE, re.M)
+    assert [key for key in found['values'] if f'`{key}`' not in row] == []
+
+
+def deploy(test, *names):
+    test.pawl_ok('def', 'deploy', *(test.write(f'{name}.yaml', source(name, TASKS[name]))
+                                    for name in names))
+
+
+@pytest.fixture
+def gateway(test):
+    test.cluster(1).form()
+    return Gateway(test).start()
+
+
+def test_errors_and_waits(test, gateway):
+    deploy(test, *TASKS)
+    test.pawl_ok('limit', 'pause', 'work')
+    for name in TASKS:
+        gateway.post(API + 'workflows', {'definition': name, 'workflowId': name})
+    renamed = test.write('renamed.yaml', source('step', TASKS['step'], '2.0.0', 'other'))
+    test.pawl_ok('def', 'deploy', renamed)
+
+    for command, reason, values, hint in ERRORS:
+        problem = json.loads(test.pawl(*command.split(), '-o', 'json').err)
+        expect(problem, reason, values)
+        assert hint in problem.get('hint', ''), command
+    assert '--map OLD=NEW' in test.pawl('def', 'diff', test.path('step.yaml'), renamed).err
+
+    for name, reason, values, hint in WAITS:
+        [wait] = gateway.get(f'{API}workflows/{name}/why').json['waits']
+        expect(wait, reason, values)
+        assert hint in test.pawl_ok('wf', 'why', name).err, name
+
+    expect(gateway.post(API + 'workflows/done/pause', {}).json, 'run-finished',
+           {'status': 'completed'})
+    assert 'reason' not in gateway.post(API + 'workflows', {'typo': 1}).json
+    for name in ('done', 'step'):
+        reused = gateway.post(API + 'workflows', {'definition': name},
+                              headers={'Idempotency-Key': 'once'}).json
+    expect(reused, 'request-id-reused', {'hasOtherContent': True})
+
+    [wait] = gateway.get(API + 'workflows/human/why').json['waits']
+    complete = ('task', 'complete', wait['values']['taskId'], '-o', 'json', '--data')
+    for count in (1, 5000):
+        data = json.dumps({'lines': [{'sku': 1}] * count + [{}]})
+        expect(json.loads(test.pawl(*complete, data).err), 'schema-mismatch',
+               {'path': f'/lines/{count}', 'missing': 'sku'})
+    test.pawl_ok(*complete, '{}')
+    user = test.pawl_ok('wf', 'result', 'human').json['by']
+    expect(json.loads(test.pawl(*complete, '{}').err), 'task-completed', {'user': user})
+
+
+def test_findings(test, gateway):
+    text = source('listen', LISTEN)
+    path = test.write('listen.yaml', text)
+    wait_until('the current cluster version',
+               lambda: gateway.get('/v1/cluster').json['clusterVersion'] >= 13)
+    for findings in (test.pawl_ok('def', 'lint', path, '-o', 'json').json,
+                     gateway.post('/v1/authoring/lint', {'source': text}).json['findings'],
+                     test.pawl_ok('def', 'deploy', path, '-o', 'json').json['warnings']):
+        expect(findings[0], 'no-timeout', {'task': 'first', 'waitsFor': 'event'})
+
+    rejected = gateway.post(API + 'definitions', body=source('bad', '{wait: soon}'),
+                            headers={'Content-Type': 'application/yaml'}).json
+    expect(rejected, 'definition-rejected', {})
+    expect(rejected['findings'][0], 'invalid', {})
+    web = test.write('web.yaml', source('web', TASKS['web']))
+    assert 'pawl connect TYPE' in test.pawl_ok('def', 'deploy', web).err
+
+    test.pawl('cluster', 'voters', '3')
+    expect(gateway.get('/v1/cluster').json['problemReasons'][-1], 'voters-missing',
+           {'voters': 1, 'targetVoters': 3})
+    assert 'hint: add a node with pawl cluster join' in test.pawl('cluster', 'status').out
+
+
+def test_the_api_and_the_table_have_the_same_waits():
+    schemas = json.loads((DOCS / 'reference/openapi.json').read_text())['components']['schemas']
+    section = REFERENCE.split('## Waits')[1].split('\n## ')[0]
+    assert (sorted(re.findall(r'^\| `(.+?)`', section, re.M))
+            == sorted(schemas['Wait']['properties']['reason']['enum']))
+
+
+def has_remedy(output):
+    """Returns true if the troubleshooting page quotes a part of the message."""
+    cells = re.findall(r'^\| (`.*?`) \|', (DOCS / 'operating/troubleshooting.md').read_text(), re.M)
+    return any(quote in output for quote in re.findall(r'`(.+?)`', ' '.join(cells)))
+
+
+def test_troubleshooting_has_the_messages_that_users_see(test):
+    cluster = test.cluster(1).form()
+    assert has_remedy(Path(cluster.nodes[0].log_path).read_text())
+    deploy(test, 'step', 'web', 'listen', 'failed')
+    test.pawl_ok('limit', 'pause', 'work')
+    for name in ('step', 'web', 'listen', 'failed'):
+        test.pawl('wf', 'start', name, '--id', name)
+        assert has_remedy(test.pawl_ok('wf', 'why', name).out), name
+
+    for task in ('{call: other}', '{do: [a: {call: work, then: first}]}'):
+        path = test.write('changed.yaml', source('step', task))
+        assert has_remedy(test.pawl('def', 'deploy', path).err), task
+    assert has_remedy(test.pawl('wf', 'show', 'nobody').err)
+
+    reader = test.path('reader.pawl')
+    test.pawl_ok('auth', 'create', 'reader', '--can', 'read', '--out', reader)
+    test.environment['PAWL_CONNECTION'] = reader
+    denied = test.pawl('wf', 'start', 'step').err
+    assert has_remedy(denied)
+    assert 'pawl auth whoami' in denied
+    os.chmod(reader, 0o644)
+    assert has_remedy(test.pawl('wf', 'ls').err)
