@@ -5,7 +5,6 @@ import re
 from pathlib import Path
 
 import pytest
-from cluster import wait_until
 from gateway import Gateway
 
 DOCS = Path(__file__).parents[2] / 'docs'
@@ -112,14 +111,12 @@ def test_errors_and_waits(test, gateway):
 
 
 def test_findings(test, gateway):
-    text = source('listen', LISTEN)
-    path = test.write('listen.yaml', text)
-    wait_until('the current cluster version',
-               lambda: gateway.get('/v1/cluster').json['clusterVersion'] >= 13)
+    text = source('typo', '{raise: {error: {type: timeuot, status: 408}}}')
+    path = test.write('typo.yaml', text)
     for findings in (test.pawl_ok('def', 'lint', path, '-o', 'json').json,
                      gateway.post('/v1/authoring/lint', {'source': text}).json['findings'],
                      test.pawl_ok('def', 'deploy', path, '-o', 'json').json['warnings']):
-        expect(findings[0], 'no-timeout', {'task': 'first', 'waitsFor': 'event'})
+        expect(findings[0], 'unknown-error-type', {'type': 'timeuot'})
 
     rejected = gateway.post(API + 'definitions', body=source('bad', '{wait: soon}'),
                             headers={'Content-Type': 'application/yaml'}).json

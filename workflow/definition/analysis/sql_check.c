@@ -128,6 +128,8 @@ static enum pawl_error statement_check(struct compile *compile, struct bytes map
     else
         return text_check(compile, map, key);
     compile_mark_code(compile);
+    /* Both were released under the code of a more general rule. */
+    compile->findings->finding[compile->findings->count - 1].code = "bad-arguments";
     return text_check(compile, map, key);
 }
 

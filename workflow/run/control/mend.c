@@ -280,7 +280,8 @@ static enum pawl_error key_renew(struct decide *decide, struct run *run)
         if (!(run->is_reopened || can_retry(&token->row)) || !is_meant(decide, run, token))
             continue;
         if (found != NULL)
-            return refuse_nothing(decide, "a new key applies to one step; specify its task");
+            return refuse_nothing(decide, REASON(TASK_AMBIGUOUS),
+                                  "a new key applies to one step; specify its task");
         found = token;
     }
     return found != NULL ? wf_key_renew(decide, run, found) : PAWL_OK;
@@ -307,8 +308,9 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
     if (count > 0)
         return PAWL_OK;
     if (spares_unknown)
-        return refuse_nothing(decide, "only steps with an unknown outcome are waiting; nothing was "
-                                      "changed; find out whether each happened, and settle it");
+        return refuse_nothing(decide, REASON(ONLY_UNKNOWN_OUTCOMES),
+                              "only steps with an unknown outcome are waiting; nothing was "
+                              "changed; find out whether each happened, and settle it");
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (is_meant(decide, run, token))
             TRY(wf_child_incident_check(decide, run, &token->row.awaited));
