@@ -41,6 +41,22 @@ type Error struct {
 
 func (e *Error) Error() string { return "pawl: " + e.Code + ": " + e.Message }
 
+// Reason returns a stable refinement of Code, such as "run-finished", or "" if there is none.
+func (e *Error) Reason() string {
+	if e.Response == nil {
+		return ""
+	}
+	return e.Response.Reason
+}
+
+// Values returns the values of the reason, or nil.
+func (e *Error) Values() map[string]any {
+	if e.Response == nil {
+		return nil
+	}
+	return e.Response.Values
+}
+
 // Unwrap returns the underlying network or context error, if any.
 func (e *Error) Unwrap() error { return e.cause }
 

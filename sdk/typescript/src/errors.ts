@@ -44,6 +44,10 @@ export class PawlError extends Error {
   override name = 'PawlError';
   /** One of pawl's error codes, such as `NOT_FOUND`. */
   readonly code: string;
+  /** A stable refinement of the code, such as `run-finished`, if the error has one. */
+  readonly reason: string | undefined;
+  /** The values of the reason, such as `{ status: 'completed' }`. */
+  readonly values: Record<string, unknown>;
   readonly retryable: boolean;
   readonly retryAfterMs: number | undefined;
   /** The gateway's error response, if it sent one. */
@@ -55,6 +59,8 @@ export class PawlError extends Error {
   constructor(message: string, details: PawlErrorDetails) {
     super(`${details.code}: ${message}`, details.cause ? { cause: details.cause } : {});
     this.code = details.code;
+    this.reason = details.response?.reason as string | undefined;
+    this.values = (details.response?.values as Record<string, unknown> | undefined) ?? {};
     this.outcome = details.outcome ?? 'none';
     this.retryable = details.retryable ?? false;
     this.retryAfterMs = details.retryAfterMs;

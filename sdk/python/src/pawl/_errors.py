@@ -14,6 +14,9 @@ class PawlError(Exception):
     that the call started a workflow, and then the workflow or the wait for it failed. `response`
     is the gateway's problem document, if one was received. `retry_after` is the response's
     `Retry-After`, in seconds.
+
+    `reason` is a stable refinement of the code, such as `run-finished`, or None. `values` holds
+    its details. Decide by these, because any release may reword `detail`.
     """
 
     def __init__(
@@ -34,6 +37,8 @@ class PawlError(Exception):
         self.retryable = retryable
         self.status = status
         self.response = response or {}
+        self.reason: str | None = self.response.get("reason")
+        self.values: dict[str, Any] = self.response.get("values") or {}
         self.retry_after = retry_after
         self.idempotency_key: str | None = None
 

@@ -172,6 +172,7 @@ func describe(err error) object {
 	}
 	return object{
 		"code": failure.Code, "outcome": failure.Outcome, "message": err.Error(),
+		"reason": failure.Reason(), "values": failure.Values(),
 		"problem": failure.Problem, "cause": cause,
 	}
 }

@@ -257,6 +257,8 @@ async def answer(client, command):
     except Exception as error:
         line = {'error': {'code': getattr(error, 'code', 'LOCAL'), 'message': repr(error),
                           'outcome': getattr(error, 'outcome', 'none'),
+                          'reason': getattr(error, 'reason', None),
+                          'values': getattr(error, 'values', None),
                           'problem': getattr(error, 'problem', None),
                           'cause': error.__cause__ and repr(error.__cause__)}}
     print(json.dumps({'id': command['id'], **line}), flush=True)

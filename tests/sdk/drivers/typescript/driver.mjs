@@ -212,10 +212,18 @@ async function serveCommands(timeoutMs) {
     const command = JSON.parse(line);
     execute(client, command).then(
       (ok) => print({ id: command.id, ok: ok ?? null }),
-      ({ code = 'LOCAL', outcome = 'none', message, problem = null, cause }) =>
+      ({ code = 'LOCAL', outcome = 'none', message, reason, values, problem = null, cause }) =>
         print({
           id: command.id,
-          error: { code, outcome, message, problem, cause: cause ? String(cause) : null },
+          error: {
+            code,
+            outcome,
+            message,
+            reason,
+            values,
+            problem,
+            cause: cause ? String(cause) : null,
+          },
         }),
     );
   }

@@ -1,6 +1,7 @@
 package example.pawl;
 
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A failed call. */
@@ -55,6 +56,19 @@ public final class PawlException extends RuntimeException {
   /** Returns one of pawl's error codes, such as NOT_FOUND. */
   public String code() {
     return code;
+  }
+
+  /** Returns a stable refinement of the code, such as run-finished, or null if there is none. */
+  public @Nullable String reason() {
+    Api.Problem response = response();
+    return response == null ? null : response.reason();
+  }
+
+  /** Returns the values of the reason, which may be empty. */
+  public Map<String, ?> values() {
+    Api.Problem response = response();
+    Map<String, ?> values = response == null ? null : response.values();
+    return values == null ? Map.of() : values;
   }
 
   public Outcome outcome() {

@@ -116,6 +116,10 @@ public final class Driver {
           object(
               "code",
               e.code(),
+              "reason",
+              e.reason(),
+              "values",
+              e.values(),
               "outcome",
               e.outcome().name().toLowerCase(Locale.ROOT),
               "message",
