@@ -72,14 +72,14 @@ static const struct {
     {"{}move with a new input", "canMove", NULL},
     {"{}skip unwanted signals", "canSkip", NULL},
     {"{}; start a connector", "isConnector", NULL},
-    {"{}until the limit is resumed", "isPaused", NULL},
-    {"{}to end the pause", "isPaused", NULL},
+    {"{}until the limit is resumed", "paused", NULL},
+    {"{}to end the pause", "paused", NULL},
     {"{}the run is quarantined because", "incidentKind", "quarantine"},
     {"{}its child workflow {child} has not finished", NULL, NULL},
     {"{}an incident of the workflow {blockedWorkflow}: ", NULL, NULL},
     {"{} (task {selector})", NULL, NULL},
     {"{} does not fit its schema: {} must have '{missing}'; ", NULL, NULL},
-    {"{}; the cluster version stays at {} because {heldBy}", NULL, NULL},
+    {"{}; the cluster version stays at {} because {versionHeldBy}", NULL, NULL},
 };
 
 /* Returns the text of a pattern up to its next capture. */
@@ -141,7 +141,7 @@ struct reason legacy_reason(enum pawl_error error, struct bytes message, struct 
 
     /* A held upgrade can cause an error with any code. */
     const struct reason held = clauses_add(REASON(CLUSTER_VERSION_TOO_LOW), message, arena);
-    return reason_has(held, "heldBy") ? held : NO_REASON;
+    return reason_has(held, "versionHeldBy") ? held : NO_REASON;
 }
 
 struct bytes legacy_wait_values(struct bytes message, struct arena *arena)

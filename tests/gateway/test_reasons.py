@@ -39,7 +39,7 @@ ERRORS = [
 ]
 WAITS = [
     ('web', 'no-worker', {'isConnector': True}, 'pawl connect TYPE'),
-    ('step', 'limit', {'isPaused': True}, 'pawl limit resume'),
+    ('step', 'limit', {'paused': True}, 'pawl limit resume'),
     ('parent', 'child-workflow', {}, 'pawl wf why accepts'),
     ('failed', 'failed', {'canMove': True}, 'pawl wf move'),
     ('listen', 'event', {'events': [
@@ -111,12 +111,12 @@ def test_errors_and_waits(test, gateway):
 
 
 def test_findings(test, gateway):
-    text = source('typo', '{raise: {error: {type: timeuot, status: 408}}}')
-    path = test.write('typo.yaml', text)
+    text = source('forever', '{try: [a: {wait: PT1S}], catch: {retry: {delay: PT1S}}}')
+    path = test.write('forever.yaml', text)
     for findings in (test.pawl_ok('def', 'lint', path, '-o', 'json').json,
                      gateway.post('/v1/authoring/lint', {'source': text}).json['findings'],
                      test.pawl_ok('def', 'deploy', path, '-o', 'json').json['warnings']):
-        expect(findings[0], 'unknown-error-type', {'type': 'timeuot'})
+        expect(findings[0], 'unlimited-retry', {})
 
     rejected = gateway.post(API + 'definitions', body=source('bad', '{wait: soon}'),
                             headers={'Content-Type': 'application/yaml'}).json

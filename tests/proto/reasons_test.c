@@ -77,7 +77,7 @@ static const struct {
      "the input does not fit its schema: it must be an object; nothing was submitted",
      "schema-mismatch", "{\"problem\":\"must be an object\"}"},
     {PAWL_E_VERSION, "upgrade all nodes; the cluster version stays at 11 because n2 is unreachable",
-     "cluster-version-too-low", "{\"heldBy\":\"n2 is unreachable\"}"},
+     "cluster-version-too-low", "{\"versionHeldBy\":\"n2 is unreachable\"}"},
     {PAWL_E_WAITS_FOR_PERSON, "run 7 is quarantined; nothing was changed", "run-quarantined",
      "{\"run\":\"7\"}"},
     {PAWL_OK, "an operator has set the limits of 'a'; those apply until they are removed",
@@ -100,7 +100,7 @@ static void test_errors_of_old_leaders(void **state)
 static void test_waits_of_old_leaders(void **state)
 {
     static const char *const waits[][2] = {
-        {"a limit holds back 'a': it is paused until the limit is resumed", "{\"isPaused\":true}"},
+        {"a limit holds back 'a': it is paused until the limit is resumed", "{\"paused\":true}"},
         {"item 2: its child workflow 7 has not finished; explain that run for details",
          "{\"child\":\"7\"}"},
         {"it faulted 1 s ago: no; retry continues from there, skip (task /do/0/a[1]) without that "

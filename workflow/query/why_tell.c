@@ -134,7 +134,7 @@ static void limit_tell(struct teller *teller, const struct wait *wait)
         return;
     }
     teller->because = REASON_WAIT_LIMIT;
-    note(teller, named_flag("isPaused", wait->is_limit_paused));
+    note(teller, named_flag("paused", wait->is_limit_paused));
     say(teller, "a limit holds back ");
     say_type(teller, wait);
     say(teller, ": ");

@@ -9,9 +9,9 @@ export class ApiError extends Error {
     /** "unknown" if a change may have been applied. */
     readonly outcome: string,
     readonly retryable: boolean,
-/** Refines the code. Decide by this and by `values`, never by the message. */
-readonly reason?: string,
-readonly values: Record<string, unknown> = {},
+    /** Refines the code. Decide by this and by `values`, never by the message. */
+    readonly reason?: string,
+    readonly values: Record<string, unknown> = {},
   ) {
     super(message);
   }
@@ -69,8 +69,8 @@ function errorOf(response: Response, text: string, outcome: string): ApiError {
     String(problem.code),
     String(problem.outcome),
     problem.retryable === true,
-typeof problem.reason === 'string' ? problem.reason : undefined,
-isObject(problem.values) ? problem.values : {},
+    typeof problem.reason === 'string' ? problem.reason : undefined,
+    isObject(problem.values) ? problem.values : {},
   );
 }
 

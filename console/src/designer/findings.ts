@@ -17,7 +17,25 @@ interface Data {
   hasMoreFields?: boolean;
 }
 
-type TextKey = 'branch' | 'case' | 'cause' | 'construct' | 'expression' | 'field' | 'name' | 'next' | 'operation' | 'options' | 'part' | 'placeholder' | 'problem' | 'replacedBy' | 'suggestion' | 'task' | 'type' | 'waitsFor';
+type TextKey =
+  | 'branch'
+  | 'case'
+  | 'cause'
+  | 'construct'
+  | 'expression'
+  | 'field'
+  | 'name'
+  | 'next'
+  | 'operation'
+  | 'options'
+  | 'part'
+  | 'placeholder'
+  | 'problem'
+  | 'replacedBy'
+  | 'suggestion'
+  | 'task'
+  | 'type'
+  | 'waitsFor';
 type FlagKey = 'endsRun' | 'hasDefault' | 'isColumn' | 'isConnector' | 'isNull' | 'passesInput';
 
 /** Each reason has only some of these; the reference of reasons lists them. */
@@ -44,22 +62,39 @@ function fieldsOf({ fields = [], hasMoreFields }: Data): string {
 
 function remedyOf({ suggestion, placeholder, data }: Values): string {
   if (!suggestion) return fieldsOf(data);
-  return placeholder ? `; replace '{${placeholder}}' with '\${ ${suggestion} | @uri }'` : `; pick '${suggestion}'`;
+  return placeholder
+    ? `; replace '{${placeholder}}' with '\${ ${suggestion} | @uri }'`
+    : `; pick '${suggestion}'`;
 }
 
 function wrongKind(values: Values): string {
   const { field, operation, expression, task, data, other } = values;
   const kindsOf = ({ kinds = '' }: Data) => kinds;
-  if (field) return `'${field}' always fails, because ${originOf(data)} is ${kindsOf(data)}` + remedyOf(values);
-  if (operation === 'loop') return `the loop needs a list, but gives ${kindsOf(data)} from ${originOf(data)}` + fieldsOf(data);
+  if (field)
+    return (
+      `'${field}' always fails, because ${originOf(data)} is ${kindsOf(data)}` + remedyOf(values)
+    );
+  if (operation === 'loop')
+    return (
+      `the loop needs a list, but gives ${kindsOf(data)} from ${originOf(data)}` + fieldsOf(data)
+    );
 
   // A literal originates in the task itself, which is not worth naming.
-  const operand = (of: Data) => of.origin && of.task !== task ? `${kindsOf(of)} (${originOf(of)})` : kindsOf(of);
-  if (operation === 'iterate') return `'${expression}' always fails: it iterates over ${operand(data)}; give it an array`;
-  if (operation === 'index') return `'${expression}' always fails: it indexes ${operand(data)} with ${kindsOf(other)}` + fieldsOf(data);
+  const operand = (of: Data) =>
+    of.origin && of.task !== task ? `${kindsOf(of)} (${originOf(of)})` : kindsOf(of);
+  if (operation === 'iterate')
+    return `'${expression}' always fails: it iterates over ${operand(data)}; give it an array`;
+  if (operation === 'index')
+    return (
+      `'${expression}' always fails: it indexes ${operand(data)} with ${kindsOf(other)}` +
+      fieldsOf(data)
+    );
 
   const verb = operation === 'combine' ? 'always fails: it combines' : 'compares';
-  return `'${expression}' ${verb} ${operand(data)} with ${operand(other)}; ` + `convert one with 'tonumber' or 'tostring'`;
+  return (
+    `'${expression}' ${verb} ${operand(data)} with ${operand(other)}; ` +
+    `convert one with 'tonumber' or 'tostring'`
+  );
 }
 
 type Phrases = Partial<Record<string, string>>;
@@ -74,54 +109,84 @@ const AWAITED: Phrases = { decision: 'candidate decides', worker: 'worker answer
 const LOOP = 'a loop with several items at a time';
 const NOT_IN_LOOP: Phrases = {
   end: `the run cannot end in ${LOOP}; go to the next item instead, or clear "Items at a time"`,
-  listen: `'listen' cannot be used in ${LOOP}, because the items would compete for the events of ` + 'one run; listen in a child workflow',
-  reply: `pawl.reply cannot be used in ${LOOP}, because every item would answer the same signal; ` + 'reply after the loop',
+  listen:
+    `'listen' cannot be used in ${LOOP}, because the items would compete for the events of ` +
+    'one run; listen in a child workflow',
+  reply:
+    `pawl.reply cannot be used in ${LOOP}, because every item would answer the same signal; ` +
+    'reply after the loop',
 };
 const DECLARE = 'or list the fields of that result';
 
 /** A function that returns no sentence keeps that of the linter. */
 const SENTENCES: Partial<Record<string, (values: Values) => string | false | undefined>> = {
   'bad-arguments': ({ type, problem, passesInput, isConnector, data }) =>
-    passesInput && `'${type}' ${problem}; without 'with', it gets ${originOf(data)}` + (isConnector ? ' (for a worker of your own, declare the step type)' : ''),
+    passesInput &&
+    `'${type}' ${problem}; without 'with', it gets ${originOf(data)}` +
+      (isConnector ? ' (for a worker of your own, declare the step type)' : ''),
   'constant-condition': ({ expression, options }) =>
-    options && `'${expression}' compares with a value that never occurs, because the options are ${options}`,
+    options &&
+    `'${expression}' compares with a value that never occurs, because the options are ${options}`,
   'dead-code': ({ part, name, cause }) =>
     DEAD_CAUSES[cause] && `${DEAD_PARTS[part] ?? ''}'${name}' can never run: ${DEAD_CAUSES[cause]}`,
   'fall-through': ({ task, next, case: other }) =>
-    `after '${task}' the flow falls through to '${next}', as in the case '${other}'; ` + 'if that is intended, choose its next task under Flow',
+    `after '${task}' the flow falls through to '${next}', as in the case '${other}'; ` +
+    'if that is intended, choose its next task under Flow',
   'ineffective-switch': ({ task, next, endsRun, hasDefault }) => {
     const end = endsRun ? 'the end' : 'the end of its list';
-    return hasDefault && `'${task}' decides nothing: it leads to ${next ? `'${next}'` : end} whichever case ` + 'matches; choose another next task for one case';
+    return (
+      hasDefault &&
+      `'${task}' decides nothing: it leads to ${next ? `'${next}'` : end} whichever case ` +
+        'matches; choose another next task for one case'
+    );
   },
   // The designer names these branches itself, and does not show them.
   'late-reminder': ({ branch, task }) =>
-    /^reminders\d*$/.test(branch) && `the first reminder comes too late: the deadline of '${task}' has passed by then; ` + 'wait less, or extend the deadline',
+    /^reminders\d*$/.test(branch) &&
+    `the first reminder comes too late: the deadline of '${task}' has passed by then; ` +
+      'wait less, or extend the deadline',
   'missing-default-case': ({ task, case: other }) =>
-    `if no case of '${task}' matches, the flow falls through into the case '${other}'; ` + 'add a case without condition as the default',
+    `if no case of '${task}' matches, the flow falls through into the case '${other}'; ` +
+    'add a case without condition as the default',
   'no-such-field': (values) =>
-    values.field && `'${values.field}' is always empty, because ${originOf(values.data)} ` + (values.isNull ? 'is null' : 'has no such field') + remedyOf(values),
+    values.field &&
+    `'${values.field}' is always empty, because ${originOf(values.data)} ` +
+      (values.isNull ? 'is null' : 'has no such field') +
+      remedyOf(values),
   'no-timeout': ({ task, waitsFor }) =>
     `'${task}' has no deadline: if no ${AWAITED[waitsFor] ?? 'event arrives'}, it waits forever`,
   'not-in-concurrent-loop': ({ construct }) => NOT_IN_LOOP[construct],
   'replaced-data': ({ field, task, replacedBy, suggestion }) => {
-    const remedy = suggestion ? `pick '${suggestion}'` : `keep the data with 'output: { as: $input }' on '${replacedBy}'`;
-    return `'${field}' reads the result of '${task}', which has replaced the data that had this ` + `field; ${remedy}, ${DECLARE}`;
+    const remedy = suggestion
+      ? `pick '${suggestion}'`
+      : `keep the data with 'output: { as: $input }' on '${replacedBy}'`;
+    return (
+      `'${field}' reads the result of '${task}', which has replaced the data that had this ` +
+      `field; ${remedy}, ${DECLARE}`
+    );
   },
   'several-default-cases': () => 'a switch can have only one case without condition',
   'string-order': ({ expression, isColumn }) =>
-    isColumn && `'${expression}' orders a SQL column against a number, but a decimal arrives as a string, ` + `which is greater than every number; convert it with 'tonumber', ${DECLARE}`,
+    isColumn &&
+    `'${expression}' orders a SQL column against a number, but a decimal arrives as a string, ` +
+      `which is greater than every number; convert it with 'tonumber', ${DECLARE}`,
   'uncorrelated-listen': ({ task }) =>
-    `one published event can complete '${task}' in every waiting run; ` + 'under Correlation, enter the field of the event that identifies this run',
-  'undeclared-field': (values) => `'${values.field}' is not declared for ${originOf(values.data)}${remedyOf(values)}`,
+    `one published event can complete '${task}' in every waiting run; ` +
+    'under Correlation, enter the field of the event that identifies this run',
+  'undeclared-field': (values) =>
+    `'${values.field}' is not declared for ${originOf(values.data)}${remedyOf(values)}`,
   'winning-reminder': ({ branch, task }) =>
-    `when '${branch}' finishes, it cancels '${task}', and the run continues without an answer; ` + 'use "Remind every" on the waiting task instead',
+    `when '${branch}' finishes, it cancels '${task}', and the run continues without an answer; ` +
+    'use "Remind every" on the waiting task instead',
   'wrong-kind': wrongKind,
 };
 
 /** Shows the quoted expressions of a sentence as the forms do. */
 function withoutCode(sentence: string, task?: Task): string {
   return sentence.replace(/'([$.(][^']+)'/g, (quoted, code: string) =>
-    code.startsWith('${') ? quoted : `'${isPath(code) ? pathWords(code, task) : conditionWords(code, task)}'`,
+    code.startsWith('${')
+      ? quoted
+      : `'${isPath(code) ? pathWords(code, task) : conditionWords(code, task)}'`,
   );
 }
 

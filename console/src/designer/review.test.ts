@@ -79,15 +79,21 @@ test('every new task that addresses something is reported until it is filled in'
 
 test.each([
   [LISTEN, 'under Correlation'],
-[LISTEN, 'has no deadline: if no event arrives'],
-[`f: { for: { in: .price }, do: [a: { wait: PT1S }] }`, 'needs a list, but gives a number'],
-[`a: { if: '.price + "x" == 1', wait: PT1S }`, 'a number (the start form) with a string;'],
-[`a: { if: '.price.net == 1', wait: PT1S }`, 'because the start form is a number'],
-[`a: { set: { x: 1 } }, b: { if: '.other == 1', wait: PT1S }`, "always empty, because the data from 'a' has no such field; it has x"],
-[`a: { call: b }, c: { if: '.price == 1', wait: PT1S }`, "pick 'Price', or list the fields"],
-[`s: { switch: [a: { then: end }, b: { then: end }] }`, 'only one case without condition'],
-[`s: { switch: [a: { when: .note, then: b }, c: { then: d }] }, b: { wait: PT1S },
-      d: { wait: PT1S }`, "'b' the flow falls through to 'd', as in the case 'c'; if that is intended, choose"],
+  [LISTEN, 'has no deadline: if no event arrives'],
+  [`f: { for: { in: .price }, do: [a: { wait: PT1S }] }`, 'needs a list, but gives a number'],
+  [`a: { if: '.price + "x" == 1', wait: PT1S }`, 'a number (the start form) with a string;'],
+  [`a: { if: '.price.net == 1', wait: PT1S }`, 'because the start form is a number'],
+  [
+    `a: { set: { x: 1 } }, b: { if: '.other == 1', wait: PT1S }`,
+    "always empty, because the data from 'a' has no such field; it has x",
+  ],
+  [`a: { call: b }, c: { if: '.price == 1', wait: PT1S }`, "pick 'Price', or list the fields"],
+  [`s: { switch: [a: { then: end }, b: { then: end }] }`, 'only one case without condition'],
+  [
+    `s: { switch: [a: { when: .note, then: b }, c: { then: d }] }, b: { wait: PT1S },
+      d: { wait: PT1S }`,
+    "'b' the flow falls through to 'd', as in the case 'c'; if that is intended, choose",
+  ],
   [
     `f: { for: { in: .lines }, metadata: { pawl: { concurrency: 2 } },
       do: [a: { wait: PT1S, then: end }] }`,

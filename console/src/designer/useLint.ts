@@ -38,7 +38,7 @@ async function lint(source: Source, signal: AbortSignal) {
   const { findings } = await api.post('/v1/authoring/lint', { body: { source: text }, signal });
   const graph = buildGraph(source.value);
   const problems = findings.map((finding): Problem => {
-const { severity, message, line, column } = finding;
+    const { severity, message, line, column } = finding;
     const range = tokenAt(text, line, column);
     const found = taskAt(source, graph, range.from);
     const waiting = waitingOf(found);

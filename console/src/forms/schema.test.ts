@@ -76,16 +76,36 @@ test('recursion and huge forms end in JSON', () => {
 
 test.each([
   [{ problem: "must have 'lines'", missing: 'lines' }, ['lines'], 'This field is required.'],
-  [{ path: '/lines', problem: "must have at least 1 element" }, ['lines'], 'Must have at least 1 element.'],
-  [{ path: '/lines/12', problem: "must have 'sku'", missing: 'sku' }, ['lines', '12', 'sku'], 'This field is required.'],
-  [{ path: '/lines/0/sku', problem: "must match 'a; b'" }, ['lines', '0', 'sku'], "Must match 'a; b'."],
-  [{ path: '/lines/0/extra/a', problem: "must not be there" }, ['lines', '0', 'extra'], '/a must not be there.'],
-  [{ path: '/due date/time', problem: "must not be there" }, ['due date/time'], 'Must not be there.'],
-  [{ path: '/unknown', problem: "must not be there" }, undefined, undefined],
+  [
+    { path: '/lines', problem: 'must have at least 1 element' },
+    ['lines'],
+    'Must have at least 1 element.',
+  ],
+  [
+    { path: '/lines/12', problem: "must have 'sku'", missing: 'sku' },
+    ['lines', '12', 'sku'],
+    'This field is required.',
+  ],
+  [
+    { path: '/lines/0/sku', problem: "must match 'a; b'" },
+    ['lines', '0', 'sku'],
+    "Must match 'a; b'.",
+  ],
+  [
+    { path: '/lines/0/extra/a', problem: 'must not be there' },
+    ['lines', '0', 'extra'],
+    '/a must not be there.',
+  ],
+  [
+    { path: '/due date/time', problem: 'must not be there' },
+    ['due date/time'],
+    'Must not be there.',
+  ],
+  [{ path: '/unknown', problem: 'must not be there' }, undefined, undefined],
   [{ problem: "must fit one of the schemas of 'anyOf'" }, undefined, undefined],
 ])('the mismatch %j belongs to %j', (values, path, message) => {
-const error = new ApiError('', 400, 'INVALID', 'none', false, 'schema-mismatch', values);
-expect(fieldErrorOf(order, error)).toEqual(path && { path, message });
+  const error = new ApiError('', 400, 'INVALID', 'none', false, 'schema-mismatch', values);
+  expect(fieldErrorOf(order, error)).toEqual(path && { path, message });
 });
 
 test('a confirmation starts blank', () => {

@@ -178,7 +178,8 @@ interface Mismatch {
 /** The names in a path such as `/items/0/sku` are not escaped, so they are matched, not split. */
 function locate(field: FormField, path: string[], mismatch: Mismatch): FieldError | undefined {
   const { path: rest = '', problem = '' } = mismatch;
-  const descend = (inner: FormField, name: string) => locate(inner, [...path, name], { ...mismatch, path: rest.slice(name.length + 1) });
+  const descend = (inner: FormField, name: string) =>
+    locate(inner, [...path, name], { ...mismatch, path: rest.slice(name.length + 1) });
 
   const index = /^\/(\d+)(\/|$)/.exec(rest)?.[1];
   if (field.kind === 'list' && field.item && index) return descend(field.item, index);
@@ -195,6 +196,6 @@ function locate(field: FormField, path: string[], mismatch: Mismatch): FieldErro
 
 /** Finds the field that the cluster's rejection of a value refers to. */
 export function fieldErrorOf(form: FormField, error: unknown): FieldError | undefined {
-if (!(error instanceof ApiError) || error.reason !== 'schema-mismatch') return undefined;
-return error.values.problem ? locate(form, [], error.values) : undefined;
+  if (!(error instanceof ApiError) || error.reason !== 'schema-mismatch') return undefined;
+  return error.values.problem ? locate(form, [], error.values) : undefined;
 }

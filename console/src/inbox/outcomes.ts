@@ -17,12 +17,12 @@ export function outcomeOf(error: unknown, user: string): Outcome | undefined {
     return { title: 'This task is not open', text, isClosed: true };
   }
   if (error.reason === 'task-completed') {
-const decider = String(error.values.user);
+    const decider = String(error.values.user);
     const title = decider === user ? 'You have already decided' : `${decider} decided first`;
     return { title, text: 'That decision stands, and nothing was changed.', isClosed: true };
   }
-if (error.reason !== 'task-claimed') return undefined;
-const claimedBy = String(error.values.user);
+  if (error.reason !== 'task-claimed') return undefined;
+  const claimedBy = String(error.values.user);
   const text = 'Nothing was changed. You can decide after the task is released.';
   return { title: `${claimedBy} has claimed this task`, text, claimedBy };
 }

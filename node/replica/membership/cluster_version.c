@@ -116,7 +116,7 @@ struct bytes cluster_version_explain(const struct partition *partition, enum paw
         *reason = REASON(CLUSTER_VERSION_TOO_LOW);
     *reason = REASON_ADD(&partition->replica->turn_arena, *reason,
                          named_number("clusterVersion", partition->members.latest.is.level),
-                         named_string("heldBy", holders));
+                         named_string("versionHeldBy", holders));
     (void)diag_fail(space, error, "%.*s; the cluster version stays at %u because %s",
                     (int)detail.size, (const char *)detail.data,
                     (unsigned)partition->members.latest.is.level, holders);

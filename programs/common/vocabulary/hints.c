@@ -29,7 +29,7 @@ static const struct {
     {REASON_JOIN_PERMISSION, NULL, token},
     {REASON_JOIN_TOKEN_USED, NULL, token},
     {REASON_LIMITS_OVERRIDDEN, NULL, "pawl limit rm TYPE removes them"},
-    {REASON_LIMIT_DECLARED, "isPaused", resume},
+    {REASON_LIMIT_DECLARED, "paused", resume},
     {REASON_LIMIT_PAUSED, NULL, resume},
     {REASON_LOWERS_TOLERANCE, NULL, "pass --voters N"},
     {REASON_MAILBOX_FULL, "canSkip",
@@ -69,7 +69,7 @@ static bool is_quarantined(struct reason reason)
 
 const char *hint_for_reason(struct reason reason)
 {
-    if (reason_has(reason, "heldBy"))
+    if (reason_has(reason, "versionHeldBy"))
         return "to finish the upgrade, run these nodes with the new release and without "
                "max-cluster-version, or remove them; no node can be downgraded afterwards";
     if (is_quarantined(reason))
@@ -113,7 +113,7 @@ static const char *hint_for_wait_values(struct reason wait)
         return "use pawl wf move ID --to TASK --input JSON";
     if (reason_has(wait, "isConnector"))
         return connector;
-    return reason_has(wait, "isPaused") ? resume : NULL;
+    return reason_has(wait, "paused") ? resume : NULL;
 }
 
 const char *hint_for_wait(struct bytes wait)

@@ -124,9 +124,13 @@ type DefinitionFinding struct {
 	// From 1, or 0 if there is no source position.
 	Column int64 `json:"column"`
 	// From 1, or 0 if there is no source position.
-	Line     int64  `json:"line"`
-	Message  string `json:"message"`
+	Line    int64  `json:"line"`
+	Message string `json:"message"`
+	// The stable reason, such as "no-timeout".
+	Reason   string `json:"reason,omitempty"`
 	Severity string `json:"severity"`
+	// The values of the reason.
+	Values *map[string]any `json:"values,omitempty"`
 }
 
 // DefinitionWarning is a schema of the HTTP API. Something that is valid but probably
@@ -137,6 +141,10 @@ type DefinitionWarning struct {
 	// From 1, or 0 if there is no source position.
 	Line    int64  `json:"line"`
 	Message string `json:"message"`
+	// The stable reason, such as "no-timeout".
+	Reason string `json:"reason,omitempty"`
+	// The values of the reason.
+	Values *map[string]any `json:"values,omitempty"`
 }
 
 // Deployment is a schema of the HTTP API.
@@ -539,6 +547,8 @@ type Problem struct {
 	// the request took effect, as a start whose run then failed.
 	Outcome string         `json:"outcome"`
 	Quota   *ExceededQuota `json:"quota,omitempty"`
+	// A stable refinement of "code", such as "run-finished".
+	Reason string `json:"reason,omitempty"`
 	// The same request may succeed later.
 	Retryable bool `json:"retryable"`
 	// The run that failed or is blocked.
@@ -549,6 +559,8 @@ type Problem struct {
 	Title string `json:"title"`
 	// Always "about:blank"; use "code".
 	Type string `json:"type"`
+	// The values of the reason.
+	Values map[string]any `json:"values,omitempty"`
 	// The workflow that failed or is blocked.
 	WorkflowID string `json:"workflowId,omitempty"`
 }

@@ -27,7 +27,7 @@ static enum pawl_error limit_remove(struct decide *decide, struct limit *limit)
         return wf_reject(decide, PAWL_E_CONFLICT,
                          REASON_WITH(decide->arena, LIMIT_DECLARED, named_text("type", type),
                                      named_text("definition", limit->by),
-                                     named_flag("isPaused", is_paused)),
+                                     named_flag("paused", is_paused)),
                          "the definition '%.*s' declares the limits of '%.*s', so they remain; "
                          "deploy a version without them, or set other limits%s",
                          TEXT_OF(limit->by), TEXT_OF(type),

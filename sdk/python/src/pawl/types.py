@@ -73,6 +73,8 @@ class ControlResult(TypedDict):
 
 class DefinitionWarning(TypedDict):
     message: str
+    reason: NotRequired[str]
+    values: NotRequired[dict[str, Any]]
     line: int
     column: int
 

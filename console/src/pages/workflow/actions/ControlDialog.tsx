@@ -101,7 +101,8 @@ function useDryRun(workflow: Workflow, operation: Operation, body: ControlBody |
 }
 
 const TASK_HINTS: Partial<Record<Operation, string>> = {
-  retry: 'A step that was accepted, or an at-most-once step that may have run, is repeated only if you choose it.',
+  retry:
+    'A step that was accepted, or an at-most-once step that may have run, is repeated only if you choose it.',
   skip: 'The task to continue without.',
   set: 'The task whose input you edit.',
   move: 'A task in the current list or in an enclosing one.',
@@ -155,9 +156,14 @@ export function ControlDialog({
   const choosesTask = isSet ? hasBranches || hasItems : !verdict && operation in TASK_HINTS;
   // Naming a failed at-most-once step is the consent to run it again, so the user has to do that.
   const initialTask = operation === 'skip' && !hasBranches ? current[0] : task;
-  const mayHaveHappened = waits.some((wait) => taskSelector(wait) === task && (wait.effect === 'done' || wait.effect === 'unknown'));
+  const mayHaveHappened = waits.some(
+    (wait) => taskSelector(wait) === task && (wait.effect === 'done' || wait.effect === 'unknown'),
+  );
   const [form, setForm] = useState<Form>({
-    task: choosesTask && (operation !== 'retry' || (hasBranches && !mayHaveHappened)) ? initialTask : undefined,
+    task:
+      choosesTask && (operation !== 'retry' || (hasBranches && !mayHaveHappened))
+        ? initialTask
+        : undefined,
   });
   const [reason, setReason] = useState('');
   const [isAnywhere, setAnywhere] = useState(false);
@@ -181,8 +187,11 @@ export function ControlDialog({
     return { name, label, hint, text, error, value: patchOf(initial[name], value) };
   });
   // Unlike the name of the task, the number of its incident selects a step without that consent.
-  const pointedAt = operation === 'retry' && mayHaveHappened && !form.task ? meant[0]?.incident : undefined;
-  const offersNewKey = operation === 'retry' && waits.some(({ repairs }) => repairs?.some(({ request }) => (request as ControlBody).newKey));
+  const pointedAt =
+    operation === 'retry' && mayHaveHappened && !form.task ? meant[0]?.incident : undefined;
+  const offersNewKey =
+    operation === 'retry' &&
+    waits.some(({ repairs }) => repairs?.some(({ request }) => (request as ControlBody).newKey));
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
     task: form.task,
@@ -203,9 +212,12 @@ export function ControlDialog({
   else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
   const dryRun = useDryRun(live.workflow, operation, missing ? undefined : body);
   const result = dryRun?.error ? undefined : dryRun?.data;
-const rejection = dryRun?.error instanceof ApiError ? dryRun.error.values : {};
+  const rejection = dryRun?.error instanceof ApiError ? dryRun.error.values : {};
   const hasFields =
-    !isMigrate || form.input !== undefined || rejection.needsInput === true || rejection.failsSchema === true;
+    !isMigrate ||
+    form.input !== undefined ||
+    rejection.needsInput === true ||
+    rejection.failsSchema === true;
 
   return (
     <ActionDialog
@@ -284,7 +296,11 @@ const rejection = dryRun?.error instanceof ApiError ? dryRun.error.values : {};
         ))
       )}
       {offersNewKey && (
-        <Checkbox label="Use a new idempotency key for the corrected request" checked={newKey} onChange={(event) => setNewKey(event.target.checked)} />
+        <Checkbox
+          label="Use a new idempotency key for the corrected request"
+          checked={newKey}
+          onChange={(event) => setNewKey(event.target.checked)}
+        />
       )}
       <ReasonField value={reason} onChange={setReason} />
       <section className="dry-run stack" aria-label="Dry run" aria-live="polite">
@@ -293,14 +309,13 @@ const rejection = dryRun?.error instanceof ApiError ? dryRun.error.values : {};
         {dryRun?.error && <Notice tone="warning">{capitalize(dryRun.error.message)}</Notice>}
         {!result && !dryRun?.error && <p className="muted">{missing ?? 'Checking…'}</p>}
       </section>
-      {(operation === 'retry' || isMigrate) &&
-        (repeat || rejection.needsRepeat === true) && (
-          <Checkbox
-            label="Repeat the uncompensated work of steps and child workflows"
-            checked={repeat}
-            onChange={(event) => setRepeat(event.target.checked)}
-          />
-        )}
+      {(operation === 'retry' || isMigrate) && (repeat || rejection.needsRepeat === true) && (
+        <Checkbox
+          label="Repeat the uncompensated work of steps and child workflows"
+          checked={repeat}
+          onChange={(event) => setRepeat(event.target.checked)}
+        />
+      )}
     </ActionDialog>
   );
 }

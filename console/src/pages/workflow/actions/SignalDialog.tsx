@@ -61,7 +61,8 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
         });
   const others = live.waits
     .filter((other) => wait && other.reason === 'event' && other.task !== wait.task)
-    .filter((other) => expectedEvents(undefined, other).some(({ type }) => !type || type === form.type),
+    .filter((other) =>
+      expectedEvents(undefined, other).some(({ type }) => !type || type === form.type),
     );
   return (
     <ActionDialog

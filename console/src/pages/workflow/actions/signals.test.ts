@@ -5,12 +5,28 @@ test('each open filter gives an event with the values that it expects', () => {
   const task = {
     listen: { to: { any: [{ with: { type: 'paid', source: '/bank', subject: '${ .id }' } }] } },
   };
-const events = [
-{ type: 'paid', expected: [{ from: '.["subject"]', value: 's' }, { from: '.data.order.id', value: 9007199254740993n }] },
-{ type: 'note', expected: [{ from: '(.data.x | tostring)', value: '7' }, { from: '.data.text', value: `a ", or 'b' with .data.c 1` }, { from: '.data.large' }] },
-{ type: '', expected: [] }];
-expect(expectedEvents(task, {})).toEqual([{ type: 'paid', data: {}, attributes: { source: '/bank' } }]);
-expect(expectedEvents(task, { values: { events } })).toEqual([
+  const events = [
+    {
+      type: 'paid',
+      expected: [
+        { from: '.["subject"]', value: 's' },
+        { from: '.data.order.id', value: 9007199254740993n },
+      ],
+    },
+    {
+      type: 'note',
+      expected: [
+        { from: '(.data.x | tostring)', value: '7' },
+        { from: '.data.text', value: `a ", or 'b' with .data.c 1` },
+        { from: '.data.large' },
+      ],
+    },
+    { type: '', expected: [] },
+  ];
+  expect(expectedEvents(task, {})).toEqual([
+    { type: 'paid', data: {}, attributes: { source: '/bank' } },
+  ]);
+  expect(expectedEvents(task, { values: { events } })).toEqual([
     {
       type: 'paid',
       data: { order: { id: 9007199254740993n } },

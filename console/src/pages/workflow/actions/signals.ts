@@ -1,6 +1,6 @@
 /** Works out the events that a waiting `listen` task would accept. */
 
-import { isObject,  valueAt } from '../../../lib/json';
+import { isObject, valueAt } from '../../../lib/json';
 
 export interface ExpectedEvent {
   /** Empty if the filter accepts any type. */
@@ -43,11 +43,15 @@ export function expectedEvents(task: unknown, wait?: { values?: unknown }): Expe
   if (!wait) return [];
   const written = filtersOf(task).map((filter) => valueAt(filter, 'with'));
   // A leader of an older release lists no filters, so every filter of the task counts as open.
-  const open = (valueAt(wait.values, 'events') as OpenFilter[] | undefined) ?? written.map((given): OpenFilter => ({ type: typeOf(given), expected: [] }));
+  const open =
+    (valueAt(wait.values, 'events') as OpenFilter[] | undefined) ??
+    written.map((given): OpenFilter => ({ type: typeOf(given), expected: [] }));
 
   const events = open.map(({ type, expected }) => {
     const given = written.find((item) => typeOf(item) === type);
-    const constants = Object.entries(isObject(given) ? given : {}).filter(([, item]) => isLiteral(item));
+    const constants = Object.entries(isObject(given) ? given : {}).filter(([, item]) =>
+      isLiteral(item),
+    );
     let event: unknown = { ...Object.fromEntries(constants), type };
     for (const { from, value } of expected) {
       if (value === undefined || value === null || !PLAIN_PATH.test(from.trim())) continue;

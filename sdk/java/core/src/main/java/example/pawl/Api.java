@@ -65,10 +65,22 @@ public final class Api {
 
   /** The schema DefinitionFinding. */
   public record DefinitionFinding(String severity, String message, long line, long column,
-      @Nullable String code) {}
+      @Nullable String code, @Nullable String reason, @Nullable Map<String, Object> values) {
+    /** Sets the components of later releases to null or false. */
+    public DefinitionFinding(String severity, String message, long line, long column,
+        @Nullable String code) {
+      this(severity, message, line, column, code, null, null);
+    }
+  }
 
   /** The schema DefinitionWarning. */
-  public record DefinitionWarning(String message, long line, long column) {}
+  public record DefinitionWarning(String message, long line, long column, @Nullable String reason,
+      @Nullable Map<String, Object> values) {
+    /** Sets the components of later releases to null or false. */
+    public DefinitionWarning(String message, long line, long column) {
+      this(message, line, column, null, null);
+    }
+  }
 
   /** The schema Deployment. */
   public record Deployment(String namespace, String name, String version, boolean existing,
@@ -232,7 +244,17 @@ public final class Api {
   public record Problem(String type, String title, long status, String detail, String code,
       String outcome, boolean retryable, @Nullable String namespace, @Nullable String workflowId,
       @Nullable String run, @Nullable WorkflowError error,
-      @Nullable List<DefinitionFinding> findings, @Nullable ExceededQuota quota) {}
+      @Nullable List<DefinitionFinding> findings, @Nullable ExceededQuota quota,
+      @Nullable String reason, @Nullable Map<String, Object> values) {
+    /** Sets the components of later releases to null or false. */
+    public Problem(String type, String title, long status, String detail, String code,
+        String outcome, boolean retryable, @Nullable String namespace, @Nullable String workflowId,
+        @Nullable String run, @Nullable WorkflowError error,
+        @Nullable List<DefinitionFinding> findings, @Nullable ExceededQuota quota) {
+      this(type, title, status, detail, code, outcome, retryable, namespace, workflowId, run, error,
+          findings, quota, null, null);
+    }
+  }
 
   /** The schema RemainingChild. */
   public record RemainingChild(String namespace, String workflowId, String run,
