@@ -98,7 +98,8 @@ static enum pawl_error program_ask(const struct plan *plan, const struct spec *s
     return error;
 }
 
-/* Returns the start of the innermost node at the reported position, and then replaces the message with one that does not repeat the position. */
+/* Returns the start of the innermost node at the reported position, and then replaces the message
+ * with one that does not repeat the position. */
 static struct bytes position_take(struct config *config, struct rejection *rejection)
 {
     const struct document *document = &config->document;

@@ -240,7 +240,7 @@ static enum exit_code end_await(struct session *session)
 
     while (value_map_string(batch, BYTES_LITERAL("endedAt")).size == 0) {
         if (session->timeout_ms != 0 && ending_now_ms() >= end_ms)
-            return error_print_outcome(session->arguments, PAWL_E_TIMEOUT,
+            return error_print_outcome(session->arguments, PAWL_E_TIMEOUT, NO_REASON,
                                        "timed out while waiting for the batch", hint, "accepted");
         pause_ms(POLL_MS);
         pawl_answer_free(session->answer);
@@ -250,8 +250,8 @@ static enum exit_code end_await(struct session *session)
         if (error != PAWL_OK && session_waits(session, error))
             continue;
         if (error != PAWL_OK)
-            return error_print_outcome(session->arguments, error, session->diag.text, hint,
-                                       "accepted");
+            return error_print_outcome(session->arguments, error, session_reason(session, error),
+                                       session->diag.text, hint, "accepted");
         struct node_elements batches =
             node_elements_of(value_map_part(session_value(session), BYTES_LITERAL("batches")));
         (void)node_element_next(&batches, &batch);

@@ -95,9 +95,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     uint32_t more_count = unserved_pack(decide, definition, buffer);
     TRY(dissents_pack(decide, definition, buffer, &more_count));
     if (is_withdrawn) {
-        warning_pack(buffer,
-                     &(struct pawl_diag){
-                         .text = "this version stays withdrawn; restore it, or raise the version"});
+        warning_pack(decide, buffer,
+                     &(struct definition_warning){
+                         {.text = "this version stays withdrawn; restore it, or raise the version"},
+                         REASON(VERSION_WITHDRAWN)});
         more_count++;
     }
     if (more_count > 0)

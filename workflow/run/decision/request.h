@@ -27,7 +27,8 @@ MUST_USE enum pawl_error wf_request_unexpire(struct decide *decide, struct id128
 MUST_USE enum pawl_error wf_requests_forget(struct decide *decide, struct bytes first,
                                             uint64_t due_us);
 
-/* Rejects a request whose ID is taken. `earlier_use` continues "the request id was used"; the gateway starts that sentence with its own name for the ID. */
+/* Rejects a request whose ID is taken. `earlier_use` continues "the request id was used"; the
+ * gateway starts that sentence with its own name for the ID. */
 enum pawl_error wf_request_reject(struct decide *decide, bool has_other_content,
                                   struct bytes earlier_use);
 
