@@ -74,6 +74,8 @@ def test_the_commands_of_why_repair_each_effect(test: Any) -> None:
     assert serve(api, 'charge', error=OUTAGE | {'retryable': False})['input'] == 7
     wf(test, 'cancel', 'p')
     assert test.pawl('wf', 'settle', 'p', namespace='shop').code == 2
+    batch = api.startBatch({'operation': 'retry', 'query': 'incident = true'})['batchId']
+    wait_until('the rejection', lambda: 'settle it' in json.dumps(api.getBatch(batchId=batch)))
     follow(test, 'if it did not')
     assert api.getWorkflow(workflowId='p')['status'] == 'cancelled'
 

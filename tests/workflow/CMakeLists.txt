@@ -246,7 +246,7 @@ set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
   workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried
   step-not-retried error-not-stopped scope-not-drained outcome-unnamed child-repeated
-  compensation-cut child-retried-by-try)
+  compensation-cut child-retried-by-try accepted-step-resent)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})

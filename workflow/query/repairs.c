@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include "proto/value/code_step.h"
+#include "workflow/definition/definition.h"
 #include "workflow/rows/branch_state.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/outcome.h"
@@ -147,23 +149,30 @@ static enum pawl_error step_plan(struct plan *plan, bool can_retry)
 
 static enum pawl_error try_plan(struct plan *plan)
 {
-    const struct list *frames = &plan->token->frames;
+    const struct task_frame *frames = plan->token->frames.elements;
+    uint32_t depth = (uint32_t)plan->token->frames.count - 1;
+
+    /* A workflow written as code pauses in the `catch` of work that no retry may repeat. */
+    const bool is_in_code_catch = frames[depth - 1].phase == PHASE_CATCH &&
+                                  code_is_generated(definition_value(plan->adviser->definition));
+    depth -= is_in_code_catch;
+
     struct unknown_row listed;
     TRY(listed_get(plan, &listed));
 
     const struct unknown_step *steps = listed.steps.elements;
     for (size_t i = listed.steps.count; i-- > 0;) {
         if (steps[i].is_interrupted ||
-            !wf_unknown_is_inside(plan->adviser->definition, frames->elements,
-                                  (uint32_t)frames->count - 1, &steps[i]))
+            !wf_unknown_is_inside(plan->adviser->definition, frames, depth, &steps[i]))
             continue;
         plan->keys[plan->key_count++] = steps[i].key;
         question_add(plan, (struct repair){.key = steps[i].key}, false);
         return PAWL_OK;
     }
 
-    if (token_row_top(plan->token)->unrepeatable_count == 0) {
-        retry_add(plan, "always");
+    if (frames[depth].unrepeatable_count == 0) {
+        if (!is_in_code_catch)
+            retry_add(plan, "always");
         return PAWL_OK;
     }
     plan->wait->effect = EFFECT_DONE;

@@ -74,6 +74,7 @@ enum wf_mutant {
     WF_MUTANT_SCOPE_NOT_DRAINED, /* a running step is revoked despite the setting */
     WF_MUTANT_OUTCOME_UNNAMED,   /* an unknown outcome is not recorded */
     WF_MUTANT_CHILD_REPEATED,    /* a retry replaces a child whose work remains */
+    WF_MUTANT_ACCEPTED_RESENT,   /* a step that reported its effect as done is retried */
     WF_MUTANT_COMPENSATION_CUT,  /* another branch ends a compensation that has started */
 };
 

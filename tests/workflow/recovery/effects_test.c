@@ -159,6 +159,8 @@ static void test_a_later_failure_clears_no_doubt(void **state)
     REJECTED("may have taken effect", CONTROL_RETRY, .renews_key = true);
     ACCEPTED(CONTROL_CANCEL);
     INCIDENTS("outcome-unknown");
+    REJECTED("settle it", CONTROL_CANCEL);
+    REJECTED("settle it", CONTROL_RESUME);
 }
 
 static void test_a_stated_effect_overrules_the_error(void **state)

@@ -281,6 +281,7 @@ static bool mutant_choose(struct scenario *scenario, const char *name)
         {"scope-not-drained", WF_MUTANT_SCOPE_NOT_DRAINED},
         {"outcome-unnamed", WF_MUTANT_OUTCOME_UNNAMED},
         {"child-repeated", WF_MUTANT_CHILD_REPEATED},
+        {"accepted-step-resent", WF_MUTANT_ACCEPTED_RESENT},
         {"compensation-cut", WF_MUTANT_COMPENSATION_CUT},
     };
     for (size_t i = 0; i < sizeof mutants / sizeof mutants[0]; i++)

@@ -2,6 +2,7 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
@@ -9,6 +10,10 @@
 enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);
+    if (ending != NULL && wf_undo_undecided(run, ending) != NULL)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run is compensating and has an open incident about an unknown "
+                         "outcome; find out whether the step happened, and settle it");
     if (ending != NULL && ending->row.state == TOKEN_STOPPED)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
                          "the run is compensating and has an open incident; use retry to try "

@@ -486,6 +486,7 @@ enum pawl_error wf_control_once(struct decide *decide)
     struct run run;
     TRY(control_check(decide));
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
+    run.is_in_batch = true;
     if (!is_so(decide, &run, &acts[control->act]))
         TRY(wf_control_carry_out(decide, &run));
     const bool is_shown = decide->context->evaluated != NULL && control->act == CONTROL_MIGRATE;

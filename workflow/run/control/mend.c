@@ -266,10 +266,10 @@ bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run)
         decide->context->level < LEVEL_EFFECTS)
         return false;
 
-    /* In a run without other branches, the retry can mean nothing but that compensation. */
+    /* For a single run without other branches, a retry can mean nothing but that compensation. */
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (wf_undo_undecided(run, token) != NULL)
-            return run->tokens->next != NULL;
+            return run->tokens->next != NULL || run->is_in_batch;
     return false;
 }
 

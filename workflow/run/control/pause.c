@@ -4,6 +4,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
@@ -31,6 +32,10 @@ enum pawl_error wf_pause(struct decide *decide, struct run *run)
 
 enum pawl_error wf_unpause(struct decide *decide, struct run *run)
 {
+    if (!run->row.is_held && run->tokens != NULL && wf_undo_undecided(run, run->tokens) != NULL)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "the run has an open incident about an unknown outcome; find out whether "
+                         "the step happened, and settle it");
     if (!run->row.is_held && run->row.status == RUN_PAUSED)
         return wf_reject(
             decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),

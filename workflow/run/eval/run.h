@@ -61,6 +61,7 @@ struct run {
     bool is_new;
     bool is_unchecked;     /* its data was too complex for the check of this migration */
     bool is_reopened;      /* it had failed before this decision */
+    bool is_in_batch;      /* the command is one of many */
     bool is_terminated;    /* now: nothing is to be undone */
     bool has_resolved;     /* an incident, in this decision */
     bool has_lost_tokens;  /* this decision has ended some beside another one */

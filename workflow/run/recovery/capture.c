@@ -221,7 +221,10 @@ static enum pawl_error function_describe(struct decide *decide, struct run *run,
         if (bytes_equal(steps[i].covered_by, call_key) && count++ == 0)
             first = steps[i].key;
 
-    const struct bytes parts[] = {bytes_string(count > 0 ? " under the key " : ""), first,
+    *text_out = first;
+    if (count == 0)
+        return PAWL_OK;
+    const struct bytes parts[] = {BYTES_LITERAL(" under the key "), first,
                                   bytes_string(count > 1 ? " and others that why lists" : "")};
     return wf_text_join(decide, parts, sizeof parts / sizeof parts[0], text_out);
 }

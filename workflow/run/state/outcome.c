@@ -48,7 +48,7 @@ enum work_outcome wf_step_outcome(const struct step_row *step)
 bool wf_outcome_is_unrepeatable(const struct step_row *step)
 {
     const enum repetition repetition = wf_outcome_rule(step->outcome)->repetition;
-    return repetition == REPEATS_ON_REQUEST ||
+    return (repetition == REPEATS_ON_REQUEST && !WF_MUTANT(ACCEPTED_RESENT)) ||
            (repetition == REPEATS_UNLESS_AT_MOST_ONCE && step->is_at_most_once);
 }
 
