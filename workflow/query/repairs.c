@@ -176,10 +176,15 @@ static enum pawl_error try_plan(struct plan *plan)
         return PAWL_OK;
     }
     plan->wait->effect = EFFECT_DONE;
-    repair_add(plan, (struct repair){.operation = "skip",
-                                     .when = "always",
-                                     .needs = "output",
-                                     .incident = plan->token->incident});
+
+    /* Skipping a `try` with further tasks would omit their work. */
+    struct task *const *tasks = plan->adviser->definition->tasks;
+    const struct task *first = tasks[tasks[frames[depth].task]->first];
+    if (first->next == 0 && first->last == first->index)
+        repair_add(plan, (struct repair){.operation = "skip",
+                                         .when = "always",
+                                         .needs = "output",
+                                         .incident = plan->token->incident});
     repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
     return PAWL_OK;
 }

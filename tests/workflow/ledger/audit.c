@@ -94,7 +94,7 @@ static void entry_audit(struct books *books, const struct view *view,
     book_name_check(books, shown, entry);
     if (entry->is_undoing && !is_cut_openly(books, view, entry))
         book_violation(books, "interrupted: the compensation has no outcome", entry->key);
-    if (!remains(entry) || (entry->is_decided && !entry->is_recorded))
+    if (!remains(entry) || ((entry->is_decided || entry->is_confirmed) && !entry->is_recorded))
         return;
     if (is_listed)
         ancestors_check(books, view, entry);

@@ -37,6 +37,7 @@ struct book_entry {
     bool may_be_repeated;
     bool is_unrepeatable; /* it may not be dispatched again */
     bool is_ruled_out;    /* an operator has stated that it did not happen */
+    bool is_confirmed;    /* an operator has stated that it did */
 };
 
 struct book_assignment {

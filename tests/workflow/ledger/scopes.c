@@ -172,6 +172,7 @@ static void settlement_follow(const struct book_page *page, const struct journal
                 continue;
             entry->is_decided = true;
             entry->had_final_error |= has_happened;
+            entry->is_confirmed = has_happened;
             entry->is_unrepeatable &= has_happened;
             entry->is_ruled_out = !has_happened && !entry->is_undoing;
         }

@@ -149,6 +149,24 @@ static void test_a_paused_try_does_not_repeat_its_step(void **state)
     DISPATCHED("a a b b");
 }
 
+static void test_a_try_does_not_repeat_what_was_settled_as_done(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(PAUSING(WORK("a") WORK("b")) TASK("again", "set: { x: 1 }, then: ask")));
+    const struct bytes earlier = key_of("/a/");
+    fails("/a/", EFFECT_UNKNOWN, 400);
+    ACCEPTED(CONTROL_SKIP);
+    fails("/a/", EFFECT_NONE, 400);
+    REPAIRS("retry:always");
+    ACCEPTED(HAPPENED, .key = earlier);
+    ACCEPTED(CONTROL_RETRY);
+
+    fails("/a/", EFFECT_UNKNOWN, 400);
+    ACCEPTED(HAPPENED);
+    REJECTED("was accepted", CONTROL_RETRY);
+    REPAIRS("cancel:always");
+}
+
 static void test_a_later_failure_clears_no_doubt(void **state)
 {
     (void)state;
@@ -387,6 +405,7 @@ int main(void)
         CASE(test_an_at_most_once_step_without_an_effect_is_retried),
         CASE(test_an_unknown_at_most_once_step_needs_an_operator),
         CASE(test_a_paused_try_does_not_repeat_its_step),
+        CASE(test_a_try_does_not_repeat_what_was_settled_as_done),
         CASE(test_a_later_failure_clears_no_doubt),
         CASE(test_a_stated_effect_overrules_the_error),
         CASE(test_an_older_cluster_ignores_effects_and_its_history_replays),

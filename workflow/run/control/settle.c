@@ -33,8 +33,10 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
     pack_text(out, "steps");
     pack_array(out, (uint32_t)selected.count);
     for (size_t i = 0; i < selected.count; i++) {
-        pack_map(out, 1u + (settlements[i].compensation.size > 0));
+        pack_map(out, 1u + (settlements[i].task.size > 0) + (settlements[i].compensation.size > 0));
         pack_pair_string(out, "key", settlements[i].key);
+        if (settlements[i].task.size > 0)
+            pack_pair_string(out, "task", settlements[i].task);
         if (settlements[i].compensation.size > 0)
             pack_pair_string(out, "compensationOf", settlements[i].compensation);
     }
@@ -58,50 +60,31 @@ static enum pawl_error selection_recall(struct decide *decide, const struct run 
     for (struct bytes step; node_element_next(&steps, &step);)
         settlements[selected_out->count++] = (struct settlement){
             .key = value_map_string(step, BYTES_LITERAL("key")),
+            .task = value_map_string(step, BYTES_LITERAL("task")),
             .compensation = value_map_string(step, BYTES_LITERAL("compensationOf"))};
     return PAWL_OK;
 }
 
-/* ---- the list ---- */
+/* ---- a step that the run has left ---- */
 
-static bool is_unrepeatable_inside(const struct run *run, const struct token *token, uint32_t depth,
-                                   const struct unknown_step *step)
+/* A `try` may run again if its at-most-once step did not happen, and not if any step did. */
+static void tries_recount(const struct decide *decide, const struct run *run,
+                          const struct settlement *settlement)
 {
-    return !step->is_interrupted &&
-           wf_unknown_is_inside(run->definition, token->frames, depth, step) &&
-           task_extended(run->definition->tasks[wf_task_at(run, step->task)])->is_at_most_once;
-}
+    if (run->tokens == NULL || settlement->task.size == 0)
+        return;
+    const struct unknown_step step = {.task = settlement->task, .key = settlement->key};
+    const bool was_counted =
+        task_extended(run->definition->tasks[wf_task_at(run, step.task)])->is_at_most_once;
+    const int change = (int)has_happened(decide) - (int)was_counted;
 
-/* A listed at-most-once step that no token awaits did not happen, so each `try` around it may run
- * again. If the list has more such steps than a `try` counts, this one may be of an older visit. */
-static void tries_release(const struct run *run, struct list listed, struct bytes key)
-{
-    const struct unknown_step *steps = listed.elements;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         for (uint32_t depth = 1; depth < token->frame_count; depth++) {
             uint8_t *count = &token->frames[depth].unrepeatable_count;
-            size_t inside_count = 0;
-            bool has_key = false;
-            for (size_t i = 0; i < listed.count && *count > 0; i++) {
-                const bool is_inside = is_unrepeatable_inside(run, token, depth, &steps[i]);
-                inside_count += is_inside;
-                has_key |= is_inside && bytes_equal(steps[i].key, key);
-            }
-            if (has_key && inside_count <= *count && *count < UINT8_MAX)
-                --*count;
+            if (*count < UINT8_MAX && *count + change >= 0 &&
+                wf_unknown_is_inside(run->definition, token->frames, depth, &step))
+                *count = (uint8_t)(*count + change);
         }
-}
-
-static enum pawl_error step_unlist(struct decide *decide, struct run *run, struct bytes key)
-{
-    struct list listed;
-    struct token *token;
-    TRY(wf_unknown_list(decide, run, &listed));
-    TRY(wf_settle_token_find(decide, run, key, &token));
-
-    if (token == NULL && !has_happened(decide))
-        tries_release(run, listed, key);
-    return wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED);
 }
 
 /* ---- a step that a token awaits ---- */
@@ -171,6 +154,7 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
                          "the run no longer waits for the result of that step; nothing was "
                          "changed; settle it without one");
     if (token == NULL) {
+        tries_recount(decide, run, settlement);
         if (has_happened(decide) && settlement->compensation.size == 0)
             wf_work_lasts(run);
         return PAWL_OK;
@@ -221,7 +205,7 @@ static enum pawl_error selection_make(struct decide *decide, struct run *run,
 
     const struct settlement *settlements = selected_out->elements;
     for (size_t i = 0; i < selected_out->count; i++)
-        TRY(step_unlist(decide, run, settlements[i].key));
+        TRY(wf_unknown_change(decide, run, settlements[i].key, UNKNOWN_COMPLETED));
     if (control->settles_all && control->task.size + control->key.size + control->incident == 0 &&
         !run_status_is_open(run->row.status))
         TRY(wf_unknown_clear_unlisted(decide, run));

@@ -12,6 +12,7 @@
 /* One step, or one interrupted function, that the command settles. */
 struct settlement {
     struct bytes key;
+    struct bytes task;         /* its pointer, if it is listed and could recur under that key */
     struct bytes compensation; /* the key of the call whose compensation it decides; may be empty */
 };
 

@@ -193,6 +193,8 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
 
     /* A step whose compensation was interrupted has completed, so it only leaves the list. */
     struct settlement settlement = {.key = step->key};
+    if (!step->is_interrupted && !step->is_compensated)
+        settlement.task = step->task;
     if (!step->is_interrupted && pending != NULL)
         settlement.compensation = step->covered_by;
     return settlement_add(selection, settlement,

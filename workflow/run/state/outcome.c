@@ -3,7 +3,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/definition/clauses/kind.h"
+#include "workflow/run/state/visit.h"
 
 /* clang-format off */
 static const struct outcome_rule rules[] = {
@@ -111,15 +111,10 @@ bool wf_unknown_is_inside(const struct definition *definition, const struct task
                           uint32_t depth, const struct unknown_step *step)
 {
     const struct bytes scope = definition->tasks[frames[depth].task]->pointer;
-    if (step->task.size <= scope.size || !bytes_have_prefix(step->task, scope) ||
-        step->task.data[scope.size] != '/')
+    if (step->task.size <= scope.size || !bytes_have_prefix(step->task, scope))
         return false;
 
-    const uint32_t *items = step->items.elements;
-    size_t loop = 0;
-    for (uint32_t i = 0; i < depth; i++)
-        if (definition->tasks[frames[i].task]->kind->has_rounds &&
-            (loop == step->items.count || items[loop++] != frames[i].round))
-            return false;
-    return true;
+    const struct bytes rest = bytes_of(step->task.data + scope.size, step->task.size - scope.size);
+    return bytes_have_prefix(rest, BYTES_LITERAL("/try/")) &&
+           wf_key_has_iterations(step->key, frames, depth);
 }

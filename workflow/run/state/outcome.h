@@ -54,8 +54,7 @@ void wf_outcome_record(const struct decide *decide, struct step_row *step);
 void wf_unrepeatable_count(const struct run *run, const struct token *token, int change);
 /* Returns whether an unrepeatable step keeps the policy of this `try` from retrying. */
 bool wf_try_is_unrepeatable(const struct run *run, const struct task_frame *frame);
-/* Returns whether a listed step is inside the task of the token's frame at `depth`, in the same
- * iteration of each `for` around it. */
+/* Returns whether the frame at `depth` is a `try` whose next attempt would repeat a listed step. */
 bool wf_unknown_is_inside(const struct definition *definition, const struct task_frame *frames,
                           uint32_t depth, const struct unknown_step *step);
 

@@ -249,6 +249,28 @@ enum pawl_error wf_idempotency_key(struct arena *arena, struct id128 run,
     return key_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
+bool wf_key_has_iterations(struct bytes key, const struct task_frame *frames, uint32_t count)
+{
+    size_t at = key.size;
+    while (at > 0 && key.data[at - 1] != '/')
+        at--;
+
+    for (uint32_t i = 0; i < count; i++) {
+        const size_t begin = at;
+        while (at < key.size && key.data[at] != '.' && key.data[at] != '+')
+            at++;
+        const struct bytes counter =
+            at > begin ? bytes_of(key.data + begin, at - begin) : BYTES_LITERAL("0");
+        at += at < key.size && key.data[at] == '.';
+
+        struct text own = {.size = 0};
+        text_add_list(&own, &frames[i]);
+        if (!bytes_equal(counter, bytes_of(own.data, own.size)))
+            return false;
+    }
+    return true;
+}
+
 struct id128 wf_key_run(struct bytes key)
 {
     struct id128 run;

@@ -24,6 +24,8 @@ MUST_USE enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, 
 void wf_visit_discard(struct run *run, const struct task *loop, struct bytes item);
 /* Moves the renewals to the tasks of another version; `there` maps their indices. */
 void wf_visits_carry(struct run *run, const uint32_t *there);
+/* Returns whether the key belongs to the iterations that the first `count` frames are in. */
+bool wf_key_has_iterations(struct bytes key, const struct task_frame *frames, uint32_t count);
 /* Returns the run that an idempotency key names, or none if the key is malformed. */
 struct id128 wf_key_run(struct bytes key);
 
