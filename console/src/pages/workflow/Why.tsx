@@ -70,7 +70,9 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
     const child = workflow.steps.find(({ step }) => step === wait.step);
     const isVerdict = needsVerdict(workflow, wait);
     const offered = operations.filter((operation) => !isVerdict || operation in VERDICTS);
-    const takesOutput = wait.repairs?.some(({ operation, needs }) => operation === 'settle' && needs === 'output');
+    const takesOutput = wait.repairs?.some(
+      ({ operation, needs }) => operation === 'settle' && needs === 'output',
+    );
     const stepKey = takesOutput ? wait.keys?.[0] : undefined;
     const actions = (
       <>

@@ -49,7 +49,8 @@ function SettleDialog({
       }}
     >
       <p>
-        Look up the key <code>{stepKey}</code> in the service. Settling does not send the step again.
+        Look up the key <code>{stepKey}</code> in the service. Settling does not send the step
+        again.
       </p>
       <Field label="Outcome">
         <Select value={effect} onChange={(event) => setEffect(event.target.value as Effect | '')}>

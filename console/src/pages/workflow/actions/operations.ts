@@ -130,7 +130,11 @@ export const needsVerdict = ({ incidents }: Workflow, wait: Schemas['Wait']) =>
   incidents.some(({ kind, detail }) => kind === 'outcome-unknown' && detail === wait.detail);
 
 export type ControlBody = Partial<
-  Schemas['RetryRequest'] & Schemas['SettleRequest'] & Schemas['SkipRequest'] & Schemas['SetRequest'] & Schemas['MigrateRequest']
+  Schemas['RetryRequest'] &
+    Schemas['SettleRequest'] &
+    Schemas['SkipRequest'] &
+    Schemas['SetRequest'] &
+    Schemas['MigrateRequest']
 >;
 
 /** All operations have the same answer, but the typed client cannot express their union. */
