@@ -1,4 +1,5 @@
-/* Recovery walks lists of branches, frames and compensations. These cases put the deciding element first, in the middle and last, and check that the others are left alone. */
+/* Recovery walks lists of branches, frames and compensations. These cases put the deciding
+ * element first, in the middle and last, and check that the others are left alone. */
 #include "tests/workflow/recovery/steps.h"
 
 #define THREE                 FORK("@@@")
@@ -7,11 +8,13 @@
 #define CALL(name, function)  TASK(name, "call: " function ", " UNDO)
 #define FUNCTION(name, tasks) name ": { do: [ " tasks " ] }, "
 #define USE(functions)        "use: { functions: { " functions " } }\n"
-#define TIMEOUT               "timeout: { after: PT9S }"
-#define TIMED(tasks)          TASK("timed", "do: [ " tasks " ], " TIMEOUT)
-#define CAUGHT(tasks)         GUARD(tasks, "do: [ " WORK("caught") " ]")
-#define RETRY                 "retry: { delay: PT1S }"
-#define NEVER                 "errors: { with: { status: 418 } }"
+#define UNDO_WITH(expression)                                                                      \
+    "metadata: { pawl: { compensate: { call: undo, with: { n: '${ " expression " }' } } } }"
+#define TIMEOUT       "timeout: { after: PT9S }"
+#define TIMED(tasks)  TASK("timed", "do: [ " tasks " ], " TIMEOUT)
+#define CAUGHT(tasks) GUARD(tasks, "do: [ " WORK("caught") " ]")
+#define RETRY         "retry: { delay: PT1S }"
+#define NEVER         "errors: { with: { status: 418 } }"
 /* The policy accepts an error when a drain starts, and no longer after five seconds. */
 #define BRIEF_RETRY "retry: { delay: PT1S, limit: { duration: PT5S } }"
 #define PENDING(names)                                                                             \
@@ -629,6 +632,179 @@ static void test_a_cancelled_child_is_replaced_only_if_no_work_remains(void **st
     DISPATCHED("a");
 }
 
+static void test_the_work_of_a_half_done_function_remains(void **state)
+{
+    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") USE(FUNCTION("f", WORK("a") IDLE("rest")))
+                      DO(CALL("pay", "f")));
+    steps_start_among(state, PLAIN DO(THREE), CHILD("k", "kid"), WORK("x"), IDLE("y"));
+    step_complete("/a/");
+    step_fail("/x/", 400);
+
+    REJECTED("would repeat", CONTROL_RETRY);
+}
+
+static void test_the_work_of_a_skipped_compensation_remains(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "")
+                      DO(TASK("a", "call: work, " UNDO_WITH("$output.n - 1")) IDLE("rest")));
+    steps_start(PLAIN DO(FORK(CHILD("k", "kid") WORK("x"))));
+    step_complete("/a/");
+    ACCEPTED(CONTROL_SKIP, .run = step_find("/a/")->handout.run);
+    step_fail("/x/", 400);
+
+    REJECTED("would repeat", CONTROL_RETRY);
+}
+
+static void test_a_terminated_compensation_calls_only_completed_work_interrupted(void **state)
+{
+    steps_start_among(state, SAFE USE(FUNCTION("f", WORK("a"))) DO(THREE), CALL("pay", "f"),
+                      SAGA("x"), SAGA("y"));
+    ACCEPTED(CONTROL_CANCEL);
+    for (int i = 0; i < 3; i++) {
+        const char *key = arena_string(&driven.lasting, driven.handouts[i].handout.idempotency_key);
+        if (i == steps_position(state))
+            step_lose(key);
+        else
+            step_complete(key);
+    }
+
+    ACCEPTED(CONTROL_TERMINATE);
+    UNKNOWN("a x y");
+}
+
+static void test_an_explicit_compensate_on_leaves_a_half_done_function(void **state)
+{
+    (void)state;
+    steps_start(SAFE USE(FUNCTION("f", WORK("a") IDLE("rest"))) DO(TASK(
+        "pay",
+        "call: f, metadata: { pawl: { compensate: { call: undo }, compensateOn: [completed] } }")));
+    step_complete("/a/");
+
+    ACCEPTED(CONTROL_CANCEL);
+    STATUS("cancelled");
+}
+
+static void test_a_step_that_has_completed_before_is_not_in_doubt(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(SAGA("a") WORK("b"), RETRY)));
+    step_complete("/a/");
+    step_fail("/b/", 503);
+    driver_advance_ms(1000);
+    ACCEPTED(CONTROL_CANCEL);
+    step_lose("/a/");
+
+    UNKNOWN("");
+    DISPATCHED("a b a -a");
+}
+
+static void test_a_retry_may_stop_at_the_arguments_of_a_later_task(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(TASK("sum", "set: { x: '${ .x - 1 }' }")
+                            TASK("a", "call: work, " UNDO_WITH(".y - 1"))));
+    ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1x\x01"));
+
+    ACCEPTED(CONTROL_RETRY);
+    INCIDENTS("compensation-arguments");
+    DISPATCHED("");
+}
+
+static void test_a_drain_takes_back_the_steps_of_its_own_decision(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), RAISE, SAGA("x"), SAGA("y"));
+
+    STATUS("faulted");
+    assert_int_equal(driven.handout_count, 0);
+}
+
+static void test_the_timeout_of_the_compensating_task_interrupts_it(void **state)
+{
+    steps_start_among(state, SAFE DO(SAGA("a") THREE),
+                      TASK("back", "call: pawl.compensate, " TIMEOUT), IDLE("x"), IDLE("y"));
+    step_complete("/a/");
+
+    assert_times_out();
+    UNKNOWN("a");
+}
+
+static void test_an_incident_stops_the_timeout_of_its_own_task(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(THREE, "errors: { with: { status: 408 } }")),
+                      TASK("a", "call: work, " TIMEOUT), IDLE("x"), IDLE("y"));
+    step_fail("/a/", 400);
+    driver_advance_ms(60000);
+
+    STATUS("paused");
+}
+
+static void test_a_final_error_stays_final_through_a_drain(void **state)
+{
+    steps_start_among(state, SAFE DO(GUARD(THREE, RETRY ", do: [ " WORK("caught") " ]")), WORK("a"),
+                      SAGA("x"), IDLE("y"));
+    fail_with("/a/", (struct msg_fault){.status = 400, .is_final = true});
+    step_complete("/x/");
+
+    DISPATCHED("caught");
+}
+
+static void test_a_tolerated_error_drains_only_its_item(void **state)
+{
+    steps_start_among(state,
+                      SAFE DO(TASK("each", "for: { in: '[@, @, @]' }, metadata: { pawl: { "
+                                           "concurrency: 3, tolerate: 1, collect: $error "
+                                           "} }, do: [ " TASK("a", "if: $item, call: work")
+                                               SAGA("b") WORK("c") " ]")),
+                      "true", "false", "false");
+    step_fail("/a/", 400);
+    step_complete("/b/");
+
+    DISPATCHED("c");
+}
+
+static void test_the_limit_of_an_attempt_replaces_the_limit_of_a_drain(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(SAGA("a"), "retry: { limit: { attempt: { duration: PT1H } } }")));
+    ACCEPTED(CONTROL_CANCEL);
+
+    driver_advance_ms(3599999);
+    UNKNOWN("");
+    driver_advance_ms(1);
+    UNKNOWN("a");
+}
+
+static void test_a_result_does_not_extend_the_drain_of_other_steps(void **state)
+{
+    steps_start_among(state, SAFE DO(THREE), SAGA("a"), SAGA("x"), SAGA("y"));
+    ACCEPTED(CONTROL_CANCEL);
+    driver_advance_ms(300000);
+    step_complete("/a/");
+    driver_advance_ms(300000);
+
+    UNKNOWN("x y");
+}
+
+static void test_a_thawed_branch_repeats_only_what_may_be_repeated(void **state)
+{
+    driver_deploy(SAFE_HEAD("kid", "1.0.0") DO(IDLE("rest")));
+    /* The `catch` accepts the error when the drain starts, and no longer when it finishes. */
+    steps_start_among(state,
+                      SAFE DO(TASK("start", "set: { t: '${ now }' }") GUARD(
+                          FORK("@@@" WORK("x") SAGA("y")), "when: 'now < $input.t + 5'")),
+                      CHILD("k", "kid"), ONCE("once"), WORK("a"));
+    fail_with("/a/", (struct msg_fault){.status = 429, .retry_after_ms = 60000});
+    step_fail("/x/", 400);
+    driver_advance_ms(9000);
+    step_complete("/y/");
+
+    INCIDENTS("fault fault fault");
+    DISPATCHED("");
+    driver_advance_ms(51000);
+    DISPATCHED("a");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -677,6 +853,20 @@ int main(void)
         CASE(test_a_cancel_restarts_no_timeout),
         CASE(test_a_fork_replays_a_restarted_timeout),
         AT_EACH_POSITION(test_a_cancelled_child_is_replaced_only_if_no_work_remains),
+        AT_EACH_POSITION(test_the_work_of_a_half_done_function_remains),
+        CASE(test_the_work_of_a_skipped_compensation_remains),
+        AT_EACH_POSITION(test_a_terminated_compensation_calls_only_completed_work_interrupted),
+        CASE(test_an_explicit_compensate_on_leaves_a_half_done_function),
+        CASE(test_a_step_that_has_completed_before_is_not_in_doubt),
+        CASE(test_a_retry_may_stop_at_the_arguments_of_a_later_task),
+        AT_EACH_POSITION(test_a_drain_takes_back_the_steps_of_its_own_decision),
+        AT_EACH_POSITION(test_the_timeout_of_the_compensating_task_interrupts_it),
+        AT_EACH_POSITION(test_an_incident_stops_the_timeout_of_its_own_task),
+        AT_EACH_POSITION(test_a_final_error_stays_final_through_a_drain),
+        AT_EACH_POSITION(test_a_tolerated_error_drains_only_its_item),
+        CASE(test_the_limit_of_an_attempt_replaces_the_limit_of_a_drain),
+        AT_EACH_POSITION(test_a_result_does_not_extend_the_drain_of_other_steps),
+        AT_EACH_POSITION(test_a_thawed_branch_repeats_only_what_may_be_repeated),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -38,7 +38,8 @@ static void child_report(int child, uint32_t before, uint32_t count)
     OK(wf_unknown_of_child(&decide, &run, &errand));
 }
 
-/* Stores the list, and returns a character for each entry of its row: a step's key, in upper case if it is compensated, or a child's number. */
+/* Stores the list, and returns a character for each entry of its row: a step's key, in upper
+ * case if it is compensated, or a child's number. */
 static const char *stored(void)
 {
     static char text[UNKNOWN_LISTED_MAX + 1];

@@ -135,7 +135,8 @@ static enum pawl_error frozen_settle(struct decide *decide, struct run *run, str
     return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
 }
 
-/* Returns the thawed token that continues next, or NULL. A token that was about to end others goes before them, so that they start nothing in vain. */
+/* Returns the thawed token that continues next, or NULL. A token that was about to end others
+ * goes before them, so that they start nothing in vain. */
 static struct token *thawed_choose(const struct run *run)
 {
     static const enum halt_kind precedence[] = {

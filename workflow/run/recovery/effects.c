@@ -91,7 +91,8 @@ static bool is_reversible(const struct run *run, const struct token *token)
            wf_run_task(run, &token->frames[count - 1])->compensation->on_completed;
 }
 
-/* Returns whether the run will continue without the token's branch. After the other drains, a cancel compensates the branch, or a retry takes it up again. */
+/* Returns whether the run will continue without the token's branch. After the other drains, a
+ * cancel compensates the branch, or a retry takes it up again. */
 static bool is_losing(const struct run *run, const struct token *token)
 {
     for (const struct token *leader = run->tokens; leader != NULL; leader = leader->next) {

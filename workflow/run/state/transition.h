@@ -30,7 +30,8 @@ void wf_token_halt(struct token *token, struct halt halt);
 /* Returns a token outside any drain to the place that it has kept, and discards its error. */
 void wf_token_unhalt(struct token *token);
 
-/* Adds the token to the drain of `scope`. Its uncaught error, if any, is raised again afterwards. */
+/* Adds the token to the drain of `scope`. Its uncaught error, if any, is raised again
+ * afterwards. */
 void wf_token_freeze(struct token *token, uint32_t scope, bool is_leader);
 /* Turns the leader's HALT_COMPENSATE into HALT_MOVE, as its compensation starts. */
 void wf_token_compensate_last(struct token *token);
