@@ -67,10 +67,12 @@ static void tell(struct fake_node *node, uint64_t connection, uint8_t type,
 static void answer(struct fake_node *node, uint64_t connection, uint64_t correlation,
                    enum pawl_error error, struct bytes value)
 {
-    const struct msg_response response = {.correlation = correlation,
-                                          .error = (uint32_t)error,
-                                          .answer = value,
-                                          .index = node->index};
+    struct msg_response response =
+        error != PAWL_OK ? node->options.rejection : (struct msg_response){0};
+    response.correlation = correlation;
+    response.error = (uint32_t)error;
+    response.answer = value;
+    response.index = node->index;
     tell(node, connection, FRAME_RESPONSE, &schema_response, &response);
 }
 

@@ -7,16 +7,18 @@
 #include <stdint.h>
 
 #include "proto/base/error.h"
+#include "proto/messages/client_messages.h"
 
 struct fake_node;
 
 struct fake_options {
     uint32_t busy_every;  /* every n-th request is told BUSY first; 0: none */
     uint32_t close_every; /* the connection is closed instead of every n-th answer; 0: none */
-    enum pawl_error start_error; /* every start is refused with it; 0: none */
-    uint32_t heartbeat_ms;       /* that it wishes for; 0: 100 */
-    uint32_t incidents;          /* so many wait for a person */
-    uint32_t controls;           /* so many are answered, the first refused; the rest never are */
+    enum pawl_error start_error;   /* every start is refused with it; 0: none */
+    struct msg_response rejection; /* the detail and reason of every error */
+    uint32_t heartbeat_ms;         /* that it wishes for; 0: 100 */
+    uint32_t incidents;            /* so many wait for a person */
+    uint32_t controls;             /* so many are answered, the first refused; the rest never are */
 };
 
 struct fake_counts {

@@ -204,6 +204,38 @@ static void test_refused_start_says_why(void **state)
     bed_close(&bed);
 }
 
+static void test_only_the_message_of_an_old_leader_is_matched(void **state)
+{
+    const struct bytes claimed = BYTES_LITERAL("the task is claimed by \"a\"; nothing was changed");
+    const struct {
+        struct msg_response response;
+        const char *reason, *values;
+    } cases[] = {
+        {{.detail = claimed}, "task-claimed", "{\"user\":\"a\"}"},
+        {{.detail = claimed, .states_reasons = true}, "", "{}"},
+        {{.detail = claimed,
+          .states_reasons = true,
+          .reason = BYTES_LITERAL("from-a-later-release"),
+          .values = BYTES_LITERAL("\x81\xa1n\x07")},
+         "from-a-later-release",
+         "{\"n\":7}"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct bed bed;
+        struct pawl_answer *answer;
+        const struct pawl_start start = start_of("x", NULL);
+        bed_open(&bed, &(struct fake_options){.start_error = PAWL_E_CONFLICT,
+                                              .rejection = cases[i].response});
+        assert_int_equal(pawl_start(bed.pawl, &start, &answer, NULL), PAWL_E_CONFLICT);
+        bed_close(&bed);
+
+        assert_string_equal(pawl_answer_reason(answer), cases[i].reason);
+        assert_string_equal(pawl_answer_values_json(answer), cases[i].values);
+        pawl_answer_free(answer);
+    }
+}
+
 static void test_bad_arguments_are_refused_before_they_travel(void **state)
 {
     (void)state;
@@ -709,6 +741,7 @@ int main(void)
         cmocka_unit_test(test_every_plain_call_is_answered),
         cmocka_unit_test(test_call_is_never_slept_on),
         cmocka_unit_test(test_refused_start_says_why),
+        cmocka_unit_test(test_only_the_message_of_an_old_leader_is_matched),
         cmocka_unit_test(test_bad_arguments_are_refused_before_they_travel),
         cmocka_unit_test(test_a_request_beyond_one_frame_names_the_limit),
         cmocka_unit_test(test_options_of_other_versions_are_taken),

@@ -88,14 +88,18 @@ static inline void say_worker(struct teller *teller, const struct worker_seen *w
 /* Returns true for a defect in a workflow written as code, whose advice it has added. */
 static inline bool say_incident(struct teller *teller, const struct wait *wait)
 {
-    const struct bytes generated = BYTES_LITERAL("'pawl-code' failed: "), detail = wait->detail;
+    const struct bytes detail = wait->detail;
     say(teller, "an operator must resolve incident %u: ", wait->incident);
     if (!bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH)) ||
-        !bytes_have_prefix(detail, generated)) {
+        !bytes_equal(wait->incident_kind, BYTES_LITERAL("fault"))) {
         say_bytes(teller, detail);
         return false;
     }
-    say_bytes(teller, bytes_of(detail.data + generated.size, detail.size - generated.size));
+
+    /* The stored sentence starts with a generated task, which the author has never seen. */
+    const struct bytes generated = BYTES_LITERAL("'pawl-code' failed: ");
+    const size_t hidden = bytes_have_prefix(detail, generated) ? generated.size : 0;
+    say_bytes(teller, bytes_of(detail.data + hidden, detail.size - hidden));
     say(teller, "; retry runs the function again, once you have corrected it; cancel runs its "
                 "compensations");
     return true;

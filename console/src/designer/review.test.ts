@@ -79,9 +79,9 @@ test('every new task that addresses something is reported until it is filled in'
 
 test.each([
   [LISTEN, 'under Correlation'],
-  [LISTEN, 'has no deadline: if no event arrives'],
+  [LISTEN.replace(', timeout: { after: P7D }', ''), 'has no deadline: if no event'],
   [`f: { for: { in: .price }, do: [a: { wait: PT1S }] }`, 'needs a list, but gives a number'],
-  [`a: { if: '.price + "x" == 1', wait: PT1S }`, 'a number (the start form) with a string;'],
+  [`a: { if: '.price == "x"', wait: PT1S }`, 'a number (the start form) with a string;'],
   [`a: { if: '.price.net == 1', wait: PT1S }`, 'because the start form is a number'],
   [
     `a: { set: { x: 1 } }, b: { if: '.other == 1', wait: PT1S }`,
