@@ -18,12 +18,12 @@
 
 #include "workflow/query/events.h"
 #include "workflow/query/query.h"
-#include "workflow/query/scan/attention.h"
 #include "workflow/query/scan/batching.h"
-#include "workflow/query/scan/census.h"
-#include "workflow/query/scan/deployed.h"
 #include "workflow/query/scan/expired.h"
 #include "workflow/query/scan/version_uses.h"
+#include "workflow/query/usage/attention.h"
+#include "workflow/query/usage/census.h"
+#include "workflow/query/usage/deployed.h"
 #include "workflow/query/why.h"
 #include "workflow/rows/planted.h"
 #include "workflow/rows/state.h" /* the events that a decision tells */

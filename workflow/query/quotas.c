@@ -1,6 +1,6 @@
 /* What namespaces may use, and what they do. */
 #include "workflow/query/scan/answer.h"
-#include "workflow/query/scan/census.h"
+#include "workflow/query/usage/census.h"
 #include "workflow/rows/find.h"
 
 /* Every namespace has an event budget, with or without a quota. */

@@ -54,7 +54,7 @@ static inline bool quota_is_counted(const struct quota_row *row)
     return row->census.index == 0;
 }
 
-/* What a reader has found of the range at hand (query/scan/census.c), for CMD_CENSUS. */
+/* What a reader has found of the range at hand (query/usage/census.c), for CMD_CENSUS. */
 struct census_range {
     struct bytes namespace_name; /* empty: no census goes on */
     struct census census;        /* as the snapshot has it ... */

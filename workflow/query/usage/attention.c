@@ -1,4 +1,4 @@
-#include "workflow/query/scan/attention.h"
+#include "workflow/query/usage/attention.h"
 
 #include "proto/base/array.h"
 #include "workflow/query/scan/answer.h"

@@ -1,4 +1,4 @@
-#include "workflow/query/scan/deployed.h"
+#include "workflow/query/usage/deployed.h"
 
 #include "workflow/definition/clauses/task.h"
 #include "workflow/run/eval/cache.h"

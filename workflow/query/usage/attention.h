@@ -1,6 +1,6 @@
 /* Counts the runs that need an operator (rows/attention.h), and finds the oldest running steps. */
-#ifndef PAWL_WORKFLOW_QUERY_SCAN_ATTENTION_H
-#define PAWL_WORKFLOW_QUERY_SCAN_ATTENTION_H
+#ifndef PAWL_WORKFLOW_QUERY_USAGE_ATTENTION_H
+#define PAWL_WORKFLOW_QUERY_USAGE_ATTENTION_H
 
 #include "workflow/rows/attention.h"
 

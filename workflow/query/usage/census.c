@@ -1,4 +1,4 @@
-#include "workflow/query/scan/census.h"
+#include "workflow/query/usage/census.h"
 
 #include "proto/base/array.h"
 #include "workflow/rows/find.h"
