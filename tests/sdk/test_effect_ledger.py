@@ -1,0 +1,18 @@
+"""Each SDK's worker charges at a bank that misbehaves and keeps its own books."""
+import pytest
+
+from drivers import LANGUAGES, Sdk
+from effects import faults
+from effects.scenario import Scenario
+from gateway import Gateway
+
+
+@pytest.mark.parametrize('language', LANGUAGES)
+def test_the_books_balance(test, language):
+    test.cluster(1, worker_lease='1m').form()
+    gateway = Gateway(test).start()
+    test.spawn('connector', test.words('connect', 'http', '--allow', '127.0.0.1'))
+    Sdk(test, language, gateway.url, gateway.token).worker()
+
+    scenario = Scenario(test, gateway)
+    scenario.audit({'call': 'ledger.post', 'with': {'url': scenario.url('charge')}}, faults.HANDLER)
