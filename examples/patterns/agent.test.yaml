@@ -42,6 +42,10 @@ scenarios:
     steps:
       vouchers.issue: { error: { type: runtime, title: Undeliverable result, final: true } }
     expect: { incident: issue }
+  a tool that fails after its effect waits for an operator:
+    input: *input
+    steps: { vouchers.issue: { error: { type: validation, effect: done } } }
+    expect: { incident: issue }
   a tool without a task fails the run:
     input: *input
     steps:

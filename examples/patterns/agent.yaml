@@ -103,7 +103,7 @@ do:
             catch:
               # An operator decides: the model cannot fix these, or the tool may have had an effect.
               exceptWhen: >-
-                .title == "Undeliverable result" or (.type
+                .effect != null or .title == "Undeliverable result" or (.type
                 | test("/(configuration|expression|communication|timeout|outcome-unknown)$"))
               do:
                 - failed: { set: { error: '${ $error.detail // $error.title // $error.type }' } }

@@ -38,6 +38,12 @@ scenarios:
       bank.charge: [{ times: 9, error: { type: communication, status: 503 } }]
     expect: { output: { billed: [a, b, c], failed: [] } }
 
+  a rejection that asks for another attempt is retried:
+    input: *orders
+    steps:
+      bank.charge: [{ times: 3, error: { type: communication, status: 403, retryable: true } }]
+    expect: { output: { billed: [a, b, c], failed: [] } }
+
   a cancel waits for the running charges, and refunds them:
     input: *orders
     cancel: { after: PT0.5S }

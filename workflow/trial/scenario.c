@@ -10,12 +10,26 @@
 
 /* ---- answers ---- */
 
+static enum pawl_error effect_read(struct compile *compile, struct bytes node,
+                                   struct msg_fault *fault)
+{
+    struct bytes name;
+    TRY(node_want_string(compile, node, "'effect'", &name));
+
+    fault->effect = (uint8_t)step_effect_parse(name);
+    if (fault->effect == EFFECT_UNSTATED)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            "'effect' must be none, unknown or done");
+    return PAWL_OK;
+}
+
 static enum pawl_error fault_read(struct compile *compile, struct bytes node,
                                   struct msg_fault *fault)
 {
     static const struct key_rule rules[] = {
-        {"type", NULL},  {"status", NULL},     {"title", NULL}, {"detail", NULL},
-        {"final", NULL}, {"retryAfter", NULL}, {NULL, NULL}};
+        {"type", NULL},   {"status", NULL},    {"title", NULL},
+        {"detail", NULL}, {"final", NULL},     {"retryAfter", NULL},
+        {"effect", NULL}, {"retryable", NULL}, {NULL, NULL}};
     struct bytes part;
     struct duration after = {.us = 0};
     int64_t status = 0;
@@ -30,6 +44,12 @@ static enum pawl_error fault_read(struct compile *compile, struct bytes node,
         CHECK(compile, node_want_string(compile, part, "the detail of an error", &fault->detail));
     if (node_get(node, "final", &part))
         CHECK(compile, node_want_bool(compile, part, "'final'", &fault->is_final));
+    if (node_get(node, "effect", &part))
+        CHECK(compile, effect_read(compile, part, fault));
+    if (node_get(node, "retryable", &part)) {
+        CHECK(compile, node_want_bool(compile, part, "'retryable'", &fault->is_retryable));
+        fault->is_final |= !fault->is_retryable;
+    }
     if (node_get(node, "retryAfter", &part))
         CHECK(compile, compile_duration(compile, part, "'retryAfter'", &after));
     fault->status = status > 0 && status < 1000 ? (uint32_t)status : 0;
