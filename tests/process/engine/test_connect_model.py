@@ -252,6 +252,7 @@ def case_at_most_once_is_not_retried_after_an_accepted_request(test):
             ([text('So', 'abort')], 'communication'), ([text('')], 'runtime'),
             ([text('{}'), text('{}')], 'validation'),
             ([text('{}'), failure(503, 'busy')], 'communication'),
+            ([failure(504, 'late')], 'outcome-unknown'),
             ([failure(503, 'busy'), text('')], 'runtime')):
         provider.stub.asked.clear()
         provider.replies[:] = [*replies, text('{"queue": "billing"}')]

@@ -33,7 +33,8 @@ BROKEN_REPLIES = {
 }
 REPLIES = {
     **BROKEN_REPLIES,
-    **{str(status): response(status) for status in (202, 203, 402, 408, 429, 500, 503, 504, 599)},
+    **{str(status): response(status)
+       for status in (202, 203, 402, 408, 425, 429, 500, 503, 504, 599)},
     'ok': response(201, rpc(result={'content': []})),
     'garbled': response(201, 'OK'),
     'bad_gzip': response(201, 'this is not gzip', 'Content-Encoding: gzip'),

@@ -26,7 +26,7 @@ def chained(firsts: list[Plan], seconds: list[Plan]) -> list[Plan]:
 COMMON = [*rejected('402'), *rejected('limited', is_transient=True),
           *doubtful('lost', '500', 'in_use'), *chained(doubtful('lost'), rejected('402'))]
 OPENAPI = [*COMMON, *accepted('garbled', 'see_402')]
-HTTP = [*OPENAPI, *rejected('429', is_transient=True),
+HTTP = [*OPENAPI, *rejected('425', '429', is_transient=True),
         *doubtful('not_http', 'cut_status', 'lost_after_100', '408', '503', '504'),
         *doubtful('found', is_transient=False),
         *accepted('cut_body', 'bad_gzip', 'see_503', 'see_lost'),
