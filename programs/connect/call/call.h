@@ -6,11 +6,11 @@
 #include <stdatomic.h>
 
 #include "programs/common/exec/running.h"
+#include "programs/connect/call/answer.h"
 #include "programs/connect/call/effect.h"
 #include "programs/connect/call/reach.h"
 #include "programs/connect/call/secrets.h"
 
-struct answer;
 struct client;
 struct http_settings;
 struct kept;

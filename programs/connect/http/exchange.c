@@ -10,7 +10,6 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/redirect.h"
-#include "programs/connect/http/status.h"
 #include "programs/connect/http/url.h"
 #include "programs/connect/route/route.h"
 #include "proto/base/array.h"
@@ -129,7 +128,7 @@ static void effect_note(struct exchange *exchange)
 
     const bool is_in_doubt =
         call->effect.earlier == PAWL_EFFECT_UNKNOWN || assignment_is_in_doubt(call->task);
-    effect_answer(&call->effect, status_effect(&exchange->answer, is_in_doubt));
+    effect_answer(&call->effect, answer_effect(&exchange->answer, is_in_doubt));
 }
 
 /* Called before each transmission. libcurl repeats a request on its own when a connection closes
@@ -448,14 +447,6 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
                      exchange->route.proxy != NULL ? " through the proxy" : "", why);
 }
 
-const char *answer_header(const struct answer *answer, const char *name)
-{
-    for (size_t i = 0; i < answer->header_count; i++)
-        if (strcmp(answer->headers[i].name, name) == 0)
-            return answer->headers[i].value;
-    return NULL;
-}
-
 /* Returns false unless the text is a decimal number. */
 static bool decimal_read(const char *text, double *number_out)
 {
@@ -580,7 +571,7 @@ static enum pawl_error ask_one(struct call *call, struct client *client,
 
     const enum pawl_effect effect =
         request->is_write && exchange.is_sent ? call->effect.latest : PAWL_EFFECT_NONE;
-    answer_out->is_retryable = status_is_retryable(answer_out, effect);
+    answer_out->is_retryable = answer_is_retryable(answer_out, effect);
     if (effect == PAWL_EFFECT_DONE) {
         struct answer *acceptance = ARENA_NEW(&call->arena, struct answer);
         if (acceptance != NULL)

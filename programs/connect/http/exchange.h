@@ -7,26 +7,13 @@
  *    limit after five minutes.
  * 4. An at-most-once request is not sent again, by libcurl either. If it was sent and no complete
  *    response arrives, the call fails with outcome-unknown.
- * 5. Every transmission of a write counts towards the effect of its call (status.h).
+ * 5. Every transmission of a write counts towards the effect of its call (answer.h).
  */
 #ifndef PAWL_CONNECT_EXCHANGE_H
 #define PAWL_CONNECT_EXCHANGE_H
 
 #include "programs/connect/http/request.h"
 
-struct answer {
-    long status;
-    const char *uri;        /* after redirects */
-    struct header *headers; /* Named-Like-This, each once */
-    size_t header_count, header_capacity;
-    struct bytes type; /* of the content */
-    struct bytes body;
-    uint32_t retry_after_ms; /* 0: it asks for no delay */
-    bool is_retryable;
-};
-
-/* Returns the value of the header `Named-Like-This`, or NULL. */
-const char *answer_header(const struct answer *answer, const char *name);
 /* Returns the start of the body for an error message, without secrets; "" if it is not text. */
 const char *answer_excerpt(struct call *call, const struct answer *answer);
 

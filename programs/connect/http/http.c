@@ -6,7 +6,6 @@
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/result.h"
-#include "programs/connect/http/status.h"
 
 /* ---- what comes of an answer ---- */
 

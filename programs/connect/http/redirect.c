@@ -2,7 +2,6 @@
 
 #include <strings.h>
 
-#include "programs/connect/http/status.h"
 #include "programs/connect/http/url.h"
 
 /* Keeps the headers that `is_dropped` does not select, in a new array. */

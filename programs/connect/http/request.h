@@ -4,11 +4,6 @@
 
 #include "programs/connect/call/call.h"
 
-struct header {
-    const char *name, *value;
-    bool is_secret; /* it is not for another host */
-};
-
 /* A part of a multipart/form-data body. */
 struct part {
     const char *name;
@@ -17,8 +12,6 @@ struct part {
     bool is_file;
     const char *filename; /* if it is a file */
 };
-
-struct answer;
 
 struct request {
     const char *method;

@@ -1,4 +1,4 @@
-#include "programs/connect/http/status.h"
+#include "programs/connect/call/answer.h"
 
 #include <strings.h>
 
@@ -12,6 +12,14 @@ enum {
     TOO_MANY_REQUESTS = 429,
     SEARCHED_BYTES_MAX = 4096,
 };
+
+const char *answer_header(const struct answer *answer, const char *name)
+{
+    for (size_t i = 0; i < answer->header_count; i++)
+        if (strcmp(answer->headers[i].name, name) == 0)
+            return answer->headers[i].value;
+    return NULL;
+}
 
 bool method_is_read(const char *method)
 {
@@ -53,7 +61,7 @@ static bool is_key_in_use(const struct answer *answer, bool is_in_doubt)
            (mentions(body, "key") && mentions(body, "progress"));
 }
 
-enum pawl_effect status_effect(const struct answer *answer, bool is_in_doubt)
+enum pawl_effect answer_effect(const struct answer *answer, bool is_in_doubt)
 {
     const long status = answer->status;
 
@@ -71,7 +79,7 @@ enum pawl_effect status_effect(const struct answer *answer, bool is_in_doubt)
     return PAWL_EFFECT_UNKNOWN;
 }
 
-bool status_is_retryable(const struct answer *answer, enum pawl_effect effect)
+bool answer_is_retryable(const struct answer *answer, enum pawl_effect effect)
 {
     const long status = answer->status;
 
