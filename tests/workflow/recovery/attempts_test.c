@@ -1,4 +1,4 @@
-/* A step that is given back spends no attempt, and the simulator's checker agrees with the engine. */
+/* A step that is given back spends no attempt, in the engine and for the simulator's checker. */
 #include "tests/sim/check/engine/attempts.h"
 #include "tests/workflow/recovery/steps.h"
 #include "workflow/rows/event.h"
