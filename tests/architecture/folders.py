@@ -17,7 +17,8 @@ ORDER = {
     "workflow/definition": "read clauses calls analysis .",
     "workflow/rows": ". values",
     "workflow/run":
-        "decision storage state eval throttle events recovery execute forms control commands",
+        "decision storage state eval throttle events recovery execute forms repair control "
+        "commands",
     "workflow/query": "scan .",
     "workflow/shape": ". lint migration",
     "node/store": ". memory lmdb",

@@ -4,7 +4,6 @@
 
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
-#include "workflow/query/repairs.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/item.h"
@@ -216,25 +215,13 @@ static enum pawl_error move_confirm(struct adviser *adviser, const struct task *
     return PAWL_OK;
 }
 
-/* A retry continues all places, so each that may have had an effect is settled first. */
-static const struct token_row *unsettled_place(const struct adviser *adviser,
-                                               const struct token_row *failed)
-{
-    const struct list *list = &adviser->run->row.tokens;
-    const struct token_row *places = list->elements, *found = failed;
-    for (size_t i = 0; i < list->count && found->awaited.outcome < OUTCOME_UNKNOWN; i++)
-        if (places[i].awaited.outcome >= OUTCOME_UNKNOWN)
-            found = &places[i];
-    return found;
-}
-
-enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait)
+enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait,
+                                   const struct token_row **failed_out)
 {
     const struct token_row *failed;
     TRY(rescue_find(adviser, wait, &failed));
     TRY(rescue_confirm(adviser, wait));
-    if (wait->help != HELP_NONE && wait->help != HELP_START && wait->help != HELP_TAKEN)
-        TRY(repairs_find(adviser, unsettled_place(adviser, failed), wait));
+    *failed_out = failed;
     if (wait->help != HELP_MOVE && wait->help != HELP_DATA && wait->help != HELP_RAISE)
         return PAWL_OK;
     return move_confirm(adviser, task_at(adviser, failed), wait);

@@ -13,7 +13,8 @@ struct adviser {
 };
 
 /* Fills in the advice for a failed run. `wait->task` is the task of its error. */
-MUST_USE enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait);
+MUST_USE enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait,
+                                            const struct token_row **failed_out);
 /* Fills in the advice for a token that waits for its next attempt. Only the first few get any. */
 MUST_USE enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row *token,
                                           struct wait *wait);

@@ -336,3 +336,23 @@ enum pawl_error repairs_find(const struct adviser *adviser, const struct token_r
         repair_pack(out, &plan.repairs[i]);
     return query_answer_take(adviser->query, begin, &wait->repairs);
 }
+
+/* A retry continues all places, so each that may have had an effect is settled first. */
+static const struct token_row *unsettled_place(const struct adviser *adviser,
+                                               const struct token_row *failed)
+{
+    const struct list *list = &adviser->run->row.tokens;
+    const struct token_row *places = list->elements, *found = failed;
+    for (size_t i = 0; i < list->count && found->awaited.outcome < OUTCOME_UNKNOWN; i++)
+        if (places[i].awaited.outcome >= OUTCOME_UNKNOWN)
+            found = &places[i];
+    return found;
+}
+
+enum pawl_error repairs_for_failure(const struct adviser *adviser, const struct token_row *failed,
+                                    struct wait *wait)
+{
+    if (wait->help == HELP_NONE || wait->help == HELP_START || wait->help == HELP_TAKEN)
+        return PAWL_OK;
+    return repairs_find(adviser, unsettled_place(adviser, failed), wait);
+}

@@ -9,5 +9,8 @@
  * advice. Without a token, it describes the unknown outcomes of a finished run. */
 MUST_USE enum pawl_error repairs_find(const struct adviser *adviser, const struct token_row *token,
                                       struct wait *wait);
+/* The same for a failed run, if it can continue. `failed` is the place of its error. */
+MUST_USE enum pawl_error repairs_for_failure(const struct adviser *adviser,
+                                             const struct token_row *failed, struct wait *wait);
 
 #endif

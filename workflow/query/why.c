@@ -10,15 +10,15 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/advice.h"
-#include "workflow/query/loops.h"
 #include "workflow/query/repairs.h"
 #include "workflow/query/scan/answer.h"
-#include "workflow/query/unknown.h"
+#include "workflow/query/scan/loops.h"
+#include "workflow/query/scan/unknown.h"
 #include "workflow/rows/branch_state.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/control/precondition.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/execute/limit.h"
+#include "workflow/run/repair/precondition.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/state/token.h"
@@ -500,7 +500,9 @@ static enum pawl_error failure_tell(struct search *search)
     snprintf(text, sizeof text, "; it holds %u unconsumed signal%s", count, count == 1 ? "" : "s");
     if (count > 0)
         wait->signals = arena_copy(search->query->arena, bytes_string(text));
-    return advice_for_failure(&search->adviser, wait);
+    const struct token_row *failed;
+    TRY(advice_for_failure(&search->adviser, wait, &failed));
+    return repairs_for_failure(&search->adviser, failed, wait);
 }
 
 /* ---- from the journal ---- */

@@ -77,7 +77,7 @@ struct wait {
     bool is_limit_paused;
     uint32_t gathered;      /* WAIT_FOR_EVENT: the events that a task with `gather` has */
     uint64_t gather_due_us; /* when it completes without another one; 0: never */
-    struct bytes visit;     /* of its token (run/control/precondition.h); empty: it has none */
+    struct bytes visit;     /* of its token (run/repair/precondition.h); empty: it has none */
     struct bytes signals;   /* a clause about the signals that depend on it; may be empty */
     uint8_t effect;         /* enum step_effect, of the step that `repairs` are about */
     bool offers_new_key;
@@ -88,7 +88,7 @@ struct why {
     struct bytes namespace_name, workflow_id, status, visit;
     struct id128 run;
     struct list waits;    /* struct wait */
-    struct bytes unknown; /* the pairs of query/unknown.h; empty: none */
+    struct bytes unknown; /* the pairs of query/scan/unknown.h; empty: none */
     struct bytes loops;   /* from query_loops */
 };
 extern const struct schema schema_why;

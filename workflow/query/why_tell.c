@@ -3,7 +3,7 @@
 
 #include "proto/messages/client_messages.h"
 #include "workflow/definition/calls/connector.h"
-#include "workflow/query/unknown.h"
+#include "workflow/query/scan/unknown.h"
 #include "workflow/query/why_words.h"
 #include "workflow/time/time.h"
 

@@ -238,7 +238,9 @@ components:
           description: The idempotency key of a step of the run or of one of its descendants.
         task: *task
         incident: *incident
-        all: {type: boolean, description: 'Settle every unknown outcome that matches, not just one.'}
+        all:
+          type: boolean
+          description: Settle every unknown outcome that matches, not just one.
         output: {description: 'With `done`, the result with which a stopped step completes.'}
         <<: *common
       example: {effect: done, reason: the bank has the charge}

@@ -9,7 +9,7 @@
 #include "proto/text/json.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/control/precondition.h"
+#include "workflow/run/repair/precondition.h"
 
 #define LISTEN "{listen: {to: {one: {with: {type: decided}}}}}"
 #define SPACE  .namespace_name = BYTES_INITIAL("test")

@@ -3,11 +3,11 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
-#include "workflow/run/control/migrate_data.h"
 #include "workflow/run/control/replay.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/recovery/recovered.h"
+#include "workflow/run/repair/migrate_data.h"
 
 enum { BYTES_PER_WORK = 1024, FUEL_PER_WORK = 10000 };
 

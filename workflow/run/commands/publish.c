@@ -3,7 +3,6 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/commands/signals.h"
 #include "workflow/run/control/control.h"
-#include "workflow/run/control/precondition.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -12,6 +11,7 @@
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/publication.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/repair/precondition.h"
 #include "workflow/run/state/reply.h"
 
 static enum pawl_error options_check(const struct msg_publish *publish, struct pawl_diag *diag)

@@ -4,7 +4,6 @@
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/schedule.h"
 #include "workflow/run/commands/shed.h"
-#include "workflow/run/control/parked.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/expiry_batches.h"
@@ -14,6 +13,7 @@
 #include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/repair/parked.h"
 #include "workflow/run/throttle/verdict.h"
 
 /* What the innermost task has waited for. While the run is paused it is only noted. */

@@ -3,7 +3,6 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
-#include "workflow/run/control/parked.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/execute/advance.h"
@@ -12,6 +11,7 @@
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/repair/parked.h"
 
 enum { CLOCK_LAG_US = 1000 * 1000 }; /* of a new leader, behind the one that crashed */
 

@@ -14,7 +14,6 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
-#include "workflow/run/control/items.h"
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -29,6 +28,7 @@
 #include "workflow/run/execute/start.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/freeze.h"
+#include "workflow/run/repair/items.h"
 
 /* Something that came from outside. */
 struct lived {

@@ -101,8 +101,7 @@ function useDryRun(workflow: Workflow, operation: Operation, body: ControlBody |
 }
 
 const TASK_HINTS: Partial<Record<Operation, string>> = {
-  retry:
-    'A step that was accepted, or an at-most-once step that may have run, is repeated only if you choose it.',
+  retry: 'An accepted or at-most-once step that may have run is repeated only if you choose it.',
   skip: 'The task to continue without.',
   set: 'The task whose input you edit.',
   move: 'A task in the current list or in an enclosing one.',

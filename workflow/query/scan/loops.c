@@ -1,4 +1,4 @@
-#include "workflow/query/loops.h"
+#include "workflow/query/scan/loops.h"
 
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/loop.h"

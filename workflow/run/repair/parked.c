@@ -1,4 +1,4 @@
-#include "workflow/run/control/parked.h"
+#include "workflow/run/repair/parked.h"
 
 #include "workflow/run/decision/timer_rows.h"
 

@@ -1,4 +1,4 @@
-#include "workflow/run/control/migrate_data.h"
+#include "workflow/run/repair/migrate_data.h"
 
 #include <assert.h>
 

@@ -1,4 +1,4 @@
-#include "workflow/query/unknown.h"
+#include "workflow/query/scan/unknown.h"
 
 #include "workflow/rows/find.h"
 

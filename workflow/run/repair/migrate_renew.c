@@ -1,10 +1,10 @@
 /* Applies the compensations that a reader has recomputed for a migration. They keep their order and
  * their idempotency keys. */
 #include "workflow/definition/read/node.h"
-#include "workflow/run/control/migrate_data.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/recovered.h"
+#include "workflow/run/repair/migrate_data.h"
 #include "workflow/run/throttle/queue.h"
 
 static enum pawl_error reject(struct decide *decide, struct bytes reason)

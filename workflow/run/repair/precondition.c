@@ -1,7 +1,7 @@
 /* A visit covers what an operator decides on: the task, its iteration and its attempt, its data,
  * and the version. It leaves out what changes while the task merely waits: dispatches, leases,
  * pauses, timeouts and the progress of other branches. */
-#include "workflow/run/control/precondition.h"
+#include "workflow/run/repair/precondition.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "workflow/run/control/items.h"
+#include "workflow/run/repair/items.h"
 
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
