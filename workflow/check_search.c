@@ -2,8 +2,8 @@
 #include <assert.h>
 
 #include "workflow/check.h"
-#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
 
 /* Every attribute of the map has its row, unless `overriding` has its name. */

@@ -15,7 +15,7 @@ ORDER = {
     "proto": "base value text reasons codec messages",
     "workflow/expression": "data builtins syntax .",
     "workflow/definition": "read clauses calls analysis .",
-    "workflow/rows": ". values",
+    "workflow/rows": ". values derived",
     "workflow/run":
         "decision storage state eval throttle events recovery execute forms repair control "
         "commands",

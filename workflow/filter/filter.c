@@ -6,8 +6,8 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
-#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
 
 static bool is_so(enum filter_order order, int compared)

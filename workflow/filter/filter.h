@@ -33,7 +33,7 @@ enum filter_subject {
     OF_STARTED,
     OF_ENDED,
     OF_INCIDENT,
-    OF_UNSETTLED, /* these five: rows/attention.h */
+    OF_UNSETTLED, /* these five: rows/derived/attention.h */
     OF_COMPENSATIONS,
     OF_OUTCOMES,
     OF_POSTPONED,

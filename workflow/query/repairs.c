@@ -4,7 +4,7 @@
 
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
-#include "workflow/rows/branch_state.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"

@@ -14,7 +14,7 @@
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/loops.h"
 #include "workflow/query/scan/unknown.h"
-#include "workflow/rows/branch_state.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/execute/limit.h"

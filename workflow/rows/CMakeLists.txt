@@ -1,3 +1,3 @@
 pawl_room(rows
-  FOLDERS . values
+  FOLDERS . values derived
   ROOMS proto)

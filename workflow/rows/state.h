@@ -235,7 +235,7 @@ struct token_row {
     struct undoing undoing;
     struct halt halt;
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
-    struct bytes request;    /* that `pawl.reply` answers here (run/state/reply.h); empty: none */
+    struct bytes request;    /* that `pawl.reply` answers here (run/events/reply.h); empty: none */
 };
 
 /* Only a moment in time moves it on. */
@@ -376,7 +376,7 @@ struct run_row {
     uint32_t names;    /* value: those of tasks that are not called by their place (state/name.c) */
     struct id128 heir; /* run that undoes what this one has done, if need be; none: this one */
     struct parent parent;
-    struct id128 ahead, behind; /* in the queue of its workflow ID (run/execute/id_queue.h) */
+    struct id128 ahead, behind; /* in the queue of its workflow ID (run/throttle/id_queue.h) */
     struct list arrivals;       /* struct pending_event, in the order in which they came */
     bool has_taken;             /* events: which, TABLE_TAKEN says */
     bool is_scheduled;          /* it has begun by itself */

@@ -13,7 +13,7 @@
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
-#include "workflow/run/state/reply.h"
+#include "workflow/run/events/reply.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/specs.h"
 

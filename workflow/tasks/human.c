@@ -2,7 +2,7 @@
 #include "workflow/run/state/human.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/compile.h"
-#include "workflow/run/eval/human_names.h"
+#include "workflow/run/forms/human_names.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/tasks/kinds.h"

@@ -1,5 +1,5 @@
 /* call: pawl.reply: answers the signal that its branch consumed last, and passes its input on. */
-#include "workflow/run/state/reply.h"
+#include "workflow/run/events/reply.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"

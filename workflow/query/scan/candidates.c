@@ -4,8 +4,8 @@
 
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
-#include "workflow/rows/attention.h"
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 

@@ -1,8 +1,9 @@
-/* Counts the runs that need an operator (rows/attention.h), and finds the oldest running steps. */
+/* Counts the runs that need an operator (rows/derived/attention.h), and finds the oldest
+ * running steps. */
 #ifndef PAWL_WORKFLOW_QUERY_USAGE_ATTENTION_H
 #define PAWL_WORKFLOW_QUERY_USAGE_ATTENTION_H
 
-#include "workflow/rows/attention.h"
+#include "workflow/rows/derived/attention.h"
 
 struct concern_counts {
     struct bytes namespace_name;

@@ -10,9 +10,9 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/publication.h"
+#include "workflow/run/events/reply.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/repair/precondition.h"
-#include "workflow/run/state/reply.h"
 
 static enum pawl_error options_check(const struct msg_publish *publish, struct pawl_diag *diag)
 {

@@ -9,14 +9,14 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/events/signal_ids.h"
+#include "workflow/run/events/succession.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/execute/start.h"
 #include "workflow/run/state/fault.h"
-#include "workflow/run/state/succession.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/throttle/id_queue.h"
 
 enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
                           const struct journal_event *sent, bool *is_known_out)

@@ -10,10 +10,10 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/repair/parked.h"
+#include "workflow/run/throttle/id_queue.h"
 #include "workflow/run/throttle/verdict.h"
 
 /* What the innermost task has waited for. While the run is paused it is only noted. */

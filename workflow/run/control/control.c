@@ -21,12 +21,12 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/recovered.h"
 #include "workflow/run/repair/precondition.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
+#include "workflow/run/throttle/id_queue.h"
 #include "workflow/time/time.h"
 
 static const struct act {

@@ -9,8 +9,8 @@
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/fire.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/throttle/id_queue.h"
 
 enum pawl_error wf_pause(struct decide *decide, struct run *run)
 {

@@ -21,7 +21,6 @@
 #include "workflow/run/decision/used_zones.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/execute/report.h"
@@ -29,6 +28,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/repair/items.h"
+#include "workflow/run/throttle/id_queue.h"
 
 /* Something that came from outside. */
 struct lived {

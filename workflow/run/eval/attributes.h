@@ -22,7 +22,7 @@ MUST_USE enum pawl_error wf_search_id_remove(struct decide *decide, struct id128
 /* The run comes from one status to another. */
 MUST_USE enum pawl_error wf_search_move(struct decide *decide, struct id128 run,
                                         struct bytes namespace_name, uint8_t from, uint8_t to);
-/* Updates the rows of the run's concerns (rows/attention.h). The caller stores `row`. */
+/* Updates the rows of the run's concerns (rows/derived/attention.h). The caller stores `row`. */
 MUST_USE enum pawl_error wf_search_concerns(struct decide *decide, struct id128 run,
                                             struct run_row *row);
 

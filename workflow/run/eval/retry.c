@@ -6,7 +6,7 @@
 #include "workflow/run/eval/retry.h"
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/rows/attention.h"
+#include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/time/duration.h"
 

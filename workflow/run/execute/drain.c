@@ -9,7 +9,6 @@
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/fire.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
@@ -19,6 +18,7 @@
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
+#include "workflow/run/throttle/id_queue.h"
 
 #define DRAIN_US ((uint64_t)600000000) /* for a step without any timeout */
 

@@ -9,8 +9,8 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/schedule_rows.h"
 #include "workflow/run/events/signal_ids.h"
+#include "workflow/run/events/succession.h"
 #include "workflow/run/execute/child.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
@@ -18,8 +18,8 @@
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
-#include "workflow/run/state/succession.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/throttle/id_queue.h"
 
 enum { ENDING_FUEL = EXPRESSION_FUEL / 4 }; /* at least, to note how to undo a step */
 

@@ -15,10 +15,10 @@
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/listen.h"
+#include "workflow/run/events/reply.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/state/listening.h"
-#include "workflow/run/state/reply.h"
 #include "workflow/run/state/value.h"
 
 enum {

@@ -21,9 +21,9 @@
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
-#include "workflow/run/execute/id_queue.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/throttle/id_queue.h"
 
 static const struct msg_start *start_of(const struct decide *decide)
 {

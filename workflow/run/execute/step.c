@@ -11,7 +11,7 @@
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
-#include "workflow/rows/attention.h"
+#include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/loop.h"

@@ -1,7 +1,7 @@
 #include "workflow/run/state/retention.h"
 
 #include "proto/messages/peer_messages.h"
-#include "workflow/rows/attention.h"
+#include "workflow/rows/derived/attention.h"
 
 struct owed_work wf_owed_work(const struct run_row *row)
 {

@@ -1,9 +1,10 @@
-/* The transitions between the states of a branch (rows/branch_state.h). Each function asserts that
- * the table in transition.c allows it. Timers, steps, incidents and history are the caller's. */
+/* The transitions between the states of a branch (rows/derived/branch_state.h). Each function
+ * asserts that the table in transition.c allows it. Timers, steps, incidents and history are the
+ * caller's. */
 #ifndef PAWL_WORKFLOW_RUN_STATE_TRANSITION_H
 #define PAWL_WORKFLOW_RUN_STATE_TRANSITION_H
 
-#include "workflow/rows/branch_state.h"
+#include "workflow/rows/derived/branch_state.h"
 
 struct move;
 struct token;

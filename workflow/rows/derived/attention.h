@@ -5,8 +5,8 @@
  *    concerns. Searches and metrics read those rows.
  * 3. A handler that never returns causes no decision, and so no row. TABLE_HANDOUT leads to it.
  */
-#ifndef PAWL_WORKFLOW_ROWS_ATTENTION_H
-#define PAWL_WORKFLOW_ROWS_ATTENTION_H
+#ifndef PAWL_WORKFLOW_ROWS_DERIVED_ATTENTION_H
+#define PAWL_WORKFLOW_ROWS_DERIVED_ATTENTION_H
 
 #include "proto/value/value.h"
 #include "workflow/rows/state.h"

@@ -1,4 +1,4 @@
-#include "workflow/rows/branch_state.h"
+#include "workflow/rows/derived/branch_state.h"
 
 static enum stop_cause stop_cause_of(const struct token_row *row)
 {

@@ -1,4 +1,4 @@
-#include "workflow/run/execute/id_queue.h"
+#include "workflow/run/throttle/id_queue.h"
 
 #include <assert.h>
 

@@ -1,7 +1,7 @@
 /* The state of a branch of an open run, decoded from the fields that its token stores.
  * run/state/transition.c changes it, and run/README.md explains the model. */
-#ifndef PAWL_WORKFLOW_ROWS_BRANCH_STATE_H
-#define PAWL_WORKFLOW_ROWS_BRANCH_STATE_H
+#ifndef PAWL_WORKFLOW_ROWS_DERIVED_BRANCH_STATE_H
+#define PAWL_WORKFLOW_ROWS_DERIVED_BRANCH_STATE_H
 
 #include "workflow/rows/state.h"
 

@@ -1,4 +1,4 @@
-#include "workflow/run/state/reply.h"
+#include "workflow/run/events/reply.h"
 
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"

@@ -1,4 +1,4 @@
-#include "workflow/run/state/succession.h"
+#include "workflow/run/events/succession.h"
 
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/journal.h"

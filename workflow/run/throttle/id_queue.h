@@ -7,8 +7,8 @@
  * 3. These functions rewrite the headers of other runs of the ID, so the decision must not have
  * loaded one of those and finish it afterwards.
  */
-#ifndef PAWL_WORKFLOW_RUN_EXECUTE_ID_QUEUE_H
-#define PAWL_WORKFLOW_RUN_EXECUTE_ID_QUEUE_H
+#ifndef PAWL_WORKFLOW_RUN_THROTTLE_ID_QUEUE_H
+#define PAWL_WORKFLOW_RUN_THROTTLE_ID_QUEUE_H
 
 #include "workflow/run/eval/run.h"
 

@@ -1,4 +1,4 @@
-#include "workflow/run/eval/human_names.h"
+#include "workflow/run/forms/human_names.h"
 
 #include "workflow/definition/read/node.h"
 #include "workflow/run/state/fault.h"

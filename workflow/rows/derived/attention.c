@@ -1,4 +1,4 @@
-#include "workflow/rows/attention.h"
+#include "workflow/rows/derived/attention.h"
 
 #include "workflow/rows/attribute.h"
 
