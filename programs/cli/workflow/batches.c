@@ -281,6 +281,9 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
     const struct arguments *arguments = session->arguments;
     const bool is_dry = arguments->values[OPTION_DRY_RUN] != NULL;
     char request[37], by[NAME_BYTES_MAX], hint[128];
+    if (batch->input_json != NULL && !wants_json(arguments))
+        fputs("warning: every workflow gets the same --input; without it, each recovers its own\n",
+              stderr);
     if (arguments->values[OPTION_EVALUATE] != NULL)
         return batch_evaluate(session, batch);
     if (is_dry || arguments->values[OPTION_YES] == NULL)

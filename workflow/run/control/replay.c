@@ -541,7 +541,8 @@ static enum pawl_error relive(struct replay *replay, const struct past *past,
         if (error != PAWL_OK) /* what an observer has seen up to an ambiguous event is valid */
             return replay->run->observer != NULL ? PAWL_OK : error;
         TRY(input_again(replay, lived, start));
-        if (i + 1 == replay->branch)
+        const bool is_present = replay->run->observer != NULL && i + 1 == replay->count;
+        if (i + 1 == replay->branch && !is_present)
             TRY(past_finish(replay));
         if (replay->reliving.has_come && !has_arrived(replay))
             return diag_fail(
