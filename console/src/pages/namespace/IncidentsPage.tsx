@@ -259,12 +259,12 @@ export function CauseLink({ cause }: { cause: Cause }) {
 /** Each count leads to the workflows with that error, where a bulk action can change them. */
 function CauseErrors({ cause }: { cause: Cause }) {
   return (cause.errors ?? [cause]).map((error) => (
-    <div key={error.cause}>
+    <p key={error.cause}>
       <Link to={searchLink(cause.namespace, `@cause = "${error.cause}"`)}>
         {plural(error.count, 'incident')}
       </Link>
       , such as {error.detail}
-    </div>
+    </p>
   ));
 }
 

@@ -167,6 +167,7 @@ export function ControlDialog({
   const [reason, setReason] = useState('');
   const [isAnywhere, setAnywhere] = useState(false);
   const [repeat, setRepeat] = useState(false);
+  const [renews, setRenews] = useState(false);
   const [newKey, setNewKey] = useState(false);
   const [taskMap, setTaskMap] = useState<TaskMap>();
   const variables = workflow.variables ?? {};
@@ -197,6 +198,7 @@ export function ControlDialog({
     taskMap,
     incident: verdict ? asked.incident : pointedAt,
     repeat: repeat || undefined,
+    renewCompensations: renews || undefined,
     newKey: newKey || undefined,
     visit: isAnywhere ? undefined : at.visit,
     version: isMigrate ? (form.version ?? versions[0]) : undefined,
@@ -313,6 +315,13 @@ export function ControlDialog({
           label="Repeat the uncompensated work of steps and child workflows"
           checked={repeat}
           onChange={(event) => setRepeat(event.target.checked)}
+        />
+      )}
+      {(renews || result?.outdatedCompensations !== undefined) && (
+        <Checkbox
+          label="Renew the arguments of pending compensations, which differ in that version"
+          checked={renews}
+          onChange={(event) => setRenews(event.target.checked)}
         />
       )}
     </ActionDialog>
