@@ -73,14 +73,10 @@ static enum pawl_error finish_decode(struct replica *replica, const struct msg_r
     return PAWL_OK;
 }
 
-enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
-                               const struct client_connection *connection, struct command *out)
+static enum pawl_error body_decode(struct replica *replica, const struct msg_request *request,
+                                   const struct client_connection *connection, struct command *out)
 {
     struct arena *arena = &replica->turn_arena;
-    *out = (struct command){.request = request->request,
-                            .alias = request->alias,
-                            .session = connection->session,
-                            .verb = request_rule(request->kind)->verb};
     switch ((enum request_kind)request->kind) {
     case REQUEST_START:
     case REQUEST_SUBMIT:
@@ -145,6 +141,16 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
         break;
     }
     return PAWL_E_UNSUPPORTED;
+}
+
+enum pawl_error command_decode(struct replica *replica, const struct msg_request *request,
+                               const struct client_connection *connection, struct command *out)
+{
+    *out = (struct command){.request = request->request,
+                            .alias = request->alias,
+                            .session = connection->session,
+                            .verb = request_rule(request->kind)->verb};
+    return body_decode(replica, request, connection, out);
 }
 
 uint32_t command_level(const struct command *command)

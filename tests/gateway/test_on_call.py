@@ -186,7 +186,8 @@ def test_a_list_reaches_only_what_it_names(shop):
     run = shop.api.getWorkflow(workflowId='o3')['run']
     ids = write('ids', f'o1\r\n\r\n o1 \r\ntypo\r\n{run}')
     assert 'nothing was changed' in shop.run(f'batch skip --ids {ids}', 2)
-    assert re.search('(?s)applied 2, rejected 1.*typo', shop.run(f'batch skip --ids {ids} {NOW}', 4))
+    skipped = shop.run(f'batch skip --ids {ids} {NOW}', 4)
+    assert re.search('(?s)applied 2, rejected 1.*typo', skipped)
     assert 'applied 0, rejected 3' in shop.run(f'batch skip --ids {ids} {NOW}', 4)
     keys = write('keys', f'{shop.keys["o4"]}\n{shop.keys["o6"]}9')
     assert 'applied 1, rejected 1' in shop.run(f'batch skip --keys {keys} {NOW}', 4)

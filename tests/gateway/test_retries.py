@@ -134,6 +134,11 @@ def repeat_signal_with_start(repeat, api):
 def repeat_on_detached_steps(repeat, api):
     repeat('completeStep', {'key': detach_new(api, 'clean'), 'output': DATA})
     repeat('failStep', {'key': detach_new(api, 'infected'), 'error': {'detail': 'é'}})
+    for by in ('Workflow', 'Run'):
+        key = detach_new(api, f'doubt {by}')
+        run = api.failStep({'key': key, 'error': {'effect': 'unknown'}})['run']
+        where = {'workflowId': f'doubt {by}'} if by == 'Workflow' else {'run': run}
+        repeat(f'settle{by}Step', {'key': key, 'effect': 'none'}, **where)
     task = {'taskId': open_task(api, 'asked')}
     repeat('claimHumanTask', undo=lambda: api.releaseHumanTask(**task), **task)
     repeat('releaseHumanTask', undo=lambda: api.claimHumanTask(**task), **task)
@@ -142,6 +147,14 @@ def repeat_on_detached_steps(repeat, api):
     offer_form(api)
     repeat('submitRequest', {'definition': 'wish', 'input': {'what': DATA}})
     repeat('completeHumanTask', {'data': DATA}, **task)
+
+
+def repeat_on_versions(repeat, api):
+    api.deploy(HEAD % ('unused', '1.0.0') + TASKS)
+    api.deploy(HEAD % ('unused', '2.0.0') + TASKS)
+    repeat('withdrawDefinitionVersion', name='unused', version='2.0.0')
+    repeat('restoreDefinitionVersion', name='unused', version='2.0.0')
+    repeat('deleteDefinitionVersion', name='unused', version='1.0.0')
 
 
 def test_every_change_is_applied_once(test):
@@ -206,12 +219,7 @@ def test_every_change_is_applied_once(test):
     created = repeat('createJoinToken', {'nodes': ['n9'], 'ttlMs': 3600000})
     repeat('revokeJoinToken', name=created['name'])
 
-    api.deploy(HEAD % ('unused', '1.0.0') + TASKS)
-    api.deploy(HEAD % ('unused', '2.0.0') + TASKS)
-    repeat('withdrawDefinitionVersion', name='unused', version='2.0.0')
-    repeat('restoreDefinitionVersion', name='unused', version='2.0.0')
-    repeat('deleteDefinitionVersion', name='unused', version='1.0.0')
-
+    repeat_on_versions(repeat, api)
     repeat_administration(repeat, api)
 
     changes = {each.id for each in api.document.operations.values()

@@ -87,7 +87,7 @@ bool filter_has_concern(const struct filter *filter);
 bool filter_has_attributes(const struct filter *filter);
 /* Returns true if filter_wants needs the definition of the run. */
 bool filter_needs_definition(const struct filter *filter, const struct run_row *row);
-/* Sets `parent_id`, `error` and `causes` if the filter needs them. Errors are those of reading a row. */
+/* Sets `parent_id`, `error` and `causes` if the filter needs them. Fails if a row is unreadable. */
 MUST_USE enum pawl_error filter_details_find(const struct filter *filter,
                                              const struct changes *rows, struct filtered *run);
 

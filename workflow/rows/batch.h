@@ -17,7 +17,7 @@ enum batch_state {
 struct batch_refusal {
     struct bytes reason; /* empty: reasons that came after many others */
     uint64_t count;
-    struct id128 run; /* the first of them */
+    struct id128 run;   /* the first of them */
     struct bytes entry; /* of the list, that selected that run or none */
 };
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "programs/cli/workflow/batch_evaluate.h"
+#include "programs/cli/batch/evaluate.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"

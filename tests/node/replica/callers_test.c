@@ -59,6 +59,8 @@ static struct bytes key_of(uint8_t number, struct key *room)
 static enum pawl_error ask(struct single *single, uint64_t connection, uint64_t attachment,
                            enum request_kind kind, const void *body)
 {
+    if (request_count == 200) /* single_deploy has used the next ID */
+        request_count++;
     const uint8_t request = ++request_count;
     const uint64_t correlation = 1 + request % (SINGLE_ANSWERS_MAX - 2);
     single->answers[correlation] = (struct single_answer){.is_here = false};
@@ -208,6 +210,15 @@ static struct bytes step_key(struct id128 run)
 
 static union body other_body_of(enum request_kind kind, struct id128 run)
 {
+    const struct schema *schema = request_rule((uint8_t)kind)->schema;
+    if (schema == &schema_control)
+        return (union body){.control = {.namespace_name = space, .run = run, .act = CONTROL_PAUSE}};
+    if (schema == &schema_retention)
+        return (union body){.retention = {.namespace_name = space, .keep_s = 60}};
+    if (schema == &schema_publish)
+        return (union body){.publish = {.namespace_name = space, .event = event_value}};
+    if (schema == &schema_workers)
+        return (union body){.workers = {.namespace_name = space, .worker = one}};
     if (kind == REQUEST_START || kind == REQUEST_SUBMIT)
         return (union body){.start = {.namespace_name = space, .definition = one}};
     if (kind == REQUEST_REPORT)
@@ -251,18 +262,6 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
 static union body body_of(enum request_kind kind, struct id128 run)
 {
     switch (kind) {
-    case REQUEST_CONTROL:
-    case REQUEST_CONTROL_AT:
-    case REQUEST_CONTROL_RENEW:
-        return (union body){.control = {.namespace_name = space, .run = run, .act = CONTROL_PAUSE}};
-    case REQUEST_RETENTION:
-    case REQUEST_RETENTION_SET:
-    case REQUEST_RETENTION_SET_FAILED:
-        return (union body){.retention = {.namespace_name = space, .keep_s = 60}};
-    case REQUEST_PUBLISH:
-    case REQUEST_PUBLISH_AT:
-    case REQUEST_SIGNAL:
-        return (union body){.publish = {.namespace_name = space, .event = event_value}};
     case REQUEST_SHOW:
     case REQUEST_HISTORY:
     case REQUEST_RESULT:
@@ -279,7 +278,15 @@ static union body body_of(enum request_kind kind, struct id128 run)
         return (union body){.list = {.namespace_name = space}};
     case REQUEST_WORKERS:
     case REQUEST_WORKER_DRAIN:
-        return (union body){.workers = {.namespace_name = space, .worker = one}};
+    case REQUEST_CONTROL:
+    case REQUEST_CONTROL_AT:
+    case REQUEST_CONTROL_RENEW:
+    case REQUEST_RETENTION:
+    case REQUEST_RETENTION_SET:
+    case REQUEST_RETENTION_SET_FAILED:
+    case REQUEST_PUBLISH:
+    case REQUEST_PUBLISH_AT:
+    case REQUEST_SIGNAL:
     case REQUEST_START:
     case REQUEST_SUBMIT:
     case REQUEST_REPORT:

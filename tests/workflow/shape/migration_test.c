@@ -321,11 +321,12 @@ static void test_a_call_that_ignores_its_input_needs_none(void **state)
     assert_int_equal(migrate((struct msg_control){0}), PAWL_OK);
 }
 
-static void test_a_call_that_reads_its_input_needs_it(void **state)
+static void test_a_call_that_reads_its_input_recovers_it(void **state)
 {
     (void)state;
     start(UNSERVED("1"), UNSERVED(".list"));
-    assert_rejected((struct msg_control){0}, "specify the input");
+    assert_int_equal(migrate((struct msg_control){0}), PAWL_OK);
+    assert_non_null(strstr(driver_history("w", "."), "\"recovered\""));
 }
 
 static void test_unchanged_human_task_still_accepts_an_input(void **state)
@@ -390,7 +391,7 @@ int main(void)
         TEST(test_version_11_demands_the_input_of_a_human_task),
         TEST(test_unchanged_human_task_still_accepts_an_input),
         TEST(test_a_call_that_ignores_its_input_needs_none),
-        TEST(test_a_call_that_reads_its_input_needs_it),
+        TEST(test_a_call_that_reads_its_input_recovers_it),
         TEST(test_queued_run_migrates_and_keeps_its_turn),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* Recovers the data that a migration needs by replaying the run's history. This happens in a reader,
+/* Recovers the data that a migration needs by replaying the run's history. A reader does this
  * on a copy of the run that is then discarded, so it neither delays decisions nor writes a row. */
 #ifndef PAWL_WORKFLOW_QUERY_SCAN_RECOVERY_H
 #define PAWL_WORKFLOW_QUERY_SCAN_RECOVERY_H

@@ -1,6 +1,6 @@
 /* The evaluation of a batch on the command line. */
-#ifndef PAWL_CLI_WORKFLOW_BATCH_EVALUATE_H
-#define PAWL_CLI_WORKFLOW_BATCH_EVALUATE_H
+#ifndef PAWL_CLI_BATCH_EVALUATE_H
+#define PAWL_CLI_BATCH_EVALUATE_H
 
 #include "programs/common/shell/session.h"
 

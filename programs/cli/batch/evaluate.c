@@ -1,7 +1,7 @@
 /* pawl batch ... --evaluate: adds up the results of all pages. */
 #include <stdlib.h>
 
-#include "programs/cli/workflow/batch_evaluate.h"
+#include "programs/cli/batch/evaluate.h"
 #include "proto/base/arena.h"
 #include "workflow/definition/read/node.h"
 
