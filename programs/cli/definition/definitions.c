@@ -12,6 +12,7 @@
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/tasks/kinds.h"
 
 static void place_print(const char *path, const struct pawl_diag *diag, const char *kind)
@@ -182,9 +183,19 @@ enum exit_code definition_deploy(const struct arguments *arguments)
 
 static void list_print(struct bytes answer)
 {
-    static const struct column columns[] = {
-        {"NAMESPACE", "namespace"}, {"NAME", "name"},           {"VERSION", "version"},
-        {"DEPLOYED", "deployedAt"}, {"WITHDRAWN", "withdrawn"}, {0},
+    struct node_elements versions =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("definitions")));
+    bool has_withdrawn = false;
+    for (struct bytes version; node_element_next(&versions, &version);)
+        has_withdrawn |= value_map_is_true(version, BYTES_LITERAL("withdrawn"));
+
+    const struct column columns[] = {
+        {"NAMESPACE", "namespace"},
+        {"NAME", "name"},
+        {"VERSION", "version"},
+        {"DEPLOYED", "deployedAt"},
+        {has_withdrawn ? "WITHDRAWN" : NULL, "withdrawn"},
+        {0},
     };
     struct bytes definitions;
     if (value_map_get(answer, BYTES_LITERAL("definitions"), &definitions))

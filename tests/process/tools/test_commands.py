@@ -303,6 +303,7 @@ do: [ { doze: { wait: PT1H } } ]
     story(f'batch stop {batch}', 'is stopped')
     story(f'def deploy {_newer(test, path)}')
     story('def withdraw sleep@1.0.0', 'withdrew shop/sleep@1.0.0')
+    story('def ls', 'WITHDRAWN')
     story('def restore sleep@1.0.0', 'restored shop/sleep@1.0.0')
 
 
