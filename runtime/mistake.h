@@ -9,7 +9,7 @@
 
 #define MISTAKE_VARIABLE "PAWL_SERVE_CHECK"
 
-/* Reports the option, named without its leading hyphens, unless `error` is PAWL_OK. Returns `error`. */
+/* Reports the option, named without its `--`, unless `error` is PAWL_OK. Returns `error`. */
 enum pawl_error mistake_in_option(const char *option, enum pawl_error error);
 /* Reports one element of an option that is a list. */
 void mistake_in_element(const char *option, struct bytes element);

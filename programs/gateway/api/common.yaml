@@ -131,7 +131,9 @@ components:
             The error code, such as `INVALID`, `NOT_FOUND`, `EXISTS`, `CONFLICT`, `FORBIDDEN`,
             `QUOTA`, `NO_LEADER`, `TIMEOUT`, `WORKFLOW_FAILED` or `INCIDENT_OPEN`.
           x-values: {WAITS_FOR_PERSON: INCIDENT_OPEN}
-        reason: {type: string, description: 'A stable refinement of `code`, such as `run-finished`.'}
+        reason:
+          type: string
+          description: A stable refinement of `code`, such as `run-finished`.
         values: {type: object, additionalProperties: true, description: The values of the reason.}
         outcome:
           type: string

@@ -2,6 +2,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/heavy.h"
@@ -10,7 +11,6 @@
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
-#include "proto/reasons/reasons.h"
 
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)
@@ -524,8 +524,10 @@ static enum pawl_error schema_ask(struct decide *decide, const struct run *run, 
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
     struct bytes mismatch = {NULL, 0};
-const struct schema_means means = {
-        .arena = decide->arena, .mismatch = &mismatch, .fuel = &fuel, .has_jq_patterns = run->definition->has_jq_patterns};
+    const struct schema_means means = {.arena = decide->arena,
+                                       .mismatch = &mismatch,
+                                       .fuel = &fuel,
+                                       .has_jq_patterns = run->definition->has_jq_patterns};
     TRY(memory_check(decide));
     enum pawl_error error =
         wf_heavy_is_next(decide) ? PAWL_E_LIMIT : schema_hold(schema, value, &means, &diag);
@@ -533,12 +535,15 @@ const struct schema_means means = {
     if (error == PAWL_E_LIMIT) {
         const struct evaluation heavy = {
             .has_jq_patterns = means.has_jq_patterns, .schema = schema, .input = value};
-        error = heavy_get(decide, run, heavy, &mismatch, &diag); }
-if (error != PAWL_E_EXPRESSION) return error;
+        error = heavy_get(decide, run, heavy, &mismatch, &diag);
+    }
+    if (error != PAWL_E_EXPRESSION)
+        return error;
 
-error = wf_fault(decide, PROBLEM_VALIDATION, "the %s does not fit its schema: %s", what, diag.text);
-decide->fault.reason = (struct reason){REASON(SCHEMA_MISMATCH).name, mismatch};
-return error;
+    error =
+        wf_fault(decide, PROBLEM_VALIDATION, "the %s does not fit its schema: %s", what, diag.text);
+    decide->fault.reason = (struct reason){REASON(SCHEMA_MISMATCH).name, mismatch};
+    return error;
 }
 
 enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run, struct bytes schema,
