@@ -38,11 +38,12 @@ static const char *shown(const char *text)
     return formatted("%s", text != NULL ? text : "-");
 }
 
-enum pawl_error fake_call(struct pawl *pawl, const struct request *request, struct pawl_diag *diag)
+enum pawl_error fake_call(struct pawl *pawl, const struct request *request,
+                          struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     const struct bytes input =
         bytes_of(request->start.input_msgpack, request->start.input_msgpack_bytes);
-    (void)pawl, (void)diag;
+    (void)pawl, (void)answer_out, (void)diag;
     sent = (struct call){shown(request->id), shown(request->request_id),
                          shown(input.size > 0 ? json_of(input) : request->publish.event_json),
                          request->start.on_reuse};
