@@ -282,9 +282,11 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
     if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          control->run);
-    const struct question question = {.kind = control->renew_compensations ? REQUEST_CONTROL_RENEW
-                                              : control->visit != NULL     ? REQUEST_CONTROL_AT
-                                                                           : REQUEST_CONTROL,
+    /* An older leader rejects a kind that it does not know, but would ignore a new field. */
+    const bool renews = control->renew_compensations || control->new_key;
+    const struct question question = {.kind = renews                   ? REQUEST_CONTROL_RENEW
+                                              : control->visit != NULL ? REQUEST_CONTROL_AT
+                                                                       : REQUEST_CONTROL,
                                       .message = &message,
                                       .request_id = control->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, control->timeout_ms)};

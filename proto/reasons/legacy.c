@@ -148,3 +148,14 @@ struct bytes legacy_wait_values(struct bytes message, struct arena *arena)
 {
     return clauses_add(NO_REASON, message, arena).values;
 }
+
+bool legacy_is_termination(struct bytes detail)
+{
+    return bytes_equal(detail, BYTES_LITERAL(LEGACY_TERMINATED));
+}
+
+bool legacy_is_superseded(struct bytes stopped_because)
+{
+    return stopped_because.size > 0 &&
+           bytes_have_prefix(stopped_because, BYTES_LITERAL("superseded: "));
+}

@@ -12,4 +12,11 @@ struct reason legacy_reason(enum pawl_error error, struct bytes message, struct 
 /* Returns the values of one wait in an answer of `why`. */
 struct bytes legacy_wait_values(struct bytes message, struct arena *arena);
 
+/* Every release stores these two facts only as text, so that text never changes. */
+#define LEGACY_TERMINATED "the workflow was terminated"
+/* Returns whether the detail of a runtime error says that a descendant was terminated. */
+bool legacy_is_termination(struct bytes detail);
+/* Returns whether a node has stopped for another cluster. */
+bool legacy_is_superseded(struct bytes stopped_because);
+
 #endif

@@ -69,6 +69,7 @@ def test_the_commands_of_why_repair_each_effect(test: Any) -> None:
     accepted = serve(api, 'order', error={'effect': 'done', 'detail': '201 OK'})
     assert accepted['idempotencyKey'] != declined['idempotencyKey']
     assert '--repeat' in test.pawl('wf', 'retry', 'p', namespace='shop').err
+    assert '; pawl wf why names' in wf(test, 'set', 'p', '--variables', '{"a": 2}')
     follow(test, 'pawl wf settle')
 
     assert serve(api, 'charge', error=OUTAGE | {'retryable': False})['input'] == 7
@@ -76,6 +77,9 @@ def test_the_commands_of_why_repair_each_effect(test: Any) -> None:
     assert test.pawl('wf', 'settle', 'p', namespace='shop').code == 2
     batch = api.startBatch({'operation': 'retry', 'query': 'incident = true'})['batchId']
     wait_until('the rejection', lambda: 'settle it' in json.dumps(api.getBatch(batchId=batch)))
+    skipped = test.pawl('batch', 'skip', '--query', 'incident = true', '--yes', '--wait',
+                        namespace='shop')
+    assert 'settle it' in skipped.out + skipped.err
     follow(test, 'if it did not')
     assert api.getWorkflow(workflowId='p')['status'] == 'cancelled'
 

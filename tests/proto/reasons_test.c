@@ -114,12 +114,22 @@ static void test_waits_of_old_leaders(void **state)
         values_expect(legacy_wait_values(bytes_string(waits[i][0]), &arena), waits[i][1]);
 }
 
+static void test_stored_texts(void **state)
+{
+    (void)state;
+    assert_true(legacy_is_termination(BYTES_LITERAL("the workflow was terminated")));
+    assert_false(legacy_is_termination(BYTES_LITERAL("the workflow was deleted")));
+    assert_true(legacy_is_superseded(BYTES_LITERAL("superseded: by b")));
+    assert_false(legacy_is_superseded(bytes_of(NULL, 0)));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_values_are_typed_and_valid),
         cmocka_unit_test(test_the_name_survives_a_full_arena),
         cmocka_unit_test(test_errors_of_old_leaders),
+        cmocka_unit_test(test_stored_texts),
         cmocka_unit_test(test_waits_of_old_leaders),
     };
     const int failed = cmocka_run_group_tests(tests, NULL, NULL);

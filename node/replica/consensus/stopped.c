@@ -6,6 +6,7 @@
 #include "node/replica/base/entry_cache.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
+#include "proto/reasons/legacy.h"
 
 bool stopped_is(const struct partition *partition)
 {
@@ -25,7 +26,7 @@ void stopped_supersede(struct partition *partition, const char *why)
 
 bool stopped_is_superseded(const struct partition *partition)
 {
-    return strncmp(partition->stopped.why, SUPERSEDED_PREFIX, strlen(SUPERSEDED_PREFIX)) == 0;
+    return legacy_is_superseded(bytes_string(partition->stopped.why));
 }
 
 /* Its beginning says when it was decided, which no two entries share. */

@@ -15,6 +15,9 @@
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
+#define RETRY_HINT "pawl wf retry continues it"
+#define WHY_HINT   "pawl wf why names the next repair"
+
 static int64_t number_of(struct bytes answer, const char *key)
 {
     struct bytes value;
@@ -72,7 +75,7 @@ static void discarded_print(struct bytes answer, const char *key, const char *no
 }
 
 /* What has become of it, in a sentence. */
-static void result_print(struct bytes answer, bool is_cancel)
+static void result_print(struct bytes answer, bool is_cancel, const char *hint)
 {
     const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
     const struct bytes limit = value_map_string(answer, BYTES_LITERAL("limitAt"));
@@ -100,7 +103,7 @@ static void result_print(struct bytes answer, bool is_cancel)
         printf("; its timeouts keep running, and the first expires at %.*s", (int)limit.size,
                (const char *)limit.data);
     else if (version.size > 0 && bytes_equal(status, BYTES_LITERAL("faulted")))
-        fputs("; pawl wf retry continues it", stdout);
+        printf("; %s", hint);
     putchar('\n');
     if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
         puts("its data was not checked against that version, because the check is too complex");
@@ -124,25 +127,20 @@ static void result_print(struct bytes answer, bool is_cancel)
 
 static void told(struct bytes answer)
 {
-    result_print(answer, false);
+    result_print(answer, false, RETRY_HINT);
 }
 
 static void cancel_print(struct bytes answer)
 {
-    result_print(answer, true);
+    result_print(answer, true, RETRY_HINT);
 }
 
-static void settle_print(struct bytes answer)
+static void migrate_unrepeatable_print(struct bytes answer)
 {
-    const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
-    fputs("settled; ", stdout);
-    told(answer);
-    if (bytes_equal(status, BYTES_LITERAL("paused")) ||
-        bytes_equal(status, BYTES_LITERAL("faulted")))
-        puts("pawl wf why names the next repair");
+    result_print(answer, false, WHY_HINT);
 }
 
-static void set_warning_print(struct bytes answer)
+static void warning_print(struct bytes answer)
 {
     const struct bytes message = value_map_string(value_map_part(answer, BYTES_LITERAL("warning")),
                                                   BYTES_LITERAL("message"));
@@ -153,12 +151,33 @@ static void set_warning_print(struct bytes answer)
     putchar('\n');
 }
 
-static void set_stopped_print(struct bytes answer)
+static void settle_print(struct bytes answer)
+{
+    const struct bytes status = value_map_string(answer, BYTES_LITERAL("status"));
+    fputs("settled; ", stdout);
+    told(answer);
+    if (bytes_equal(status, BYTES_LITERAL("paused")) ||
+        bytes_equal(status, BYTES_LITERAL("faulted")))
+        puts(WHY_HINT);
+    warning_print(answer);
+}
+
+static void set_hint_print(struct bytes answer, const char *hint)
 {
     fputs("changed the data of ", stdout);
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
-    puts("; pawl wf retry continues it");
-    set_warning_print(answer);
+    printf("; %s\n", hint);
+    warning_print(answer);
+}
+
+static void set_stopped_print(struct bytes answer)
+{
+    set_hint_print(answer, RETRY_HINT);
+}
+
+static void set_unrepeatable_print(struct bytes answer)
+{
+    set_hint_print(answer, WHY_HINT);
 }
 
 /* A change of data leaves the status as it is. */
@@ -168,7 +187,7 @@ static void set_print(struct bytes answer)
     fputs("changed the data of ", stdout);
     text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
     printf(", which is %.*s\n", (int)status.size, (const char *)status.data);
-    set_warning_print(answer);
+    warning_print(answer);
 }
 
 static void told_change(struct bytes answer, const char *key)
@@ -219,7 +238,7 @@ static void told_dry(struct bytes answer)
     told(answer);
     told_change(answer, "variables");
     told_change(answer, "input");
-    set_warning_print(answer);
+    warning_print(answer);
     told_tasks(answer);
     collected_print(answer);
 }
@@ -228,10 +247,15 @@ typedef void printer(struct bytes answer);
 
 static printer *printer_of(struct session *session, const struct pawl_control *control)
 {
+    static printer *const set_printers[] = {[NEXT_NOTHING] = set_print,
+                                            [NEXT_RETRY] = set_stopped_print,
+                                            [NEXT_ASK_WHY] = set_unrepeatable_print};
     if (control->is_dry_run)
         return told_dry;
     if (control->act == PAWL_ACT_SET && !wants_json(session->arguments))
-        return run_needs_retry(session) ? set_stopped_print : set_print;
+        return set_printers[next_repair_find(session)];
+    if (control->act == PAWL_ACT_MIGRATE && !wants_json(session->arguments))
+        return next_repair_find(session) == NEXT_ASK_WHY ? migrate_unrepeatable_print : told;
     if (control->act == PAWL_ACT_SETTLE)
         return settle_print;
     return control->act == PAWL_ACT_CANCEL ? cancel_print : told;

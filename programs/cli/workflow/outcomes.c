@@ -105,24 +105,32 @@ void repairs_print(struct bytes why, struct bytes wait)
         repair_print(why, repair);
 }
 
-bool run_needs_retry(struct session *session)
+enum next_repair next_repair_find(struct session *session)
 {
     const struct pawl_target run = {.size = sizeof run,
                                     .run = pawl_answer_text(session->answer, "run"),
                                     .timeout_ms = session->timeout_ms};
     struct pawl_answer *why;
     size_t size;
-    bool is_found = false;
     const struct bytes status = value_map_string(session_value(session), BYTES_LITERAL("status"));
-    if (!bytes_equal(status, BYTES_LITERAL("paused")) ||
+    bool is_stopped = bytes_equal(status, BYTES_LITERAL("faulted")), is_rejected = false;
+    if ((!is_stopped && !bytes_equal(status, BYTES_LITERAL("paused"))) ||
         pawl_why(session->pawl, &run, &why, NULL) != PAWL_OK)
-        return bytes_equal(status, BYTES_LITERAL("faulted"));
+        return is_stopped ? NEXT_RETRY : NEXT_NOTHING;
+
     const void *data = pawl_answer_msgpack(why, &size);
     struct node_elements waits =
         node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("waits")));
-    for (struct bytes wait; node_element_next(&waits, &wait);)
-        is_found |= bytes_equal(value_map_string(wait, BYTES_LITERAL("because")),
-                                BYTES_LITERAL("incident"));
+    for (struct bytes wait; node_element_next(&waits, &wait);) {
+        const struct bytes values = value_map_part(wait, BYTES_LITERAL("values"));
+        is_stopped |= has_member(wait, "because", "incident");
+        is_rejected |= has_member(wait, "effect", "done") ||
+                       has_member(values, "retryRejection", "repeats-step") ||
+                       has_member(values, "retryRejection", "repeats-child");
+    }
     pawl_answer_free(why);
-    return is_found;
+
+    if (!is_stopped)
+        return NEXT_NOTHING;
+    return is_rejected ? NEXT_ASK_WHY : NEXT_RETRY;
 }

@@ -7,6 +7,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/client_messages.h"
+#include "proto/reasons/legacy.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 
@@ -395,8 +396,7 @@ static void votes_problem(struct scene *scene, bool of_before)
         const struct node *node = &scene->nodes[i];
         const bool is_voter = of_before ? node->voted : node->votes;
         const struct bytes why = text_of(node->status, "stoppedBecause");
-        if (why.size >= strlen(SUPERSEDED_PREFIX) &&
-            memcmp(why.data, SUPERSEDED_PREFIX, strlen(SUPERSEDED_PREFIX)) == 0)
+        if (legacy_is_superseded(why))
             return; /* a recovery would create yet another cluster */
         voters += is_voter;
         lost += is_voter && (flag_of(node->status, "voteWithheld") ||

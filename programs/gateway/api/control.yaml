@@ -374,12 +374,13 @@ components:
         timeoutAt: null
     SetWarning:
       type: object
-      description: The data was changed, but the change does not reach the step.
+      description: New data does not reach the step, or a settled step has no compensation.
       required: [reason, message]
       properties:
         reason:
           type: string
-          description: '`unknown-argument`, `arguments-computed` or `step-accepted`.'
+          description: >-
+            `unknown-argument`, `arguments-computed`, `step-accepted` or `not-compensated`.
         message: {type: string}
     ChildWorkflow:
       type: object

@@ -1,4 +1,5 @@
 /* What a worker states about a failed attempt, and the repairs that follow from it. */
+#include "proto/reasons/reasons.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define ONCE(name)                                                                                 \
@@ -18,6 +19,9 @@
     assert_int_equal(                                                                              \
         step_report(part, (struct msg_report){.outcome = REPORT_FAILED, .fault = {__VA_ARGS__}}),  \
         PAWL_OK)
+#define REJECTED_AS(id, ...)                                                                       \
+    assert_true(CONTROL(__VA_ARGS__) == PAWL_E_CONFLICT &&                                         \
+                reason_is(driven.decision.reason, REASON_##id))
 #define REPAIRS(text)                                                                              \
     assert_string_equal(                                                                           \
         driver_why("w", "[.waits[].repairs[]? | .operation + \":\" + .when] | join(\" \")"),       \
@@ -174,7 +178,7 @@ static void test_a_later_failure_clears_no_doubt(void **state)
     fails("/a/", EFFECT_UNKNOWN, 503);
     fails("/a/", EFFECT_NONE, 402);
     REPAIRS("settle:happened settle:not-happened");
-    REJECTED("may have taken effect", CONTROL_RETRY, .renews_key = true);
+    REJECTED_AS(KEY_MAY_HAVE_EFFECT, CONTROL_RETRY, .renews_key = true);
     ACCEPTED(CONTROL_CANCEL);
     INCIDENTS("outcome-unknown");
     REJECTED("settle it", CONTROL_CANCEL);
@@ -233,9 +237,9 @@ static void test_only_what_happened_is_compensated(void **state)
     step_lose("/a/");
     step_lose("/b/");
     step_lose("/c/");
-    REJECTED("3 steps match", HAPPENED);
+    REJECTED_AS(STEP_AMBIGUOUS, HAPPENED);
     REJECTED("no such step", HAPPENED, .key = BYTES_LITERAL("typo"));
-    REJECTED("no longer waits", HAPPENED, .key = key, RESULT);
+    REJECTED_AS(STEP_NOT_AWAITED, HAPPENED, .key = key, RESULT);
     assert_int_equal(CONTROL(CONTROL_SETTLE, .effect = EFFECT_UNKNOWN), PAWL_E_INVALID);
     ACCEPTED(HAPPENED, .key = key);
     REJECTED("no such step", NOT_HAPPENED, .key = key);
@@ -318,7 +322,7 @@ static void test_a_partly_completed_function_has_happened(void **state)
     ACCEPTED(CONTROL_CANCEL);
     REPAIRS("settle:always");
     ACCEPTED(NOT_HAPPENED);
-    REJECTED("has completed", NOT_HAPPENED);
+    REJECTED_AS(FUNCTION_PARTLY_DONE, NOT_HAPPENED);
     ACCEPTED(HAPPENED);
     DISPATCHED("a b -pay");
 }
@@ -375,7 +379,7 @@ static void test_a_new_key_spares_other_iterations(void **state)
     step_complete("/a/");
     fails("/a/", EFFECT_NONE, 402);
     REPAIRS("retry:always");
-    REJECTED("other iterations", CONTROL_RETRY, .renews_key = true);
+    REJECTED_AS(KEY_COVERS_ITERATIONS, CONTROL_RETRY, .renews_key = true);
 }
 
 static void test_set_says_what_does_not_reach_the_step(void **state)
@@ -393,6 +397,70 @@ static void test_set_says_what_does_not_reach_the_step(void **state)
     assert_string_equal(warning(), "arguments-computed");
     ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa5query\x80"));
     assert_string_equal(warning(), "");
+}
+
+static void test_settling_all_spares_a_step_between_attempts(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(SAGA("a")));
+    FAILS("/a/", .effect = EFFECT_UNKNOWN);
+    REJECTED_AS(STEP_IN_PROGRESS, HAPPENED);
+    REJECTED_AS(NOTHING_TO_SETTLE, NOT_HAPPENED, .settles_all = true);
+    ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(HAPPENED);
+    DISPATCHED("a -a");
+}
+
+static void test_a_step_without_a_stored_compensation_stays_listed(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(GUARD(SAGA("a"), "") TASK("rest", "wait: P1D")));
+    fails("/a/", EFFECT_UNKNOWN, 504);
+    ACCEPTED(HAPPENED);
+    assert_string_equal(warning(), "not-compensated");
+    REJECTED_AS(NOTHING_TO_SETTLE, NOT_HAPPENED, .settles_all = true);
+    ACCEPTED(CONTROL_CANCEL);
+    SHOWS("[.status, .unknownOutcomes]", "[\"cancelled\",1]");
+    ACCEPTED(HAPPENED);
+    SHOWS(".unknownOutcomes", "null");
+}
+
+static void test_no_ancestor_repeats_a_step_whose_error_was_replaced(void **state)
+{
+    static const enum step_effect effects[] = {EFFECT_NONE, EFFECT_UNKNOWN, EFFECT_DONE};
+    const enum step_effect effect = effects[steps_position(state)];
+    driver_deploy(DRIVER_HEAD("leaf", "1.0.0", "") DO(GUARD(ONCE("a"), "do: [ " RAISE " ]")));
+    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "")
+                      DO(GUARD(CHILD("l", "leaf"), "do: [ " RAISE " ]")));
+    steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), POLICY)));
+    fails("/a/", effect, 500);
+    DISPATCHED(effect == EFFECT_NONE ? "a a" : "a");
+}
+
+static void test_a_compensation_that_meets_a_login_has_not_completed(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(SAGA("a") TASK("rest", "wait: P1D")));
+    step_complete("/a/");
+    ACCEPTED(CONTROL_CANCEL);
+    fails("/a/", EFFECT_DONE, 401);
+    DISPATCHED("a -a");
+    INCIDENTS("compensation-exhausted");
+}
+
+static void test_a_retry_with_a_new_key_is_another_request(void **state)
+{
+    struct command retry = {.kind = CMD_CONTROL,
+                            .request = world_id(7777),
+                            .control = {.act = CONTROL_RETRY,
+                                        .namespace_name = BYTES_LITERAL("test"),
+                                        .workflow_id = BYTES_LITERAL("w")}};
+    (void)state;
+    steps_start(SAFE DO(WORK("a")));
+    fails("/a/", EFFECT_NONE, 402);
+    assert_int_equal(world_decide(&driven, &retry)->rejection, PAWL_OK);
+    retry.control.renews_key = true;
+    assert_true(reason_is(world_decide(&driven, &retry)->reason, REASON_REQUEST_ID_REUSED));
 }
 
 int main(void)
@@ -421,6 +489,11 @@ int main(void)
         CASE(test_only_a_request_renews_the_key),
         CASE(test_a_new_key_spares_other_iterations),
         CASE(test_set_says_what_does_not_reach_the_step),
+        CASE(test_settling_all_spares_a_step_between_attempts),
+        CASE(test_a_step_without_a_stored_compensation_stays_listed),
+        AT_EACH_POSITION(test_no_ancestor_repeats_a_step_whose_error_was_replaced),
+        CASE(test_a_compensation_that_meets_a_login_has_not_completed),
+        CASE(test_a_retry_with_a_new_key_is_another_request),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 /* CMD_BATCH_STEP: a batch comes to the next run that it means. One decision asks that run, counts
  * what came of it and moves the batch on: so no run is asked twice, and none is left out, whoever
  * leads. */
+#include "proto/reasons/reasons.h"
 #include "workflow/filter/filter.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/commands/batch.h"
@@ -127,6 +128,14 @@ static enum pawl_error stopped_repair(struct decide *decide)
         return diag_fail(
             &decide->decision->diag, PAWL_E_CONFLICT,
             "the run has several incidents; specify a task or keys, or resolve their cause");
+
+    /* Skipping such an incident would state that its step did not happen. */
+    for (const struct token *token = run.tokens; token != NULL; token = token->next)
+        if (control->key.size == 0 && token->row.incident != 0 &&
+            wf_undo_undecided(&run, token) != NULL)
+            return wf_reject(decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
+                             "the run has an open incident about an unknown outcome; find out "
+                             "whether the step happened, and settle it");
 
     control->key = bytes_of(NULL, 0);
     return wf_decide_instead(decide, &command,

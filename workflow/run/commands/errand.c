@@ -1,6 +1,7 @@
 /* Errands: what one run wants of another (child.h), as a command of its own for that other one. */
 #include "workflow/run/commands/errand.h"
 
+#include "proto/reasons/legacy.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/children.h"
 #include "workflow/run/control/control.h"
@@ -11,6 +12,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
+#include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/storage/unknown.h"
@@ -20,7 +22,7 @@ static const struct msg_fault cancelled = {.type = BYTES_INITIAL(PROBLEM_TYPE_CA
                                            .title = BYTES_INITIAL("Cancelled"),
                                            .detail = BYTES_INITIAL("the workflow was cancelled"),
                                            .is_final = true};
-static const struct bytes terminated = BYTES_INITIAL("the workflow was terminated");
+static const struct bytes terminated = BYTES_INITIAL(LEGACY_TERMINATED);
 
 /* These errors are final at every level above the child: a retry policy would repeat work that an
  * operator has ended, or an at-most-once step that may have run. */
@@ -28,7 +30,7 @@ static bool is_final_above(const struct problem *problem)
 {
     return bytes_equal(problem->type, cancelled.type) || problem->effect.size > 0 ||
            problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN) ||
-           (problem_is(problem->type, PROBLEM_RUNTIME) && bytes_equal(problem->detail, terminated));
+           (problem_is(problem->type, PROBLEM_RUNTIME) && legacy_is_termination(problem->detail));
 }
 
 static struct msg_fault fault_of(const struct errand *errand)
@@ -66,6 +68,24 @@ static enum pawl_error awaited_find(struct decide *decide, const struct parent *
     return PAWL_OK;
 }
 
+/* A `catch` in the child may have replaced the error of an unrepeatable step with its own. */
+static enum pawl_error effect_add(struct decide *decide, const struct errand *errand,
+                                  struct msg_fault *fault)
+{
+    struct id128 id;
+    struct run_row child;
+    if (fault->effect != EFFECT_UNSTATED)
+        return PAWL_OK;
+    const enum pawl_error error =
+        find_child(&decide->changes, errand->parent.run, errand->child, &id, &child);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+
+    fault->effect = (uint8_t)wf_work_effect(&child);
+    fault->is_final |= fault->effect != EFFECT_UNSTATED;
+    return PAWL_OK;
+}
+
 /* The step of its parent ends with it, if that still waits for it. */
 static enum pawl_error report_take(struct decide *decide, const struct errand *errand)
 {
@@ -87,6 +107,8 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
         report.report.fault = fault_of(errand);
     else if (!step->is_undo)
         report.report.output = errand->value;
+    if (errand->status == RUN_FAULTED && !step->is_undo)
+        TRY(effect_add(decide, errand, &report.report.fault));
     return wf_decide_instead(decide, &report, wf_report);
 }
 

@@ -1,16 +1,19 @@
 #include "workflow/run/control/new_key.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/unknown.h"
 
-static enum pawl_error reject(struct decide *decide, const char *reason, const char *remedy)
+static enum pawl_error reject(struct decide *decide, struct reason reason, const char *cause,
+                              const char *remedy)
 {
-    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                     "cannot use a new key, because %s; nothing was changed; %s", reason, remedy);
+    return wf_reject(decide, PAWL_E_CONFLICT, reason,
+                     "cannot use a new key, because %s; nothing was changed; %s", cause, remedy);
 }
 
 /* An earlier attempt of a `try` may have used the key too, which only the run remembers. */
@@ -59,15 +62,17 @@ enum pawl_error wf_key_renew(struct decide *decide, struct run *run, struct toke
     struct item_buffer buffer;
     bool may_have_effect;
     if (step->state != STEP_HELD || !wf_step_has_outcome(step))
-        return reject(decide, "the run has not stopped at a worker's step",
+        return reject(decide, REASON(NOT_AT_TASK), "the run has not stopped at a worker's step",
                       "move or fork repeats a task under new keys");
 
     TRY(effect_find(decide, run, step, &may_have_effect));
     if (may_have_effect)
-        return reject(decide, "the step may have taken effect under its current key",
+        return reject(decide, REASON(KEY_MAY_HAVE_EFFECT),
+                      "the step may have taken effect under its current key",
                       "find out, and settle it first");
     if (covers_other_iterations(run, token))
-        return reject(decide, "an enclosing try could repeat other iterations under new keys",
+        return reject(decide, REASON(KEY_COVERS_ITERATIONS),
+                      "an enclosing try could repeat other iterations under new keys",
                       "skip the step, or fork from it");
 
     TRY(wf_visit_renew(decide, run, step->task,

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
@@ -87,6 +88,43 @@ static void tries_recount(const struct decide *decide, const struct run *run,
         }
 }
 
+/* Finds whether the step has happened, but a cancel would not compensate it: its unknown outcome
+ * has stored no compensation, and the data for the arguments is gone. */
+static enum pawl_error compensation_is_lost(struct decide *decide, const struct run *run,
+                                            const struct settlement *settlement, bool *is_lost_out)
+{
+    *is_lost_out = false;
+    if (!has_happened(decide) || run->tokens == NULL || settlement->task.size == 0 ||
+        settlement->compensation.size > 0)
+        return PAWL_OK;
+
+    const struct compensation_spec *spec =
+        run->definition->tasks[wf_task_at(run, settlement->task)]->compensation;
+    if (spec == NULL || spec->on_unknown || (run->definition->is_safe && !spec->is_explicit))
+        return PAWL_OK;
+
+    struct token *token;
+    TRY(wf_settle_token_find(decide, run, settlement->key, &token));
+    *is_lost_out = token == NULL;
+    return PAWL_OK;
+}
+
+/* A settled step leaves the list, unless only the list can show that its work remains. */
+static enum pawl_error listing_update(struct decide *decide, struct run *run,
+                                      const struct settlement *settlement)
+{
+    bool is_lost;
+    TRY(compensation_is_lost(decide, run, settlement, &is_lost));
+    if (!is_lost)
+        return wf_unknown_change(decide, run, settlement->key, UNKNOWN_COMPLETED);
+
+    run->warning.reason = "not-compensated";
+    run->warning.message =
+        BYTES_LITERAL("the run has left the step without storing its compensation, so a cancel "
+                      "does not reverse it; it stays listed until you settle it again");
+    return wf_unknown_change(decide, run, settlement->key, UNKNOWN_STRANDED);
+}
+
 /* ---- a step that a token awaits ---- */
 
 static void outcome_replace(const struct run *run, struct token *token, enum work_outcome outcome)
@@ -150,9 +188,11 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
     struct token *token;
     TRY(wf_settle_token_find(decide, run, settlement->key, &token));
     if (has_result && (token == NULL || token_row_is_frozen(&token->row)))
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(STEP_NOT_AWAITED),
                          "the run no longer waits for the result of that step; nothing was "
                          "changed; settle it without one");
+    if (has_happened(decide) && !has_result)
+        wf_work_forbid_repeat(run, EFFECT_DONE);
     if (token == NULL) {
         tries_recount(decide, run, settlement);
         if (has_happened(decide) && settlement->compensation.size == 0)
@@ -205,13 +245,13 @@ static enum pawl_error selection_make(struct decide *decide, struct run *run,
 
     const struct settlement *settlements = selected_out->elements;
     for (size_t i = 0; i < selected_out->count; i++)
-        TRY(wf_unknown_change(decide, run, settlements[i].key, UNKNOWN_COMPLETED));
+        TRY(listing_update(decide, run, &settlements[i]));
     if (control->settles_all && control->task.size + control->key.size + control->incident == 0 &&
         !run_status_is_open(run->row.status))
         TRY(wf_unknown_clear_unlisted(decide, run));
 
     if (selected_out->count == 0 && run->row.unknown_count == count_before)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(NOTHING_TO_SETTLE),
                          "the run has no such step to settle; nothing was changed%s",
                          count_before > 0 ? "; specify one of the keys that why lists" : "");
     return selection_record(decide, run, *selected_out);

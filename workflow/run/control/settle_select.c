@@ -3,9 +3,11 @@
 #include <stdio.h>
 
 #include "proto/base/array.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/settle.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
@@ -20,6 +22,12 @@ struct selection {
     struct list listed; /* struct unknown_step */
     struct settlement *found;
     size_t count, capacity;
+};
+
+/* Why a statement cannot apply to a step. `text` is NULL if it can. */
+struct obstacle {
+    struct reason reason;
+    const char *text;
 };
 
 /* ---- by key ---- */
@@ -130,8 +138,7 @@ static bool is_selected(const struct selection *selection, struct bytes key,
             wf_is_meant(selection->decide, selection->run, &token->row, wf_token_top(token)));
 }
 
-/* Returns why the statement cannot apply to the step that the token awaits, or NULL. */
-static const char *obstacle_of(const struct selection *selection, const struct token *token)
+static struct obstacle obstacle_of(const struct selection *selection, const struct token *token)
 {
     const struct msg_control *control = selection->control;
     const uint8_t state = token->row.awaited.state;
@@ -139,11 +146,17 @@ static const char *obstacle_of(const struct selection *selection, const struct t
                             token_row_is_frozen(&token->row) ||
                             selection->run->row.status == RUN_FAULTED;
 
-    if (state == STEP_OUT || state == STEP_DETACHED)
-        return "an attempt of it is running; nothing was changed; wait for its report";
-    if (control->effect == EFFECT_DONE && control->output.size == 0 && !is_stopped)
-        return "it is about to be retried; nothing was changed; specify its result";
-    return NULL;
+    const bool is_running = state == STEP_OUT || state == STEP_DETACHED;
+    const bool lacks_result = control->effect == EFFECT_DONE && control->output.size == 0;
+
+    /* "None of the others happened" must not cover a step for which `done` was just rejected. */
+    if (!is_running && (is_stopped || !(lacks_result || control->settles_all)))
+        return (struct obstacle){.text = NULL};
+    return (struct obstacle){
+        REASON_WITH(selection->decide->arena, STEP_IN_PROGRESS,
+                    named_flag("isRunning", is_running)),
+        is_running ? "an attempt of it is running; nothing was changed; wait for its report"
+                   : "it is about to be retried; nothing was changed; specify its result"};
 }
 
 static bool has_key(const struct selection *selection, struct bytes key)
@@ -156,14 +169,14 @@ static bool has_key(const struct selection *selection, struct bytes key)
 
 /* `all` passes over a step with an obstacle, which stays listed. */
 static enum pawl_error settlement_add(struct selection *selection, struct settlement settlement,
-                                      const char *obstacle)
+                                      struct obstacle obstacle)
 {
     struct decide *decide = selection->decide;
-    if (obstacle != NULL && selection->control->settles_all)
+    if (obstacle.text != NULL && selection->control->settles_all)
         return PAWL_OK;
-    if (obstacle != NULL)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "cannot settle the step, because %s", obstacle);
+    if (obstacle.text != NULL)
+        return wf_reject(decide, PAWL_E_CONFLICT, obstacle.reason,
+                         "cannot settle the step, because %s", obstacle.text);
 
     if (!ARENA_RESERVE(decide->arena, &selection->found, &selection->capacity,
                        selection->count + 1))
@@ -181,6 +194,9 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
     struct token *awaiting;
     if (!id128_is_none(step->child))
         return PAWL_OK;
+    if (step->is_interrupted && selection->control->settles_all &&
+        selection->control->effect == EFFECT_NONE)
+        return PAWL_OK; /* it is known to have happened */
     TRY(wf_settle_token_find(selection->decide, run, step->key, &awaiting));
     TRY(wf_settle_undo_find(selection->decide, run, step->covered_by, &pending));
 
@@ -198,7 +214,8 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
     if (!step->is_interrupted && pending != NULL)
         settlement.compensation = step->covered_by;
     return settlement_add(selection, settlement,
-                          awaiting != NULL ? obstacle_of(selection, awaiting) : NULL);
+                          awaiting != NULL ? obstacle_of(selection, awaiting)
+                                           : (struct obstacle){.text = NULL});
 }
 
 /* A step that has taken effect is not listed, and `all` does not overrule its worker. */
@@ -235,10 +252,11 @@ static enum pawl_error incident_select(struct selection *selection, const struct
     if (!is_selected(selection, key, token, NULL))
         return PAWL_OK;
 
-    const char *obstacle = NULL;
+    struct obstacle obstacle = {.reason = REASON(FUNCTION_PARTLY_DONE)};
     if (pending->is_partial && selection->control->effect == EFFECT_NONE)
-        obstacle = "part of its function has completed; nothing was changed; settle it as done to "
-                   "compensate that work, or skip the compensation";
+        obstacle.text =
+            "part of its function has completed; nothing was changed; settle it as done to "
+            "compensate that work, or skip the compensation";
     return settlement_add(selection, (struct settlement){.key = key, .compensation = key},
                           obstacle);
 }
@@ -277,8 +295,9 @@ enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct 
         TRY(incident_select(&selection, token));
     }
     if (selection.count > 1 && !control->settles_all && control->incident == 0)
-        return diag_fail(
-            &decide->decision->diag, PAWL_E_CONFLICT,
+        return wf_reject(
+            decide, PAWL_E_CONFLICT,
+            REASON_WITH(decide->arena, STEP_AMBIGUOUS, named_number("steps", selection.count)),
             "%zu steps match; nothing was changed; specify one by its key, or settle all",
             selection.count);
 

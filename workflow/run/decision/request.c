@@ -104,6 +104,8 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
         sum = wf_sum(sum, command->control.signals);
     if (command->kind == CMD_CONTROL && command->control.renews_compensations)
         sum = wf_sum(sum, BYTES_LITERAL("renew"));
+    if (command->kind == CMD_CONTROL && command->control.renews_key)
+        sum = wf_sum(sum, BYTES_LITERAL("new key"));
     if (command->kind == CMD_TASK && command->task.act == TASK_REASSIGN)
         sum = reassign_sum(sum, &command->task);
     return (uint32_t)sum | 1;

@@ -8,6 +8,28 @@
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
 
+/* Stored in `work` beside enum work_flag, from LEVEL_EFFECTS on. */
+enum {
+    WORK_ACCEPTED = 8,  /* a step has failed after it took effect */
+    WORK_IN_DOUBT = 16, /* an at-most-once step has had an unknown outcome */
+};
+
+void wf_work_forbid_repeat(struct run *run, enum step_effect effect)
+{
+    if (run->row.work != 0 && effect == EFFECT_DONE)
+        run->row.work |= WORK_ACCEPTED;
+    if (run->row.work != 0 && effect == EFFECT_UNKNOWN)
+        run->row.work |= WORK_IN_DOUBT;
+}
+
+enum step_effect wf_work_effect(const struct run_row *child)
+{
+    if ((child->work & WORK_ACCEPTED) != 0)
+        return EFFECT_DONE;
+    return (child->work & WORK_IN_DOUBT) != 0 && child->unknown_count > 0 ? EFFECT_UNKNOWN
+                                                                          : EFFECT_UNSTATED;
+}
+
 uint32_t wf_compensated_frames(const struct run *run, const struct token *token)
 {
     uint32_t count = run->definition != NULL ? token->frame_count : 0;
@@ -61,6 +83,8 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
     struct token call = *token;
     if (!wf_effect_is_possible(decide, run, step))
         return PAWL_OK;
+    if (step->is_at_most_once && decide->context->level >= LEVEL_EFFECTS)
+        wf_work_forbid_repeat(run, EFFECT_UNKNOWN);
     call.frame_count = wf_compensated_frames(run, token);
     if (call.frame_count > 0) {
         const struct pending_undo *pending;

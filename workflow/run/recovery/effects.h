@@ -29,6 +29,11 @@ MUST_USE enum pawl_error wf_effects_abandon(struct decide *decide, struct run *r
 MUST_USE enum pawl_error wf_effect_settle(struct decide *decide, struct run *run,
                                           const struct token *token, enum unknown_change change);
 
+/* Records that a step of a child is unrepeatable with this effect, even if a `catch` handles it. */
+void wf_work_forbid_repeat(struct run *run, enum step_effect effect);
+/* Returns the effect that keeps a policy from replacing the child, or EFFECT_UNSTATED. */
+enum step_effect wf_work_effect(const struct run_row *child);
+
 /* Records work that no compensation will reverse. Only a parent ever asks. */
 static inline void wf_work_lasts(struct run *run)
 {

@@ -73,8 +73,13 @@ enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct
     struct unknowns *list = run->unknowns;
     for (size_t i = list->count; i-- > 0;) {
         struct unknown_step *step = &list->steps[i];
-        if (!bytes_equal(change == UNKNOWN_COMPLETED ? step->key : step->covered_by, key))
+        const bool is_of_step = change == UNKNOWN_COMPLETED || change == UNKNOWN_STRANDED;
+        if (!bytes_equal(is_of_step ? step->key : step->covered_by, key))
             continue;
+        if (change == UNKNOWN_STRANDED) {
+            step->is_interrupted = list->is_changed = true;
+            continue;
+        }
         if (change == UNKNOWN_COMPENSATED && !step->is_interrupted) {
             step->is_compensated = list->is_changed = true;
             continue;

@@ -8,6 +8,7 @@
 
 enum unknown_change {
     UNKNOWN_COMPLETED,   /* the step with this key has completed */
+    UNKNOWN_STRANDED,    /* likewise, but it has no compensation, and stays listed */
     UNKNOWN_DECIDED,     /* an operator has decided about the compensation of that call */
     UNKNOWN_COMPENSATED, /* that compensation has completed */
 };
