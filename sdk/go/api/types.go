@@ -629,11 +629,11 @@ type SetRequest struct {
 	Visit string `json:"visit,omitempty"`
 }
 
-// SetWarning is a schema of the HTTP API. The data was changed, but the change does not reach
-// the step.
+// SetWarning is a schema of the HTTP API. New data does not reach the step, or a settled step
+// has no compensation.
 type SetWarning struct {
 	Message string `json:"message"`
-	// "unknown-argument", "arguments-computed" or "step-accepted".
+	// "unknown-argument", "arguments-computed", "step-accepted" or "not-compensated".
 	Reason string `json:"reason"`
 }
 
