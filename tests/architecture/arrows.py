@@ -82,7 +82,7 @@ ARROWS = {
     "programs/cli": (["proto", "runtime", "wire", "client", SHELL, EXEC, "workflow/time",
                       "workflow/definition", "workflow/expression", "workflow/tasks",
                       "workflow/trial", "workflow/shape", "workflow/schema", ADMIN, AUTHORING,
-                      RESOURCES],
+                      RESOURCES, VOCABULARY],
                      ["sodium", "zstd"]),
     "programs/connect": (["proto", "runtime", "client", SHELL, EXEC, "workflow/expression",
                           "workflow/schema", "workflow/time", RESOURCES, MONITOR],

@@ -108,21 +108,6 @@ static enum pawl_error renewal_fail(struct observed_compensation *wanted, struct
     return PAWL_OK;
 }
 
-enum pawl_error wf_observer_want_compensation(struct decide *decide, const struct run *run,
-                                              struct observer *observer, uint32_t number,
-                                              const struct task *target)
-{
-    struct observed_compensation *added = ARENA_NEW(decide->arena, struct observed_compensation);
-    if (added == NULL)
-        return PAWL_E_NO_MEMORY;
-    *added = (struct observed_compensation){
-        .next = observer->compensations, .number = number, .target = target};
-    TRY(wf_undo_get(decide, run, number, &added->stored));
-    if (id128_is_none(added->stored.child)) /* a child has its own definition */
-        observer->compensations = added;
-    return PAWL_OK;
-}
-
 /* Gives the frames the tasks around `target`. Returns false if those are of other kinds. */
 static bool frames_translate(const struct run *run, struct token *token, const struct task *target)
 {
@@ -195,9 +180,9 @@ static bool is_same_call(const struct observed_compensation *wanted, const struc
            bytes_equal(undo->type, wanted->target->compensation->type);
 }
 
-enum pawl_error wf_observe_capture(struct decide *decide, struct run *run,
-                                   const struct token *token, struct bytes output,
-                                   const struct undo_row *captured)
+static enum pawl_error capture_observe(struct decide *decide, struct run *run,
+                                       const struct token *token, struct bytes output,
+                                       const struct undo_row *captured)
 {
     struct observed_compensation *wanted = run->observer->compensations;
     while (wanted != NULL && wanted->number != run->row.undo_last)
@@ -224,5 +209,21 @@ enum pawl_error wf_observe_capture(struct decide *decide, struct run *run,
     if (is_same_call(wanted, &wanted->stored) ||
         (is_same_call(wanted, captured) && !wanted->stored.is_renewed))
         wanted->state = RENEWAL_NEEDLESS;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_observer_want_compensation(struct decide *decide, const struct run *run,
+                                              struct observer *observer, uint32_t number,
+                                              const struct task *target)
+{
+    struct observed_compensation *added = ARENA_NEW(decide->arena, struct observed_compensation);
+    if (added == NULL)
+        return PAWL_E_NO_MEMORY;
+    *added = (struct observed_compensation){
+        .next = observer->compensations, .number = number, .target = target};
+    TRY(wf_undo_get(decide, run, number, &added->stored));
+    if (id128_is_none(added->stored.child)) /* a child has its own definition */
+        observer->compensations = added;
+    observer->on_capture = capture_observe;
     return PAWL_OK;
 }

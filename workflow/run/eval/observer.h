@@ -29,6 +29,10 @@ struct observer {
     struct observed_input *inputs;
     struct observed_compensation *compensations;
     bool has_set_input; /* an operator has changed the data of some task */
+
+    /* Receives each new compensation; NULL if none is wanted. `output` is empty if unknown. */
+    enum pawl_error (*on_capture)(struct decide *decide, struct run *run, const struct token *token,
+                                  struct bytes output, const struct undo_row *captured);
 };
 
 /* Identifies one entry into the token's innermost task by the names, iterations and attempts of the
@@ -47,9 +51,5 @@ MUST_USE enum pawl_error wf_observer_want_compensation(struct decide *decide, co
 /* Notifies run->observer of a step whose task still has its input. */
 MUST_USE enum pawl_error wf_observe_step(struct decide *decide, struct run *run,
                                          const struct token *token, const struct step_row *step);
-/* Notifies run->observer of the newest compensation. `output` is empty if it is unknown. */
-MUST_USE enum pawl_error wf_observe_capture(struct decide *decide, struct run *run,
-                                            const struct token *token, struct bytes output,
-                                            const struct undo_row *captured);
 
 #endif

@@ -250,7 +250,9 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     TRY(wf_name_get(decide, run, task, &undo.name));
     TRY(same_visit_drop(decide, run, token, &undo));
     TRY(undo_add(decide, run, token, &undo));
-    return run->observer != NULL ? wf_observe_capture(decide, run, token, output, &undo) : PAWL_OK;
+    if (run->observer != NULL && run->observer->on_capture != NULL)
+        TRY(run->observer->on_capture(decide, run, token, output, &undo));
+    return PAWL_OK;
 }
 
 enum pawl_error wf_undo_of_work(struct decide *decide, struct run *run, struct token *token,
@@ -282,8 +284,8 @@ enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct run *run
         undo->error = BYTES_LITERAL("those of the interrupted steps are too large together");
     }
     TRY(undo_add(decide, run, token, undo));
-    if (run->observer != NULL)
-        TRY(wf_observe_capture(decide, run, token, bytes_of(NULL, 0), undo));
+    if (run->observer != NULL && run->observer->on_capture != NULL)
+        TRY(run->observer->on_capture(decide, run, token, bytes_of(NULL, 0), undo));
     run->undos[run->undo_count - 1].is_unknown = true;
     return PAWL_OK;
 }
