@@ -574,8 +574,8 @@ static void test_cli_run_makes_any_program_a_worker(void **state)
         {"echo broken >&2; exit 3", "{\"status\":\"failed\",\"output\":\"exit code 3: broken\"}\n",
          7},
         {"echo no json",
-         "{\"status\":\"failed\",\"output\":\"its standard output cannot be taken: expected a "
-         "value "
+         "{\"status\":\"failed for good\",\"output\":\"its standard output cannot be taken: "
+         "expected a value "
          "at line 1, column 1: \\\"no json\\\"; one JSON text belongs there, and logs on standard "
          "error\"}\n",
          7},
