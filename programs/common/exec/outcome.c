@@ -114,12 +114,15 @@ static const char *problem_read(struct bytes object, struct pawl_problem *proble
         return "status";
     if (!number_take(object, "retryAfterMs", &problem->retry_after_ms))
         return "retryAfterMs";
-    if (!bool_take(object, "retryable", &problem->is_retryable))
-        return "retryable";
-    if (member_get(object, "retryable", &value))
+
+    /* A mistyped `retryable` must not hide `final`, or the step would run again. */
+    const bool is_retryable_valid = bool_take(object, "retryable", &problem->is_retryable);
+    if (is_retryable_valid && member_get(object, "retryable", &value))
         problem->is_final = !problem->is_retryable;
     if (!bool_take(object, "final", &problem->is_final))
         return "final";
+    if (!is_retryable_valid)
+        return "retryable";
     return is_effect_valid ? NULL : "effect (write none, unknown or done)";
 }
 

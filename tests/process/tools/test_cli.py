@@ -523,6 +523,7 @@ def case_how_a_program_ends(test):
 
     ledger = test.path('ledger')
     for name, ending, attempts in (('again', 'exit 75', 4), ('once', 'exit 65', 1),
+                                   ('typo', '''echo '{"final":true,"retryable":0}'; exit 1''', 1),
                                    ('page', 'echo "<html>"', 1),
                                    ('long', 'yes | head -c 2000000', 1),
                                    ('many', 'echo "[$(seq -s, 140000)]"', 1)):
