@@ -211,6 +211,19 @@ static void test_an_older_cluster_ignores_effects_and_its_history_replays(void *
     DISPATCHED("a a a b b");
 }
 
+static void test_repeat_covers_a_step_only_after_the_upgrade(void **state)
+{
+    (void)state;
+    driven.level = 12;
+    steps_start(SAFE DO(ONCE("a")));
+    step_lose("/a/");
+    REJECTED("retry it by its task", CONTROL_RETRY, .repeats = true);
+
+    driven.level = 13;
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    DISPATCHED("a a");
+}
+
 static void test_a_bare_retry_of_mixed_incidents_compensates_nothing(void **state)
 {
     (void)state;
@@ -477,6 +490,7 @@ int main(void)
         CASE(test_a_later_failure_clears_no_doubt),
         CASE(test_a_stated_effect_overrules_the_error),
         CASE(test_an_older_cluster_ignores_effects_and_its_history_replays),
+        CASE(test_repeat_covers_a_step_only_after_the_upgrade),
         CASE(test_a_bare_retry_of_mixed_incidents_compensates_nothing),
         CASE(test_only_what_happened_is_compensated),
         CASE(test_a_running_attempt_cannot_be_settled),

@@ -1,4 +1,5 @@
 /* Ending a run from outside: with what it has done undone, or at once. */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -10,7 +11,8 @@
 enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);
-    if (ending != NULL && wf_undo_undecided(run, ending) != NULL)
+    const bool can_settle = decide->context->level >= LEVEL_EFFECTS;
+    if (can_settle && ending != NULL && wf_undo_undecided(run, ending) != NULL)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the run is compensating and has an open incident about an unknown "
                          "outcome; find out whether the step happened, and settle it");

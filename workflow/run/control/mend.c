@@ -90,12 +90,18 @@ static struct reason repeats_step(struct decide *decide)
     return REASON_WITH(decide->arena, REPEATS_STEP, named_flag("needsRepeat", true));
 }
 
+/* An older leader applies `repeat` only to child workflows, also when it replays this history. */
+static bool accepts_repeated_step(const struct decide *decide)
+{
+    return decide->command->control.repeats && decide->context->level >= LEVEL_EFFECTS;
+}
+
 /* Nobody knows whether it took effect, and it may run at most once. */
 static enum pawl_error refuse_unknown(struct decide *decide, const struct run *run,
                                       const struct task_frame *frame)
 {
     struct step_row step = {.state = 0};
-    if (run->reliving != NULL || decide->command->control.repeats)
+    if (run->reliving != NULL || accepts_repeated_step(decide))
         return PAWL_OK;
     if (frame->retried_step != 0)
         TRY(wf_step_get(decide, run, frame->retried_step, &step));
@@ -140,9 +146,15 @@ static enum pawl_error consent_check(struct decide *decide, const struct run *ru
     const struct bytes name = task_of(run, token)->name;
     if (!token->may_have_run && !wf_outcome_is_unrepeatable(&token->row.awaited))
         return PAWL_OK;
-    if (run->reliving != NULL || control->repeats || (is_selected && control->task.size > 0))
+    if (run->reliving != NULL || accepts_repeated_step(decide) ||
+        (is_selected && control->task.size > 0))
         return PAWL_OK;
 
+    if (decide->context->level < LEVEL_EFFECTS)
+        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                         "'%.*s' may run at most once, and may have: find out, then skip it, or "
+                         "retry it by its task",
+                         (int)name.size, (const char *)name.data);
     if (wf_outcome_rule(token->row.awaited.outcome)->effect == EFFECT_DONE)
         return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
                          "'%.*s' has taken effect; nothing was changed; settle it with its result, "

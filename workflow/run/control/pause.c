@@ -1,5 +1,6 @@
 /* A run that a person has paused. Steps that are out go on, and their reports count; no task and no
  * step begins. Timers go on: what was to follow one waits, but the limits of tasks are kept. */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -32,7 +33,9 @@ enum pawl_error wf_pause(struct decide *decide, struct run *run)
 
 enum pawl_error wf_unpause(struct decide *decide, struct run *run)
 {
-    if (!run->row.is_held && run->tokens != NULL && wf_undo_undecided(run, run->tokens) != NULL)
+    const bool can_settle = decide->context->level >= LEVEL_EFFECTS;
+    if (can_settle && !run->row.is_held && run->tokens != NULL &&
+        wf_undo_undecided(run, run->tokens) != NULL)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the run has an open incident about an unknown outcome; find out whether "
                          "the step happened, and settle it");
