@@ -18,7 +18,9 @@ def test_signal_with_start_and_reply(sdk):
     assert client.call('signal-with-start', **opening)['started']
     asking = {'workflowId': 'a/b', 'type': 'asked', 'dataJson': '"two"'}
     assert client.call('signal-and-wait', **asking) == {'reply': {'both': [1, 'two']}}
-    late = client.error('signal-and-wait', **asking)
+    unanswered = client.error('signal-and-wait', **asking)
+    assert (unanswered.code, unanswered.reason) == ('CONFLICT', 'finished-without-reply')
+    late = client.error('signal', **asking)
     assert (late.code, late.reason) == ('CONFLICT', 'run-finished')
     assert late.values == {'status': 'completed'}
 
