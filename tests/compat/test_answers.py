@@ -13,7 +13,8 @@ from answers import fields
 from cluster import STALL_S, wait_until
 from contract import Api
 from gateway import Gateway
-from http_worker import detach_new, open_task
+from http_worker import detach_new, offer_form, open_task
+from machines import Site
 from releases import FORMAT_4, RELEASES
 from scenario import ask, serve, wait_for_event, write_definitions
 from sso import Provider, Sso
@@ -21,7 +22,7 @@ from stats import Stats, current
 
 # These run until they are stopped, and print no answer.
 SERVERS = {'dev', 'run', 'connect', 'gateway', 'sso', 'stats', 'traces', 'kafka', 'hooks',
-           'sql serve'}
+           'sql serve', 'serve'}
 # These appear only when the machine is slow.
 UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
 NO_WORKFLOW = "--query 'definition = none'"
@@ -263,6 +264,30 @@ def _added_in_0_3(session, test):
         os.unlink(test.path(name))
 
 
+def _added_in_0_4(session, test):
+    gateway = Gateway(test).start()
+    api = Api(gateway)
+    offer_form(api)
+    request = session.run('request submit wish --input {}', shlex.quote('{"what": 1}'))
+    session.run('request show {}', request['id'])
+    session.run_all("""
+        request forms
+        request forms wish
+        request ls""")
+
+    task = open_task(api, 'deputy')
+    for line in ('claim {}', 'release {}', 'reassign {} --to bob'):
+        session.run(f'task {line}', task)
+    gateway.kill()
+
+    site = Site(test, 3)
+    session.run('secret create {}', site.file)
+    session.run('secret rotate {}', site.file)
+    site.secret.unlink()
+    session.run('cluster standby missing', code=3)
+    session.run('init {} --lang go --code', test.path('project'), code=2)
+
+
 def _play(test, release, nodes, client):
     nodes.use(test)
     cluster = test.cluster(2)
@@ -276,6 +301,8 @@ def _play(test, release, nodes, client):
         _added_in_0_2(session, test)
     if release.has_services:
         _added_in_0_3(session, test)
+    if release.has_serve:
+        _added_in_0_4(session, test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])

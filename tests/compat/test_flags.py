@@ -50,8 +50,10 @@ def test_settings_of_pawld_remain(today, release, tmp_path):
     _, defaults = _settings(old, '--data', tmp_path)
     assert defaults <= _settings(today, '--data', tmp_path)[1]
 
-    # A setting without a default is an address.
+    # A setting without a default is an address, except for the cluster version.
     values = {name: value.strip('"') or '127.0.0.1:1' for name, value in defaults}
+    if 'max-cluster-version' in values:
+        values['max-cluster-version'] = str(old.cluster_version)
     words = [f'--{key}' if text == 'false' else f'--{key}={text}' for key, text in values.items()]
     text, settings = _settings(old, *words)
     assert len(settings) == len(values) > 1

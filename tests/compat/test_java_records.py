@@ -98,6 +98,6 @@ def test_released_records_are_frozen(release: Release) -> None:
         parameters = [f'{kind} {member}' for member, kind in record['components'].items()]
         frozen |= {(name, ', '.join(parameters[:count])) for count in record['constructors']}
     source = ' '.join((release.build() / API).read_text().split())
-    released = set(re.findall(r'public record (\w+)\( (.*?)\)', source))
+    released = set(re.findall(r'public record (\w+)\( ?(.*?)\)', source))
     assert released
     assert released - frozen == set(), 'run sdk/java/generate_api.py --freeze after a release'

@@ -180,7 +180,9 @@ def test_mappings_remain_valid(test, today, release):
     tree = release.build()
     test.write('client', 'shop')
     guide = re.search(r'```yaml\n(.*?)```', (tree / 'docs/guides/kafka.md').read_text(), re.S)[1]
-    paths = [test.write('every.yaml', EVERY_KEY), test.write('guide.yaml', guide)]
+    paths = [test.write('every.yaml', EVERY_KEY)]
+    if not release.has_serve:  # later guides show a pawl.yaml, which test_serve_upgrade.py checks
+        paths.append(test.write('guide.yaml', guide))
     test.environment['KAFKA_BROKERS'] = '127.0.0.1:1'
     for programs in (release.programs(), today):
         programs.use(test)
