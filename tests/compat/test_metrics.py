@@ -4,11 +4,11 @@ import pytest
 from answers import metric_series, metric_types
 from cluster import Failed, wait_until
 from releases import RELEASES
-from scenario import ask, serve, write_definitions
+from scenario import ask, hold_version, serve, write_definitions
 
 
-def _busy_node(test, programs):
-    """Returns a leader in a state in which every metric has a sample."""
+def _busy_nodes(test, programs, release):
+    """Returns leaders that together have a sample of every metric of the release."""
     programs.use(test)
     cluster = test.watched(2).start()
     leader, learner = cluster.nodes
@@ -22,14 +22,25 @@ def _busy_node(test, programs):
     serve(test, 'echo', 'cat')
     ask(test, 'wf start quick --wait')
     assert test.pawl('wf', 'start', 'missing').code == 3
-    return leader
+    if not release.has_serve:
+        return [leader]
+
+    test.pawl_ok('auth', 'create', 'expiring', '--can', 'read', '--ttl', '1d')
+    wait_until('the standby', lambda: test.pawl_ok('cluster', 'standby', learner.name))
+    held = test.watched(1)  # a cluster that is held at version 11 can have no standby
+    hold_version(held.nodes[0], 11)
+    return [leader, *held.form().nodes]
 
 
-def _complete_scrape(node):
+def _scrape(nodes):
+    return ''.join(node.metrics() for node in nodes)
+
+
+def _complete_scrape(nodes):
     """Some metrics are sampled every few seconds."""
 
     def look():
-        text = node.metrics()
+        text = _scrape(nodes)
         sampled = {name for name, *_ in metric_series(text)}
         types = metric_types(text)
         missing = [name for name, _ in types if not {name, f'{name}_count'} & sampled]
@@ -42,14 +53,14 @@ def _complete_scrape(node):
 
 @pytest.mark.parametrize('release', RELEASES, ids=str)
 def test_metrics_remain(test, today, release):
-    old_node = _busy_node(test, release.programs())
-    new_node = _busy_node(test, today)
-    released = _complete_scrape(old_node)
+    old_nodes = _busy_nodes(test, release.programs(), release)
+    new_nodes = _busy_nodes(test, today, release)
+    released = _complete_scrape(old_nodes)
     assert metric_types(released)
-    assert metric_types(released) - metric_types(new_node.metrics()) == set()
+    assert metric_types(released) - metric_types(_scrape(new_nodes)) == set()
 
     def has_every_series():
-        if missing := metric_series(released) - metric_series(new_node.metrics()):
+        if missing := metric_series(released) - metric_series(_scrape(new_nodes)):
             raise Failed(f'missing: {sorted(missing)}')
         return True
 
