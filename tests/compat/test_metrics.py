@@ -25,7 +25,7 @@ def _busy_nodes(test, programs, release):
     if not release.has_serve:
         return [leader]
 
-    test.pawl_ok('auth', 'create', 'expiring', '--can', 'read', '--ttl', '1d')
+    ask(test, f'auth create expiring --can read --ttl 1d --out {leader.data}.pawl')
     wait_until('the standby', lambda: test.pawl_ok('cluster', 'standby', learner.name))
     held = test.watched(1)  # a cluster that is held at version 11 can have no standby
     hold_version(held.nodes[0], 11)
