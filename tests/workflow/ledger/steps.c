@@ -191,6 +191,23 @@ static void completion_follow(const struct book_page *page, const struct journal
     entry->is_waived = entry->is_owed = false;
 }
 
+/* Returns the effect that a worker stated for this failure. A step that is finished by its key has
+ * no fence, so the statement can come from the worker of any attempt. */
+static uint8_t stated_effect(const struct book_page *page, const struct journal_event *event,
+                             const struct book_assignment *assignment)
+{
+    if (event->fence.index != 0)
+        return assignment->stated;
+    if (event->is_inferred)
+        return EFFECT_UNSTATED;
+
+    for (const struct book_assignment *each = page->run->assignments; each != NULL;
+         each = each->next)
+        if (each->entry == assignment->entry && each->stated == event->effect)
+            return each->stated;
+    return EFFECT_UNSTATED;
+}
+
 static void failure_follow(const struct book_page *page, const struct journal_event *event,
                            struct book_assignment *assignment)
 {
@@ -200,8 +217,7 @@ static void failure_follow(const struct book_page *page, const struct journal_ev
 
     /* A cluster below version 13 records no effect, and goes by the error. */
     const bool is_recorded = event->effect != EFFECT_UNSTATED;
-    const uint8_t stated =
-        is_recorded && event->fence.index != 0 ? assignment->stated : EFFECT_UNSTATED;
+    const uint8_t stated = is_recorded ? stated_effect(page, event, assignment) : EFFECT_UNSTATED;
     if (stated != EFFECT_UNSTATED && (event->effect != stated || event->is_inferred))
         book_violation(page->books, "misrecorded: the worker stated another effect", entry->key);
 
