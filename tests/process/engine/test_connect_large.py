@@ -48,5 +48,8 @@ def case_an_openapi_document_may_have_8_mib(test, start):
              for i in range(86_000)}
     text = (start + json.dumps({'openapi': '3.0.3', 'paths': paths})).ljust(8 << 20)
     shop = Shop(test, {'/api': lambda asked: (200, {}, text), '/p85999': echo}, types=('openapi',))
-    assert shop.result(only({'call': 'openapi', 'with': {
-        'document': {'endpoint': shop.stub.at('/api')}, 'operationId': 'o85999'}}))
+    name = shop.deploy(only({'call': 'openapi', 'with': {
+        'document': {'endpoint': shop.stub.at('/api')}, 'operationId': 'o85999'}}), None)
+    # With sanitizers, reading the document takes seconds of a processor that many cases share.
+    assert test.pawl_ok('-o', 'json', 'wf', 'start', name, '-i', '{}', '--wait',
+                        deadline_s=300).json
