@@ -1,5 +1,6 @@
 #include "programs/cli/serve/check.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -37,6 +38,8 @@ static struct bytes report_find(struct arena *arena, struct bytes output)
 {
     struct buffer record = {0};
     struct bytes values = {0};
+    assert(output.data != NULL || output.size == 0);
+
     while (output.size > 0) {
         const uint8_t *end = memchr(output.data, '\n', output.size);
         const size_t size = end != NULL ? (size_t)(end - output.data) + 1 : output.size;
