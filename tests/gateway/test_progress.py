@@ -14,6 +14,7 @@ do:
 HANDLER = r"""
 if [ -z "$PAWL_CHECKPOINT" ]; then
   printf 'save 1\nsave {"row": 7}\nsave {\n' >&3
+  echo '{"effect": "none"}'
   exit 1
 fi
 echo "progress $PAWL_CHECKPOINT" >&3
