@@ -24,12 +24,12 @@ async function failOrders(cluster: Cluster) {
       workflowId: `o${total}`,
       input: { total },
     });
-    const { steps } = (await cluster.api('POST', `${WORKER}/poll`, {
+    const { steps } = await cluster.api('POST', `${WORKER}/poll`, {
       sequence: total,
       types: ['charge'],
       slots: 1,
       waitMs: 10_000,
-    })) as { steps: { fence: string; run: string; step: number }[] };
+    });
     const error = {
       status: 504,
       title: total === 1 ? 'reset' : 'silent',
