@@ -24,7 +24,10 @@ async function failOrders(cluster: Cluster) {
       workflowId: `o${total}`,
       input: { total },
     });
-    const { steps } = await cluster.api('POST', `${WORKER}/poll`, {
+    interface Polled {
+      steps: { fence: string; run: string; step: number }[];
+    }
+    const { steps } = await cluster.api<Polled>('POST', `${WORKER}/poll`, {
       sequence: total,
       types: ['charge'],
       slots: 1,
