@@ -148,6 +148,26 @@ do:
 """
 
 
+@SIZES
+def test_only_the_bank_knows_which_refunds_happened(shop, size):
+    shop.open(SAGA, size)
+    shop.serve(shop.book)
+    shop.run(f'batch cancel {ALL} {NOW}')
+    shop.serve(shop.lose_answer)
+
+    keys = set(shop.operator("wf keys 'definition = order'").split())
+    assert keys == set(shop.keys.values())
+    rest = shop.test.write('rest.txt', '\n'.join(keys - {shop.keys[each] for each in shop.some}))
+    shop.operator(f'batch settle --keys {shop.statement()} --effect done {NOW}')
+    shop.operator(f'batch settle --keys {rest} --effect none {NOW}')
+    assert shop.run('wf keys') == ''
+    shop.operator(f'batch retry --keys {rest} {NOW}')
+
+    shop.serve(shop.book, set(shop.orders) - shop.some)
+    assert shop.balances == dict.fromkeys(shop.orders, 0)
+    assert shop.found('status = cancelled') == set(shop.orders)
+
+
 def test_the_keys_of_a_parent_settle_its_children(shop):
     child = ORDER.replace('name: order', 'name: payment').replace('- ship: {wait: P1D}', '')
     shop.api.deploy(child.replace('VERSION', '1.0.0'))

@@ -62,12 +62,14 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
     if (page->limit == UINT32_MAX)
         return page->has_details ? task_counts_add(&page->task_counts, query, &run, &page->row)
                                  : PAWL_OK;
-    pack_map(query->scratch,
-             8u + query_has_attributes(&run) +
-                 (page->has_details ? DETAILS_PAIRS + (run.row.unknown_count > 0 ? 1u : 0u) : 0u));
-    query_head_pack(query->scratch, &run);
-    if (page->has_details)
-        TRY(details_pack(query, &run, &page->row));
+
+    const uint32_t pair_count = 8u + query_has_attributes(&run);
+    if (page->has_details) {
+        TRY(details_pack(query, &run, pair_count, &page->row));
+    } else {
+        pack_map(query->scratch, pair_count);
+        query_head_pack(query->scratch, &run);
+    }
     return query_attributes_pack(query, &run);
 }
 

@@ -5,6 +5,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
+#include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/outcome.h"
@@ -388,21 +389,21 @@ static enum pawl_error undecided_plan(struct plan *plan, const struct pending_un
 }
 
 /* A compensation is a write too, so one that may have happened is not simply sent again. */
-static enum pawl_error exhausted_plan(struct plan *plan, const struct undo_row *undo)
+static enum pawl_error exhausted_plan(struct plan *plan)
 {
-    struct step_row step;
-    TRY(step_get(plan, plan->token->step, &step));
-    if (step.outcome < OUTCOME_UNKNOWN) {
-        plan->wait->effect = (uint8_t)wf_outcome_rule(step.outcome)->effect;
-        retry_add(plan, "always");
+    struct bytes key;
+    TRY(query_doubtful_undo_key(&plan->adviser->query->rows, plan->adviser->run->id, plan->token,
+                                &key));
+    if (key.size > 0) {
+        plan->keys[plan->key_count++] = key;
+        question_add(plan, (struct repair){.key = key}, false);
         return PAWL_OK;
     }
 
-    step.pointer = undo->pointer;
-    step.name = undo->name;
-    TRY(wf_idempotency_key(plan->adviser->query->arena, plan->adviser->run->id, &step,
-                           &plan->keys[plan->key_count++]));
-    question_add(plan, (struct repair){.key = plan->keys[0]}, false);
+    struct step_row step;
+    TRY(step_get(plan, plan->token->step, &step));
+    plan->wait->effect = (uint8_t)wf_outcome_rule(step.outcome)->effect;
+    retry_add(plan, "always");
     return PAWL_OK;
 }
 
@@ -424,7 +425,7 @@ static enum pawl_error compensation_plan(struct plan *plan)
         if (undos[i].is_unknown)
             return undecided_plan(plan, &undos[i], &undo);
         if (undo.error.size == 0)
-            return exhausted_plan(plan, &undo);
+            return exhausted_plan(plan);
 
         TRY(advice_place_set(plan->adviser, plan->token,
                              plan->adviser->definition->tasks[undos[i].task]->pointer, &at));

@@ -324,7 +324,7 @@ components:
           type: array
           description: >-
             With `details`, up to 4,096 idempotency keys of steps with unknown outcomes, including
-            those of its descendants in this namespace.
+            those of its descendants in this namespace, and of its own failed compensations.
           items: {type: string}
     WorkflowList:
       type: object

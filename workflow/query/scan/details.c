@@ -3,10 +3,11 @@
 #include "proto/base/array.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
+#include "workflow/query/scan/unknown.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 
-enum { COUNT_OVERHEAD_BYTES = 80 };
+enum { COUNT_OVERHEAD_BYTES = 80, DETAILS_PAIRS = 2 };
 
 struct task_count {
     struct bytes path;
@@ -77,6 +78,14 @@ struct key_list {
     size_t count, capacity;
 };
 
+static enum pawl_error key_add(struct key_list *found, struct bytes key)
+{
+    if (!ARENA_RESERVE(found->rows.arena, &found->keys, &found->capacity, found->count + 1))
+        return PAWL_E_NO_MEMORY;
+    found->keys[found->count++] = key;
+    return PAWL_OK;
+}
+
 static enum pawl_error keys_collect(struct key_list *found, struct id128 run)
 {
     struct unknown_row list;
@@ -91,44 +100,56 @@ static enum pawl_error keys_collect(struct key_list *found, struct id128 run)
 
     const struct unknown_step *steps = list.steps.elements;
     for (size_t i = 0; i < list.steps.count && found->count < UNKNOWN_KEYS_MAX; i++) {
-        if (!id128_is_none(steps[i].child)) {
+        if (id128_is_none(steps[i].child))
+            TRY(key_add(found, steps[i].key));
+        else
             TRY(keys_collect(found, steps[i].child));
-            continue;
-        }
-        if (!ARENA_RESERVE(found->rows.arena, &found->keys, &found->capacity, found->count + 1))
-            return PAWL_E_NO_MEMORY;
-        found->keys[found->count++] = steps[i].key;
     }
     return PAWL_OK;
 }
 
-static enum pawl_error unknown_keys_pack(struct query *query, const struct query_run *run,
-                                         struct arena *scratch)
+static enum pawl_error undo_keys_collect(struct key_list *found, const struct query_run *run)
+{
+    const struct token_row *tokens = run->row.tokens.elements;
+    for (size_t i = 0; i < run->row.tokens.count && found->count < UNKNOWN_KEYS_MAX; i++) {
+        struct bytes key;
+        TRY(query_doubtful_undo_key(&found->rows, run->id, &tokens[i], &key));
+        if (key.size > 0)
+            TRY(key_add(found, key));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error details_pack(struct query *query, const struct query_run *run,
+                             uint32_t other_pair_count, struct arena *scratch)
 {
     struct key_list found = {.rows = {.view = query->rows.view, .arena = scratch},
                              .namespace_name = run->row.namespace_name};
-    TRY(keys_collect(&found, run->id));
+    if (run->row.unknown_count > 0)
+        TRY(keys_collect(&found, run->id));
+    if (!run->row.is_quarantined)
+        TRY(undo_keys_collect(&found, run));
+
+    const bool has_keys = run->row.unknown_count > 0 || found.count > 0;
+    pack_map(query->scratch, other_pair_count + DETAILS_PAIRS + has_keys);
+    query_head_pack(query->scratch, run);
+    TRY(tasks_pack(query, &run->row, scratch));
+
+    struct bytes message;
+    TRY(run_error_find(&found.rows, run->id, &run->row, &message));
+    pack_text(query->scratch, "errorMessage");
+    if (message.size > 0)
+        pack_string(query->scratch, message);
+    else
+        pack_null(query->scratch);
+    if (!has_keys)
+        return PAWL_OK;
 
     pack_text(query->scratch, "unknownKeys");
     pack_array(query->scratch, (uint32_t)found.count);
     for (size_t i = 0; i < found.count; i++)
         pack_string(query->scratch, found.keys[i]);
     return PAWL_OK;
-}
-
-enum pawl_error details_pack(struct query *query, const struct query_run *run,
-                             struct arena *scratch)
-{
-    struct bytes message;
-    TRY(tasks_pack(query, &run->row, scratch));
-    TRY(run_error_find(&(struct changes){.view = query->rows.view, .arena = scratch}, run->id,
-                       &run->row, &message));
-    pack_text(query->scratch, "errorMessage");
-    if (message.size > 0)
-        pack_string(query->scratch, message);
-    else
-        pack_null(query->scratch);
-    return run->row.unknown_count > 0 ? unknown_keys_pack(query, run, scratch) : PAWL_OK;
 }
 
 /* ---- runs per task ---- */

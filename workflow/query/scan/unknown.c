@@ -1,6 +1,8 @@
 #include "workflow/query/scan/unknown.h"
 
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/state/visit.h"
 
 enum { LISTED_MAX = 200 };
 
@@ -74,4 +76,27 @@ enum pawl_error query_unknown_pack(struct query *query, const struct query_run *
     for (uint32_t i = 0; i < listing->count; i++)
         step_pack(query->scratch, listing->found[i].workflow_id, listing->found[i].step);
     return PAWL_OK;
+}
+
+enum pawl_error query_doubtful_undo_key(const struct changes *rows, struct id128 run,
+                                        const struct token_row *token, struct bytes *key_out)
+{
+    const struct branch_state state = branch_state_of(token);
+    *key_out = bytes_of(NULL, 0);
+    if (state.tag != BRANCH_STOPPED || state.cause != STOP_COMPENSATING || token->step == 0)
+        return PAWL_OK;
+
+    struct step_row step;
+    TRY(changes_get_row(rows, TABLE_STEP, key_run_number(rows->arena, run, token->step),
+                        &schema_step_row, &step));
+    if (step.outcome < OUTCOME_UNKNOWN)
+        return PAWL_OK;
+
+    struct undo_row undo;
+    TRY(changes_get_row(rows, TABLE_COMPENSATION,
+                        key_run_number(rows->arena, run, token->undoing.undo), &schema_undo_row,
+                        &undo));
+    step.pointer = undo.pointer;
+    step.name = undo.name;
+    return wf_idempotency_key(rows->arena, run, &step, key_out);
 }

@@ -8,5 +8,10 @@ enum { UNKNOWN_PAIRS = 2 };
 
 /* Appends `unknownOutcomes` and `unknownSteps` to the query's scratch, if the run has any. */
 MUST_USE enum pawl_error query_unknown_pack(struct query *query, const struct query_run *run);
+/* Finds the key of the compensation that has stopped the token, if it may have taken effect.
+ * Otherwise the key has no bytes. No list has such a step. */
+MUST_USE enum pawl_error query_doubtful_undo_key(const struct changes *rows, struct id128 run,
+                                                 const struct token_row *token,
+                                                 struct bytes *key_out);
 
 #endif
