@@ -126,6 +126,37 @@ def case_a_post_is_not_repeated_after_its_connector_is_lost(test):
         assert len(stub.asked) == count
 
 
+def case_a_cancel_does_not_repeat_a_refund_that_may_have_arrived(test):
+    stub = serve(test, {'/charge': echo, '/refund/a': echo, '/refund/b': hang_up,
+                        '/refund/c': echo})
+    shop = connect(test, {'plain': {'url': stub.at('')}})
+
+    def charge(item):
+        [task] = call('plain', 'post', '/charge')
+        [refund] = call('plain', 'post', f'/refund/{item}')
+        return {item: {**task['only'], 'metadata': {'pawl': {'compensate': refund['only']}}}}
+
+    def refunds():
+        return [asked.whole[-1] for asked in stub.asked if asked.whole != '/charge']
+
+    def question():
+        waits = test.pawl_ok('-o', 'json', 'wf', 'why', 'hire').json['waits']
+        return next((wait for wait in waits if wait.get('repairs')), None)
+
+    name = shop.deploy([*map(charge, 'abc'), {'undo': {'call': 'pawl.compensate'}}])
+    test.pawl_ok('wf', 'start', name, '--id', 'hire')
+    wait_until('the first question', question)
+    test.pawl_ok('wf', 'cancel', 'hire')
+
+    wait = wait_until('the second question', question)
+    assert {repair['operation'] for repair in wait['repairs']} == {'settle'}
+    assert refunds() == ['c', 'b']
+
+    test.pawl_ok('wf', 'settle', 'hire', '--key', *wait['keys'], '--effect', 'done')
+    test.pawl('wf', 'result', 'hire')
+    assert refunds() == ['c', 'b', 'a']
+
+
 def case_a_response_keeps_its_digits_and_its_text(test):
     def latin(_asked, handler):
         handler.wfile.write(b'HTTP/1.1 200 OK\r\nContent-Type: text/csv\r\n\r\nK\xf6ln')
