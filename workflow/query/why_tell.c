@@ -455,15 +455,22 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
 static void effect_tell(struct teller *teller, const struct wait *wait)
 {
     const bool names_retry = wait->help == HELP_SKIP || wait->help == HELP_OTHER;
-    if (teller->why->lacks_settle)
+    if (teller->why->lacks_settle || !names_retry)
         return;
-    if (wait->offers_new_key)
-        say(teller, "; it had no effect, so a corrected request can be retried under a new key");
-    else if (names_retry && wait->effect == EFFECT_UNKNOWN)
+    if (wait->effect == EFFECT_UNKNOWN)
         say(teller, "; a step may have taken effect: unless its service ignores a repeated key, "
                     "find out and settle it first");
-    else if (names_retry && wait->effect == EFFECT_DONE)
+    else if (wait->effect == EFFECT_DONE)
         say(teller, "; a step has taken effect: settle supplies its result without repeating it");
+}
+
+/* The effect comes first, because a reader stops at the first command that sounds right. */
+static void repairs_tell(struct teller *teller, const struct wait *wait)
+{
+    effect_tell(teller, wait);
+    rescue_tell(teller, wait);
+    if (wait->offers_new_key && !teller->why->lacks_settle)
+        say(teller, "; it had no effect, so a corrected request can be retried under a new key");
 }
 
 static void person_tell(struct teller *teller, const struct wait *wait)
@@ -472,8 +479,7 @@ static void person_tell(struct teller *teller, const struct wait *wait)
     note(teller, named_text("incidentKind", wait->incident_kind));
     if (say_incident(teller, wait))
         return;
-    rescue_tell(teller, wait);
-    effect_tell(teller, wait);
+    repairs_tell(teller, wait);
     if (wait->accepted != 0 && wait->help != HELP_TRY)
         say(teller, "; resolving the incident with give-up fails the run");
 }
@@ -509,8 +515,7 @@ static void failure_tell(struct teller *teller, const struct wait *wait)
     say_time(teller, since(teller, wait->since_us));
     say(teller, " ago: ");
     say_bytes(teller, wait->detail);
-    rescue_tell(teller, wait);
-    effect_tell(teller, wait);
+    repairs_tell(teller, wait);
 }
 
 /* These waits end by a dispatch or a timer. */
