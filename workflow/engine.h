@@ -74,6 +74,8 @@ bool timer_key_is_listen(struct bytes key);
 bool timer_key_is_range(struct bytes key);
 /* The run that a timer concerns, the key of its header. False: none, or it is not known which. */
 bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_out);
+/* Returns true if the timer with this value cancels or terminates a child. */
+bool timer_ends_child(struct bytes value, struct arena *arena);
 /* Stands for the namespace of all expiries of events. They need no order with other timers, because
  * they check command_context.overtaken_us. It is not a valid name. */
 #define TIMER_EXPIRY_NAMESPACE BYTES_LITERAL("\0")

@@ -61,6 +61,16 @@ bool timer_run(const struct row *timer, struct arena *arena, struct id128 *run_o
     return timer_read(timer, arena, &row) && run_of(timer->key, &row, run_out);
 }
 
+bool timer_ends_child(struct bytes value, struct arena *arena)
+{
+    struct timer_row row;
+    if (!timer_read(&(struct row){.value = value}, arena, &row) || row.kind != TIMER_ERRAND)
+        return false;
+
+    return row.errand.kind == ERRAND_CANCEL || row.errand.kind == ERRAND_TERMINATE ||
+           row.errand.kind == ERRAND_UNDO;
+}
+
 struct bytes timer_namespace(const struct view *view, const struct row *timer, struct arena *arena)
 {
     struct timer_row row;

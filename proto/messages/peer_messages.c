@@ -191,6 +191,8 @@ static const struct field configuration_fields[] = {
           .meaning = "client address of the first member of the original formation file"),
     FIELD(struct msg_configuration, is_paused, 11, FIELD_BOOL,
           .meaning = "no step is dispatched, no timer fires, and the event feed is closed"),
+    FIELD(struct msg_configuration, is_resuming, 12, FIELD_BOOL,
+          .meaning = "no step is dispatched until the overdue timers have fired"),
 };
 const struct schema schema_configuration =
     SCHEMA("configuration", struct msg_configuration, configuration_fields);

@@ -230,6 +230,7 @@ struct msg_configuration {
     uint32_t level;         /* what each of them understands; it never falls */
     struct bytes founder;   /* the address of the formation's founder; or empty */
     bool is_paused;         /* since a restore; a further restore inherits this */
+    bool is_resuming;       /* the pause has ended, but its timers have not all fired */
 };
 
 extern const struct schema schema_join, schema_joined, schema_configuration;

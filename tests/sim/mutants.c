@@ -172,6 +172,7 @@ static const struct mutant {
     NODE(FOUNDING_NAME_UNCHECKED),
     NODE(FOUNDING_FOUNDER_FORGOTTEN),
     NODE(FILTER_SCAN_CUT_SHORT),
+    NODE(RESUME_DISPATCHES_AT_ONCE),
 };
 static const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

@@ -12,6 +12,7 @@
 #include "node/replica/membership/cluster_version.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/members.h"
+#include "node/replica/requests/timers.h"
 #include "node/replica/sessions/callers.h"
 #include "proto/reasons/reasons.h"
 
@@ -293,6 +294,7 @@ static enum pawl_error resume(struct partition *partition, struct origin origin)
         if (!is_settled(partition) || !act_note(partition, origin, "cluster-resumed", nothing))
             return PAWL_E_BUSY;
         next.is_paused = false;
+        next.is_resuming = !NODE_MUTANT(RESUME_DISPATCHES_AT_ONCE);
         TRY(propose(partition, &next));
     }
 
@@ -372,6 +374,20 @@ static bool is_missed(const struct partition *partition)
     return false;
 }
 
+/* Returns true if it has proposed to dispatch steps again. */
+static bool resumption_finish(struct partition *partition)
+{
+    if (!partition->members.latest.is.is_resuming || !timers_have_caught_up(partition))
+        return false;
+
+    struct configuration next = partition->members.latest.is;
+    next.is_resuming = false;
+    if (propose(partition, &next) != PAWL_OK)
+        return false;
+    timers_resumed(partition);
+    return true;
+}
+
 void changes_due(struct partition *partition)
 {
     const struct configuration *latest = &partition->members.latest.is;
@@ -381,6 +397,9 @@ void changes_due(struct partition *partition)
     for (size_t i = 0; i < partition->changes.asked_count; i++)
         answer(partition, &partition->changes.asked[i]);
     partition->changes.asked_count = 0;
+    if (resumption_finish(partition))
+        return;
+
     const struct replica_options *options = &partition->replica->options;
     const uint32_t level = cluster_version_target(partition);
     /* A paused cluster starts at its version, so no rise records its first configuration. */

@@ -56,6 +56,7 @@ enum node_mutant {
     NODE_MUTANT_FOUNDING_FOUNDER_FORGOTTEN, /* a cluster that has moved does not call it */
     NODE_MUTANT_STANDBY_PROMOTED,
     NODE_MUTANT_STANDBY_NOT_INHERITED, /* by its replacement */
+    NODE_MUTANT_RESUME_DISPATCHES_AT_ONCE,
 };
 
 #ifdef PAWL_MUTANTS

@@ -41,7 +41,8 @@ enum pawl_error configuration_decode(struct bytes payload, struct arena *arena,
                                           .cluster = message.cluster,
                                           .level = message.level,
                                           .founder = message.founder,
-                                          .is_paused = message.is_paused};
+                                          .is_paused = message.is_paused,
+                                          .is_resuming = message.is_resuming};
     if (message.members.count > 0)
         memcpy(configuration.members, message.members.elements,
                message.members.count * sizeof configuration.members[0]);
@@ -78,7 +79,8 @@ void configuration_entry_encode(const struct configuration *configuration, struc
         .cluster = configuration->cluster,
         .level = configuration->level,
         .founder = configuration->founder,
-        .is_paused = configuration->is_paused};
+        .is_paused = configuration->is_paused,
+        .is_resuming = configuration->is_resuming};
     codec_encode(&schema_configuration, &message, &value);
     struct row_write write = {
         .table = TABLE_META, .key = configuration_key, .value = buffer_bytes(&value)};

@@ -27,6 +27,7 @@ struct configuration {
     uint32_t level;       /* what each member understands, also one that is down */
     struct bytes founder; /* its address (node/cluster/founding.h); or empty */
     bool is_paused;       /* origin.h */
+    bool is_resuming;     /* likewise */
 };
 
 /* What the leader knows of a member. */

@@ -9,6 +9,8 @@
  * 3. A paused cluster dispatches no step, fires no timer and answers no read of the event feed. The
  *    pause is stored in the old cluster's configuration, from which the new cluster inherits it.
  *    Only an operator's request ends it, and nothing starts it again.
+ * 4. The cluster is then resuming: timers fire, but no step is dispatched until the overdue ones
+ *    have fired. They include the errands that take a parent's termination to its children.
  */
 #ifndef PAWL_NODE_REPLICA_ORIGIN_H
 #define PAWL_NODE_REPLICA_ORIGIN_H

@@ -36,11 +36,16 @@ bool pressure_is_crowded(const struct partition *partition)
            waiting->bytes > COMMANDS_WAITING_BYTES_MAX / 2;
 }
 
-bool pressure_holds_steps(const struct partition *partition)
+static bool holds_steps_and_timers(const struct partition *partition)
 {
     return partition->members.latest.is.is_paused ||
            window_unflushed_bytes(partition) > partition->replica->options.window_bytes_stop ||
            pressure_is_overloaded(partition);
+}
+
+bool pressure_holds_steps(const struct partition *partition)
+{
+    return partition->members.latest.is.is_resuming || holds_steps_and_timers(partition);
 }
 
 size_t pressure_round_bytes(const struct partition *partition, const struct round_bytes *round)
@@ -62,7 +67,7 @@ static bool have_timers_used_their_share(const struct partition *partition)
 bool pressure_holds_timers(const struct partition *partition)
 {
     const struct waiting_list *waiting = &partition->commands.waiting;
-    return pressure_holds_steps(partition) || waiting->timer_count > waiting->timer_aside_count ||
+    return holds_steps_and_timers(partition) || waiting->timer_count > waiting->timer_aside_count ||
            waiting->timer_aside_count >= partition->replica->options.timers_aside_max ||
            have_timers_used_their_share(partition);
 }

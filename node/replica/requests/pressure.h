@@ -18,7 +18,8 @@ bool pressure_is_overloaded(const struct partition *partition);
 bool pressure_holds_administration(const struct partition *partition);
 /* Long before that, what would wait aside (waiting.h) is refused: the rest is for the others. */
 bool pressure_is_crowded(const struct partition *partition);
-/* From here on, and in a paused cluster, nothing is handed out and due timers wait. */
+/* From here on, and in a paused cluster, nothing is handed out and due timers wait. In a resuming
+ * cluster, only the steps wait. */
 bool pressure_holds_steps(const struct partition *partition);
 /* A run that goes on and on by itself must not fill the log's queue before everybody else: its
  * timer waits until what was decided is nearly all committed, and a commit is a turn. */

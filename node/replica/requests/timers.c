@@ -28,7 +28,7 @@ void timers_end(struct partition *partition)
     timer_heap_done(&timers->strays);
     timer_heap_done(&timers->stuck);
     timers->has_gathered = false;
-    timers->slice_ends_us = timers->gather_us = 0;
+    timers->slice_ends_us = timers->gather_us = timers->overdue_us = 0;
     timers->fired = timers->published = (struct round_bytes){0, 0};
 }
 
@@ -170,9 +170,21 @@ static bool strays_gather(struct partition *partition)
     return timers->strays.count == 0;
 }
 
+/* A termination descends by one timer for each generation, and each is due when it is written. */
+static void overdue_extend(struct partition *partition, const struct row_write *writes,
+                           size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (writes[i].table == TABLE_TIMER && !writes[i].is_deleted &&
+            timer_ends_child(writes[i].value, &partition->replica->turn_arena))
+            partition->timers.overdue_us = timekeeper_now_us(partition);
+}
+
 void timers_decided(struct partition *partition, const struct row_write *writes, size_t count)
 {
     struct timers *timers = &partition->timers;
+    if (timers->overdue_us != 0)
+        overdue_extend(partition, writes, count);
     for (size_t i = 0; timers->has_gathered && i < count; i++)
         if (writes[i].table == TABLE_TIMER && !writes[i].is_deleted &&
             bytes_compare(writes[i].key, timer_key_bytes(&timers->gathered)) <= 0 &&
@@ -295,6 +307,29 @@ uint64_t timers_overtaken_us(const struct partition *partition)
     if (waiting->timer_aside_count > 0 && waiting->timer_aside_us < oldest_us)
         return waiting->timer_aside_us;
     return oldest_us != UINT64_MAX ? oldest_us : 0;
+}
+
+bool timers_have_caught_up(struct partition *partition)
+{
+    struct timers *timers = &partition->timers;
+    if (timers->overdue_us == 0)
+        timers->overdue_us = timekeeper_now_us(partition);
+
+    const uint64_t oldest_us = timers_overtaken_us(partition);
+    if (timers->strays.count > 0 || (oldest_us != 0 && oldest_us <= timers->overdue_us))
+        return false;
+
+    /* Gathering loads the rows that are missing here. */
+    struct memory_reader reader = reader_of(partition, &partition->replica->turn_arena);
+    struct row first;
+    if (first_from(&reader, gathering_begin(timers, reader.arena), &first))
+        return timer_key_due_us(first.key) > timers->overdue_us;
+    return reader.missing_count == 0;
+}
+
+void timers_resumed(struct partition *partition)
+{
+    partition->timers.overdue_us = 0;
 }
 
 uint64_t timers_deadline_us(const struct partition *partition)

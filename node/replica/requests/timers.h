@@ -31,6 +31,11 @@ void timers_gather(struct partition *partition);
 bool timers_take(struct partition *partition, struct timer_key *key_out, uint64_t *line_out);
 /* When the oldest was due that waits for rows or in a line; 0: none does. Looks at every line. */
 uint64_t timers_overtaken_us(const struct partition *partition);
+/* For a resuming cluster: returns whether the timers that were due at this leader's first call have
+ * fired, and with them every timer that ends a child. Those that cannot be decided do not count. */
+bool timers_have_caught_up(struct partition *partition);
+/* Call when the cluster is no longer resuming. */
+void timers_resumed(struct partition *partition);
 /* It could not be decided. */
 void timers_pass_over(struct partition *partition, struct bytes key);
 /* A decision may have set timers where gathering has passed. */

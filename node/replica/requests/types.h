@@ -39,6 +39,7 @@ struct timers {
     uint64_t slice_ends_us;    /* of the first line; 0: it begins with the next one that fires */
     uint64_t gather_us;        /* when the next page is; 0: a slice after the next one that fires */
     uint64_t expiry_due_us;    /* of the last expiry that was taken, ranges excepted */
+    uint64_t overdue_us;       /* while resuming, steps wait for timers up to here; 0: not set */
 };
 
 enum { VERSION_WATCHES_MAX = 16 };

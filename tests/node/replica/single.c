@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "node/replica/io/guarded_jobs.h"
+#include "node/replica/membership/configuration.h"
 #include "raft/raft.h"
 
 static struct id128 id_of(uint8_t number)
@@ -404,7 +405,12 @@ static void stop_and_boot(struct single *single)
     error = rows.scan(rows.self, snapshot, TABLE_CREDENTIAL, all, all, false, 64, credentials,
                       &credential_count);
     assert(error == PAWL_OK && credential_count < 64);
-    const struct replica_restored restored = {.credentials = credentials,
+    struct bytes configuration = {NULL, 0};
+    if (single->keeps_configuration)
+        error = rows.get(rows.self, snapshot, TABLE_META, configuration_key, &configuration);
+    assert(error == PAWL_OK);
+    const struct replica_restored restored = {.configuration = configuration,
+                                              .credentials = credentials,
                                               .credential_count = credential_count,
                                               .log = {.term = mark.term,
                                                       .base_index = mark.index,

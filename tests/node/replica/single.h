@@ -20,10 +20,11 @@ struct single {
     bool holds_appends;                /* what the log is to write too */
     bool holds_flushes, holds_queries; /* and these */
     bool holds_computations;
-    bool holds_query_thread; /* queries, and the background scans that share their thread */
-    uint32_t wait_ms;        /* sent with each request */
-    size_t clean_bytes_max;  /* of its options, from the next restart on; 0: as shipped */
-    uint32_t lease_ms;       /* likewise */
+    bool holds_query_thread;  /* queries, and the background scans that share their thread */
+    uint32_t wait_ms;         /* sent with each request */
+    size_t clean_bytes_max;   /* of its options, from the next restart on; 0: as shipped */
+    uint32_t lease_ms;        /* likewise */
+    bool keeps_configuration; /* over a restart; otherwise it is the only member */
     uint64_t random;
     struct rows_size store_size; /* as flushes find it */
     uint32_t compaction_count;   /* begun */

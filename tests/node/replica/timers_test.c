@@ -266,6 +266,67 @@ static void test_filter_avoids_the_loads_for_new_events_and_finds_old_ones(void 
     assert_int_equal(partition->flush.row_counts[TABLE_EVENT], 74 + 1);
 }
 
+static void ask(struct single *single, uint8_t request, enum request_kind kind, const void *body)
+{
+    single->answers[1].is_here = false;
+    single_request(single, 1, 1, 1, request, kind, request_rule((uint8_t)kind)->schema, body);
+    single_sleep(single, 1000);
+    assert_true(single->answers[1].is_here);
+    assert_int_equal(single->answers[1].error, PAWL_OK);
+}
+
+/* In a paused cluster, terminates a run whose grandchild has a step ready. The noisy runs are
+ * overdue, and so is one run that has a step after its timer. */
+static void terminate_in_pause(struct single *single, const char *noisy_name, int noisy_count)
+{
+    const struct bytes space = BYTES_LITERAL("default"), id = BYTES_LITERAL("root");
+    single_deploy(single, 8, HEAD("default", "leaf") "do: [ " WORK " ]");
+    single_deploy(single, 9, HEAD("default", "middle") "do: [ " CHILD("leaf") " ]");
+    single_deploy(single, 10, HEAD("default", "root") "do: [ " CHILD("middle") " ]");
+    start(single, 2, "noisy", noisy_name, noisy_count);
+    start(single, 3, "default", "light", 1);
+    ask(single, 40, REQUEST_START,
+        &(struct msg_start){.namespace_name = space, .definition = id, .workflow_id = id});
+
+    single->replica->partition.members.latest.is.is_paused = true;
+    wake(single);
+    single_attach(single, 1, 1, 1);
+    ask(single, 41, REQUEST_CONTROL,
+        &(struct msg_control){
+            .namespace_name = space, .workflow_id = id, .act = CONTROL_TERMINATE});
+}
+
+static void test_resumed_cluster_ends_the_descendants_of_a_terminated_run_first(void **state)
+{
+    struct single *single = *state;
+    terminate_in_pause(single, "light", MANY);
+    assert_int_equal(single->handouts.count, 0);
+
+    single->look_us = 500; /* each timer then takes a loop iteration's time for chains */
+    ask(single, 42, REQUEST_MEMBERS, &(struct msg_members){.resumes = true});
+    assert_int_equal(single->replica->partition.tally.events[EV_WORKFLOW_TERMINATED], 3);
+    assert_int_equal(single->handouts.count, 1);
+}
+
+static void test_new_leader_of_a_resuming_cluster_holds_steps_too(void **state)
+{
+    struct single *single = *state;
+    terminate_in_pause(single, "heavy", 1);
+    single->holds_computations = true;
+    ask(single, 42, REQUEST_MEMBERS, &(struct msg_members){.resumes = true});
+    single_sleep(single, 1000000);
+
+    single->keeps_configuration = true;
+    single_restart(single);
+    single_attach_holder(single, 2, 2, 2, "a.work", SINGLE_HANDOUTS_MAX, NULL, 0);
+    single_sleep(single, 1000);
+    assert_int_equal(single->handouts.count, 0);
+
+    single->holds_computations = false;
+    single_sleep(single, 1000);
+    assert_int_equal(single->handouts.count, 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -281,6 +342,8 @@ int main(void)
         TEST(test_timers_get_a_share_that_grows_with_that_of_publishers),
         TEST(test_filter_avoids_the_loads_for_new_events_and_finds_old_ones),
         TEST(test_start_finds_the_event_rows_that_depend_on_its_run_id),
+        TEST(test_resumed_cluster_ends_the_descendants_of_a_terminated_run_first),
+        TEST(test_new_leader_of_a_resuming_cluster_holds_steps_too),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

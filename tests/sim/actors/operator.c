@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "tests/sim/actors/actors.h"
+#include "tests/sim/actors/definitions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/world/places.h"
@@ -22,8 +23,9 @@ enum task {
     TASK_MOVE_ALL,
     TASK_RESTORE,
     TASK_RESTORED_VOTERS,
-    TASK_RESUME,  /* only after a paused restore */
-    TASK_STANDBY, /* the newest node */
+    TASK_END_PARENTS, /* only after a paused restore */
+    TASK_RESUME,      /* likewise */
+    TASK_STANDBY,     /* the newest node */
     TASK_LOSE_STANDBY,
 };
 
@@ -39,7 +41,7 @@ static const enum task tasks_of[][TASKS_MAX] = {
     [CHANGE_WIPE] = {TASK_LOSE, TASK_JOIN, TASK_BURY, TASK_LOSE, TASK_JOIN, TASK_BURY, TASK_LOSE,
                      TASK_JOIN, TASK_BURY},
     [CHANGE_RESTORE] = {TASK_RESTORE, TASK_JOIN, TASK_JOIN, TASK_JOIN, TASK_JOIN,
-                        TASK_RESTORED_VOTERS, TASK_RESUME},
+                        TASK_RESTORED_VOTERS, TASK_END_PARENTS, TASK_RESUME},
     [CHANGE_STANDBY] = {TASK_JOIN, TASK_STANDBY, TASK_JOIN, TASK_REMOVE, TASK_LOSE_STANDBY,
                         TASK_REPLACE},
     [CHANGE_MOVE] = {TASK_MOVE, TASK_MOVE_ALL, TASK_MOVE, TASK_MOVE_ALL},
@@ -55,6 +57,7 @@ struct operator_actor {
     uint32_t second;        /* that leaves with it; the same: none does */
     struct id128 request;   /* of a person; none: the next one is another */
     struct id128 data;      /* of the newcomer */
+    size_t story_at;        /* the runs before this one were considered for termination */
     bool is_asking;
 };
 
@@ -79,8 +82,8 @@ static void next_task(struct operator_actor *operator)
 {
     struct host *host = operator->host;
     operator->at++;
-    if (task_of(operator) == TASK_RESUME && !host->sim->plan.restores_paused)
-        operator->at++;
+    if (task_of(operator) == TASK_END_PARENTS && !host->sim->plan.restores_paused)
+        operator->at += 2;
     operator->request =(struct id128){{0}};
     operator->data = random_id(&host->random);
     host->sim->is_changed = task_of(operator) == TASK_DONE;
@@ -178,14 +181,14 @@ static void set_leaving(struct operator_actor *operator, bool are_leaving)
     sim->nodes[operator->second].is_leaving = are_leaving;
 }
 
-static void ask(struct operator_actor *operator, const struct msg_members * members)
+static void ask(struct operator_actor *operator, enum request_kind kind, const void *message)
 {
     struct host *host = operator->host;
     struct buffer body = {0};
-    codec_encode(&schema_members, members, &body);
+    codec_encode(request_rule((uint8_t)kind)->schema, message, &body);
     struct client_input input = {.kind = CLIENT_IN_REQUEST,
                                  .request = {.token = 1,
-                                             .kind = REQUEST_MEMBERS,
+                                             .kind = kind,
                                              .request = operator->request,
                                              .body = buffer_bytes(&body),
                                              .deadline_ms = host_now_ms(host) + 2000}};
@@ -223,7 +226,7 @@ static void ask_for_change(struct operator_actor *operator)
     if (task == TASK_THREE_VOTERS)
         members = (struct msg_members){.remove = {leaving, 2}, .voters = THREE};
     set_leaving(operator, members.remove.count> 0);
-    ask(operator, & members);
+    ask(operator, REQUEST_MEMBERS, &members);
 }
 
 /* Who has left runs on for a while: nobody has switched it off yet. */
@@ -255,6 +258,8 @@ static void answer(void *self, const struct client_output *answer)
     operator->is_asking = false;
     sim_trace(sim, "operator: %s %.*s", pawl_error_name(answer->error), (int)answer->detail.size,
               answer->detail.size > 0 ? (const char *)answer->detail.data : "");
+    if (task_of(operator) == TASK_END_PARENTS)
+        return;
     if (answer->error == PAWL_E_CONFLICT) { /* it leads, or the newcomer is not ready */
         set_leaving(operator, false);
         operator->request =(struct id128){{0}};
@@ -312,6 +317,39 @@ static void restore(struct operator_actor *operator)
         next_task(operator);
 }
 
+static bool awaits_child(const struct story *story)
+{
+    for (size_t i = 0; i < story->step_count && !story->is_ended; i++)
+        if (story->steps[i].is_out && !id128_is_none(story->steps[i].child))
+            return true;
+    return false;
+}
+
+/* Terminates one parent with each call. Its children have to end before the resumed cluster
+ * dispatches their steps (promises.h). */
+static void end_parent(struct operator_actor *operator)
+{
+    struct host *host = operator->host;
+    const struct promises *promises = &host->sim->promises;
+    if (operator->is_asking)
+        return;
+
+    size_t at = operator->story_at;
+    while (at < promises->story_count && !awaits_child(&promises->stories[at]))
+        at++;
+    if (at == promises->story_count) {
+        next_task(operator);
+        return;
+    }
+
+    const struct msg_control control = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
+                                        .run = promises->stories[at].run,
+                                        .act = CONTROL_TERMINATE};
+    operator->story_at = at + 1;
+    operator->request = random_id(&host->random);
+    ask(operator, REQUEST_CONTROL, &control);
+}
+
 /* ---- what is next ---- */
 
 static void go_on(struct operator_actor *operator)
@@ -343,6 +381,9 @@ static void go_on(struct operator_actor *operator)
     case TASK_RESTORED_VOTERS:
     case TASK_RESUME:
         ask_for_change(operator);
+        return;
+    case TASK_END_PARENTS:
+        end_parent(operator);
         return;
     case TASK_RESTORE:
         restore(operator);

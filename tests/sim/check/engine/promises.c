@@ -288,6 +288,18 @@ static void run_faulted(const struct page *page, struct story *story)
 
 /* ---- steps ---- */
 
+static void unwanted_check(const struct page *page, const struct story *story,
+                           const struct story_step *step)
+{
+    if (story->unwanted_us == 0 || step->is_undo)
+        return;
+
+    if (page->sim->events.now_us > story->unwanted_us + CHILD_US_MAX ||
+        (story->is_unwanted_in_pause && id128_is_none(step->child)))
+        sim_fail(page->sim, "P9", "entry %llu hands out a step of %s, for which nobody waits",
+                 (ull)page->index, story->workflow_id);
+}
+
 static void step_handed_out(const struct page *page, struct story *story,
                             const struct journal_event *event)
 {
@@ -302,12 +314,11 @@ static void step_handed_out(const struct page *page, struct story *story,
     step->is_undo = row.is_undo;
     step->child = row.is_child ? row.session : (struct id128){.byte = {0}};
     struct story *child = child_of(page->promises, step);
-    if (child != NULL && !step->is_undo) /* it goes on with its parent */
+    if (child != NULL && !step->is_undo) { /* it goes on with its parent */
         child->unwanted_us = 0;
-    if (story->unwanted_us != 0 && !step->is_undo &&
-        page->sim->events.now_us > story->unwanted_us + CHILD_US_MAX)
-        sim_fail(page->sim, "P9", "entry %llu hands out a step of %s, for which nobody waits",
-                 (ull)page->index, story->workflow_id);
+        child->is_unwanted_in_pause = false;
+    }
+    unwanted_check(page, story, step);
     step->is_at_most_once = row.is_at_most_once;
     if (story->is_paused || (story->is_cancelled && !step->is_undo))
         sim_fail(page->sim, "P9", "entry %llu hands out step %u of %s, which is %s",
@@ -438,6 +449,8 @@ static void step_taken_back(const struct page *page, struct story *story,
     struct story *child = child_of(page->promises, step);
     if (step->is_out && child != NULL) {
         child->unwanted_us = page->sim->events.now_us;
+        child->is_unwanted_in_pause =
+            page->sim->restoration.is_paused || story->is_unwanted_in_pause;
         if (!step->is_undo && !is_told(page, step->child))
             sim_fail(page->sim, "P9", "entry %llu does not tell %s that nobody waits for it",
                      (ull)page->index, child->workflow_id);

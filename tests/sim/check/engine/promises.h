@@ -15,7 +15,8 @@
  *       all leaves nothing that the runs have done which it had started and awaited
  *       (for SIM_REPAIRED, whose runs are moved back, effects.h checks the compensations)
  *   P9  a run that was cancelled begins nothing but undos, and ends when all is undone; one that is
- *       paused begins nothing; nor does one long whose parent waits for it no more
+ *       paused begins nothing; nor does one long whose parent waits for it no more, nor one at all
+ *       whose ancestor stopped waiting while the cluster was paused
  *   P22 every effect is accounted for (books.h, which also reads the answers of `show`)
  */
 #ifndef PAWL_SIM_PROMISES_H
@@ -62,6 +63,7 @@ struct story { /* of one run */
     bool has_parent, is_awaited; /* another run has started it, and waits for its end, or did */
     bool is_scheduled;           /* it has begun by itself */
     uint64_t unwanted_us;        /* since when that one does not; 0: it does */
+    bool is_unwanted_in_pause;   /* that, or the same of an ancestor, was in a paused cluster */
     bool is_given_up;            /* a person goes on without what it does */
     struct story_step *steps;
     size_t step_count, step_capacity;
