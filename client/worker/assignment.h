@@ -21,17 +21,17 @@ enum pawl_error assignment_return(struct pawl_task *task);
  * this on the thread that starts and stops the worker. */
 void assignments_pause(struct pawl_worker *worker, size_t index, bool is_paused);
 
-struct assignment_share {
-    uint64_t id;          /* 0: the step can take any thread */
-    uint32_t waiting_max; /* see shares.h */
-};
-typedef struct assignment_share (*assignment_sharing)(const struct pawl_task *task, void *user);
+/* Returns the share that a step counts against, or 0 if it can take any thread. */
+typedef uint64_t (*assignment_sharing)(const struct pawl_task *task, void *user);
 
 /* Bounds the threads that steps with the same share can take. Call it before the worker starts;
  * `share_of` then runs on the library's thread. Returns false if there is no memory. */
 bool assignments_share(struct pawl_worker *worker, assignment_sharing share_of, void *user);
-/* Adapts the worker's offer to its slow shares, and returns the number of steps that wait for a
- * thread. Call it often, on the thread that starts and stops the worker. */
+/* States that all steps of handler number `index` have one share. Their backlog then stays in the
+ * cluster. Call it after assignments_share, and before the worker starts. */
+void assignments_share_type(struct pawl_worker *worker, size_t index);
+/* Adapts the worker's offer to its shares, and returns the number of steps that wait for a thread.
+ * Call it often, on the thread that starts and stops the worker. */
 uint32_t assignments_review(struct pawl_worker *worker);
 
 #endif

@@ -74,11 +74,16 @@ static enum pawl_error notice_send(struct pawl_worker *worker, uint32_t credit, 
     return PAWL_E_CLOSED;
 }
 
+static uint32_t credit_of(const struct pawl_worker *worker)
+{
+    return (uint32_t)((int32_t)worker->concurrency + worker->shares.extra_credit);
+}
+
 void assignments_pause(struct pawl_worker *worker, size_t index, bool is_paused)
 {
     _Atomic bool *state = &worker->handlers[index].is_paused;
     if (atomic_exchange(state, is_paused) != is_paused && worker->state == WORKER_STARTED &&
-        notice_send(worker, worker->concurrency + worker->shares.extra_credit, false) != PAWL_OK)
+        notice_send(worker, credit_of(worker), false) != PAWL_OK)
         *state = !is_paused; /* the next call tries again */
 }
 
@@ -88,6 +93,14 @@ bool assignments_share(struct pawl_worker *worker, assignment_sharing share_of, 
     worker->shares.share_of = worker->shares.busy != NULL ? share_of : NULL;
     worker->shares.user = user;
     return worker->shares.busy != NULL;
+}
+
+void assignments_share_type(struct pawl_worker *worker, size_t index)
+{
+    pthread_mutex_lock(&worker->mutex);
+    worker->handlers[index].is_one_share = true;
+    (void)shares_review(worker, handle_now_ms()); /* for the first offer */
+    pthread_mutex_unlock(&worker->mutex);
 }
 
 uint32_t assignments_review(struct pawl_worker *worker)
@@ -100,8 +113,12 @@ uint32_t assignments_review(struct pawl_worker *worker)
     pthread_mutex_unlock(&worker->mutex);
 
     if (worker->shares.is_offer_stale && worker->state == WORKER_STARTED &&
-        notice_send(worker, worker->concurrency + worker->shares.extra_credit, false) == PAWL_OK)
+        notice_send(worker, credit_of(worker), false) == PAWL_OK)
         worker->shares.is_offer_stale = false;
+
+    /* After the new offer, or the steps would come straight back. */
+    if (!worker->shares.is_offer_stale)
+        pool_return_crowded(worker);
     return waiting_count;
 }
 
@@ -119,7 +136,7 @@ enum pawl_error pawl_worker_start(struct pawl_worker *worker, struct pawl_diag *
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create the worker's threads");
     }
     worker->state = WORKER_STARTED;
-    enum pawl_error error = notice_send(worker, worker->concurrency, false);
+    enum pawl_error error = notice_send(worker, credit_of(worker), false);
     return error == PAWL_OK ? error
                             : diag_fail(diag, error, "cannot attach the worker to the handle");
 }

@@ -179,6 +179,20 @@ void pool_stop(struct pawl_worker *worker)
     }
 }
 
+void pool_return_crowded(struct pawl_worker *worker)
+{
+    for (;;) {
+        pthread_mutex_lock(&worker->mutex);
+        struct pawl_task *task = shares_surplus(worker);
+        if (task != NULL)
+            LIST_REMOVE(&worker->waiting, task, waiting_link);
+        pthread_mutex_unlock(&worker->mutex);
+        if (task == NULL)
+            return;
+        task_return(task);
+    }
+}
+
 void pool_resume(struct pawl *pawl)
 {
     struct pawl_worker *worker = worker_of(pawl);
@@ -242,9 +256,9 @@ static struct pawl_task *task_next(struct pawl_worker *worker, struct turn *turn
 
     if (task != NULL) {
         LIST_REMOVE(&worker->waiting, task, waiting_link);
-        shares_enter(worker, task->share.id);
+        shares_enter(worker, task->share);
         *turn = (struct turn){.is_busy = true,
-                              .share = task->share.id,
+                              .share = task->share,
                               .is_late = worker->is_ending || worker->pawl == NULL ||
                                          task->late_at_ms <= now_ms};
     }

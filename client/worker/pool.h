@@ -16,5 +16,7 @@ void pool_forget_returned(struct pawl *pawl, struct pawl_worker *worker);
 void pool_stop(struct pawl_worker *worker);
 bool pool_start(struct pawl_worker *worker);
 void pool_end(struct pawl_worker *worker);
+/* Gives the steps back that shares_surplus names. */
+void pool_return_crowded(struct pawl_worker *worker);
 
 #endif

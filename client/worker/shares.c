@@ -1,10 +1,18 @@
 #include "client/worker/shares.h"
 
 #include <assert.h>
+#include <stdatomic.h>
 
 #include "proto/base/limits.h"
 
-enum { STEPS_PER_IDLE_THREAD = 3, SLOW_MS = 2000, SLOW_SHARES_MAX = 64 };
+enum {
+    STEPS_PER_IDLE_THREAD = 3,
+    SLOW_MS = 2000,
+    SLOW_SHARES_MAX = 64,
+    WAITING_MAX = 1000, /* high, because one silent host then stops all hosts of the type */
+    WAITING_EFFECTS_MAX = 32,
+    STEPS_PER_FREE_SLOT_MAX = 8, /* beyond this, a share is nearly full */
+};
 
 static bool is_full(const struct pawl_worker *worker, uint64_t id)
 {
@@ -23,9 +31,9 @@ struct pawl_task *shares_next(const struct pawl_worker *worker)
         return task;
 
     for (uint64_t full = 0; task != NULL; task = task->waiting_link.next) {
-        if ((full == 0 || task->share.id != full) && !is_full(worker, task->share.id))
+        if ((full == 0 || task->share != full) && !is_full(worker, task->share))
             break;
-        full = task->share.id;
+        full = task->share;
     }
     return task;
 }
@@ -61,43 +69,126 @@ static bool is_slow(const struct pawl_worker *worker, const struct pawl_task *ta
                     struct slow_shares *slow)
 {
     for (size_t i = 0; i < slow->count; i++)
-        if (slow->ids[i] == task->share.id)
+        if (slow->ids[i] == task->share)
             return true;
 
     if (task->arrived_ms + SLOW_MS > now_ms || slow->count == SLOW_SHARES_MAX ||
-        !is_full(worker, task->share.id))
+        !is_full(worker, task->share))
         return false;
-    slow->ids[slow->count++] = task->share.id;
+    slow->ids[slow->count++] = task->share;
     return true;
+}
+
+/* The unfinished steps of one type. */
+struct type_load {
+    uint32_t held_count, old_count; /* running or waiting; those that arrived before SLOW_MS */
+    uint32_t slow_count;            /* waiting for a slow share */
+    uint32_t slow_effect_count;     /* those of them that declare an effect */
+};
+
+static bool declares_effect(const struct pawl_task *task)
+{
+    return assignment_is_at_most_once(task) || assignment_has_compensation(task);
+}
+
+/* Returns the number of threads that no step has, or is about to take. */
+static size_t loads_count(const struct pawl_worker *worker, uint64_t now_ms,
+                          struct type_load *loads)
+{
+    struct slow_shares slow = {.count = 0};
+    size_t taken_count = 0;
+
+    for (const struct pawl_task *task = worker->open.first; task != NULL;
+         task = task->open_link.next) {
+        struct type_load *load = &loads[task->handler - worker->handlers];
+        if (atomic_load(&task->is_ended))
+            continue;
+        taken_count++;
+        load->held_count++;
+        load->old_count += task->arrived_ms + SLOW_MS <= now_ms;
+    }
+
+    for (const struct pawl_task *task = worker->waiting.first; task != NULL;
+         task = task->waiting_link.next) {
+        struct type_load *load = &loads[task->handler - worker->handlers];
+        if (task->handler->is_one_share || !is_slow(worker, task, now_ms, &slow))
+            continue;
+        taken_count--;
+        load->slow_count++;
+        load->slow_effect_count += declares_effect(task);
+    }
+    return taken_count < worker->thread_count ? worker->thread_count - taken_count : 0;
+}
+
+/* Returns how many more steps a share can begin. Each one also takes an idle thread. */
+static uint32_t room_of(const struct type_load *load, size_t idle_count)
+{
+    const size_t allowed = STEPS_PER_IDLE_THREAD * idle_count;
+    if (load->held_count >= allowed)
+        return 0;
+    return (uint32_t)(allowed - load->held_count + STEPS_PER_IDLE_THREAD) /
+           (STEPS_PER_IDLE_THREAD + 1);
+}
+
+static bool is_crowded(const struct pawl_worker *worker, const struct handler *handler,
+                       const struct type_load *load, size_t idle_count)
+{
+    if (!handler->is_one_share)
+        return load->slow_count >= WAITING_MAX || load->slow_effect_count >= WAITING_EFFECTS_MAX;
+
+    /* A type that is not offered looks as if it had no worker, so another type must gain by it. */
+    const bool can_others_gain =
+        worker->handler_count > 1 &&
+        (worker->shares.busy_count < worker->thread_count || handler->is_crowded);
+    return can_others_gain && 2 * load->old_count > load->held_count &&
+           load->held_count > STEPS_PER_FREE_SLOT_MAX * room_of(load, idle_count);
 }
 
 bool shares_review(struct pawl_worker *worker, uint64_t now_ms)
 {
-    struct slow_shares slow = {.count = 0};
-    uint32_t counts[SESSION_TYPES_MAX] = {0}, total = 0;
-    bool is_crowded[SESSION_TYPES_MAX] = {false};
+    struct type_load loads[SESSION_TYPES_MAX] = {{0}};
+    uint32_t held_count = 0, slow_count = 0, room = SESSION_CREDIT_MAX;
+    bool has_changed = false;
+    const size_t idle_count = loads_count(worker, now_ms, loads);
 
-    for (const struct pawl_task *task = worker->waiting.first; task != NULL;
-         task = task->waiting_link.next) {
-        const size_t type = (size_t)(task->handler - worker->handlers);
-        if (!is_slow(worker, task, now_ms, &slow))
-            continue;
-        total++;
-        is_crowded[type] |= ++counts[type] >= task->share.waiting_max;
+    for (size_t i = 0; i < worker->handler_count; i++) {
+        struct handler *handler = &worker->handlers[i];
+        const bool is_now_crowded = is_crowded(worker, handler, &loads[i], idle_count);
+        has_changed |= handler->is_crowded != is_now_crowded;
+        handler->is_crowded = is_now_crowded;
+
+        held_count += loads[i].held_count;
+        slow_count += loads[i].slow_count;
+        if (handler->is_one_share && !is_now_crowded && room_of(&loads[i], idle_count) < room)
+            room = room_of(&loads[i], idle_count);
     }
 
     /* Without an idle thread, further steps would only wait too. */
-    const uint32_t before = worker->shares.extra_credit;
-    if (worker->shares.busy_count == worker->thread_count && total > before)
-        total = before;
-    if (total > SESSION_CREDIT_MAX - worker->concurrency)
-        total = SESSION_CREDIT_MAX - worker->concurrency;
-    worker->shares.extra_credit = total;
+    const int32_t before = worker->shares.extra_credit;
+    const uint32_t extra_before = before > 0 ? (uint32_t)before : 0;
+    if (worker->shares.busy_count == worker->thread_count && slow_count > extra_before)
+        slow_count = extra_before;
 
-    bool has_changed = total != before;
-    for (size_t i = 0; i < worker->handler_count; i++) {
-        has_changed |= worker->handlers[i].is_crowded != is_crowded[i];
-        worker->handlers[i].is_crowded = is_crowded[i];
-    }
-    return has_changed;
+    uint32_t credit = worker->concurrency + slow_count;
+    if (credit > held_count + room)
+        credit = held_count + room;
+    if (credit > SESSION_CREDIT_MAX)
+        credit = SESSION_CREDIT_MAX;
+    if (credit == 0) /* a session without credit is no worker */
+        credit = 1;
+
+    /* Each new offer costs a request, so credit that is far from used up is not raised. */
+    const uint32_t offered = (uint32_t)((int32_t)worker->concurrency + before);
+    if (credit < offered || 4 * held_count >= 3 * offered)
+        worker->shares.extra_credit = (int32_t)credit - (int32_t)worker->concurrency;
+    return has_changed || worker->shares.extra_credit != before;
+}
+
+struct pawl_task *shares_surplus(const struct pawl_worker *worker)
+{
+    struct pawl_task *task = worker->waiting.first;
+
+    while (task != NULL && !(task->handler->is_one_share && task->handler->is_crowded))
+        task = task->waiting_link.next;
+    return task;
 }

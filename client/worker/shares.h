@@ -4,7 +4,13 @@
  *    thus gets three quarters of the threads, the next one three quarters of the rest, and so on.
  * 2. Other steps wait in the worker's queue. Once a share has kept a step waiting for two seconds,
  *    the worker asks for as many further steps as that share has waiting.
- * 3. A type is not offered to the cluster while it has `waiting_max` of those steps.
+ * 3. A type is not offered to the cluster while too many of those steps wait. The bound is tight
+ *    for steps that a crash would leave to an operator or a compensation, although none began.
+ * 4. The steps of a type that is one share wait in the cluster instead: the worker asks for no more
+ *    steps than any such type could begin. A slow one that is nearly full is not offered, so that
+ *    the others can use the remaining threads.
+ * 5. A session's credit is for all its types, so such a type can still get a slot that another one
+ *    has freed. That step is given back once the type is not offered.
  *
  * The caller holds the worker's mutex.
  */
@@ -18,7 +24,9 @@ struct pawl_task *shares_next(const struct pawl_worker *worker);
 /* Count a thread as busy with a step of the share, and as idle again. */
 void shares_enter(struct pawl_worker *worker, uint64_t id);
 void shares_leave(struct pawl_worker *worker, uint64_t id);
-/* Applies rules 2 and 3. Returns true if the worker's offer has changed. */
+/* Applies rules 2 to 4. Returns true if the worker's offer has changed. */
 bool shares_review(struct pawl_worker *worker, uint64_t now_ms);
+/* Returns a waiting task that rule 5 gives back, or NULL. */
+struct pawl_task *shares_surplus(const struct pawl_worker *worker);
 
 #endif

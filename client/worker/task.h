@@ -29,7 +29,7 @@ struct pawl_task {
     bool is_forgotten;         /* by the core, before the goodbye */
     bool is_out_of_memory;     /* for `values` or their builder */
     uint64_t late_at_ms;       /* it does not begin from then on; UINT64_MAX: no limit */
-    struct assignment_share share;
+    uint64_t share;
     uint64_t arrived_ms;
     struct msg_handout handout; /* views into texts */
     char run[37];

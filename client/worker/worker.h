@@ -18,6 +18,7 @@ struct handler {
     void *user;
     _Atomic bool is_paused;  /* the type is not offered to the cluster */
     _Atomic bool is_crowded; /* likewise, because too many of its steps wait (shares.h) */
+    bool is_one_share;
 };
 
 enum worker_state { WORKER_NEW, WORKER_STARTED, WORKER_STOPPED };
@@ -49,8 +50,8 @@ struct pawl_worker {
         void *user;
         uint64_t *busy; /* the share of each thread that runs a step */
         size_t busy_count;
-        _Atomic uint32_t extra_credit;
-        bool is_offer_stale; /* only assignments_review uses it */
+        _Atomic int32_t extra_credit; /* added to `concurrency`; can be negative */
+        bool is_offer_stale;          /* only assignments_review uses it */
     } shares;
 
     /* Only the loop's thread uses this. */

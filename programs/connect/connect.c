@@ -309,6 +309,7 @@ static enum exit_code service_run(struct service *service, const struct argument
                                     .user = service,
                                     .can_serve = can_serve,
                                     .share_of = share_of,
+                                    .is_one_share = share_is_whole_type,
                                     .waiting_count = &metrics->waiting_count,
                                     .running = &connector->running,
                                     .cluster_error =

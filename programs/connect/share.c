@@ -1,47 +1,57 @@
 #include "programs/connect/share.h"
 
 #include <ctype.h>
+#include <sodium.h>
+#include <stdio.h>
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/http/url.h"
 
-/* Pausing `http` stops every host, so its steps wait here for much longer than a resource's. */
-enum { HOST_WAITING_MAX = 1000, RESOURCE_WAITING_MAX = 1 };
-
-/* FNV-1a, ignoring case. Two names with the same result only share their slots. */
+/* Two names with the same result only share their slots, so the key need not be secret. */
 static uint64_t id_of(struct bytes name)
 {
-    uint64_t hash = 0xcbf29ce484222325;
+    static const uint8_t key[crypto_shorthash_KEYBYTES];
+    uint8_t hash[crypto_shorthash_BYTES];
 
-    for (size_t i = 0; i < name.size; i++)
-        hash = (hash ^ (uint64_t)tolower(name.data[i])) * 0x100000001b3;
-    return hash | 1;
+    (void)crypto_shorthash(hash, name.data, name.size, key);
+    return be64_get(hash) | 1;
 }
 
-/* Returns the host and port of a URL. An endpoint that is a secret stands for itself. */
-static struct bytes authority_of(struct bytes endpoint)
+/* An endpoint that is a secret, or that is no URL, stands for itself. */
+static uint64_t endpoint_id_of(struct bytes endpoint)
 {
+    struct arena arena = {0};
     struct bytes uri;
+    struct url url;
+    char authority[300];
     if (value_map_part(endpoint, KEY("uri")).size > 0)
         endpoint = value_map_part(endpoint, KEY("uri"));
-    if (!value_string(endpoint, &uri))
-        return endpoint;
 
-    const uint8_t *slashes = memmem(uri.data, uri.size, "//", 2), *end = uri.data + uri.size;
-    const uint8_t *begin = slashes != NULL ? slashes + 2 : uri.data, *at = begin;
-    while (at < end && *at != '/' && *at != '?' && *at != '#')
-        at++;
-    return bytes_of(begin, (size_t)(at - begin));
+    const char *text = value_string(endpoint, &uri) ? arena_string(&arena, uri) : NULL;
+    if (text != NULL && url_parse(&arena, NULL, text, &url)) {
+        snprintf(authority, sizeof authority, "%s:%s", url.ascii_host, url.port);
+        for (char *at = authority; *at != '\0'; at++)
+            *at = (char)tolower((unsigned char)*at);
+        endpoint = bytes_string(authority);
+    }
+    arena_done(&arena);
+    return id_of(endpoint);
 }
 
-struct assignment_share share_of(const struct pawl_task *task, void *unused)
+bool share_is_whole_type(const char *type)
+{
+    return strchr(type, '.') != NULL;
+}
+
+uint64_t share_of(const struct pawl_task *task, void *unused)
 {
     const char *type = pawl_task_type(task);
     size_t size;
     const void *input = pawl_task_input_msgpack(task, &size);
     struct bytes owner = bytes_of(input, size);
     (void)unused;
-    if (strchr(type, '.') != NULL)
-        return (struct assignment_share){id_of(bytes_string(type)), RESOURCE_WAITING_MAX};
+    if (share_is_whole_type(type))
+        return id_of(bytes_string(type));
 
     /* The server of an operation is not known yet, so the host of its document stands for it. */
     if (strcmp(type, "openapi") == 0)
@@ -50,7 +60,5 @@ struct assignment_share share_of(const struct pawl_task *task, void *unused)
         owner = value_map_part(value_map_part(owner, KEY("transport")), KEY("http"));
 
     const struct bytes endpoint = value_map_part(owner, KEY("endpoint"));
-    if (endpoint.size == 0)
-        return (struct assignment_share){0};
-    return (struct assignment_share){id_of(authority_of(endpoint)), HOST_WAITING_MAX};
+    return endpoint.size > 0 ? endpoint_id_of(endpoint) : 0;
 }

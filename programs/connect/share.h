@@ -5,6 +5,8 @@
 #include "client/worker/assignment.h"
 
 /* Programs have no share. `unused` fits the callback of assignments_share. */
-struct assignment_share share_of(const struct pawl_task *task, void *unused);
+uint64_t share_of(const struct pawl_task *task, void *unused);
+/* Returns true for the type of a resource, whose steps all have the same share. */
+bool share_is_whole_type(const char *type);
 
 #endif

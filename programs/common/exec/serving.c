@@ -182,7 +182,12 @@ static enum pawl_error worker_make(struct server *server, struct pawl_worker **w
     pawl_worker_on_refused(*worker_out, worker_refused, server);
     for (const char *const *type = serving->types; *type != NULL && error == PAWL_OK; type++)
         error = pawl_worker_handle(*worker_out, *type, serving->handler, serving->user, diag);
-    return error;
+    TRY(error);
+
+    for (size_t i = 0; serving->share_of != NULL && serving->types[i] != NULL; i++)
+        if (serving->is_one_share(serving->types[i]))
+            assignments_share_type(*worker_out, i);
+    return PAWL_OK;
 }
 
 enum exit_code serving_run(const struct arguments *arguments, const struct serving *serving)

@@ -16,6 +16,7 @@ struct serving {
     bool (*can_serve)(void *user, const char *type);
     /* Optional, with `can_serve`: bounds the slots of each share, and counts waiting steps. */
     assignment_sharing share_of;
+    bool (*is_one_share)(const char *type);
     _Atomic uint32_t *waiting_count;
     void *user;
     struct running_list *running; /* what the handler runs */

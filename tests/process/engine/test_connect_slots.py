@@ -40,3 +40,29 @@ def case_a_silent_service_does_not_stop_the_others(test, kind):
     for workflow in workflows:
         test.pawl_ok('wf', 'result', workflow)
     assert len(silent.asked) == len(workflows)
+
+
+def case_a_crash_leaves_no_unsent_step_of_a_service_in_doubt(test):
+    release = threading.Event()
+
+    def hold(asked):
+        release.wait()
+        return echo(asked)
+
+    silent, healthy = serve(test, {'/': hold}), serve(test, {'/': echo})
+    test.defer(release.set)
+    shop = connect(test, {'silent': {'url': silent.at('')}, 'healthy': {'url': healthy.at('')}},
+                   '--concurrency', '8')
+    name = shop.deploy(call('silent', 'post', '/', body='${ $workflow.id }'))
+    workflows = [f'w{number}' for number in range(10)]
+    for workflow in workflows:
+        test.pawl_ok('wf', 'start', name, '--id', workflow)
+    wait_until('its share', lambda: len(silent.asked) == 6)
+    shop.result(call('healthy', 'get', '/'))
+
+    shop.connector.kill()
+    release.set()
+    shop.connect()
+    codes = [test.pawl('wf', 'result', workflow).code for workflow in workflows]
+    assert [code == 0 for code in codes] == [False] * 6 + [True] * 4
+    assert len({asked.body for asked in silent.asked}) == len(silent.asked) == len(workflows)
