@@ -30,7 +30,8 @@ static bool is_listed(struct bytes text, const char *const *words)
 static enum pawl_error names_check(struct call *call)
 {
     const bool is_operation = has_argument(call, "operation");
-    const char *const *common = NAMES("headers", "body", "output", "redirect", "repeatable");
+    const char *const *common =
+        NAMES("headers", "body", "output", "redact", "redirect", "repeatable");
     const char *const *own =
         is_operation ? NAMES("operation", "parameters") : NAMES("method", "path", "query");
     struct bytes name, value;
@@ -39,7 +40,7 @@ static enum pawl_error names_check(struct call *call)
         if (!is_listed(name, common) && !is_listed(name, own))
             return call_refuse(call, "configuration",
                                "unknown argument '%s'; the arguments are %s, headers, body, "
-                               "output, redirect and repeatable",
+                               "output, redact, redirect and repeatable",
                                call_quote(call, name),
                                is_operation ? "operation, parameters" : "method, path, query");
     return PAWL_OK;
@@ -66,6 +67,7 @@ static enum pawl_error arguments_check(struct call *call)
         return call_refuse(call, "configuration", "'path' must be a string");
     TRY(kind_check(call, "operation", VALUE_STRING, "a string"));
     TRY(kind_check(call, "parameters", VALUE_MAP, "a map"));
+    TRY(kind_check(call, "redact", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "redirect", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "repeatable", VALUE_BOOL, "true or false"));
 

@@ -237,16 +237,32 @@ static enum pawl_error cached_ask(struct call *call, const struct api *api, stru
     return error;
 }
 
+/* The lock covers the rejection too, so that no concurrent call tries the same secret again. */
+static enum pawl_error oauth_login(struct call *call, const struct api *api, struct bytes settings,
+                                   struct access_token *token_out)
+{
+    struct kept_lock lock;
+    TRY(kept_lock(call, settings, &lock));
+
+    const enum pawl_error error = login_admit(api->login, call)
+                                      ? oauth_ask(call, member_of(settings, "oauth"), token_out)
+                                      : PAWL_E_NOT_READY;
+    /* GitHub and Slack reject a secret with status 200. */
+    if (error == PAWL_E_EXPRESSION && call->problem.status == 0 &&
+        strcmp(call->problem.type, "authentication") == 0)
+        call->problem.status = 401;
+
+    rejection_note(call, api, settings, error);
+    kept_unlock(call->connector, &lock);
+    return error;
+}
+
 enum pawl_error api_token_get(struct call *call, const struct api *api, struct bytes settings,
                               struct access_token *token_out)
 {
-    enum pawl_error error;
-    if (api->login_kind == API_LOGIN_OAUTH) {
-        error = oauth_ask(call, member_of(settings, "oauth"), token_out);
-        rejection_note(call, api, settings, error);
-    } else {
-        error = cached_ask(call, api, settings, token_out);
-    }
+    const enum pawl_error error = api->login_kind == API_LOGIN_OAUTH
+                                      ? oauth_login(call, api, settings, token_out)
+                                      : cached_ask(call, api, settings, token_out);
 
     /* The login can be a renewal, after a request whose effect must be reported. */
     call->is_returned &= effect_total(&call->effect) == PAWL_EFFECT_NONE;

@@ -423,6 +423,14 @@ static size_t mask_size(const struct masks *masks, struct bytes text)
     return longest;
 }
 
+bool masks_occur(const struct masks *masks, struct bytes text)
+{
+    for (size_t at = 0; at < text.size && masks->count > 0; at++)
+        if (mask_size(masks, bytes_of(text.data + at, text.size - at)) > 0)
+            return true;
+    return false;
+}
+
 void masks_write(const struct masks *masks, struct bytes text, struct buffer *out)
 {
     for (size_t at = 0, size; at<text.size; at += size> 0 ? size : 1) {

@@ -102,15 +102,35 @@ static enum pawl_error answer_pack(struct call *call, const struct request *requ
     return content_pack(call, request, answer, out);
 }
 
+/* The secret may also be ordinary data, such as a password that is a word. Only the author can
+ * accept that it is replaced. */
+static enum pawl_error redaction_check(struct call *call, const struct named_service *service,
+                                       const char *part)
+{
+    if (value_map_is_true(call->arguments, BYTES_LITERAL("redact")))
+        return PAWL_OK;
+
+    return call_refuse(call, "communication",
+                       "the response has a secret of %s in its %s, which must not be recorded; set "
+                       "'redact: true' to get it with *** in that place",
+                       service->type, part);
+}
+
 /* A service can repeat its token, or send a new one as a cookie. */
 static enum pawl_error answer_mask(struct call *call, const struct named_service *service,
                                    struct answer *answer)
 {
+    const bool keeps_headers = bytes_equal(
+        value_map_string(call->arguments, BYTES_LITERAL("output")), BYTES_LITERAL("response"));
     for (size_t i = 0; i < answer->header_count; i++)
         if (strcmp(answer->headers[i].name, "Set-Cookie") == 0)
             answer->headers[i].value = "***";
-    if (service->carried.count == 0)
+        else if (keeps_headers && masks_occur(&call->masks, bytes_string(answer->headers[i].value)))
+            TRY(redaction_check(call, service, "headers"));
+
+    if (!masks_occur(&service->carried, answer->body))
         return PAWL_OK;
+    TRY(redaction_check(call, service, "body"));
 
     struct buffer masked = {0};
     masks_write(&service->carried, answer->body, &masked);

@@ -82,6 +82,26 @@ def case_a_step_cannot_leave_the_service(test):
     assert SECRET not in json.dumps(other.asked[0].headers)
 
 
+def case_a_response_keeps_its_text_or_fails_the_step(test):
+    rows = [{'place': 'shop'}, {'place': 'main warehouse'}, {'place': 'van'}]
+    stub = serve(test, {'/rows': lambda _: (200, {}, rows),
+                        '/link': lambda _: (200, {'Link': '</warehouse>'}, rows[0])})
+    test.write('password', 'warehouse')
+    shop = connect(test, {'crm': {'url': stub.at(''), 'user': 'a',
+                                  'password': {'file': 'password'}}})
+
+    for path, output, part in (('/rows', 'content', 'body'), ('/rows', 'raw', 'body'),
+                               ('/link', 'response', 'headers')):
+        error = shop.error(call('crm', 'post', path, output=output, redact=None))
+        assert f'a secret of api.crm in its {part}' in error['detail']
+        assert error['effect'] == 'done'
+        assert 'warehouse' not in history(shop)
+
+    assert shop.result(call('crm', 'get', '/link', redact=None)) == rows[0]
+    assert shop.result(call('crm', 'get', '/rows', redact=True)) == [
+        rows[0], {'place': 'main ***'}, rows[2]]
+
+
 def case_a_post_is_repeated_only_under_a_key(test):
     stub = serve(test, {'/lost': hang_up, '/down': lambda _: (503, {}, ''),
                         '/busy': lambda _: (429, {}, ''),
@@ -201,7 +221,8 @@ def case_an_operation_uses_the_address_and_the_login_of_the_resource(test):
                           for name in ('new', 'old')})
 
     def operation(service, name, **more):
-        return only({'call': f'api.{service}', 'with': {'operation': name, **more}})
+        return only({'call': f'api.{service}',
+                     'with': {'operation': name, 'redact': True, **more}})
 
     for arguments in ({'parameters': {'number': 7, 'body': 'Hi'}},
                       {'parameters': {'number': 7}, 'body': {'body': 'Hi'}}):
@@ -256,7 +277,8 @@ def case_pawl_serve_runs_a_service_and_leaves_other_names_to_workers(test):
     [machine] = Site(test, namespaces={'shop': {'resources': {'api': {'crm': crm}}}}).start()
 
     machine.deploy('shop', 'own', {'call': 'api.own'})
-    machine.deploy('shop', 'list', {'call': 'api.crm', 'with': {'operation': 'list'}})
+    machine.deploy('shop', 'list',
+                   {'call': 'api.crm', 'with': {'operation': 'list', 'redact': True}})
     for name in ('own', 'list'):
         machine.pawl('-n', 'shop', 'wf', 'start', name, '--id', name)
 

@@ -4,6 +4,7 @@ import hashlib
 import hmac
 import itertools
 import json
+import threading
 import urllib.parse
 
 import pytest
@@ -92,19 +93,25 @@ def case_each_login_is_cached_and_renewed(test):
                       'sub': 'ada@example.com'}
 
 
-def case_steps_wait_while_the_login_is_rejected(test):
-    issuer = Issuer()
+@pytest.mark.parametrize(('kind', 'status'), [('login', 401), ('oauth', 400), ('oauth', 200)])
+def case_steps_wait_while_the_login_is_rejected(test, kind, status):
+    issuer, are_started = Issuer(), threading.Event()
 
     def login(asked):
-        return issuer.login() if SECRET in asked.body else (401, {}, asked.body)
+        are_started.wait()
+        return issuer.login() if SECRET in asked.body else (status, {}, {'error': asked.body})
 
     stub = serve(test, {**issuer.answers, '/login': login})
     test.write('password', 'outdated-password')
-    shop = connect(test, {'crm': {'url': stub.at(''), 'login': {
-        'post': '/login', 'body': {'password': {'file': 'password'}}, 'token': '.access_token'}}})
+    test.defer(are_started.set)
+    secret = {'file': 'password'}
+    logins = {'login': {'post': '/login', 'body': {'password': secret}, 'token': '.access_token'},
+              'oauth': {'tokenUrl': stub.at('/login'), 'clientId': 'shop', 'clientSecret': secret}}
+    shop = connect(test, {'crm': {'url': stub.at(''), kind: logins[kind]}})
     name = shop.deploy(call('crm', 'post', '/orders'))
     for workflow in 'abc':
         test.pawl_ok('wf', 'start', name, '--id', workflow)
+    are_started.set()
     wait_until('the rejection', lambda: 'api.crm takes no steps' in shop.connector.log())
     assert 'outdated' not in shop.connector.log()
 

@@ -27,7 +27,9 @@ def connect(test: Test, services: Json, *options: str, types: tuple[str, ...] = 
 
 
 def call(name: str, method: str, path: str | None, **more: Any) -> list[Json]:
-    return only({'call': f'api.{name}', 'with': {'method': method, 'path': path, **more}})
+    """Accepts a redacted response by default, because most stubs echo the request's login."""
+    return only({'call': f'api.{name}',
+                 'with': {'method': method, 'path': path, 'redact': True, **more}})
 
 
 def history(shop: Shop) -> str:
