@@ -73,6 +73,23 @@ static const char *write_describe(const struct compile *compile, const struct ta
     return NULL;
 }
 
+bool repeated_write_is_of_service(const struct compile *compile, const struct task *task)
+{
+    const struct bytes options = part_of(part_of(task->source, "metadata"), "pawl");
+    const struct bytes repeatable = argument_find(compile, task, "repeatable");
+    bool is_repeatable = repeatable.size > 0; /* an expression is a statement too */
+    if (is_repeatable && value_kind_of(repeatable) == VALUE_BOOL)
+        (void)value_boolean(repeatable, &is_repeatable);
+    if (!bytes_have_prefix(task->call_type, BYTES_LITERAL("api.")) || is_repeatable ||
+        part_of(options, "atMostOnce").size > 0)
+        return false;
+
+    /* Only the connector knows the method of an operation. */
+    const struct bytes method = argument_find(compile, task, "method");
+    return method_can_be(method, "post") || method_can_be(method, "patch") ||
+           argument_find(compile, task, "operation").size > 0;
+}
+
 /* Functions and extensions are compiled at each use. */
 static bool is_first_use(const struct compile *compile, const struct task *task)
 {

@@ -1,6 +1,7 @@
 #include "workflow/shape/lint/retries.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/analysis/repeated_write.h"
 #include "workflow/expression/syntax/compile.h"
 #include "workflow/expression/truth.h"
 #include "workflow/shape/lint/field_use.h"
@@ -326,6 +327,24 @@ static enum pawl_error at_most_once_check(struct compile *compile, const struct 
     return PAWL_OK;
 }
 
+static enum pawl_error request_check(struct compile *compile, const struct task *repeating,
+                                     const struct task *task)
+{
+    if (task->is_at_most_once || !repeated_write_is_of_service(compile, task) ||
+        !can_fail_after(compile, repeating, task))
+        return PAWL_OK;
+
+    TRY(compile_warn(compile, task->name,
+                     FINDING(compile, REPEATED_REQUEST, named_text("task", task->name),
+                             named_text("try", repeating->name)),
+                     "a retry of '%.*s' sends the request of '%.*s' again after it has succeeded; "
+                     "give it a 'try' of its own, or set 'repeatable: true' if it only reads or "
+                     "%.*s has an 'idempotency' header",
+                     TEXT_OF(repeating->name), TEXT_OF(task->name), TEXT_OF(task->call_type)));
+    compile_mark_code(compile);
+    return PAWL_OK;
+}
+
 static enum pawl_error child_check(struct compile *compile, const struct task *repeating,
                                    const struct task *task)
 {
@@ -365,6 +384,7 @@ enum pawl_error retries_check(struct compile *compile, struct arena *arena)
         if (attempt.repeating != NULL && is_tried_by(task, attempt.repeating)) {
             TRY(loop_check(&attempt, task));
             TRY(at_most_once_check(compile, attempt.repeating, task));
+            TRY(request_check(compile, attempt.repeating, task));
         } else if (can_retry(compile, task)) {
             struct field_set data = {0};
             attempt.repeating = task;
