@@ -10,7 +10,7 @@ enum { PATH_BYTES_MAX = 200, BODY_BYTES_DEFAULT = 1 << 20, BODY_BYTES_MAX = 32 <
 static const struct rule_source deliveries = {
     .noun = "delivery",
     .can_reply = true,
-    .rejects_several_outputs = true,
+    .can_split = true,
     .event_defaults =
         "{id: $delivery.id, source: (\"/hooks\" + $delivery.path), type: $delivery.path[1:]}"};
 

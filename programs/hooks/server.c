@@ -132,10 +132,21 @@ static void reply_note(struct endpoint *endpoint, struct reply reply, const char
                   reason[0] != '\0' ? reason : reply.text);
 }
 
-/* A sender with a token may name its subject only in the query, and post equal bodies. */
+/* A sender may name its subject only in the query, and post equal bodies. */
 static void ignored_query_note(struct endpoint *endpoint)
 {
-    if (endpoint->scheme.kind == SCHEME_TOKEN && endpoint->query_names.size == 0 &&
+    const struct scheme *scheme = &endpoint->scheme;
+    const bool is_signed_body =
+        scheme->kind != SCHEME_TOKEN && scheme->id_header == NULL && scheme->id_member == NULL;
+    const bool is_declined =
+        endpoint->query_names.size > 0 && node_elements_of(endpoint->query_names).left == 0;
+    if (is_signed_body && !is_declined && !atomic_exchange(&endpoint->has_logged_query, true))
+        log_print("warn",
+                  "no signature covers the query at %s, so deliveries that differ only in it take "
+                  "effect once; make sure that their bodies differ",
+                  endpoint->path);
+
+    if (scheme->kind == SCHEME_TOKEN && endpoint->query_names.size == 0 &&
         !atomic_exchange(&endpoint->has_logged_query, true))
         log_print("warn",
                   "%s ignores the query, so deliveries that differ only in it take effect once; "

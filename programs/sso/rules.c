@@ -12,7 +12,7 @@
 
 enum { SESSION_MS_DEFAULT = 8 * 3600 * 1000 };
 
-#define CONTEXT_OF(document) (&(struct template_context){(document), "claims", false})
+#define CONTEXT_OF(doc) (&(struct template_context){.document = (doc), .variable = "claims"})
 
 static enum pawl_error list_require(const struct document *document, struct bytes map,
                                     const char *what, const char *key,

@@ -335,7 +335,10 @@ enum pawl_error rule_read(const struct rule_source *source, const struct documen
                           struct bytes entry, struct in_rule *rule_out)
 {
     const struct reading reading = {source,
-                                    {document, source->noun, source->rejects_several_outputs}};
+                                    {.document = document,
+                                     .variable = source->noun,
+                                     .rejects_several_outputs = true,
+                                     .can_split = source->can_split}};
     *rule_out = (struct in_rule){0};
     TRY(condition_read(&reading, member_of(entry, "if"), rule_out));
     TRY(action_read(&reading, entry, rule_out));

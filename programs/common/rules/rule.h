@@ -10,10 +10,10 @@
 /* A kind of message. */
 struct rule_source {
     const char *noun; /* "record": names a message in errors, and its variable in expressions */
-    const char *event_defaults;   /* a jq object with an event's default id, source and type */
-    bool can_signals_wait;        /* a signal accepts `wait` */
-    bool can_reply;               /* a rule accepts `reply` */
-    bool rejects_several_outputs; /* of an expression; otherwise the first is used */
+    const char *event_defaults; /* a jq object with an event's default id, source and type */
+    bool can_signals_wait;      /* a signal accepts `wait` */
+    bool can_reply;             /* a rule accepts `reply` */
+    bool can_split;             /* a rule accepts `split` */
 };
 
 enum rule_action { ACTION_START, ACTION_SIGNAL, ACTION_EVENT };

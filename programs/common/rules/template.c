@@ -39,8 +39,11 @@ enum pawl_error template_compile(const struct template_context *context, struct 
 
     struct buffer whole = {0};
     code_append(&whole, "def _single(f): [limit(2; f)] | if length < 2 then .[0] else error(\"an "
-                        "expression has several outputs; put it in [ ], or give the rule a list "
-                        "to split, as in 'split: ${ .events }'\") end; ");
+                        "expression has several outputs; put it in [ ], or ");
+    code_append(&whole, context->can_split
+                            ? "give the rule a list to split, as in 'split: ${ .events }'"
+                            : "choose one with first(...)");
+    code_append(&whole, "\") end; ");
     buffer_append(&whole, code.data, code.size);
     const enum pawl_error error =
         whole.is_failed ? PAWL_E_NO_MEMORY

@@ -13,6 +13,7 @@ struct template_context {
     const struct document *document;
     const char *variable;         /* the name of VARIABLE_MESSAGE */
     bool rejects_several_outputs; /* otherwise an expression gives its first output */
+    bool can_split;               /* the error for several outputs can recommend `split` */
 };
 
 /* Appends jq source text. */

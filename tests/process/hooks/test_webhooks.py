@@ -24,6 +24,10 @@ LISTEN = '''document: { dsl: '1.0.3', namespace: default, name: listen, version:
 do: [ { hear: { listen: { to: { all: [ { with: { type: paid } },
                                         { with: { type: pay, source: /hooks/pay } } ] } } } } ]
 '''
+STUCK = '''document: { dsl: '1.0.3', namespace: default, name: stuck, version: '1.0.0',
+            metadata: { pawl: { defaults: safe } } }
+do: [ { stop: { set: '${ error("private") }' } } ]
+'''
 SECRET, OTHER = (f'whsec_{base64.b64encode(key).decode()}' for key in (b'k' * 32, b'o' * 24))
 ENVIRONMENT = {'SECRET': SECRET}
 TOKEN = {'Authorization': f'Bearer {SECRET}'}
@@ -266,19 +270,22 @@ def test_only_a_token_makes_the_query_part_of_a_delivery(test):
     assert sorted(str(result(test, name)) for name in started(test)) == [
         '/signed1', '/token1', '/tokena&b', '0']
     wait_until('the warning', lambda: '/ignored ignores the query' in hooks.log())
-    assert hooks.log().count('ignores the query') == 1
+    wait_until('the other one', lambda: 'no signature covers the query at /signed' in hooks.log())
+    assert hooks.log().count('differ only in it') == 2
 
 
 def test_a_sender_gets_the_result_of_its_own_run(test):
     cluster(test)
     test.pawl_ok('def', 'deploy', test.write(
         'fail.yaml', ECHO.replace('echo', 'fail').replace('${ . }', '${ error("private") }')))
+    test.pawl_ok('def', 'deploy', test.write('stuck.yaml', STUCK))
     named = {'definition': 'listen', 'workflowId': '${ . }'}
     hooks = serve(test, [
         rule('/echo', start={'definition': 'echo'}, body='xml', **{'await': '1m'}),
         rule('/header', start={'definition': 'echo', 'input': '${ $delivery.headers.x }',
                                'workflowId': '${ $delivery.headers.x }'}, **{'await': '1m'}),
         rule('/fail', start={'definition': 'fail'}, **{'await': '1m'}),
+        rule('/stuck', start={'definition': 'stuck', 'workflowId': 'stuck'}, **{'await': '1m'}),
         rule('/brief', start=named, **{'await': '1ms'}),
         rule('/slow', start=named, **{'await': '1m'}),
         rule('/pay', signal={'workflowId': '${ .[0] }', 'type': '${ .[1] }'}, split='${ . }')],
@@ -297,6 +304,13 @@ def test_a_sender_gets_the_result_of_its_own_run(test):
     assert answer('/header', '1', x='theirs') == (200, 'mine')
     assert answer('/fail', '{}') == (500, 'the workflow failed\n')
     assert answer('/brief', '"brief"')[0] == 202
+
+    assert [answer('/stuck', '{}')[0] for _ in range(2)] == [202, 202]
+    test.pawl_ok('wf', 'skip', 'stuck', '--result', '"repaired"')
+    assert answer('/stuck', '{}') == (200, 'repaired')
+    test.pawl_ok('wf', 'delete', 'stuck')
+    assert answer('/stuck', '{}') == (410, 'the result is no longer kept\n')
+    assert test.pawl('wf', 'show', 'stuck').code != 0
 
     wait_until('no connection', lambda: hooks.metric('pawl_hooks_connections') == 0)
     waiting = hooks.send('/slow', '"first"', TOKEN)

@@ -39,6 +39,9 @@ in:
     if: .kind == "note"
     signal: { workflowId: '${ .order }', type: note, data: '${ .n }', wait: 0s }
   - topic: orders
+    if: .kind == "each"
+    start: { definition: plain, input: '${ .items[] }' }
+  - topic: orders
     if: .kind == "run"
     start: { definition: '${ .name }', input: '${ $record }' }
   - topic: news
@@ -75,6 +78,7 @@ do: [ { hear: { listen: { read: envelope, to: { any: [ { with: { type: '${ .type
            '{"kind": "note", "order": "nobody"}': 'nobody',
            '{"kind": "run", "name": "missing"}': "no definition 'missing'",
            '{"kind": "new", "id": 7}': 'is running already',
+           '{"kind": "each", "items": [1, 2]}': 'several outputs; put it in [ ], or choose one',
            json.dumps({'kind': 'note', 'order': 'order-7', 'n': 'x' * 300_000}): 'at most',
            json.dumps({'kind': 'new', 'pad': 'x' * 700_000}): 'is null'}
     orders = [{'value': {'kind': 'new', 'id': 7}, 'headers': {'traceparent': traceparent}},

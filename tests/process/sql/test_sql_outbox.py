@@ -23,6 +23,7 @@ RULES = [
     {'topic': 'hasty', 'signal': {'workflowId': '${ .id }', 'wait': '200ms'}},
     {'topic': 'named', 'event': {'id': '${ .id }'}},
     {'topic': 'news', 'event': {}},
+    {'topic': 'each', 'start': {'definition': 'once', 'input': '${ .[] }'}},
     {'topic': 'later', 'start': {'definition': 'later', 'workflowId': '${ .id }'}},
     {'topic': 'keyed', 'start': {'definition': 'once', 'requestId': '${ .key }'}}]
 ONCE = 'do: [ copy: { set: { got: "${ . }" } } ]'
@@ -142,22 +143,23 @@ def check_late_commits(shop):
 def check_rejections(shop):
     shop.insert(('open', {'id': 'r'}), ('open', {'id': 'r'}), ('typo', {}), ('open', {}),
                 ('once', '[' * 25 + '"x"' + ']' * 25), ('once', {'x': 'x' * 2 ** 20}),
-                ('hasty', {'id': 'nobody'}), *items('r', 2))
+                ('hasty', {'id': 'nobody'}), ('each', [1, 2]), *items('r', 2))
     shop.server.query("insert into pawl_outbox (id, topic, payload) values (%s, 'once', '{}')",
                       str(uuid.UUID(int=0)))
     shop.settle()
     assert shop.output('r') == {'items': [0, 1]}
     expected = ('EXISTS: ', "no rule matches this row of the topic 'typo'", 'workflowId is null',
-                'EXPRESSION: ', 'the payload exceeds', 'NOT_FOUND: ', 'must be a UUID')
+                'EXPRESSION: ', 'the payload exceeds', 'NOT_FOUND: ', 'several outputs',
+                'must be a UUID')
     for error, text in zip(shop.errors(), expected, strict=True):
         assert text in error
     wait_until('the metrics', lambda: (shop.value('rejected_rows'), shop.value('rejections_total'),
-                                       shop.value('oldest_seconds')) == (7, 7, 0))
+                                       shop.value('oldest_seconds')) == (8, 8, 0))
     assert 'no rule matches' in shop.program.log()
     shop.server.query("update pawl_outbox set error = null where error like '%EXISTS%'")
     shop.insert(*items('r', 1))
     shop.settle()
-    assert shop.output('r') == {'items': [0]} and len(shop.errors()) == 6
+    assert shop.output('r') == {'items': [0]} and len(shop.errors()) == 7
     shop.server.query('delete from pawl_outbox')
 
 
