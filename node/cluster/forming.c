@@ -235,6 +235,9 @@ static struct forming_report report_of(struct bytes name, const struct msg_joine
     why = answer->detail;
     if (answer->error == PAWL_E_NOT_LEADER)
         why = bytes_string(answer->contacts.count > 0 ? "not the leader" : "no leader");
+    else if (answer->error == PAWL_E_UNAUTHENTICATED)
+        why = BYTES_LITERAL("the join token is unknown, revoked or expired; if the secret or the "
+                            "formation file of this machine is outdated, copy that of a member");
     else if (answer->error == PAWL_E_BUSY)
         why = BYTES_LITERAL("another membership change is in progress");
     else if (has_cluster && why.size == 0)

@@ -334,10 +334,10 @@ static enum pawl_error tell_done(const struct data_dir *dir, uint64_t clock_us, 
             offline_put_time(out, "asOf", clock_us);
         pack_pair_string(out, "name", identity.members[0].name);
         pack_pair_string(out, "next",
-                         bytes_string("start pawld as before. After the other nodes have "
-                                      "joined, run pawl cluster voters "
-                                      "3. The old data is kept in the newest former-... "
-                                      "folder of the data directory"));
+                         bytes_string("start pawl serve or pawld as before. With pawld, run pawl "
+                                      "cluster voters 3 after the other nodes have joined. The old "
+                                      "data is kept in the newest former-... folder of the data "
+                                      "directory"));
         offline_put_credential_warning(out);
     }
     arena_done(&arena);

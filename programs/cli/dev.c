@@ -285,9 +285,14 @@ static enum pawl_error file_follow(struct dev *dev)
     if (dev->watch == NULL || !file_has_changed(dev->machine.file, &dev->file_version))
         return PAWL_OK;
 
+    const bool had_webhooks = dev_webhook_url(dev->machine.plan)[0] != '\0';
     pthread_mutex_lock(&dev->mutex);
     machine_reload(&dev->machine, NULL);
     pthread_mutex_unlock(&dev->mutex);
+    if (!had_webhooks && !wants_json(dev->arguments)) {
+        dev_webhook_url_print(dev_webhook_url(dev->machine.plan));
+        (void)fflush(stdout);
+    }
     if (dev->machine.status.is_reload_rejected)
         fprintf(stderr, "hint: after the correction, save %s again\n", dev->machine.file);
     return watch_set(dev->watch, &dev->machine.plan->config, &dev->diag);
@@ -378,7 +383,7 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
                                : PAWL_E_NO_MEMORY);
     }
     dev_banner_print(&(struct dev_banner){dev->arguments, &dev->place, &dev->gateway, dev->context,
-                                          dev->is_in_use, dev->watch});
+                                          dev->is_in_use, dev->watch, dev->machine.plan});
     return parts_keep(dev);
 }
 

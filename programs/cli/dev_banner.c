@@ -17,6 +17,24 @@ static void connection_print(const struct dev_banner *dev)
     putchar('\'');
 }
 
+const char *dev_webhook_url(struct plan *plan)
+{
+    struct config *config = &plan->config;
+
+    for (size_t i = 0; i < plan->spec_count; i++)
+        if (plan->specs[i].role == ROLE_HOOKS)
+            return texts_format(
+                &config->arena, "http://%s",
+                config_address(config, config_listen_host(config, plan->self), PORT_WEBHOOKS));
+    return "";
+}
+
+void dev_webhook_url_print(const char *url)
+{
+    if (url[0] != '\0')
+        printf("Webhooks:  %s\n", url);
+}
+
 static void project_explain(const struct dev_banner *dev, const char *by)
 {
     const struct dev_gateway *gateway = dev->gateway;
@@ -26,6 +44,7 @@ static void project_explain(const struct dev_banner *dev, const char *by)
         connection_print(dev);
         putchar('\n');
     }
+    dev_webhook_url_print(dev_webhook_url(dev->plan));
     fputs("Deployed:  ", stdout);
     watch_summary_print(dev->watch);
     fputs("\nCommands:  ", stdout);
@@ -72,11 +91,12 @@ void dev_banner_print(const struct dev_banner *dev)
     if (!wants_json(dev->arguments)) {
         explain(dev);
     } else {
-        pack_map(&value, 3 + DEV_GATEWAY_MEMBERS);
+        pack_map(&value, 4 + DEV_GATEWAY_MEMBERS);
         pack_pair_string(&value, "connection", bytes_string(dev->place->connection));
         pack_pair_string(&value, "context", bytes_string(dev->context));
         pack_pair_string(&value, "nodes", bytes_string(dev->place->line.nodes));
         dev_gateway_pack(dev->gateway, &value);
+        pack_pair_string(&value, "webhookUrl", bytes_string(dev_webhook_url(dev->plan)));
         json_print(buffer_bytes(&value));
         buffer_done(&value);
     }

@@ -171,6 +171,16 @@ static enum exit_code stream_open(const struct arguments *arguments, int *fd_out
 static void created_print(const char *path, const struct copy *copy)
 {
     char size[SIZE_TEXT_BYTES];
+    if (wants_json(copy->session.arguments)) {
+        struct buffer value = {0};
+        pack_map(&value, 2);
+        pack_pair_unsigned(&value, "bytes", copy->bytes);
+        pack_pair_unsigned(&value, "entry", (uint64_t)copy->index);
+        json_print(buffer_bytes(&value));
+        buffer_done(&value);
+        return;
+    }
+
     size_write(copy->bytes, size);
     printf("%s: %s, up to log index %lld\n", path, size, (long long)copy->index);
 }
@@ -225,7 +235,13 @@ enum exit_code backup_restore(const struct arguments *arguments)
 {
     static const enum option passed[] = {OPTION_DATA,    OPTION_NAME, OPTION_PEER,   OPTION_CLIENT,
                                          OPTION_NEW_KEY, OPTION_ONCE, OPTION_PAUSED, OPTION_COPY};
+    const char *next =
+        arguments->values[OPTION_CONFIG] == NULL
+            ? NULL
+            : "restore on this machine only. Start pawl serve here, and with an empty "
+              "data directory on any other machine of the file";
     const struct pawld_words words = {.word = {"--restore", arguments->words[0]},
+                                      .next = next,
                                       .passed = passed,
                                       .passed_count = sizeof passed / sizeof passed[0]};
     if (arguments->values[OPTION_DATA] != NULL)

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/sibling.h"
 #include "proto/text/json.h"
@@ -110,6 +111,24 @@ static void answer_print(const struct arguments *arguments, struct bytes answer)
     buffer_done(&converted);
 }
 
+static void answer_print_with_next(const struct arguments *arguments, struct bytes answer,
+                                   const char *next)
+{
+    struct buffer changed = {0};
+    struct node_pair pair;
+
+    pack_map(&changed, node_pairs_of(answer).left);
+    EACH_PAIR (pair, answer) {
+        pack_string(&changed, pair.key);
+        if (next != NULL && bytes_equal(pair.key, BYTES_LITERAL("next")))
+            pack_text(&changed, next);
+        else
+            pack_value(&changed, pair.value);
+    }
+    answer_print(arguments, buffer_bytes(&changed));
+    buffer_done(&changed);
+}
+
 static enum exit_code failure_print(const struct arguments *arguments, struct bytes failure)
 {
     struct bytes number;
@@ -122,7 +141,8 @@ static enum exit_code failure_print(const struct arguments *arguments, struct by
     return error_print(arguments, (enum pawl_error)error, text, NULL);
 }
 
-static enum exit_code outcome_print(const struct arguments *arguments, struct bytes text)
+static enum exit_code outcome_print(const struct arguments *arguments, struct bytes text,
+                                    const char *next)
 {
     struct buffer value = {0};
     struct bytes answer, failure;
@@ -132,7 +152,7 @@ static enum exit_code outcome_print(const struct arguments *arguments, struct by
                            NULL);
     } else {
         if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer))
-            answer_print(arguments, answer);
+            answer_print_with_next(arguments, answer, next);
         if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("error"), &failure))
             code = failure_print(arguments, failure);
     }
@@ -150,7 +170,7 @@ enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_w
     else if (status == EXIT_USAGE) /* it has said why */
         code = EXIT_USAGE;
     else
-        code = outcome_print(arguments, buffer_bytes(&output));
+        code = outcome_print(arguments, buffer_bytes(&output), words->next);
     buffer_done(&output);
     return code;
 }

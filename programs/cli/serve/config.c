@@ -269,9 +269,7 @@ static void ports_read(struct config *config, struct bytes schema)
                 member_of(member_of(member_of(schema, "properties"), names[i]), "default"), &port);
         config->ports[i] = (unsigned)port;
         for (size_t k = 0; k < i; k++)
-            if (config->ports[k] == port && i == PORT_STATS && member_of(ports, "stats").size == 0)
-                config->ports[i] = 0; /* a file of an earlier release may use this default */
-            else if (config->ports[k] == port)
+            if (config->ports[k] == port && port != 0) /* 0: it has no default, and stays closed */
                 REJECT(config, node_key(ports, names[i]), "'%s' and '%s' have the same port",
                        names[k], names[i]);
     }

@@ -142,7 +142,8 @@ static enum pawl_error cluster_identify(struct machine *machine, struct provisio
     if (error == PAWL_OK) {
         status.data = pawl_answer_msgpack(answer, &status.size);
         standing_read(&machine->standing, &machine->plan->config, status);
-        error = credential_locate_cluster(status, &line, NULL);
+        error = standing_is_joining(status) ? PAWL_E_NOT_BOOTSTRAPPED
+                                            : credential_locate_cluster(status, &line, NULL);
     }
     if (error == PAWL_OK)
         snprintf(machine->cluster, sizeof machine->cluster, "%s",

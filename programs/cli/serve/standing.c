@@ -10,19 +10,31 @@ static bool has_text(struct bytes map, const char *key, const char *text)
 
 /* ---- which parts run ---- */
 
-static enum standing_state state_of(struct bytes status)
+/* Returns no bytes if the node is not among the members that it knows. */
+static struct bytes own_member_of(struct bytes status)
 {
     struct bytes member;
+
+    EACH_ELEMENT (member, member_of(status, "members"))
+        if (bytes_equal(member_of(member, "node"), member_of(status, "node")))
+            return member;
+    return bytes_of(NULL, 0);
+}
+
+bool standing_is_joining(struct bytes status)
+{
+    return !has_text(status, "role", "stopped") &&
+           node_elements_of(member_of(status, "members")).left > 0 &&
+           own_member_of(status).size == 0;
+}
+
+static enum standing_state state_of(struct bytes status)
+{
     if (has_text(status, "role", "stopped"))
         return STANDING_STOPPED;
     if (value_map_is_true(status, BYTES_LITERAL("paused")))
         return STANDING_PAUSED;
-
-    EACH_ELEMENT (member, member_of(status, "members"))
-        if (bytes_equal(member_of(member, "node"), member_of(status, "node")) &&
-            has_text(member, "role", "standby"))
-            return STANDING_STANDBY;
-    return STANDING_ACTIVE;
+    return has_text(own_member_of(status), "role", "standby") ? STANDING_STANDBY : STANDING_ACTIVE;
 }
 
 void standing_read(struct standing *standing, const struct config *config, struct bytes status)
@@ -42,7 +54,7 @@ void standing_read(struct standing *standing, const struct config *config, struc
     standing->lacks_voters = voters == 1 && config->voter_count > 1;
 
     /* A node that is still joining does not know. */
-    if (state == standing->state ||
+    if (state == standing->state || standing_is_joining(status) ||
         (state != STANDING_STOPPED && node_elements_of(member_of(status, "members")).left == 0))
         return;
     standing->state = state;

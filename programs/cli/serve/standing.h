@@ -24,6 +24,9 @@ struct standing {
 
 /* `status` is that of this machine's node. */
 void standing_read(struct standing *standing, const struct config *config, struct bytes status);
+/* Returns true if the node has not reached the entry that made it a member. Until then, it does not
+ * know whether it is a standby, or whether the cluster is paused. */
+bool standing_is_joining(struct bytes status);
 /* Returns whether a part must not run. */
 bool standing_holds(const struct standing *standing, enum role role);
 /* Returns whether an operator is waiting for this machine to notice a change. */

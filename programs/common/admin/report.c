@@ -359,6 +359,20 @@ static void part_problems(struct scene *scene, const struct node *node)
     }
 }
 
+/* Only a node under pawl serve has parts, and takes its name from the file. */
+static void name_problem(struct scene *scene, const struct node *node)
+{
+    const struct bytes configured = text_of(node->status, "name");
+    if (value_map_part(node->status, BYTES_LITERAL("parts")).size == 0 || configured.size == 0 ||
+        bytes_equal(configured, node->name))
+        return;
+
+    problem(scene, REASON_WITH(&scene->arena, NAME_DIFFERS, named_text("node", node->name)),
+            "the member %.*s has the name %.*s in its pawl.yaml, so it would not get its vote back "
+            "after losing its disk; set 'name: %.*s' in its entry of 'nodes', and restart it",
+            TEXT(node->name), TEXT(configured), TEXT(node->name));
+}
+
 static void standby_problem(struct scene *scene, const struct node *node)
 {
     const uint64_t lag_ms = number_of(node->member, "lagMs");
@@ -446,6 +460,7 @@ static void find_problems(struct scene *scene)
         standby_problem(scene, &scene->nodes[i]);
         setting_problem(scene, &scene->nodes[i]);
         part_problems(scene, &scene->nodes[i]);
+        name_problem(scene, &scene->nodes[i]);
         voters += scene->nodes[i].votes;
     }
     version_problems(scene);

@@ -99,6 +99,10 @@ def test_rotation(test: Any) -> None:
     last.start('--secret', test.path('old.secret')).wait_log('the secret has been rotated')
     assert not first.credentials().keys() & old.keys()
 
+    last.stop()
+    shutil.rmtree(last.data)
+    last.start('--secret', test.path('old.secret')).wait_log('of this machine is outdated')
+
 
 def test_an_earlier_file_reverts_nothing(test: Any) -> None:
     provider = Provider(test)

@@ -77,8 +77,10 @@ def books(machine: Machine) -> list[str]:
 
 
 def back_up(machine: Machine) -> None:
-    machine.test.pawl_ok('--connection', machine.data / 'pawl.sock', 'backup', 'create',
-                         machine.test.path('monday.pawl'))
+    path = machine.test.path('monday.pawl')
+    created = machine.pawl('backup', 'create', path)
+    inspected = machine.pawl('backup', 'inspect', path)
+    assert created == {'bytes': Path(path).stat().st_size, 'entry': inspected['entry']}
 
 
 def roles(machine: Machine) -> dict[str, str]:
@@ -158,8 +160,9 @@ def test_a_staging_copy(test: Any) -> None:
 
     machine.stop()
     machine.data = Path(test.path('again'))
-    test.pawl_ok('backup', 'restore', test.path('monday.pawl'), '--data', machine.data,
-                 '--config', site.file)
+    restored = test.pawl_ok('backup', 'restore', test.path('monday.pawl'), '--data', machine.data,
+                            '--config', site.file)
+    assert 'Start pawl serve here' in restored.out and 'cluster voters' not in restored.out
     assert machine.start().wait_ready().pawl('node', 'status')['paused']
 
 

@@ -168,6 +168,7 @@ def test_the_reason_of_a_rejected_webhook_is_printed(test):
             'start': {'definition': 'sample'}}
     dev, _ = start_project(test, test.write('pawl.yaml', json.dumps({
         'ports': {'webhooks': port}, 'namespaces': {'default': {'webhooks': {'in': [rule]}}}})))
+    assert f'Webhooks:  http://127.0.0.1:{port}\n' in dev.log()
     wait_until('the listener', lambda: listens(f'127.0.0.1:{port}'))
 
     with pytest.raises(urllib.error.HTTPError):
