@@ -729,9 +729,25 @@ enum pawl_error pawl_request_submit(struct pawl *pawl, const struct pawl_request
  * definition, title, status, submittedAt, and finishedAt and outcome if set; next. */
 enum pawl_error pawl_request_list(struct pawl *pawl, const struct pawl_list *list,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
-/* Answer: as in the list. */
+/* Answer: as in the list, and what the definition offers: fields, fieldSchemas, decisions[],
+ * canWithdraw; tasks[], the open human tasks that name the caller, with their forms. */
 enum pawl_error pawl_request_show(struct pawl *pawl, const char *id,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+struct pawl_request_change {
+    size_t size;
+    const char *id;         /* of the task to complete, or of the request to withdraw */
+    const char *data_json;  /* the filled form of a task; NULL: null */
+    const char *request_id; /* a UUID, to repeat an earlier call; NULL: generated */
+};
+/* Completes a human task of the caller's request that names the caller. Answer: id, state, actor.
+ * PAWL_E_INVALID: the data does not fit the form. */
+enum pawl_error pawl_request_complete(struct pawl *pawl, const struct pawl_request_change *change,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Cancels the caller's request. Answer: id, namespace. PAWL_E_CONFLICT: its definition does not
+ * offer that, or it has finished. */
+enum pawl_error pawl_request_withdraw(struct pawl *pawl, const struct pawl_request_change *change,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* ---- Remote workers ---- */
 

@@ -80,7 +80,9 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_STEP_REPORT:
         return wf_report(decide);
     case CMD_TASK:
-        return wf_task_act(decide);
+        return decide->command->verb == VERB_REQUEST && decide->command->task.act == TASK_WITHDRAW
+                   ? wf_request_withdraw(decide)
+                   : wf_task_act(decide);
     case CMD_FINISH:
         return wf_finish(decide);
     case CMD_STEP_SAVE:

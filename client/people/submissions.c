@@ -81,3 +81,42 @@ enum pawl_error pawl_request_submit(struct pawl *pawl, const struct pawl_request
     buffer_done(&input);
     return error;
 }
+
+static enum pawl_error change_ask(struct pawl *pawl, enum task_act act,
+                                  const struct pawl_request_change *change,
+                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_request_change given = {.size = sizeof given};
+    struct buffer data = {0};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&given, sizeof given, change, diag));
+
+    enum pawl_error error = given.data_json != NULL
+                                ? json_read(bytes_string(given.data_json), NULL, &data, diag)
+                                : PAWL_OK;
+    const struct msg_task_act message = {.namespace_name = question_namespace(pawl),
+                                         .id = bytes_string(given.id),
+                                         .act = (uint8_t)act,
+                                         .data = buffer_bytes(&data)};
+    const struct question question = {.kind = REQUEST_REQUESTER_ACT,
+                                      .message = &message,
+                                      .request_id = given.request_id,
+                                      .timeout_ms = pawl->timeout_ms};
+    if (error == PAWL_OK)
+        error = question_wait(pawl, &question, answer_out, diag);
+    buffer_done(&data);
+    return error;
+}
+
+enum pawl_error pawl_request_complete(struct pawl *pawl, const struct pawl_request_change *change,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return change_ask(pawl, TASK_COMPLETE, change, answer_out, diag);
+}
+
+enum pawl_error pawl_request_withdraw(struct pawl *pawl, const struct pawl_request_change *change,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return change_ask(pawl, TASK_WITHDRAW, change, answer_out, diag);
+}

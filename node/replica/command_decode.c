@@ -109,6 +109,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
         return save_decode(replica, request->body, connection, out);
     case REQUEST_TASK:
     case REQUEST_OPEN_TASK:
+    case REQUEST_REQUESTER_ACT:
         out->kind = CMD_TASK;
         return codec_decode(&schema_task_act, request->body, arena, &out->task, NULL);
     case REQUEST_DEPLOY:
@@ -204,7 +205,7 @@ uint32_t command_level(const struct command *command)
     if (command->kind == CMD_BATCH)
         return LEVEL_BATCHES;
     if (command->kind == CMD_TASK)
-        return LEVEL_HUMAN_TASKS;
+        return command->verb == VERB_REQUEST ? LEVEL_RECORDS : LEVEL_HUMAN_TASKS;
     if (command->kind == CMD_FINISH)
         return LEVEL_DETACHED_STEPS;
     if (command->kind == CMD_STEP_SAVE)

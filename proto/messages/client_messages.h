@@ -232,7 +232,13 @@ struct msg_finish {
     struct msg_fault fault;
 };
 
-enum task_act { TASK_CLAIM = 1, TASK_RELEASE = 2, TASK_COMPLETE = 3, TASK_REASSIGN = 4 };
+enum task_act {
+    TASK_CLAIM = 1,
+    TASK_RELEASE = 2,
+    TASK_COMPLETE = 3,
+    TASK_REASSIGN = 4,
+    TASK_WITHDRAW = 5, /* `id` is that of a request */
+};
 struct msg_task_act {
     struct bytes namespace_name, id;
     uint8_t act;       /* enum task_act */

@@ -93,6 +93,7 @@ enum {
     LEVEL_ITEM_INDICES = 12, /* in history events */
     LEVEL_PAUSED_RESTORE = 13,
     LEVEL_SERVE_RECORD = 13, /* also the extension of a credential's permissions */
+    LEVEL_RECORDS = 13,      /* shared forks, `signalsOnly`, and the pages of requests */
     LEVEL_RUN_INDEX = 13,    /* runs are indexed by namespace, definition and phase */
     LEVEL_ENCODED_ROWS = 13, /* store format 6 */
     LEVEL_EFFECTS = 13,      /* a failure states its effect, and whether a retry can help */

@@ -41,6 +41,8 @@
     X(DECIDED, QUOTA, 80, &schema_quota, TIMED, ADMIN)           /* the quota */                   \
     X(DECIDED, SUBMIT, 210, &schema_start, TIMED, REQUEST)       /* {id, namespace} */             \
     X(DECIDED, OPEN_TASK, 211, &schema_task_act, TIMED, CONTROL) /* TASK, by an operator */        \
+    /* A requester completes a task of a request, or withdraws the request. */                     \
+    X(DECIDED, REQUESTER_ACT, 215, &schema_task_act, TIMED, REQUEST)                               \
     /* For pawl serve. The first answers with {version, value}, the second like CREDENTIAL. */     \
     X(DECIDED, SERVE_RECORD, 170, &schema_serve, RANDOM, ADMIN)                                    \
     X(DECIDED, CREDENTIAL_EXTEND, 171, &schema_credential, RANDOM, ADMIN)                          \

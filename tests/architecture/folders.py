@@ -19,7 +19,7 @@ ORDER = {
     "workflow/run":
         "decision storage state eval throttle events recovery execute forms repair control "
         "commands",
-    "workflow/query": "index scan usage .",
+    "workflow/query": "index scan people usage .",
     "workflow/shape": ". lint migration",
     "node/store": ". memory lmdb",
     "node/replica": "base membership io sessions consensus maintenance requests remote admin .",

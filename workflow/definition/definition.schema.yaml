@@ -141,6 +141,17 @@ $defs:
                     description: The fields of the output that the requester sees.
                     type: array
                     items: { type: string, pattern: '^[^.]', not: { pattern: '\$\{.*\}' } }
+                  fields:
+                    description: The schema of each field that the page of a request shows.
+                    type: object
+                    additionalProperties: { type: [object, boolean] }
+                  record:
+                    description: The member of $context that has the current values of the fields.
+                    type: string
+                    pattern: '^[^.$]'
+                  decisions: { description: Show who has decided what., type: boolean }
+                  withdraw: { description: The requester may cancel the request., type: boolean }
+                dependentRequired: { record: [fields] }
               limits:
                 description: What limits the steps of a type, whoever calls it; by that type.
                 type: object
@@ -436,6 +447,9 @@ $defs:
       - if: { required: [for] }
         then:
           properties: { metadata: { properties: { pawl: { $ref: '#/$defs/forMetadata' } } } }
+      - if: { required: [fork] }
+        then:
+          properties: { metadata: { properties: { pawl: { $ref: '#/$defs/forkMetadata' } } } }
       - if: { required: [emit] }
         then:
           properties: { metadata: { properties: { pawl: { $ref: '#/$defs/emitMetadata' } } } }
@@ -449,6 +463,7 @@ $defs:
               - { required: [run] }
               - { required: [try] }
               - { required: [for] }
+              - { required: [fork] }
               - { required: [emit] }
               - { required: [listen] }
         then: { properties: { metadata: { properties: { pawl: false } } } }
@@ -570,6 +585,13 @@ $defs:
         properties: { with: { $ref: '#/$defs/event', required: [type] } }
 
   # ---- what pawl adds ----
+  forkMetadata:
+    type: object
+    additionalProperties: false
+    properties:
+      context:
+        description: The branches read and write one $context, instead of a copy each.
+        const: shared
   emitMetadata:
     type: object
     additionalProperties: false
@@ -582,6 +604,9 @@ $defs:
       since:
         description: Ignore the events that were published before the run, or this task, started.
         enum: [run, task]
+      signalsOnly:
+        description: Take only the signals that are sent to this workflow, and no published events.
+        type: boolean
       gather:
         description: Collect events until the first of these limits, and output all of them.
         type: object

@@ -9,6 +9,7 @@
 #include "workflow/definition/analysis/repeated_write.h"
 #include "workflow/definition/analysis/sql_check.h"
 #include "workflow/definition/analysis/trap.h"
+#include "workflow/definition/analysis/uncorrelated.h"
 #include "workflow/definition/analysis/unread.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
@@ -397,6 +398,8 @@ enum pawl_error compile_document(struct compile *compile)
     CHECK(compile, compile_limits(compile));
     if (compile_is_new(compile))
         CHECK(compile, compile_depth_check(compile));
+    if (compile_is_new(compile))
+        CHECK(compile, mixed_signal_types_reject(compile));
     if (compile_is_new(compile) && compile->definition->is_safe)
         TRY(repeated_children_reject(compile));
     if (compile->findings != NULL && compile->findings->error_count == 0 &&

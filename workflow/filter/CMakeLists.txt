@@ -1,2 +1,2 @@
 pawl_room(filter
-  ROOMS definition time rows proto)
+  ROOMS definition regex time rows proto)

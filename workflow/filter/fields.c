@@ -21,6 +21,7 @@ static const struct name names[] = {
     {"@parent", OF_PARENT, TYPE_TEXT},
     {"@run", OF_RUN, TYPE_RUN},
     {"@error", OF_ERROR, TYPE_TEXT},
+    {"@request", OF_REQUEST, TYPE_TEXT},
 };
 
 /* The API's names for three of them. Without the '@', each is the name of an attribute. */

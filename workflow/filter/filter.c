@@ -3,9 +3,11 @@
 
 #include <stdio.h>
 
+#include "proto/base/utf8.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
+#include "workflow/regex/character.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
@@ -155,6 +157,34 @@ static bool has_parent(const struct filter *filter, const struct filtered *run)
            (text_matches(filter, bytes_string(text)) || text_matches(filter, run->parent_id));
 }
 
+/* Ignores case. Both are valid UTF-8. */
+static bool contains_folded(struct bytes text, struct bytes part)
+{
+    uint32_t left, right;
+    for (size_t start = 0; start < text.size; start += character_read(text.data + start, &left)) {
+        size_t i = start, k = 0;
+        bool is_equal = true;
+        while (is_equal && i < text.size && k < part.size) {
+            i += character_read(text.data + i, &left);
+            k += character_read(part.data + k, &right);
+            is_equal = character_fold(left) == character_fold(right);
+        }
+        if (is_equal && k == part.size)
+            return true;
+    }
+    return false;
+}
+
+static bool is_request_with(const struct filtered *run, struct bytes text)
+{
+    struct id128 id;
+    if (run->row->submission.size == 0 || !utf8_is_valid(text))
+        return false;
+    return (id128_parse(text, &id) && id128_equal(id, run->id)) ||
+           contains_folded(run_request_title(run->row), text) ||
+           contains_folded(run->row->started_by, text);
+}
+
 static bool comparison_is_so(const struct filter *filter, const struct filtered *run)
 {
     const struct run_row *row = run->row;
@@ -194,6 +224,8 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return has_cause(filter, run) == (filter->order == IS_EQUAL);
     case OF_ERROR:
         return text_is_so(filter, run->error);
+    case OF_REQUEST:
+        return is_request_with(run, filter->value.bytes) == (filter->order == IS_EQUAL);
     case OF_RUN:
         return text_is_so(filter, id128_bytes(&run->id));
     case OF_PARENT:

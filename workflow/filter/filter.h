@@ -45,6 +45,7 @@ enum filter_subject {
     OF_PARENT,
     OF_RUN,
     OF_ERROR,
+    OF_REQUEST,
 };
 
 enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_LEAST };

@@ -356,6 +356,9 @@ static enum pawl_error typed_read(struct reader *reader, enum type type, struct 
     case TYPE_TEXT:
         if (filter->subject == OF_CAUSE && filter->order != IS_EQUAL && filter->order != IS_UNEQUAL)
             return wrong(reader, piece, "@cause can be compared only with = or !=");
+        if (filter->subject == OF_REQUEST && filter->order != IS_EQUAL &&
+            filter->order != IS_UNEQUAL)
+            return wrong(reader, piece, "@request can be compared only with = or !=");
         if ((filter->subject == OF_TASK || filter->subject == OF_PARENT) &&
             filter->order != IS_EQUAL && filter->order != IS_UNEQUAL)
             return wrong(reader, piece, "@task and @parent can be compared only with = or !=");

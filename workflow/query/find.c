@@ -6,6 +6,7 @@
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/details.h"
 #include "workflow/query/scan/names.h"
+#include "workflow/rows/find.h"
 
 enum {
     PAGE_DEFAULT = 50,
@@ -63,12 +64,17 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
         return page->has_details ? task_counts_add(&page->task_counts, query, &run, &page->row)
                                  : PAWL_OK;
 
-    const uint32_t pair_count = 8u + query_has_attributes(&run);
+    const bool is_request = page->has_details && run.row.submission.size > 0;
+    const uint32_t pair_count = 8u + query_has_attributes(&run) + 2u * is_request;
     if (page->has_details) {
         TRY(details_pack(query, &run, pair_count, &page->row));
     } else {
         pack_map(query->scratch, pair_count);
         query_head_pack(query->scratch, &run);
+    }
+    if (is_request) {
+        pack_pair_string(query->scratch, "requestTitle", run_request_title(&run.row));
+        pack_pair_string(query->scratch, "requestedBy", run.row.started_by);
     }
     return query_attributes_pack(query, &run);
 }

@@ -4,19 +4,12 @@
 #include <assert.h>
 #include <stdio.h>
 
-#include "workflow/query/scan/answer.h"
+#include "workflow/query/people/request_view.h"
+#include "workflow/query/people/task_view.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
-#include "workflow/time/time.h"
 
 enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, EXCLUDED_MAX = 1000, STREAMS_MAX = 1000 };
-
-struct open_task {
-    struct query_run run;
-    const struct step_row *step; /* NULL: there is no such task */
-    struct human_task task;
-};
 
 static enum pawl_error task_find(struct query *query, struct bytes space, struct id128 run,
                                  uint32_t number, struct open_task *found)
@@ -36,64 +29,11 @@ static enum pawl_error task_find(struct query *query, struct bytes space, struct
     return PAWL_OK;
 }
 
-static void part_pack(struct buffer *out, struct bytes arguments, const char *key)
-{
-    const struct bytes part = value_map_part(arguments, bytes_string(key));
-    pack_text(out, key);
-    pack_value(out, part.size > 0 ? part : value_null);
-}
-
-enum detail { DETAIL_LISTED, DETAIL_WHOLE, DETAIL_OPERATOR };
-
 static bool is_listed(const struct msg_tasks *asked, enum verb verb, const struct human_task *task)
 {
     if (verb == VERB_CONTROL)
         return asked->user.size == 0 || wf_human_is_with(task, asked->user);
     return wf_human_standing(task, &asked->viewer) == HUMAN_CANDIDATE;
-}
-
-/* Reveals nothing else of the run: the viewer may lack the permission to read it. */
-static enum pawl_error task_pack(struct query *query, const struct open_task *found,
-                                 enum detail detail)
-{
-    struct buffer *out = query->scratch;
-    assert(found->step != NULL);
-    struct bytes arguments = found->step->arguments;
-    char id[HUMAN_ID_BYTES];
-    if (found->step->arguments_value != 0)
-        TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
-                        &arguments));
-    wf_human_id_format(found->run.id, found->task.number, id);
-    const bool is_whole = detail == DETAIL_WHOLE;
-    const bool has_rejection =
-        is_whole && value_map_part(arguments, BYTES_LITERAL("requiredToReject")).size > 0;
-    pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole +
-                      has_rejection + 4u * (detail == DETAIL_OPERATOR));
-    pack_pair_string(out, "id", bytes_string(id));
-    pack_pair_string(out, "namespace", found->run.row.namespace_name);
-    part_pack(out, arguments, "title");
-    pack_text(out, "openedAt");
-    time_pack(found->task.opened_us, out);
-    if (found->task.due_us != 0) {
-        pack_text(out, "dueAt");
-        time_pack(found->task.due_us, out);
-    }
-    if (found->task.by.size > 0)
-        pack_pair_string(out, "claimedBy", found->task.by);
-    if (is_whole) {
-        part_pack(out, arguments, "show");
-        pack_text(out, "form");
-        wf_task_form_pack(arguments, bytes_of(NULL, 0), out);
-    }
-    if (has_rejection)
-        part_pack(out, arguments, "requiredToReject");
-    if (detail == DETAIL_OPERATOR) {
-        pack_pair_string(out, "workflowId", found->run.row.workflow_id);
-        wf_human_names_pack(out, "users", found->task.users);
-        wf_human_names_pack(out, "groups", found->task.groups);
-        wf_human_names_pack(out, "excluded", found->task.except);
-    }
-    return PAWL_OK;
 }
 
 static enum pawl_error one_show(struct query *query, const struct msg_tasks *asked)
@@ -107,7 +47,8 @@ static enum pawl_error one_show(struct query *query, const struct msg_tasks *ask
         return wf_human_admit(HUMAN_STRANGER, &query->reason, query->diag);
     TRY(wf_human_admit(wf_human_standing(&found.task, &asked->viewer), &query->reason,
                        query->diag));
-    return task_pack(query, &found, DETAIL_WHOLE);
+    TRY(request_view_make(query, &found.run, AUDIENCE_CANDIDATE, NULL, &found.request));
+    return task_view_pack(query, &found, DETAIL_WHOLE);
 }
 
 /* ---- a page ---- */
@@ -310,11 +251,12 @@ static enum pawl_error page_show(struct query *query, const struct msg_tasks *as
     TRY(merge_open(query, asked, &merge));
     while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
            query->arena->used < ARENA_BYTES_MAX / 2 && out->size - begin < VALUE_BYTES_MAX) {
-        struct open_task found;
+        struct open_task found = {.step = NULL};
         TRY(merge_take(query, &merge, &found));
         const bool is_shown = is_listed(asked, verb, &found.task);
         if (is_shown)
-            TRY(task_pack(query, &found, verb == VERB_CONTROL ? DETAIL_OPERATOR : DETAIL_LISTED));
+            TRY(task_view_pack(query, &found,
+                               verb == VERB_CONTROL ? DETAIL_OPERATOR : DETAIL_LISTED));
         count += is_shown;
         excluded_count += !is_shown;
     }

@@ -1,4 +1,5 @@
 /* One run in full. */
+#include "workflow/query/people/request_view.h"
 #include "workflow/query/scan/answer.h"
 
 #include "proto/base/utf8.h"
@@ -385,7 +386,7 @@ static void queue_pack(struct buffer *out, const struct run_row *row)
 
 static enum pawl_error show_pack(struct query *query, const struct query_run *run)
 {
-    struct bytes input, result, loops;
+    struct bytes input, result, loops, request;
     struct buffer *out = query->scratch;
     const struct definition *definition = NULL;
     if (!run->row.is_quarantined) /* compiling the definition may be what fails */
@@ -393,6 +394,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     TRY(query_value(query, run->id, &run->row.values, run->row.input, &input));
     TRY(query_value(query, run->id, &run->row.values, run->row.result, &result));
     TRY(query_loops(query, run, definition, &loops));
+    TRY(request_view_make(query, run, AUDIENCE_OPERATOR, NULL, &request));
     const struct omitted omitted[3] = {{"steps", past_shown(run->row.step_last)},
                                        {"compensations", past_shown(run->row.undos.count)},
                                        {"incidents", past_shown(run->row.incident_last)}};
@@ -403,7 +405,8 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
                       (run->row.priority != 0) + (kinds > 0) + (run->row.tokens.count > 1) +
                       query_has_attributes(run) + !id128_is_none(run->row.parent.run) +
                       (run->row.context != 0) + (run->row.arrivals.count > 0) + (loops.size > 0) +
-                      run_is_queued(&run->row) + !id128_is_none(run->row.behind));
+                      run_is_queued(&run->row) + !id128_is_none(run->row.behind) +
+                      (request.size > 0));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);
@@ -412,6 +415,10 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     TRY(query_attributes_pack(query, run));
     TRY(positions_pack(out, run, definition));
     pack_value(out, loops);
+    if (request.size > 0) {
+        pack_text(out, "request");
+        pack_value(out, request);
+    }
     pack_text(out, "input");
     pack_value(out, input);
     pack_text(out, run->row.status == RUN_COMPLETED ? "output" : "fault");

@@ -31,4 +31,13 @@ MUST_USE enum pawl_error find_child(const struct changes *rows, struct id128 par
 MUST_USE enum pawl_error find_kept_events(const struct changes *rows, struct bytes namespace_name,
                                           struct events_row *row_out);
 
+/* Returns the title of a request, which follows its requester in `submission`, or no bytes. */
+static inline struct bytes run_request_title(const struct run_row *row)
+{
+    const size_t skipped = sizeof(struct id128);
+    return row->submission.size > skipped
+               ? bytes_of(row->submission.data + skipped, row->submission.size - skipped)
+               : bytes_of(NULL, 0);
+}
+
 #endif

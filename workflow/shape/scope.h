@@ -38,6 +38,7 @@ struct task_shapes {
     const struct shape *output;   /* after output.as */
     const struct shape *exported; /* $context after export.as */
     struct state branch_end;      /* of a branch of a fork */
+    const struct shape *shared; /* of a fork that shares $context: every value that it has there */
     const struct shape *arguments, *undo_arguments;
     const struct shape *items;        /* of for.in */
     const struct variable *variables; /* of the enclosing tasks */

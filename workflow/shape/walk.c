@@ -17,6 +17,7 @@ struct walk {
     struct state ended;              /* by `then: end` */
     const struct shape *contexts;    /* every $context since the innermost catching task began */
     const struct shape *run_context; /* outside of all forks; NULL if the task is in none */
+    const struct shape *shared;      /* what other branches can make of $context; NULL: nothing */
     uint32_t inlined_depth;
 };
 
@@ -46,6 +47,14 @@ static struct state state_union(struct walk *walk, struct state a, struct state 
 static struct task_shapes *shapes_of(const struct walk *walk, const struct task *task)
 {
     return &walk->flow->tasks[task->index];
+}
+
+/* In a shared fork, another branch can replace $context between any two expressions. */
+static const struct shape *context_widen(struct walk *walk, const struct shape *context)
+{
+    return walk->shared != NULL && context != &shape_never
+               ? shape_union(walk->shapes, context, walk->shared)
+               : context;
 }
 
 /* ---- lists ---- */
@@ -202,7 +211,7 @@ static const struct shape *export_apply(struct walk *walk, struct scope scope,
                   clauses->export_schema);
     walk->contexts = shape_union(walk->shapes, walk->contexts, context);
     shapes_of(walk, scope.task)->exported = context != &shape_never ? context : NULL;
-    return context;
+    return context_widen(walk, context);
 }
 
 static void compensation_visit(struct walk *walk, struct scope scope, const struct shape *output)
@@ -262,7 +271,7 @@ static struct state for_visit(struct walk *walk, struct scope scope)
     const struct bytes names = part_of(task->source, "for");
     const struct resumed_task *resumed = &shapes_of(walk, task)->resumed;
     const bool is_last = scope.has_started && resumed->is_last_item;
-    const struct shape *contexts;
+    const struct shape *contexts, *shared = walk->shared;
     const struct shape *items =
         scope.has_started ? resumed->items : scope_render(walk->flow, scope, spec->in);
     const struct shape *item = (items->kinds & KIND_ARRAY) != 0 ? items->element : &shape_any;
@@ -271,8 +280,10 @@ static struct state for_visit(struct walk *walk, struct scope scope)
     scope_bind(walk->flow, &scope, 1, names, "at", "index", spec->round_slot,
                shape_of_kinds(walk->shapes, KIND_NUMBER, task_origin(task)));
     struct state next = task->concurrency > 0 && !is_last ? scope_state(scope) : start_of(scope);
+    walk->shared = task->concurrency > 0 ? NULL : shared;
     const struct state end = list_watch(walk, task->first, item == &shape_never ? unreached : next,
                                         scope.variables, &contexts);
+    walk->shared = shared;
     if (task->concurrency == 0 && item != &shape_never) {
         next = state_union(walk, next, end);
         if (spec->tolerated_max > 0)
@@ -311,7 +322,7 @@ static const struct shape *members_keep(struct shapes *shapes, const struct shap
 
 /* The union of the branches' contexts contains their merge; see `*` in operations.c. Unless the
  * branches compete, the merge also has every member that one of them is certain to have. */
-static struct state fork_visit(struct walk *walk, struct scope scope)
+static struct state branches_visit(struct walk *walk, struct scope scope)
 {
     const struct task *task = scope.task;
     const struct fork_spec *spec = task->spec;
@@ -320,7 +331,8 @@ static struct state fork_visit(struct walk *walk, struct scope scope)
     struct state all = {spec->count == 0 ? &shape_null : &shape_never, scope.context};
     if (outputs == NULL)
         return unreached;
-    walk->run_context = outer != NULL ? outer : scope.context;
+    if (!task->shares_context)
+        walk->run_context = outer != NULL ? outer : scope.context;
     for (uint32_t i = 0, branch = task->first; i < spec->count; i++) {
         const struct state end = list_visit(walk, branch, start_of(scope), scope.variables);
         walk->flow->tasks[branch].branch_end = end;
@@ -333,13 +345,38 @@ static struct state fork_visit(struct walk *walk, struct scope scope)
     if (spec->is_competing)
         return all;
 
-    for (uint32_t i = 0, branch = task->first; i < spec->count; i++) {
+    for (uint32_t i = 0, branch = task->first; i < spec->count && !task->shares_context; i++) {
         all.context =
             members_keep(walk->shapes, all.context, walk->flow->tasks[branch].branch_end.context);
         branch = walk->flow->definition->tasks[branch]->last + 1;
     }
     all.data = shape_tuple(walk->shapes, outputs, spec->count, task_origin(task));
     return all;
+}
+
+/* The branches of a shared fork see every $context that an earlier pass has found in any of them. */
+static struct state fork_visit(struct walk *walk, struct scope scope)
+{
+    struct task_shapes *fork = shapes_of(walk, scope.task);
+    const struct shape *shared = walk->shared, *contexts = walk->contexts;
+    const bool is_shared = scope.task->shares_context;
+    if (is_shared) {
+        fork->shared = shape_union(walk->shapes, fork->shared != NULL ? fork->shared : &shape_never,
+                                   scope.context);
+        walk->contexts = fork->shared;
+    }
+
+    walk->shared = is_shared ? fork->shared : NULL;
+    struct state end = branches_visit(walk, scope);
+    walk->shared = shared;
+
+    if (is_shared) {
+        walk->needs_pass |= walk->contexts != fork->shared;
+        fork->shared = walk->contexts;
+        walk->contexts = shape_union(walk->shapes, contexts, fork->shared);
+    }
+    end.context = context_widen(walk, end.context);
+    return end;
 }
 
 /* Returns one element of the output of a listen or a subscription, and $context between events. */
@@ -510,6 +547,7 @@ static struct outcome task_resume(struct walk *walk, struct scope scope)
 {
     const struct resumed_task *resumed = &shapes_of(walk, scope.task)->resumed;
     scope = scope_at(scope, resumed->open);
+    scope.context = context_widen(walk, scope.context);
     scope.input = scope.dot;
     scope.has_started = true;
     if (is_reached(resumed->result))
@@ -536,6 +574,7 @@ static struct outcome task_visit(struct walk *walk, const struct task *task, str
         resumed = task_resume(walk, scope);
     if (!is_reached(entry))
         return resumed;
+    scope.context = context_widen(walk, scope.context);
     scope_test(walk->flow, scope, task->condition);
     scope.dot = validated(walk, task, scope.dot, task->input_schema);
     if (task->index == 0 && walk->flow->observe != NULL) { /* only lint looks at these */

@@ -8,6 +8,7 @@
  * what the branches have changed in it is laid over the one before, in the order of the branches;
  * of competing ones only the winner's counts.
  * 4. An error that leaves a branch is one of the fork, and ends the others.
+ * 5. With `context: shared`, rule 3 does not apply: the branches use the $context around the fork.
  */
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
@@ -19,7 +20,8 @@
 #include "workflow/tasks/specs.h"
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
- * another one may count on it. */
+ * another one may count on it. A third element is what a branch of a shared fork around this one
+ * has made of it meanwhile. */
 static const char merge[] =
     "def lay($old; $new):\n"
     "  if type == \"object\" and ($new | type) == \"object\" then\n"
@@ -28,7 +30,8 @@ static const char merge[] =
     "        if ($before | has($key)) and $before[$key] == $new[$key] then .\n"
     "        else .[$key] |= lay($before[$key]; $new[$key]) end)\n"
     "  else $new end;\n"
-    ". as [$old, $all] | reduce ($all[] | select(. != $old)) as $new ($old; lay($old; $new))";
+    ". as [$old, $all]\n"
+    "| reduce ($all[] | select(. != $old)) as $new (.[2] // $old; lay($old; $new))";
 
 static enum pawl_error merge_read(struct compile *compile, struct template *merged)
 {
@@ -65,12 +68,34 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
     return PAWL_OK;
 }
 
+static enum pawl_error fork_read_metadata(struct compile *compile, struct bytes node,
+                                          struct task *task)
+{
+    static const struct key_rule rules[] = {{"context", NULL}, {NULL, NULL}};
+    struct bytes part, mode;
+    CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a 'fork'", rules));
+    if (!node_get(node, "context", &part))
+        return PAWL_OK;
+
+    TRY(node_want_string(compile, part, "'context'", &mode));
+    if (!bytes_equal(mode, BYTES_LITERAL("shared")))
+        return compile_fail(compile, part, PAWL_E_INVALID,
+                            FINDING(compile, INVALID_VALUE, named_string("key", "context"),
+                                    named_text("value", mode)),
+                            "'context' must be 'shared', not '%.*s'", TEXT_OF(mode));
+
+    task->shares_context = true;
+    compile_need_level(compile, LEVEL_RECORDS);
+    return PAWL_OK;
+}
+
 static enum pawl_error fork_run(struct decide *decide, struct run *run, struct token *token,
                                 const struct task *task)
 {
     struct task_frame *frame = wf_token_top(token);
     const uint32_t input = frame->input;
-    frame->context_before = frame->context = *wf_token_context(run, token, frame);
+    if (!task->shares_context)
+        frame->context_before = frame->context = *wf_token_context(run, token, frame);
     if (task->first == 0) {
         wf_token_resume(token, 0);
         return PAWL_OK;
@@ -144,8 +169,12 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
     struct task_frame *frame = wf_token_top(token);
     const struct fork_spec *spec = wf_run_task(run, frame)->spec;
     struct place place = {.token = token, .frame = frame};
-    struct template both[2] = {{.kind = TEMPLATE_VALUE}, {.kind = TEMPLATE_VALUE}};
-    const struct template question = {.kind = TEMPLATE_ARRAY, .parts = both, .count = 2};
+    struct template both[3] = {
+        {.kind = TEMPLATE_VALUE}, {.kind = TEMPLATE_VALUE}, {.kind = TEMPLATE_VALUE}};
+    const uint32_t current = *wf_token_context(run, token, frame);
+    const bool has_moved = current != frame->context_before;
+    const struct template question = {
+        .kind = TEMPLATE_ARRAY, .parts = both, .count = 2u + has_moved};
     struct bytes merged;
     bool is_changed = false;
     for (uint32_t i = 0; i < ends->count; i++)
@@ -155,6 +184,8 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* the branches have spent theirs */
     TRY(wf_value_get(decide, run, frame->context_before, &both[0].value));
     TRY(array_make(decide, run, &place, ends, context_of, &both[1].value));
+    if (has_moved)
+        TRY(wf_value_get(decide, run, current, &both[2].value));
     TRY(wf_render(decide, run, &place, &question, &place.dot));
     TRY(wf_render(decide, run, &place, &spec->merged, &merged));
     return wf_value_add(decide, run, merged, wf_token_context(run, token, frame));
@@ -178,7 +209,8 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
         token->row.joined_us = decide->context->now_us;
         return PAWL_OK;
     }
-    TRY(context_merge(decide, run, token, &ends));
+    if (!task->shares_context)
+        TRY(context_merge(decide, run, token, &ends));
     for (uint32_t i = 0; i < ends.count; i++)
         wf_reply_join(token, ends.branch[i]);
     if (!spec->is_competing) {
@@ -204,6 +236,7 @@ const struct task_kind task_fork = {
     .key = "fork",
     .has_branches = true,
     .read = fork_read,
+    .read_metadata = fork_read_metadata,
     .run = fork_run,
     .resume = fork_resume,
     .is_finishing = fork_is_finishing,

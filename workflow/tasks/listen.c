@@ -118,14 +118,31 @@ static enum pawl_error gathering_read(struct compile *compile, struct bytes node
     return gather_read(compile, node, &spec->gather);
 }
 
+static enum pawl_error signals_only_read(struct compile *compile, struct bytes node,
+                                         struct task *task)
+{
+    compile_need_level(compile, LEVEL_RECORDS);
+    TRY(node_want_bool(compile, node, "'signalsOnly'", &task->takes_only_signals));
+    for (uint32_t i = 0; task->takes_only_signals && i < task->filter_count; i++)
+        if (task->filters[i].type.size == 0)
+            return compile_fail(compile, node, PAWL_E_INVALID,
+                                FINDING(compile, MISSING_KEY, named_string("key", "type")),
+                                "with 'signalsOnly', each filter needs a 'type' that is neither a "
+                                "pattern nor an expression");
+    return PAWL_OK;
+}
+
 static enum pawl_error listen_read_metadata(struct compile *compile, struct bytes node,
                                             struct task *task)
 {
-    static const struct key_rule rules[] = {{"since", NULL}, {"gather", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"since", NULL}, {"gather", NULL}, {"signalsOnly", NULL}, {NULL, NULL}};
     struct bytes part, since;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a 'listen'", rules));
     if (node_get(node, "gather", &part))
         CHECK(compile, gathering_read(compile, part, task));
+    if (node_get(node, "signalsOnly", &part))
+        CHECK(compile, signals_only_read(compile, part, task));
     if (!node_get(node, "since", &part))
         return PAWL_OK;
     TRY(node_want_string(compile, part, "'since'", &since));

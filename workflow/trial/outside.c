@@ -75,6 +75,17 @@ enum pawl_error stand_in_write(const struct scenarios *scenarios, const struct t
     return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
+static bool is_signal_type(const struct definition *definition, struct bytes type)
+{
+    for (uint32_t i = 1; i < definition->task_count; i++) {
+        const struct task *task = definition->tasks[i];
+        for (uint32_t k = 0; task->takes_only_signals && k < task->filter_count; k++)
+            if (bytes_equal(task->filters[k].type, type))
+                return true;
+    }
+    return false;
+}
+
 struct msg_publish event_request(const struct definition *definition,
                                  const struct scenario *scenario, const struct timed_event *event)
 {
@@ -82,6 +93,9 @@ struct msg_publish event_request(const struct definition *definition,
                                   .event = event->event,
                                   .is_for_run = event->wants_reply || event->starts,
                                   .wants_reply = event->wants_reply};
+    request.is_for_run |=
+        !event->is_before_start &&
+        is_signal_type(definition, value_map_string(event->event, BYTES_LITERAL("type")));
     if (request.is_for_run)
         request.workflow_id = BYTES_LITERAL("scenario");
     if (event->starts) {

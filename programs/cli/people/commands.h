@@ -9,6 +9,8 @@ enum exit_code people_task_release(const struct arguments *arguments);
 enum exit_code people_task_reassign(const struct arguments *arguments);
 enum exit_code people_request_forms(const struct arguments *arguments);
 enum exit_code people_request_submit(const struct arguments *arguments);
+enum exit_code people_request_complete(const struct arguments *arguments);
+enum exit_code people_request_withdraw(const struct arguments *arguments);
 enum exit_code people_request_ls(const struct arguments *arguments);
 enum exit_code people_request_show(const struct arguments *arguments);
 

@@ -140,6 +140,8 @@ components:
           type: array
           items: {type: string}
           description: Replaces the form's `required` if `approved` is false. A list omits it.
+        request:
+          $ref: '#/components/schemas/RequestDetails'
       example: &example
         {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
     HumanTaskList:

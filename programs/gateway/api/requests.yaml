@@ -73,7 +73,8 @@ paths:
       x-permission: request
       parameters:
         - *namespace
-        - name: id
+        - &request-id
+          name: id
           in: path
           required: true
           description: The ID of the request, which is also the ID of its run.
@@ -83,6 +84,45 @@ paths:
         '200':
           description: The request.
           content: {application/json: {schema: {$ref: '#/components/schemas/SubmittedRequest'}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/requests/{id}/withdraw:
+    post:
+      operationId: withdrawRequest
+      tags: [workflows]
+      summary: Cancel one of the caller's requests
+      x-permission: request
+      description: >-
+        The run compensates its steps. The call fails with 409 if the definition does not offer
+        withdrawal, or if the request has finished or is paused.
+      parameters: [*namespace, *request-id, {$ref: '#/components/parameters/IdempotencyKey'}]
+      responses:
+        '200':
+          description: The request is cancelled, or is being cancelled.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SubmissionReceipt'}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/namespaces/{namespace}/request-tasks/{taskId}/complete:
+    post:
+      operationId: completeRequestTask
+      tags: [workflows]
+      summary: Complete a human task that one of the caller's requests has for the caller
+      x-permission: request
+      description: Data that does not fit the form fails with 400, and the task stays open.
+      parameters:
+        - *namespace
+        - name: taskId
+          in: path
+          required: true
+          description: The ID of one of the request's `tasks`.
+          schema: *name
+          example: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42-3
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/HumanTaskDecision'}}}
+      responses:
+        '200':
+          description: The task is completed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/HumanTaskChange'}}}
         default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:
@@ -118,18 +158,75 @@ components:
         id: {type: string}
         namespace: {type: string}
       example: {id: *id, namespace: shop}
+    RequestDecision:
+      type: object
+      required: [title, actor, decidedAt, round]
+      properties:
+        title: {type: string, description: The title of the human task.}
+        actor: {type: string}
+        decidedAt: {type: string, format: date-time}
+        round: {type: integer, description: 'Counts from 1, and rises when a task is decided again.'}
+        answer: {description: 'The value of the field with `x-buttons`, or of `approved`.'}
+        label: {type: string, description: The title of that answer.}
+        reason: {type: string, description: The value of the field `reason`.}
+      example:
+        {title: Approve the laptop, actor: manager, decidedAt: '2026-12-01T10:00:00.000Z', round: 1,
+         answer: back, label: Send back, reason: Too many}
+    RequestDetails:
+      type: object
+      description: A request, as far as the caller may see it.
+      required: [id, namespace, definition, title, status, submittedAt]
+      properties:
+        <<: &details
+          id: {type: string}
+          namespace: {type: string}
+          definition: {type: string}
+          title: {type: string}
+          status: {type: string, enum: [running, completed, failed, cancelled]}
+          submittedAt: {type: string, format: date-time}
+          finishedAt: {type: string, format: date-time}
+          outcome: {description: The declared fields of the output of a completed run.}
+          requestedBy: {type: string}
+          fields: {description: The current values of the declared fields. A list omits it.}
+          fieldSchemas: {description: 'The JSON Schema of each of those fields, in order.'}
+          decisions:
+            type: array
+            description: The completed human tasks, oldest first. A list omits it.
+            items: {$ref: '#/components/schemas/RequestDecision'}
+          truncated:
+            type: boolean
+            description: The fields were too large, or earlier decisions are missing.
+      example:
+        {id: *id, namespace: shop, definition: laptop, title: Small laptop, status: running,
+         submittedAt: '2026-12-01T09:00:00.000Z', requestedBy: employee, fields: {model: Small}}
+    RequestTask:
+      type: object
+      required: [id, namespace, title, openedAt]
+      properties:
+        id: {type: string}
+        namespace: {type: string}
+        title: {type: string}
+        openedAt: {type: string, format: date-time}
+        dueAt: {type: string, format: date-time, description: When the task times out.}
+        show: {description: The data to show. A list omits it.}
+        form: {description: The JSON Schema of the answer. A list omits it.}
+        requiredToReject:
+          type: array
+          items: {type: string}
+          description: Replaces the form's `required` if `approved` is false. A list omits it.
+      example:
+        {id: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42-3, namespace: shop, title: Correct your order,
+         openedAt: '2026-12-01T10:00:00.000Z'}
     SubmittedRequest:
       type: object
       required: [id, namespace, definition, title, status, submittedAt]
       properties:
-        id: {type: string}
-        namespace: {type: string}
-        definition: {type: string}
-        title: {type: string}
-        status: {type: string, enum: [running, completed, failed, cancelled]}
-        submittedAt: {type: string, format: date-time}
-        finishedAt: {type: string, format: date-time}
-        outcome: {description: The declared fields of the output of a completed run.}
+        <<: *details
+        canWithdraw: {type: boolean, description: Present if the caller can withdraw the request.}
+        tasks:
+          type: array
+          description: The open human tasks that name the caller, if there are any.
+          items: {$ref: '#/components/schemas/RequestTask'}
       example: &request
         {id: *id, namespace: shop, definition: laptop, title: Small laptop, status: running,
          submittedAt: '2026-12-01T09:00:00.000Z'}

@@ -320,6 +320,8 @@ components:
           description: >-
             With `details`, the first 500 bytes of the error of a faulted run, or of an open
             incident.
+        requestTitle: {type: string, description: 'With `details`, the title of a request.'}
+        requestedBy: {type: string, description: 'With `details`, the name of its requester.'}
         unknownKeys:
           type: array
           description: >-
@@ -399,6 +401,7 @@ components:
           type: array
           description: The progress of the first 32 loops that the run is in.
           items: {$ref: '#/components/schemas/LoopProgress'}
+        request: {$ref: '#/components/schemas/RequestDetails'}
         input: {description: The input of the workflow.}
         output: {description: 'The output, once the run has completed.'}
         error: {$ref: '#/components/schemas/WorkflowError', x-from: fault}

@@ -30,3 +30,18 @@ void route_get_request(struct request *request)
 {
     REQUEST_CALL(request, request_relay, pawl_request_show, request_text(request, "id"));
 }
+
+void route_complete_request_task(struct request *request)
+{
+    const struct pawl_request_change change = {.size = sizeof change,
+                                               .id = request_text(request, "taskId"),
+                                               .data_json = body_json(request, "data")};
+    REQUEST_CALL(request, request_relay, pawl_request_complete, &change);
+}
+
+void route_withdraw_request(struct request *request)
+{
+    const struct pawl_request_change change = {.size = sizeof change,
+                                               .id = request_text(request, "id")};
+    REQUEST_CALL(request, request_relay, pawl_request_withdraw, &change);
+}

@@ -221,6 +221,8 @@ static bool around_check(struct difference *difference, const struct task *task,
         because = "gains or loses concurrency, tolerate or collect in the new version";
     else if (tasks->to->tasks[there]->kind != around->kind)
         because = "is another kind of task in the new version";
+    else if (tasks->to->tasks[there]->shares_context != around->shares_context)
+        because = "gains or loses 'context: shared' in the new version";
     else if (around->kind->has_branches && !counterpart_has_branches(tasks, around))
         because = "has other branches in the new version";
     else if (!bytes_equal(tasks->to->tasks[there]->call_type, around->call_type))

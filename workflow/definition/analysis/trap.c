@@ -182,6 +182,40 @@ static bool needs_only_a_worker(const struct task *task)
     return !task->is_human && !task->is_part && task->callback_secret.size == 0;
 }
 
+/* Returns whether a branch starts with a `wait`, and then finishes without waiting for a person, an
+ * event or another round. */
+static bool is_deadline_branch(const struct compile *compile, const struct task *branch)
+{
+    const struct task *first = branch;
+    while (first->first != 0 && first->condition == NULL && !first->kind->has_rounds)
+        first = compile->tasks[first->first];
+    if (strcmp(first->kind->key, "wait") != 0 || first->condition != NULL)
+        return false;
+
+    for (uint32_t i = branch->index; i <= branch->last; i++) {
+        const struct task *task = compile->tasks[i];
+        struct way_on way;
+        if (task->is_human || task->filter_count > 0)
+            return false;
+        for (uint32_t k = 0; task_way(task, k, &way); k++)
+            if (way.flow->kind == FLOW_TASK && way.flow->task <= i)
+                return false;
+    }
+    return true;
+}
+
+static bool races_deadline(const struct compile *compile, const struct task *fork,
+                           const struct task *branch)
+{
+    if (!value_map_is_true(value_map_part(fork->source, BYTES_LITERAL("fork")),
+                           BYTES_LITERAL("compete")))
+        return false;
+    for (uint32_t i = fork->index + 1; i <= fork->last; i = compile->tasks[i]->last + 1)
+        if (i != branch->index && is_deadline_branch(compile, compile->tasks[i]))
+            return true;
+    return false;
+}
+
 /* Of its own, or of something around it. */
 static bool has_time_limit(const struct compile *compile, const struct task *task)
 {
@@ -192,7 +226,8 @@ static bool has_time_limit(const struct compile *compile, const struct task *tas
         const struct catch_spec *spec = task->catch_spec;
         const bool is_tried = inner != task && spec != NULL && spec->retry != NULL &&
                               (spec->first == 0 || inner->index < spec->first);
-        if (task->timeout.is_given || (is_tried && spec->retry->attempt_limit.is_given))
+        if (task->timeout.is_given || (is_tried && spec->retry->attempt_limit.is_given) ||
+            (task->kind->has_branches && races_deadline(compile, task, inner)))
             return true;
         if (task->index == 0)
             return false;
@@ -210,6 +245,22 @@ static bool is_committed(const struct compile *compile, uint32_t task, uint32_t 
             (!commit->has_scope || task <= compile->tasks[commit->scope]->last))
             return true;
     }
+    return false;
+}
+
+/* Returns whether the task is in a `try` of the loop whose `catch` compensates it. A loop that
+ * jumps back after such a `try` repeats what was compensated. */
+static bool is_compensated_stage(const struct compile *compile, uint32_t task, uint32_t first)
+{
+    const struct task *stage = compile->tasks[first];
+    const struct catch_spec *spec = stage->catch_spec;
+    if (spec == NULL || spec->first == 0 || task >= spec->first)
+        return false;
+    for (uint32_t i = spec->first; i != 0; i = compile->tasks[i]->next)
+        if (compile->tasks[i]->condition == NULL &&
+            bytes_equal(value_map_string(compile->tasks[i]->source, BYTES_LITERAL("call")),
+                        BYTES_LITERAL("pawl.compensate")))
+            return true;
     return false;
 }
 
@@ -250,7 +301,8 @@ static enum pawl_error uncommitted_find(struct compile *compile)
         for (uint32_t i = first; i <= last; i++) {
             const struct task *task = compile->tasks[i];
             const bool is_child = task->awaits_child && has_saga_children;
-            if ((task->compensation == NULL && !is_child) || is_committed(compile, i, first, last))
+            if ((task->compensation == NULL && !is_child) ||
+                is_committed(compile, i, first, last) || is_compensated_stage(compile, i, first))
                 continue;
             TRY(compile_warn(
                 compile, task->name,
@@ -262,7 +314,9 @@ static enum pawl_error uncommitted_find(struct compile *compile)
             compile_mark_pedantic(compile);
             break;
         }
-        first = last > first ? last : first;
+        /* The loops inside a stage are still to be checked. */
+        if (!is_compensated_stage(compile, first, first))
+            first = last > first ? last : first;
     }
     return PAWL_OK;
 }
@@ -342,9 +396,9 @@ static const char *const document_options[] = {"attributes", "defaults", "limits
                                                "priority",   "record",   "request", "runBy",
                                                "schedule",   "steps",    "tool",    NULL};
 static const char *const task_option_names[] = {
-    "atMostOnce",  "callback", "collect", "compensate", "compensateOn",
-    "concurrency", "failFast", "gather",  "keep",       "onFault",
-    "priority",    "record",   "since",   "tolerate",   NULL};
+    "atMostOnce", "callback",    "collect",  "compensate", "compensateOn", "concurrency",
+    "failFast",   "gather",      "keep",     "onFault",    "priority",     "record",
+    "since",      "signalsOnly", "tolerate", NULL};
 
 static enum pawl_error stray_options_find(struct compile *compile, struct bytes owner,
                                           const char *const *names)

@@ -2,7 +2,7 @@
 
 #include "proto/reasons/reasons.h"
 
-/* `correlate: {}` states that the filter is meant for signals or for broadcasts. */
+/* `correlate: {}` states that the filter is meant for broadcasts. */
 static bool matches_in_every_run(const struct event_filter *filter, struct bytes node)
 {
     struct bytes correlate;
@@ -41,7 +41,7 @@ enum pawl_error uncorrelated_listens_find(struct compile *compile)
         const struct task *task = compile->tasks[i];
         const struct event_filter *filters = task->filters;
         struct bytes to, until;
-        if (task->filter_count == 0 ||
+        if (task->filter_count == 0 || task->takes_only_signals ||
             !node_get(value_map_part(task->source, BYTES_LITERAL("listen")), "to", &to))
             continue;
         struct bytes shared = shared_filter_find(to, &filters);
@@ -49,13 +49,47 @@ enum pawl_error uncorrelated_listens_find(struct compile *compile)
             shared = shared_filter_find(until, &filters);
         if (shared.size == 0)
             continue;
-        TRY(compile_warn(compile, shared,
-                         FINDING(compile, UNCORRELATED_LISTEN, named_text("task", task->name)),
-                         "one published event can complete '%.*s' in every waiting run; add "
-                         "\"correlate: { id: { from: .data.id, expect: '${ $workflow.workflowId }' "
-                         "} }\", or \"correlate: {}\" if it waits for a signal or a broadcast",
-                         TEXT_OF(task->name)));
+        TRY(compile_warn(
+            compile, shared, FINDING(compile, UNCORRELATED_LISTEN, named_text("task", task->name)),
+            "one published event can complete '%.*s' in every waiting run; add "
+            "\"correlate: { id: { from: .data.id, expect: '${ $workflow.workflowId }' "
+            "} }\", 'signalsOnly: true' under metadata.pawl, or \"correlate: {}\" for a broadcast",
+            TEXT_OF(task->name)));
         compile_mark_code(compile);
+    }
+    return PAWL_OK;
+}
+
+static bool may_take(const struct task *task, struct bytes type)
+{
+    for (uint32_t i = 0; i < task->filter_count; i++)
+        if (task->filters[i].type.size == 0 || bytes_equal(task->filters[i].type, type))
+            return true;
+    return false;
+}
+
+static enum pawl_error rivals_reject(struct compile *compile, const struct task *task,
+                                     struct bytes type)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *other = compile->tasks[i];
+        if (!other->takes_only_signals && may_take(other, type))
+            return compile_fail(
+                compile, other->name, PAWL_E_INVALID,
+                FINDING(compile, CONFLICTING_KEYS, named_string("key", "signalsOnly")),
+                "'%.*s' can take published events of the type '%.*s', which '%.*s' accepts only as "
+                "a signal; give both 'signalsOnly', or different types",
+                TEXT_OF(other->name), TEXT_OF(type), TEXT_OF(task->name));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error mixed_signal_types_reject(struct compile *compile)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        for (uint32_t k = 0; task->takes_only_signals && k < task->filter_count; k++)
+            TRY(rivals_reject(compile, task, task->filters[k].type));
     }
     return PAWL_OK;
 }

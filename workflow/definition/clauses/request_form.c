@@ -18,7 +18,11 @@ bool request_form_read(struct bytes definition, struct request_form *form_out)
         .title = title.size > 0 ? title : value_map_string(head, BYTES_LITERAL("name")),
         .summary = value_map_string(head, BYTES_LITERAL("summary")),
         .schema = part_of(part_of(part_of(definition, "input"), "schema"), "document"),
-        .outcome = part_of(request, "outcome")};
+        .outcome = part_of(request, "outcome"),
+        .fields = part_of(request, "fields"),
+        .record = value_map_string(request, BYTES_LITERAL("record")),
+        .shows_decisions = value_map_is_true(request, BYTES_LITERAL("decisions")),
+        .offers_withdrawal = value_map_is_true(request, BYTES_LITERAL("withdraw"))};
     return request.size > 0;
 }
 
@@ -38,9 +42,55 @@ static enum pawl_error outcome_check(struct compile *compile, struct bytes list)
     return PAWL_OK;
 }
 
+static enum pawl_error fields_check(struct compile *compile, struct bytes map)
+{
+    struct node_pair field;
+    TRY(node_want_map(compile, map, "'fields'"));
+    for (struct node_pairs at = node_pairs_of(map); node_pair_next(&at, &field);)
+        CHECK(compile, compile_schema(compile, field.value));
+    return PAWL_OK;
+}
+
+static enum pawl_error record_read(struct compile *compile, struct bytes request, struct bytes node)
+{
+    struct bytes name, fields;
+    TRY(node_want_string(compile, node, "'record'", &name));
+    if (name.size == 0 || name.data[0] == '.' || name.data[0] == '$')
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, INVALID_VALUE, named_string("key", "record")),
+                            "'record' takes the name of a member of $context, such as 'request', "
+                            "and no expression");
+
+    compile->definition->keeps_record = compile->reads_context = true;
+    return node_want(compile, request, "a 'request' with a 'record'", "fields", &fields);
+}
+
+/* The options that decide what the page of a request offers. */
+static enum pawl_error page_read(struct compile *compile, struct bytes node)
+{
+    struct node_pair option;
+    bool flag;
+    for (struct node_pairs at = node_pairs_of(node); node_pair_next(&at, &option);) {
+        if (bytes_equal(option.key, BYTES_LITERAL("fields")))
+            CHECK(compile, fields_check(compile, option.value));
+        else if (bytes_equal(option.key, BYTES_LITERAL("record")))
+            CHECK(compile, record_read(compile, node, option.value));
+        else if (bytes_equal(option.key, BYTES_LITERAL("decisions")))
+            CHECK(compile, node_want_bool(compile, option.value, "'decisions'", &flag));
+        else if (bytes_equal(option.key, BYTES_LITERAL("withdraw")))
+            CHECK(compile, node_want_bool(compile, option.value, "'withdraw'", &flag));
+        else
+            continue;
+        compile_need_level(compile, LEVEL_RECORDS);
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error compile_request_form(struct compile *compile, struct bytes node)
 {
-    static const struct key_rule rules[] = {{"title", NULL}, {"outcome", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"title", NULL},     {"outcome", NULL},  {"fields", NULL}, {"record", NULL},
+        {"decisions", NULL}, {"withdraw", NULL}, {NULL, NULL}};
     const struct bytes schema = part_of(part_of(compile->document, "input"), "schema");
     struct bytes part, text;
     compile_need_level(compile, LEVEL_REQUESTS);
@@ -50,6 +100,7 @@ enum pawl_error compile_request_form(struct compile *compile, struct bytes node)
               compile_fail(compile, schema, PAWL_E_INVALID,
                            FINDING(compile, MISSING_KEY, named_string("key", "properties")),
                            "a request form needs its fields in input.schema.document.properties"));
+    TRY(page_read(compile, node));
     if (node_get(node, "outcome", &part))
         CHECK(compile, outcome_check(compile, part));
     if (!node_get(node, "title", &part))

@@ -9,6 +9,9 @@ struct request_form {
     struct bytes summary; /* may be empty, like the next two */
     struct bytes schema;
     struct bytes outcome; /* an array: the fields of the output that the requester sees */
+    struct bytes fields;  /* a map: the schema of each field that the request's page shows */
+    struct bytes record;  /* the member of $context that has those fields; empty: the input */
+    bool shows_decisions, offers_withdrawal;
 };
 
 /* Reads a whole definition. Returns false if it offers no form. */

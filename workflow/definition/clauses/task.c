@@ -119,10 +119,11 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
         return PAWL_OK;
     TRY(node_want_map(compile, pawl, "metadata.pawl of a task"));
     if (task->kind->read_metadata == NULL)
-        return compile_fail(compile, pawl, PAWL_E_INVALID,
-                            FINDING(compile, MISPLACED_KEY, named_string("key", "pawl")),
-                            "metadata.pawl is allowed only on a call, a try, a for, an emit or a "
-                            "listen, and not on a call of a built-in function");
+        return compile_fail(
+            compile, pawl, PAWL_E_INVALID,
+            FINDING(compile, MISPLACED_KEY, named_string("key", "pawl")),
+            "metadata.pawl is allowed only on a call, a try, a for, a fork, an emit "
+            "or a listen, and not on a call of a built-in function");
     return task->kind->read_metadata(compile, pawl, task);
 }
 

@@ -84,6 +84,8 @@ struct task {
     uint32_t filter_count;
     enum listen_since since;
     bool gathers;
+    bool takes_only_signals; /* of a listen */
+    bool shares_context;     /* of a fork: its branches use the $context around it */
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
     bool is_scope_a_round; /* and only in its current round */
     bool is_commit;
@@ -109,6 +111,12 @@ static inline const struct flow *task_flow_caught(const struct task *task)
     return spec != NULL && spec->has_flow ? &spec->flow : &task->flow;
 }
 
+/* Returns whether each branch or item of the task has its own copy of $context. */
+static inline bool task_copies_context(const struct task *task)
+{
+    return (task->kind->has_branches && !task->shares_context) || task->concurrency > 0;
+}
+
 /* Whether it is a `try` that can run its list again, under the same idempotency keys. */
 static inline bool task_may_repeat(const struct task *task)
 {
@@ -124,6 +132,7 @@ struct definition {
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     bool has_reply;         /* a task calls pawl.reply */
+    bool keeps_record;      /* a finished request keeps $context, which has its fields */
     bool reads_starter;     /* an expression names $workflow.startedBy */
     /* Imported from store format 4. A catch without `do` continues when its retries run out, `.` in
      * the conditions of a catch and of its retry is the try's input, and the conditions of a

@@ -647,6 +647,7 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
     case OF_VERSION:
     case OF_CHANGED:
     case OF_ERROR:
+    case OF_REQUEST:
     case OF_TASK:
         break;
     }

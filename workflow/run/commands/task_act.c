@@ -1,6 +1,7 @@
 /* CMD_TASK: a candidate claims, releases or completes a human task. A decision leaves the task's
  * candidates and its decider in TABLE_TAKEN, so that a later candidate learns who was first.
- * An operator, whose command has the verb `control`, releases or reassigns any task. */
+ * An operator, whose command has the verb `control`, releases or reassigns any task. A requester,
+ * whose command has the verb `request`, completes a task of their own request that names them. */
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
@@ -16,6 +17,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forms/submission.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
@@ -45,8 +47,11 @@ static enum pawl_error admit(struct decide *decide, const struct act *act)
 {
     if (is_operator(decide))
         return PAWL_OK;
-    return wf_human_admit(wf_human_standing(&act->task, &act->viewer), &decide->decision->reason,
-                          &decide->decision->diag);
+
+    const bool is_hidden = decide->command->verb == VERB_REQUEST &&
+                           !wf_submission_asks(&act->run.row, &act->task, &act->viewer);
+    return wf_human_admit(is_hidden ? HUMAN_STRANGER : wf_human_standing(&act->task, &act->viewer),
+                          &decide->decision->reason, &decide->decision->diag);
 }
 
 static enum pawl_error closed_fail(struct decide *decide, struct act *act)
@@ -232,6 +237,15 @@ static enum pawl_error replay_check(struct decide *decide, struct act *act)
     return wf_request_reject(decide, false, BYTES_LITERAL("by another user; nothing was changed"));
 }
 
+static bool is_permitted_act(const struct decide *decide, uint8_t act)
+{
+    if (is_operator(decide))
+        return act == TASK_RELEASE || act == TASK_REASSIGN;
+    if (decide->command->verb == VERB_REQUEST)
+        return act == TASK_COMPLETE;
+    return act >= TASK_CLAIM && act <= TASK_COMPLETE;
+}
+
 enum pawl_error wf_task_act(struct decide *decide)
 {
     const struct msg_task_act *asked = &decide->command->task;
@@ -241,8 +255,7 @@ enum pawl_error wf_task_act(struct decide *decide)
     bool is_answered;
     if (by != NULL)
         act.viewer = task_viewer_of(by);
-    if (is_operator(decide) ? asked->act != TASK_RELEASE && asked->act != TASK_REASSIGN
-                            : asked->act < TASK_CLAIM || asked->act > TASK_COMPLETE)
+    if (!is_permitted_act(decide, asked->act))
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown operation on a task");
     TRY(wf_permit(decide, asked->namespace_name));
     TRY(wf_request_answered(decide, &is_answered));

@@ -38,6 +38,7 @@ enum obstacle {
     IS_ELSEWHERE,
     IS_OTHERWISE,
     HAS_OTHER_BRANCHES,
+    HAS_OTHER_CONTEXT,
     COMES_AGAIN,
     IS_PASSED,
     IS_BEGUN,
@@ -57,6 +58,7 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [IS_OTHERWISE] =
         "another kind of task in that version: map it to another task, or let it finish",
     [HAS_OTHER_BRANCHES] = "its branches differ, and have started: let it finish",
+    [HAS_OTHER_CONTEXT] = "gains or loses 'context: shared', and has started: let it finish",
     [COMES_AGAIN] = "may be complete, but comes later in that version: rename it to run it again",
     [IS_PASSED] = "has not run, but comes earlier in that version: rename it to omit it",
     [IS_BEGUN] = "its call differs, and has started: let it finish, or skip it",
@@ -397,6 +399,10 @@ static enum pawl_error place_check(struct migration *migration, struct place *pl
         if (entry != 0 && task_from(migration, task)->kind->has_branches &&
             !counterpart_has_branches(&migration->tasks, task_from(migration, task)))
             TRY(meet(migration, HAS_OTHER_BRANCHES, task));
+        else if (entry != 0 && task_from(migration, task)->kind->has_branches &&
+                 task_from(migration, task)->shares_context !=
+                     migration->tasks.to->tasks[migration->tasks.there[task]]->shares_context)
+            TRY(meet(migration, HAS_OTHER_CONTEXT, task));
         else if (entry != 0 && counterpart_misses_items(&migration->tasks, task) &&
                  frame_has_discarded(&place->frames[i]))
             TRY(meet(migration, HAS_DISCARDED, task));

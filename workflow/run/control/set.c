@@ -356,7 +356,8 @@ static enum pawl_error branches_set(struct decide *decide, struct run *run,
         struct bytes before, after;
         if (wf_run_task(run, &frames[i])->concurrency > 0)
             TRY(item_set(decide, run, &frames[i], given, last));
-        if (!wf_run_task(run, &frames[i])->kind->has_branches)
+        if (!wf_run_task(run, &frames[i])->kind->has_branches ||
+            wf_run_task(run, &frames[i])->shares_context)
             continue;
         TRY(wf_value_get(decide, run, frames[i].context, &before));
         TRY(wf_lay_over(decide, before, given, &after));

@@ -8,6 +8,7 @@ MUST_USE enum pawl_error wf_start(struct decide *decide);
 MUST_USE enum pawl_error wf_report(struct decide *decide);
 MUST_USE enum pawl_error wf_finish(struct decide *decide);
 MUST_USE enum pawl_error wf_save(struct decide *decide);
+MUST_USE enum pawl_error wf_request_withdraw(struct decide *decide);
 MUST_USE enum pawl_error wf_task_act(struct decide *decide);
 MUST_USE enum pawl_error wf_deploy(struct decide *decide);
 MUST_USE enum pawl_error wf_undeploy(struct decide *decide);

@@ -7,6 +7,7 @@
 
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/topics.h"
@@ -170,6 +171,14 @@ static enum pawl_error topic_find(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
+/* Signals wait in the run, not at a topic. This topic stays empty, because no type is invalid UTF-8. */
+static struct topic signal_topic(const struct event_filter *filter)
+{
+    struct topic topic = wf_topic_of(BYTES_LITERAL("\xff"), bytes_of(NULL, 0), bytes_of(NULL, 0));
+    topic.answer = wf_sum(topic.answer, filter->type) | 1;
+    return topic;
+}
+
 /* What has changed of it changes where it listens: a filter may be met, or know what its events
  * have in common. */
 static enum pawl_error listening_place(struct decide *decide, const struct run *run,
@@ -181,7 +190,9 @@ static enum pawl_error listening_place(struct decide *decide, const struct run *
     struct listening_filter *filters = listening->filters.elements;
     TRY(wf_listening_get(decide, frame, &before));
     for (size_t i = 0; i < listening->filters.count; i++)
-        if (!filters[i].is_met)
+        if (task->takes_only_signals)
+            filters[i].topic = signal_topic(&task->filters[i]);
+        else if (!filters[i].is_met)
             TRY(topic_find(decide, run, &task->filters[i], listening, &filters[i]));
     TRY(wf_listening_rows(decide, run, &before, listening, is_new));
     return wf_listening_keep(decide, frame, listening);

@@ -295,7 +295,10 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     run->row.ended_us = decide->context->now_us;
     run->row.result = result;
     if (run->failed.count == 0) {
-        run->row.context = run->row.names = run->row.archive = 0;
+        if (run->row.submission.size == 0 || run->definition == NULL ||
+            !run->definition->keeps_record)
+            run->row.context = 0;
+        run->row.names = run->row.archive = 0;
         run->row.undo_scopes = (struct list){NULL, 0};
     }
     struct journal_event event = {.kind = (uint8_t)closing_event(status), .value_number = result};

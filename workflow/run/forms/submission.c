@@ -33,10 +33,12 @@ bool wf_submission_is_of(const struct run_row *row, struct id128 requester)
     return bytes_have_prefix(row->submission, id128_bytes(&requester));
 }
 
-struct bytes wf_submission_title(const struct run_row *row)
+bool wf_submission_asks(const struct run_row *row, const struct human_task *task,
+                        const struct task_viewer *viewer)
 {
-    assert(row->submission.size >= ID_BYTES);
-    return bytes_of(row->submission.data + ID_BYTES, row->submission.size - ID_BYTES);
+    return wf_human_is_with(task, viewer->name) &&
+           wf_human_standing(task, viewer) == HUMAN_CANDIDATE &&
+           wf_submission_is_of(row, requester_of(viewer));
 }
 
 /* Run IDs sort by time, and scans only run forward. */

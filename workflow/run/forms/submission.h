@@ -9,6 +9,7 @@
 
 #include "workflow/definition/clauses/request_form.h"
 #include "workflow/run/eval/run.h"
+#include "workflow/run/state/human.h"
 
 /* Reads the form of a definition's newest release. Returns the same PAWL_E_NOT_FOUND whether the
  * definition is missing or offers no form. */
@@ -17,7 +18,10 @@ MUST_USE enum pawl_error wf_request_form_find(struct changes *rows, struct bytes
                                               struct pawl_diag *diag);
 
 bool wf_submission_is_of(const struct run_row *row, struct id128 requester);
-struct bytes wf_submission_title(const struct run_row *row);
+/* Returns whether the run is the viewer's request, and its task names the viewer. Membership of a
+ * group is not enough, or the permission `request` would let an approver approve. */
+bool wf_submission_asks(const struct run_row *row, const struct human_task *task,
+                        const struct task_viewer *viewer);
 /* Returns the key of a request, or without a run the prefix of the requester's keys. */
 struct bytes wf_submission_key(struct arena *arena, struct bytes namespace_name,
                                struct id128 requester, const struct id128 *run);

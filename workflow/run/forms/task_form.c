@@ -164,3 +164,18 @@ bool wf_task_form_implies_object(struct bytes form)
     return part_of(form, "type").size == 0 && node_get(form, "required", &required) &&
            node_elements_of(required).left > 0;
 }
+
+struct node_pair wf_task_answer_field(struct bytes form)
+{
+    struct node_pair field, approved = {.key = {NULL, 0}};
+    for (struct node_pairs at = node_pairs_of(part_of(form, "properties"));
+         node_pair_next(&at, &field);) {
+        if (value_map_is_true(field.value, BYTES_LITERAL("x-buttons")))
+            return field;
+        if (bytes_equal(field.key, BYTES_LITERAL("approved")) &&
+            bytes_equal(value_map_string(field.value, BYTES_LITERAL("type")),
+                        BYTES_LITERAL("boolean")))
+            approved = field;
+    }
+    return approved;
+}

@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_TASK_FORM_H
 #define PAWL_WORKFLOW_RUN_TASK_FORM_H
 
-#include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 /* Checks the computed `choices` in a task's arguments. PAWL_E_INVALID. */
 MUST_USE enum pawl_error wf_task_choices_check(struct bytes arguments, struct pawl_diag *diag);
@@ -12,5 +12,8 @@ void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buf
 /* True if the form has required fields but no `type`. JSON Schema applies `required` only to
  * objects, so such a form alone would accept null or any other value as a decision. */
 bool wf_task_form_implies_object(struct bytes form);
+/* Returns the field of a form that holds its decision: the one with `x-buttons`, or else a boolean
+ * `approved`. Its key is empty if the form has neither. */
+struct node_pair wf_task_answer_field(struct bytes form);
 
 #endif

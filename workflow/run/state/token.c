@@ -89,8 +89,7 @@ uint32_t *wf_token_context(struct run *run, const struct token *token,
 {
     uint32_t *context = &run->row.context;
     for (uint32_t i = 0; i < token->frame_count && &token->frames[i] != frame; i++) {
-        const struct task *task = wf_run_task(run, &token->frames[i]);
-        if (task->kind->has_branches || task->concurrency > 0)
+        if (task_copies_context(wf_run_task(run, &token->frames[i])))
             context = &token->frames[i].context;
     }
     return context;

@@ -361,7 +361,7 @@ static enum pawl_error export_check(const struct check *check, const struct task
     for (const struct task *at = task; at->owner != 0; at = check->compile->tasks[at->owner]) {
         const struct task *owner = check->compile->tasks[at->owner];
         const struct copy copy = {task, owner, owner->concurrency > 0 ? owner : at};
-        if (!owner->kind->has_branches && owner->concurrency == 0)
+        if (!task_copies_context(owner))
             continue;
         for (uint32_t i = 0; i < written.count + written.has_unknown && findings->count == before;
              i++)
@@ -376,7 +376,7 @@ enum pawl_error exports_check(struct compile *compile, const struct data_flow *f
 {
     bool has_copies = false;
     for (uint32_t i = 1; i < compile->task_count; i++)
-        has_copies |= compile->tasks[i]->kind->has_branches || compile->tasks[i]->concurrency > 0;
+        has_copies |= task_copies_context(compile->tasks[i]);
     if (!has_copies)
         return PAWL_OK;
     const struct check check = {

@@ -184,7 +184,7 @@ static void inferred_seed(struct data_check *check, struct position position)
     bool is_open = position.stage == STAGE_OPEN || position.stage == STAGE_RESULT;
     for (const struct task *task = to->tasks[position.task];; task = to->tasks[task->owner]) {
         at = inferred_at(check, task->index);
-        if (is_open && (task->kind->has_branches || task->concurrency > 0))
+        if (is_open && task_copies_context(task))
             state.context = at->entry.context;
         if (is_open) {
             data_check_seed(check, (struct position){task->index, STAGE_OPEN},

@@ -1,10 +1,9 @@
 /* All that the permission `request` can read: the offered forms, and the caller's own requests. */
 #include <stdio.h>
 
-#include "workflow/query/scan/answer.h"
+#include "workflow/query/people/request_view.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/submission.h"
-#include "workflow/time/time.h"
 
 enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, PAGE_BYTES_MAX = 256 << 10 };
 
@@ -147,96 +146,28 @@ static enum pawl_error forms_list(struct query *query, struct page *page)
 
 /* ---- requests ---- */
 
-/* Pauses and incidents concern only operators. */
-static const char *status_of(const struct run_row *row)
+static enum pawl_error request_pack(struct query *query, const struct msg_tasks *asked,
+                                    struct bytes space, struct id128 id)
 {
-    if (run_status_is_open(row->status))
-        return "running";
-    if (row->status == RUN_COMPLETED)
-        return "completed";
-    return row->status == RUN_FAULTED ? "failed" : "cancelled";
-}
-
-static bool is_declared(struct bytes names, struct bytes field)
-{
-    struct bytes element, name;
-    for (struct node_elements at = node_elements_of(names); node_element_next(&at, &element);)
-        if (value_string(element, &name) && bytes_equal(name, field))
-            return true;
-    return false;
-}
-
-/* Sets `outcome` to the declared fields of a completed run's output, if it has any. */
-static enum pawl_error outcome_find(struct query *query, const struct query_run *run,
-                                    struct bytes *outcome)
-{
-    const struct run_row *row = &run->row;
-    struct definition_row definition;
-    struct request_form form;
-    struct node_pair pair;
-    struct bytes output;
-    uint32_t count = 0;
-    const enum pawl_error error = changes_get_row(
-        &query->rows, TABLE_DEFINITION,
-        key_definition(query->arena, row->namespace_name, row->definition, row->version),
-        &schema_definition_row, &definition);
-    if (error != PAWL_OK)
-        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    if (!request_form_read(definition.value, &form) || form.outcome.size == 0)
-        return PAWL_OK;
-    TRY(query_value(query, run->id, &row->values, row->result, &output));
-    for (struct node_pairs at = node_pairs_of(output); node_pair_next(&at, &pair);)
-        count += is_declared(form.outcome, pair.key);
-    if (count == 0)
-        return PAWL_OK;
-    const size_t begin = query->scratch->size;
-    pack_map(query->scratch, count);
-    for (struct node_pairs at = node_pairs_of(output); node_pair_next(&at, &pair);)
-        if (is_declared(form.outcome, pair.key)) {
-            pack_string(query->scratch, pair.key);
-            pack_value(query->scratch, pair.value);
-        }
-    return query_answer_take(query, begin, outcome);
-}
-
-static enum pawl_error request_pack(struct query *query, struct bytes space, struct id128 requester,
-                                    struct id128 id)
-{
-    struct buffer *out = query->scratch;
+    const enum audience audience = asked->id.size > 0 ? AUDIENCE_REQUESTER : AUDIENCE_LIST;
     struct query_run run = {.id = id};
-    struct bytes outcome = {NULL, 0};
+    struct bytes view;
     TRY(find_run(&query->rows, id, &run.row));
-    if (!wf_submission_is_of(&run.row, requester) || !bytes_equal(run.row.namespace_name, space))
+    if (!wf_submission_is_of(&run.row, requester_of(&asked->viewer)) ||
+        !bytes_equal(run.row.namespace_name, space))
         return PAWL_E_NOT_FOUND;
-    if (run.row.status == RUN_COMPLETED)
-        TRY(outcome_find(query, &run, &outcome));
-    const bool is_finished = !run_status_is_open(run.row.status);
-    pack_map(out, 6u + is_finished + (outcome.size > 0));
-    pack_pair_id(out, "id", id);
-    pack_pair_string(out, "namespace", space);
-    pack_pair_string(out, "definition", run.row.definition);
-    pack_pair_string(out, "title", wf_submission_title(&run.row));
-    pack_pair_string(out, "status", bytes_string(status_of(&run.row)));
-    pack_text(out, "submittedAt");
-    time_pack(run.row.started_us, out);
-    if (is_finished) {
-        pack_text(out, "finishedAt");
-        time_pack(run.row.ended_us, out);
-    }
-    if (outcome.size > 0) {
-        pack_text(out, "outcome");
-        pack_value(out, outcome);
-    }
+
+    TRY(request_view_make(query, &run, audience, &asked->viewer, &view));
+    pack_value(query->scratch, view);
     return PAWL_OK;
 }
 
 static enum pawl_error request_show(struct query *query, const struct msg_tasks *asked)
 {
     struct id128 run;
-    const enum pawl_error error =
-        id128_parse(asked->id, &run)
-            ? request_pack(query, asked->namespace_name, requester_of(&asked->viewer), run)
-            : PAWL_E_NOT_FOUND;
+    const enum pawl_error error = id128_parse(asked->id, &run)
+                                      ? request_pack(query, asked, asked->namespace_name, run)
+                                      : PAWL_E_NOT_FOUND;
     if (error != PAWL_E_NOT_FOUND)
         return error;
     return diag_fail(query->diag, error, "you have no request with this ID in namespace \"%.*s\"",
@@ -299,7 +230,7 @@ static enum pawl_error requests_list(struct query *query, struct page *page)
         struct stream *newest = stream_newest(streams, &run);
         if (newest == NULL || page_is_full(query, page))
             return page_pack(query, page, "requests", bytes_string(newest != NULL ? last : ""));
-        TRY(request_pack(query, key_namespace(newest->prefix), requester, run));
+        TRY(request_pack(query, page->asked, key_namespace(newest->prefix), run));
         TRY(key_next(query, TABLE_SEARCH, newest->prefix, &newest->key));
         id128_format(run, last);
     }

@@ -1,0 +1,162 @@
+#include "workflow/query/people/decisions.h"
+
+#include "workflow/run/forms/task_form.h"
+
+enum { DECISIONS_MAX = 100, RECORDS_MAX = 5000, REASON_TEXT_BYTES_MAX = 2000 };
+
+struct decided {
+    uint32_t step;
+    struct bytes task, items;
+    struct bytes output;    /* {value, by, at} */
+    struct bytes arguments; /* empty until the walk has reached the task's opening */
+};
+
+struct walk {
+    struct decided decided[DECISIONS_MAX]; /* newest first */
+    uint32_t count;
+    bool is_truncated;
+};
+
+static struct bytes part_of(struct bytes map, const char *key)
+{
+    return value_map_part(map, bytes_string(key));
+}
+
+/* Copies what it keeps, because the event lasts only as long as its record. */
+static enum pawl_error event_note(struct query *query, const struct query_run *run,
+                                  struct walk *walk, struct journal_event event)
+{
+    for (uint32_t i = 0; event.kind == EV_HUMAN_TASK_OPENED && i < walk->count; i++) {
+        struct decided *decided = &walk->decided[i];
+        if (decided->step != event.step || decided->arguments.size > 0)
+            continue;
+        decided->arguments = arena_copy(query->arena, event.value);
+        return decided->arguments.size == event.value.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    }
+    if (event.kind != EV_STEP_COMPLETED || !bytes_equal(event.type, BYTES_LITERAL("pawl.human")))
+        return PAWL_OK;
+
+    if (walk->count == DECISIONS_MAX) {
+        walk->is_truncated = true;
+        return PAWL_OK;
+    }
+    TRY(query_event_value(query, run, &event));
+    if (value_map_string(event.value, BYTES_LITERAL("by")).size == 0) /* it was skipped */
+        return PAWL_OK;
+
+    const struct decided decided = {.step = event.step,
+                                    .task = arena_copy(query->arena, event.task),
+                                    .items = arena_copy(query->arena, event.items),
+                                    .output = arena_copy(query->arena, event.value)};
+    walk->decided[walk->count++] = decided;
+    return decided.task.size == event.task.size && decided.items.size == event.items.size &&
+                   decided.output.size == event.value.size
+               ? PAWL_OK
+               : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error history_walk(struct query *query, const struct query_run *run,
+                                    struct arena *scratch, struct walk *walk)
+{
+    const struct changes rows = {.view = query->rows.view, .arena = scratch};
+    uint64_t index = run->row.last_index;
+    uint32_t ordinal = run->row.last_ordinal;
+    for (int i = 0; index != 0 && i < RECORDS_MAX && query->arena->used < ARENA_BYTES_MAX / 2;
+         i++) {
+        struct journal_record record;
+        struct bytes row;
+        arena_reset(scratch);
+        const enum pawl_error error =
+            changes_get(&rows, TABLE_JOURNAL, key_journal(scratch, index, ordinal), &row);
+        if (error == PAWL_E_NOT_FOUND) /* retention has deleted the rest */
+            break;
+        TRY(error);
+        TRY(journal_record_read(row, scratch, &record));
+
+        const struct journal_event *events = record.events.elements;
+        for (size_t k = record.events.count; k-- > 0;)
+            TRY(event_note(query, run, walk, events[k]));
+        index = record.previous_index;
+        ordinal = record.previous_ordinal;
+    }
+
+    walk->is_truncated |= index != 0;
+    /* Without its opening, a decision has neither a title nor a form. */
+    for (uint32_t i = 0; i < walk->count; i++)
+        if (walk->decided[i].arguments.size == 0) {
+            walk->count = i;
+            walk->is_truncated = true;
+        }
+    return PAWL_OK;
+}
+
+/* Returns the title of the alternative that has this constant, or no bytes. */
+static struct bytes label_find(struct bytes schema, struct bytes answer)
+{
+    struct bytes alternatives = part_of(schema, "oneOf"), each;
+    if (alternatives.size == 0)
+        alternatives = part_of(schema, "anyOf");
+    for (struct node_elements at = node_elements_of(alternatives); node_element_next(&at, &each);)
+        if (answer.size > 0 && bytes_equal(part_of(each, "const"), answer))
+            return value_map_string(each, BYTES_LITERAL("title"));
+    return bytes_of(NULL, 0);
+}
+
+static void decision_pack(struct buffer *out, const struct decided *decided, uint32_t round)
+{
+    const struct bytes data = part_of(decided->output, "value");
+    const struct node_pair field = wf_task_answer_field(part_of(decided->arguments, "form"));
+    const struct bytes given = field.key.size > 0 ? value_map_part(data, field.key) : field.key;
+    const struct bytes answer = given.size <= REASON_TEXT_BYTES_MAX ? given : bytes_of(NULL, 0);
+    const struct bytes label = utf8_cut(label_find(field.value, answer), NAME_BYTES_MAX);
+    const struct bytes reason =
+        utf8_cut(value_map_string(data, BYTES_LITERAL("reason")), REASON_TEXT_BYTES_MAX);
+
+    pack_map(out, 4u + (answer.size > 0) + (label.size > 0) + (reason.size > 0));
+    pack_pair_string(out, "title", value_map_string(decided->arguments, BYTES_LITERAL("title")));
+    pack_pair_string(out, "actor", value_map_string(decided->output, BYTES_LITERAL("by")));
+    pack_pair_string(out, "decidedAt", value_map_string(decided->output, BYTES_LITERAL("at")));
+    pack_pair_unsigned(out, "round", round);
+    if (answer.size > 0) {
+        pack_text(out, "answer");
+        pack_value(out, answer);
+    }
+    if (label.size > 0)
+        pack_pair_string(out, "label", label);
+    if (reason.size > 0)
+        pack_pair_string(out, "reason", reason);
+}
+
+/* Returns whether one of the older decisions below `end` is of the same task and item. */
+static bool is_repeated(const struct walk *walk, uint32_t at, uint32_t end)
+{
+    for (uint32_t i = at + 1; i < end; i++)
+        if (bytes_equal(walk->decided[i].task, walk->decided[at].task) &&
+            bytes_equal(walk->decided[i].items, walk->decided[at].items))
+            return true;
+    return false;
+}
+
+enum pawl_error decisions_find(struct query *query, const struct query_run *run,
+                               struct bytes *decisions_out, bool *is_truncated_out)
+{
+    struct arena scratch = {.limit = 0};
+    struct walk *walk = ARENA_NEW(query->arena, struct walk);
+    if (walk == NULL)
+        return PAWL_E_NO_MEMORY;
+    const enum pawl_error error = history_walk(query, run, &scratch, walk);
+    arena_done(&scratch);
+    TRY(error);
+
+    const size_t begin = query->scratch->size;
+    pack_array(query->scratch, walk->count);
+    for (uint32_t i = walk->count, round = 1, round_end = walk->count; i-- > 0;) {
+        if (is_repeated(walk, i, round_end)) {
+            round++;
+            round_end = i + 1;
+        }
+        decision_pack(query->scratch, &walk->decided[i], round);
+    }
+    *is_truncated_out = walk->is_truncated;
+    return query_answer_take(query, begin, decisions_out);
+}

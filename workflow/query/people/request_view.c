@@ -1,0 +1,226 @@
+#include "workflow/query/people/request_view.h"
+
+#include "workflow/query/people/decisions.h"
+#include "workflow/query/people/task_view.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/forms/submission.h"
+#include "workflow/time/time.h"
+
+enum { FIELDS_BYTES_MAX = 128 << 10, TASKS_MAX = 8 };
+
+/* The optional members. Each is packed, or empty. */
+struct parts {
+    struct bytes outcome, fields, schemas, decisions, tasks;
+    bool is_truncated, can_withdraw;
+};
+
+/* Pauses and incidents concern only operators. */
+static const char *status_of(const struct run_row *row)
+{
+    if (run_status_is_open(row->status))
+        return "running";
+    if (row->status == RUN_COMPLETED)
+        return "completed";
+    return row->status == RUN_FAULTED ? "failed" : "cancelled";
+}
+
+/* A version that was deleted, or that has no form, offers nothing. */
+static enum pawl_error form_get(struct query *query, const struct run_row *row,
+                                struct request_form *form_out)
+{
+    struct definition_row definition;
+    const enum pawl_error error = changes_get_row(
+        &query->rows, TABLE_DEFINITION,
+        key_definition(query->arena, row->namespace_name, row->definition, row->version),
+        &schema_definition_row, &definition);
+    if (error != PAWL_OK || !request_form_read(definition.value, form_out))
+        *form_out = (struct request_form){.shows_decisions = false};
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* `names` is a list of names, or a map with them as keys. */
+static bool is_declared(struct bytes names, struct bytes field)
+{
+    struct bytes element, name;
+    if (value_kind_of(names) == VALUE_MAP)
+        return value_map_part(names, field).size > 0;
+    for (struct node_elements at = node_elements_of(names); node_element_next(&at, &element);)
+        if (value_string(element, &name) && bytes_equal(name, field))
+            return true;
+    return false;
+}
+
+/* Sets `picked` to the declared members of `map`, if it has any. */
+static enum pawl_error members_pick(struct query *query, struct bytes map, struct bytes names,
+                                    struct bytes *picked)
+{
+    struct node_pair pair;
+    uint32_t count = 0;
+    for (struct node_pairs at = node_pairs_of(map); node_pair_next(&at, &pair);)
+        count += is_declared(names, pair.key);
+    if (count == 0)
+        return PAWL_OK;
+
+    const size_t begin = query->scratch->size;
+    pack_map(query->scratch, count);
+    for (struct node_pairs at = node_pairs_of(map); node_pair_next(&at, &pair);)
+        if (is_declared(names, pair.key)) {
+            pack_string(query->scratch, pair.key);
+            pack_value(query->scratch, pair.value);
+        }
+    return query_answer_take(query, begin, picked);
+}
+
+static enum pawl_error outcome_find(struct query *query, const struct query_run *run,
+                                    const struct request_form *form, struct parts *parts)
+{
+    struct bytes output;
+    if (run->row.status != RUN_COMPLETED || form->outcome.size == 0)
+        return PAWL_OK;
+    TRY(query_value(query, run->id, &run->row.values, run->row.result, &output));
+    return members_pick(query, output, form->outcome, &parts->outcome);
+}
+
+static enum pawl_error fields_find(struct query *query, const struct query_run *run,
+                                   const struct request_form *form, struct parts *parts)
+{
+    struct bytes record = {NULL, 0};
+    if (form->fields.size == 0)
+        return PAWL_OK;
+
+    if (form->record.size > 0) {
+        TRY(query_value(query, run->id, &run->row.values, run->row.context, &record));
+        record = value_map_part(record, form->record);
+    }
+    if (record.size == 0) /* no task has made the record yet */
+        TRY(query_value(query, run->id, &run->row.values, run->row.input, &record));
+    TRY(members_pick(query, record, form->fields, &parts->fields));
+
+    if (parts->fields.size + form->fields.size > FIELDS_BYTES_MAX) {
+        parts->fields = bytes_of(NULL, 0);
+        parts->is_truncated = true;
+    } else if (parts->fields.size > 0) {
+        parts->schemas = form->fields;
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error tasks_find(struct query *query, const struct query_run *run,
+                                  const struct task_viewer *requester, enum detail detail,
+                                  struct parts *parts)
+{
+    const struct token_row *tokens = run->row.tokens.elements;
+    const size_t begin = query->scratch->size;
+    struct open_task found = {.run = *run};
+    struct bytes tasks;
+    uint32_t count = 0;
+    for (size_t i = 0; i < run->row.tokens.count && count < TASKS_MAX; i++) {
+        found.step = &tokens[i].awaited;
+        if (found.step->human.size == 0)
+            continue;
+        TRY(codec_decode(&schema_human_task, found.step->human, query->arena, &found.task, NULL));
+        if (!wf_submission_asks(&run->row, &found.task, requester))
+            continue;
+        TRY(task_view_pack(query, &found, detail));
+        count++;
+    }
+    if (count == 0)
+        return PAWL_OK;
+
+    TRY(query_answer_take(query, begin, &tasks));
+    pack_array(query->scratch, count);
+    buffer_append(query->scratch, tasks.data, tasks.size);
+    return query_answer_take(query, begin, &parts->tasks);
+}
+
+static void view_pack(struct buffer *out, const struct query_run *run, const struct parts *parts,
+                      bool is_whole)
+{
+    const struct run_row *row = &run->row;
+    const bool is_finished = !run_status_is_open(row->status);
+    const struct {
+        const char *key;
+        struct bytes value;
+    } optional[] = {{"outcome", parts->outcome},
+                    {"fields", parts->fields},
+                    {"fieldSchemas", parts->schemas},
+                    {"decisions", parts->decisions},
+                    {"tasks", parts->tasks}};
+    const size_t optional_count = sizeof optional / sizeof optional[0];
+    uint32_t count = 6u + is_finished + 2u * is_whole + parts->can_withdraw;
+    for (size_t i = 0; i < optional_count; i++)
+        count += optional[i].value.size > 0;
+
+    pack_map(out, count);
+    pack_pair_id(out, "id", run->id);
+    pack_pair_string(out, "namespace", row->namespace_name);
+    pack_pair_string(out, "definition", row->definition);
+    pack_pair_string(out, "title", run_request_title(row));
+    pack_pair_string(out, "status", bytes_string(status_of(row)));
+    pack_text(out, "submittedAt");
+    time_pack(row->started_us, out);
+    if (is_finished) {
+        pack_text(out, "finishedAt");
+        time_pack(row->ended_us, out);
+    }
+
+    for (size_t i = 0; i < optional_count; i++) {
+        if (optional[i].value.size == 0)
+            continue;
+        pack_text(out, optional[i].key);
+        pack_value(out, optional[i].value);
+    }
+    if (parts->can_withdraw) {
+        pack_text(out, "canWithdraw");
+        pack_bool(out, true);
+    }
+    if (is_whole) {
+        pack_pair_string(out, "requestedBy", row->started_by);
+        pack_text(out, "truncated");
+        pack_bool(out, parts->is_truncated);
+    }
+}
+
+static enum pawl_error details_find(struct query *query, const struct query_run *run,
+                                    enum audience audience, struct request_form *form,
+                                    struct parts *parts)
+{
+    bool lacks_decisions = false;
+    if (audience == AUDIENCE_OPERATOR && form->fields.size == 0)
+        form->fields = value_map_part(form->schema, BYTES_LITERAL("properties"));
+    TRY(fields_find(query, run, form, parts));
+
+    if (audience == AUDIENCE_OPERATOR || form->shows_decisions)
+        TRY(decisions_find(query, run, &parts->decisions, &lacks_decisions));
+    parts->is_truncated |= lacks_decisions;
+    parts->can_withdraw = audience == AUDIENCE_REQUESTER && form->offers_withdrawal &&
+                          run_status_is_open(run->row.status) && !run->row.is_cancelling;
+    return PAWL_OK;
+}
+
+enum pawl_error request_view_make(struct query *query, const struct query_run *run,
+                                  enum audience audience, const struct task_viewer *requester,
+                                  struct bytes *view_out)
+{
+    struct request_form form = {.shows_decisions = false};
+    struct parts parts = {.is_truncated = false};
+    const bool is_whole = audience != AUDIENCE_LIST;
+    *view_out = bytes_of(NULL, 0);
+    if (run->row.submission.size == 0)
+        return PAWL_OK;
+
+    if (is_whole || run->row.status == RUN_COMPLETED)
+        TRY(form_get(query, &run->row, &form));
+    if (audience == AUDIENCE_CANDIDATE && form.fields.size == 0 && !form.shows_decisions)
+        return PAWL_OK;
+
+    TRY(outcome_find(query, run, &form, &parts));
+    if (is_whole)
+        TRY(details_find(query, run, audience, &form, &parts));
+    if (requester != NULL)
+        TRY(tasks_find(query, run, requester, is_whole ? DETAIL_WHOLE : DETAIL_LISTED, &parts));
+
+    const size_t begin = query->scratch->size;
+    view_pack(query->scratch, run, &parts, is_whole);
+    return query_answer_take(query, begin, view_out);
+}

@@ -1,0 +1,22 @@
+/* A request, as far as each audience may see it. The definition decides that for all but operators,
+ * who can read the whole run anyway. */
+#ifndef PAWL_WORKFLOW_QUERY_REQUEST_VIEW_H
+#define PAWL_WORKFLOW_QUERY_REQUEST_VIEW_H
+
+#include "workflow/query/scan/answer.h"
+
+enum audience {
+    AUDIENCE_LIST, /* the requester, in the list of their requests */
+    AUDIENCE_REQUESTER,
+    AUDIENCE_CANDIDATE, /* of one of the run's open tasks */
+    AUDIENCE_OPERATOR,
+};
+
+/* Returns no bytes if the run is no request, or if a candidate may see nothing of it. `requester`
+ * is NULL for the last two audiences. The caller has checked that the viewer is that audience. */
+MUST_USE enum pawl_error request_view_make(struct query *query, const struct query_run *run,
+                                           enum audience audience,
+                                           const struct task_viewer *requester,
+                                           struct bytes *view_out);
+
+#endif

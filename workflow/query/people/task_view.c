@@ -1,0 +1,60 @@
+#include "workflow/query/people/task_view.h"
+
+#include <assert.h>
+
+#include "workflow/run/forms/task_form.h"
+#include "workflow/time/time.h"
+
+static void part_pack(struct buffer *out, struct bytes arguments, const char *key)
+{
+    const struct bytes part = value_map_part(arguments, bytes_string(key));
+    pack_text(out, key);
+    pack_value(out, part.size > 0 ? part : value_null);
+}
+
+enum pawl_error task_view_pack(struct query *query, const struct open_task *found,
+                               enum detail detail)
+{
+    struct buffer *out = query->scratch;
+    assert(found->step != NULL);
+    struct bytes arguments = found->step->arguments;
+    char id[HUMAN_ID_BYTES];
+    if (found->step->arguments_value != 0)
+        TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
+                        &arguments));
+    wf_human_id_format(found->run.id, found->task.number, id);
+    const bool is_whole = detail == DETAIL_WHOLE;
+    const bool has_rejection =
+        is_whole && value_map_part(arguments, BYTES_LITERAL("requiredToReject")).size > 0;
+    pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole +
+                      has_rejection + (found->request.size > 0) + 4u * (detail == DETAIL_OPERATOR));
+    pack_pair_string(out, "id", bytes_string(id));
+    pack_pair_string(out, "namespace", found->run.row.namespace_name);
+    part_pack(out, arguments, "title");
+    pack_text(out, "openedAt");
+    time_pack(found->task.opened_us, out);
+    if (found->task.due_us != 0) {
+        pack_text(out, "dueAt");
+        time_pack(found->task.due_us, out);
+    }
+    if (found->task.by.size > 0)
+        pack_pair_string(out, "claimedBy", found->task.by);
+    if (is_whole) {
+        part_pack(out, arguments, "show");
+        pack_text(out, "form");
+        wf_task_form_pack(arguments, bytes_of(NULL, 0), out);
+    }
+    if (has_rejection)
+        part_pack(out, arguments, "requiredToReject");
+    if (found->request.size > 0) {
+        pack_text(out, "request");
+        pack_value(out, found->request);
+    }
+    if (detail == DETAIL_OPERATOR) {
+        pack_pair_string(out, "workflowId", found->run.row.workflow_id);
+        wf_human_names_pack(out, "users", found->task.users);
+        wf_human_names_pack(out, "groups", found->task.groups);
+        wf_human_names_pack(out, "excluded", found->task.except);
+    }
+    return PAWL_OK;
+}
