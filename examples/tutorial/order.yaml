@@ -19,8 +19,8 @@ do:
       if: ${ $workflow.input.amount > 40 }
       try:
         - answer:
-            listen: { to: { one: { with: { type: approved }, correlate: {} } } }
-            metadata: { pawl: { since: run } }
+            listen: { to: { one: { with: { type: approved } } } }
+            metadata: { pawl: { signalsOnly: true } }
             timeout: { after: P2D }
       catch:
         errors: { with: { type: timeout } }

@@ -227,6 +227,13 @@ static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
     return run_save(fold, fold->state == RUN_OPEN ? RUN_FAULTED : RUN_FORK_FAULTED);
 }
 
+/* An exit is how its `raise` succeeds. */
+static enum pawl_error on_task_faulted(struct fold *fold, enum slot slot)
+{
+    const bool is_exit = bytes_equal(fold->event.detail, BYTES_LITERAL("exit"));
+    return fold_on_task(fold, is_exit ? SLOT_COUNT : slot);
+}
+
 /* Events */
 
 static const struct rule {
@@ -251,7 +258,7 @@ static const struct rule {
     {BYTES_INITIAL("workflow-resumed"), on_resumed, 0},
     {BYTES_INITIAL("asked-for"), on_operation, 0},
     {BYTES_INITIAL("task-completed"), on_task_completed, SLOT_COUNT},
-    {BYTES_INITIAL("task-faulted"), fold_on_task, SLOT_FAILURES},
+    {BYTES_INITIAL("task-faulted"), on_task_faulted, SLOT_FAILURES},
     {BYTES_INITIAL("wait-started"), fold_on_task, SLOT_COUNT},
     {BYTES_INITIAL("listen-started"), fold_on_task, SLOT_COUNT},
     {BYTES_INITIAL("event-emitted"), fold_on_task, SLOT_COUNT},

@@ -48,6 +48,7 @@ COMMANDS = {
     'task release': ['releaseOpenTask'], 'task reassign': ['reassignOpenTask'],
     'request forms': ['listRequestForms', 'getRequestForm'], 'request submit': ['submitRequest'],
     'request ls': ['listRequests'], 'request show': ['getRequest'],
+    'request complete': ['completeRequestTask'], 'request withdraw': ['withdrawRequest'],
     'retention set': ['setRetention'], 'retention unset': ['deleteRetention'],
     'retention ls': ['getRetention'],
     'archive': ['listWorkflows', 'getRunHistory', 'getRun', 'deleteRun'],

@@ -586,6 +586,28 @@ def call_the_rest_with_examples(api):
             api.request(operation.id, body)
 
 
+def correct_and_withdraw(api):
+    api.deploy("""
+document: {dsl: '1.0.3', namespace: shop, name: plea, version: '1.0.0', title: Kind plea,
+  metadata: {pawl: {request: {fields: {n: {}}, decisions: true, withdraw: true}}}}
+input: {schema: {document: {properties: {n: {}}}}}
+do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy }']}, then: fix}}]
+""")
+    own = {'id': api.submitRequest({'definition': 'plea', 'input': {'n': 1}})['id']}
+    api.completeRequestTask({}, taskId=api.getRequest(**own)['tasks'][0]['id'])
+    request = api.getRequest(**own)
+    assert request['canWithdraw'] and request['fields'] == {'n': 1}
+    assert [decision['title'] for decision in request['decisions']] == ['Fix']
+
+    [task], _ = request.pop('tasks'), request.pop('canWithdraw')
+    assert api.getHumanTask(taskId=task['id'])['request'] == request
+    assert api.getRun(run=own['id'])['request'] == request
+    [found] = api.listWorkflows(query='@request = "D PLEA"', details='true')['workflows']
+    assert (found['requestTitle'], found['requestedBy']) == ('Kind plea', request['requestedBy'])
+    api.withdrawRequest(**own)
+    assert api.getRequest(**own)['status'] == 'cancelled'
+
+
 def submit_and_reassign(api):
     offer_form(api)
     form = api.getRequestForm(name='wish')
@@ -594,7 +616,9 @@ def submit_and_reassign(api):
     receipt = api.submitRequest({'definition': 'wish', 'input': {'what': PAYLOAD, 'why': 1}})
     request = api.getRequest(id=receipt['id'])
     assert request['outcome'] == {'what': PAYLOAD}
-    assert api.listRequests(namespace='-')['requests'] == [request]
+    details = {'requestedBy': api.whoami()['name'], 'truncated': False}
+    assert [each | details for each in api.listRequests(namespace='-')['requests']] == [request]
+    correct_and_withdraw(api)
     task = {'taskId': open_task(api, 'handed')}
     api.reassignOpenTask({'users': ['bob']}, **task)
     claimant = api.claimHumanTask(**task)['actor']

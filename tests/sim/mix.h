@@ -27,6 +27,7 @@ enum workload_need {
     X(has_human_tasks, "human-tasks", NEEDS_ONE_LOG)                                               \
     X(has_queued_starts, "queued-starts", NEEDS_MENDER)                                            \
     X(has_settler, "settlements", NEEDS_MENDER | NEEDS_ONE_LOG)                                    \
+    X(has_shared_forks, "shared-forks", NEEDS_NEW_NODES)                                           \
     X(has_signals, "signals", NEEDS_MENDER | NEEDS_ONE_LOG)                                        \
     X(has_withdrawer, "withdrawals", NEEDS_NEW_NODES | NEEDS_ONE_LOG)                              \
     X(recycles, "recycling", NEEDS_NOTHING)

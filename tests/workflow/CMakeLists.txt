@@ -207,6 +207,10 @@ add_test(NAME workflow_random_options_migrating_test
          COMMAND workflow_random_test --options --migrating --seeds ${options_seeds})
 add_test(NAME workflow_random_options_batches_test
          COMMAND workflow_random_test --options --batches --seeds ${options_seeds})
+math(EXPR shared_seeds "${options_seeds} / 8 + 1")
+add_test(NAME workflow_random_shared_test
+         COMMAND workflow_random_test --shared --batches --migrating --seeds ${shared_seeds})
+set_tests_properties(workflow_random_shared_test PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME workflow_random_signals_test
          COMMAND workflow_random_test --signals --seeds ${options_seeds})
 set_tests_properties(workflow_random_test workflow_random_migrating_test

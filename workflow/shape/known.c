@@ -64,7 +64,9 @@ static const char argument_schemas[] =
         " into: " CLOSED("table", "table: {}, schema: {}, upsert: {type: array}") ","
         " after: {}") "\n"
     "mailArguments: " CLOSED("",
-        "to: {}, cc: {}, bcc: {}, replyTo: {}, subject: {}, text: {}, html: {}") "\n"
+        "to: {}, cc: {}, bcc: {}, replyTo: {}, subject: {}, text: {}, html: {},"
+        " table: " CLOSED("rows, columns", "rows: {type: array}, columns: "
+            LIST(CLOSED("field", "field: {}, title: {}, currency: {}")))) "\n"
     "modelArguments: " CLOSED("",
         "messages: {type: array}, schema: {}, options: {}, tools: "
         LIST(OBJECT("", "name: {}, description: {}, parameters: {}, strict: {}"))) "\n";

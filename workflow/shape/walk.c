@@ -363,7 +363,7 @@ static struct state fork_visit(struct walk *walk, struct scope scope)
     if (is_shared) {
         fork->shared = shape_union(walk->shapes, fork->shared != NULL ? fork->shared : &shape_never,
                                    scope.context);
-        walk->contexts = fork->shared;
+        walk->contexts = scope.context = fork->shared;
     }
 
     walk->shared = is_shared ? fork->shared : NULL;

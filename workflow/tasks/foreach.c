@@ -218,6 +218,8 @@ enum pawl_error foreach_resume(struct decide *decide, struct run *run, struct to
     if (error != PAWL_OK) {
         *frame = frame_before;
         *context = context_before;
+    } else if (*context != context_before) {
+        wf_token_context_share(run, token, frame);
     }
     return error;
 }

@@ -188,7 +188,9 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
         TRY(wf_value_get(decide, run, current, &both[2].value));
     TRY(wf_render(decide, run, &place, &question, &place.dot));
     TRY(wf_render(decide, run, &place, &spec->merged, &merged));
-    return wf_value_add(decide, run, merged, wf_token_context(run, token, frame));
+    TRY(wf_value_add(decide, run, merged, wf_token_context(run, token, frame)));
+    wf_token_context_share(run, token, frame);
+    return PAWL_OK;
 }
 
 /* A branch has ended. */

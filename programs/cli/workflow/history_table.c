@@ -52,8 +52,10 @@ static void summary_write(struct bytes event, struct buffer *out)
     part_append(out, "dueAt=", value_map_part(event, BYTES_LITERAL("dueAt")));
     part_append(out, "detail=", value_map_part(event, BYTES_LITERAL("detail")));
     part_append(out, "actor=", value_map_part(event, BYTES_LITERAL("actor")));
+    const bool is_exit =
+        bytes_equal(value_map_string(event, BYTES_LITERAL("detail")), BYTES_LITERAL("exit"));
     if (message.size > 0)
-        part_append(out, "error=", message);
+        part_append(out, is_exit ? "outcome=" : "error=", message);
     else
         part_append(out, "value=", value_map_part(event, BYTES_LITERAL("value")));
 }

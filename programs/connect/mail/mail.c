@@ -8,6 +8,7 @@
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/oauth.h"
 #include "programs/connect/mail/smtp.h"
+#include "programs/connect/mail/table.h"
 #include "proto/text/base64.h"
 #include "runtime/clock.h"
 
@@ -17,8 +18,8 @@ enum { HEADER_BYTES_MAX = 2000, ID_HASH_BYTES = 16, ID_BYTES = 300 };
 
 static enum pawl_error keys_check(struct call *call)
 {
-    static const char *const keys[] = {"to",      "cc",   "bcc",  "replyTo",
-                                       "subject", "text", "html", NULL};
+    static const char *const keys[] = {"to",   "cc",   "bcc",   "replyTo", "subject",
+                                       "text", "html", "table", NULL};
     struct bytes name, value;
     for (struct value_cursor members = members_of(call->arguments);
          member_next(&members, &name, &value);) {
@@ -26,10 +27,10 @@ static enum pawl_error keys_check(struct call *call)
         while (*key != NULL && !bytes_equal(name, bytes_string(*key)))
             key++;
         if (*key == NULL)
-            return call_refuse(
-                call, "configuration",
-                "unknown argument '%s'; a mail has to, cc, bcc, replyTo, subject, text and html",
-                call_quote(call, name));
+            return call_refuse(call, "configuration",
+                               "unknown argument '%s'; a mail has to, cc, bcc, replyTo, subject, "
+                               "text, html and table",
+                               call_quote(call, name));
     }
     return PAWL_OK;
 }
@@ -97,6 +98,7 @@ static enum pawl_error message_read(struct call *call, struct message *message)
     message->subject = without_final_breaks(message->subject); /* a YAML block ends in one */
     TRY(string_read(call, "text", &message->text));
     TRY(string_read(call, "html", &message->html));
+    TRY(mail_table_add(call, message));
     /* A `to` that is present but empty comes from missing data. */
     if (message->to_count == 0 &&
         (message->recipients.count == 0 || member_of(call->arguments, "to").size > 0))

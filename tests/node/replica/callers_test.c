@@ -240,6 +240,8 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.events = {.namespace_name = space}};
     if (kind == REQUEST_TASK || kind == REQUEST_OPEN_TASK)
         return (union body){.task = {.namespace_name = space, .id = one, .act = TASK_RELEASE}};
+    if (kind == REQUEST_REQUESTER_ACT)
+        return (union body){.task = {.namespace_name = space, .id = one, .act = TASK_WITHDRAW}};
     if (request_rule((uint8_t)kind)->schema == &schema_tasks)
         return (union body){.tasks = {.namespace_name = space}};
     static char token[CALLBACK_TOKEN_BYTES];

@@ -1,5 +1,6 @@
 """`call: mail.NAME` against an SMTP server, and the resource file."""
 import json
+import re
 import urllib.parse
 from pathlib import Path
 
@@ -52,6 +53,28 @@ def stop(shop):
 
 def kind(error):
     return error['type'].rpartition('/')[2]
+
+
+def case_a_table_keeps_text_as_text(test):
+    shop, server = start(test)
+    columns = [{'field': 'item', 'title': 'A <b>'}, {'field': 'price', 'currency': 'EUR'}]
+    rows = [{'item': '<script>&', 'price': 12505.5}, {'price': 3}, {'item': True, 'price': 0.125}]
+    shop.result(only(mail('a@example.com', text='<i>Hi', table={'columns': columns, 'rows': rows})))
+    text, html = (part.get_content() for part in server.take()[0][1].iter_parts())
+    assert text.splitlines() == ['<i>Hi', '', '- A <b>: <script>&; price: 12505.50 EUR',
+                                 '- A <b>: ; price: 3.00 EUR', '- A <b>: Yes; price: 0.125 EUR']
+    assert set(re.findall(r'<(\w+)', html)) == {'p', 'table', 'tr', 'th', 'td'}
+    assert re.findall(r'>([^<]*)</t[dh]>', html) == [
+        'A &lt;b&gt;', 'price', '&lt;script&gt;&amp;', '12505.50 EUR', '', '3.00 EUR', 'Yes',
+        '0.125 EUR']
+
+    for wrong, why in (({'html': 'x'}, 'both'), ({'table': {'columns': columns}}, "'rows'"),
+                       ({'table': {'columns': [{'feld': 'a'}], 'rows': []}}, "'feld'"),
+                       ({'table': {'columns': columns, 'rows': [{}, 1]}}, 'an object')):
+        arguments = {'table': {'columns': columns, 'rows': []}, **wrong}
+        assert why in shop.error(only(mail('a@example.com', **arguments)))['detail']
+    assert not server.take()
+    stop(shop)
 
 
 def case_a_message_arrives_as_it_was_written(test):

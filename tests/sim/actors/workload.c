@@ -384,6 +384,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     workload_add_queued_starts(workload, root, plan);
     workload_add_documents(workload, root, plan);
     workload_add_gatherings(workload, root, plan);
+    workload_add_shared_forks(workload, root, plan);
     workload_add_captures(workload, root, plan);
     workload_add_batch_loops(workload, root, plan);
     workload_add_signals(workload, root, plan);

@@ -60,6 +60,9 @@ struct intent *intent_add(struct workload *workload);
 /* repairs.c */
 void workload_add_repairs(struct workload *workload, const struct random *root,
                           const struct plan *plan);
+/* shared_forks.c */
+void workload_add_shared_forks(struct workload *workload, const struct random *root,
+                               const struct plan *plan);
 /* documents.c */
 void workload_add_documents(struct workload *workload, const struct random *root,
                             const struct plan *plan);

@@ -182,6 +182,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
             author_adds_replies = true;
         else if (strcmp(argv[i], "--safe") == 0)
             author_adds_defaults = true;
+        else if (strcmp(argv[i], "--shared") == 0)
+            author_shares_contexts = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
             plan->seed_count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--mutant") == 0 && has_value)

@@ -312,6 +312,7 @@ static void test_random_definitions(void **state)
         struct buffer source = {0};
         uint64_t random = seed;
         author_adds_options = author_adds_replies = seed % 4 == 0;
+        author_shares_contexts = seed % 4 == 1;
         authors[seed % 3]("d0", "1.0.0", &random, NULL, &source);
         buffer_append(&source, input_schema, sizeof input_schema - 1);
         definition_check(buffer_bytes(&source));

@@ -224,11 +224,15 @@ static void batch_write(struct author *author)
     author->rounds--;
 }
 
+bool author_shares_contexts;
+
 static void fork_write(struct author *author)
 {
     say(author, "fork: { compete: %s, branches: ", chance(author, 30) ? "true" : "false");
     elements_write(author, true);
     say(author, " }");
+    if (author_shares_contexts && chance(author, 70))
+        say(author, ", metadata: { pawl: { context: shared } }");
 }
 
 /* Whoever listens for it hears of it while it is kept, and that is not long. */
@@ -404,6 +408,8 @@ static void common_write(struct author *author, unsigned count)
     }
     if (chance(author, 10))
         say(author, ", export: { as: '{ c: . }' }");
+    else if (author_shares_contexts && chance(author, 30))
+        say(author, ", export: { as: '$context + { s%u: . }' }", pick(author, 3));
     if (rich_chance(author, 5))
         say(author, ", timeout: { after: '${ { seconds: .n } }' }");
     else if (chance(author, 15))

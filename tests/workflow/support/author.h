@@ -14,6 +14,8 @@ extern bool author_adds_options;
 extern bool author_adds_replies;
 /* Likewise: most definitions have `defaults: safe`, so deployment may reject them. */
 extern bool author_adds_defaults;
+/* Likewise: most forks share $context, and more tasks export. */
+extern bool author_shares_contexts;
 
 /* Append the text of a definition of namespace "test", whose name is "d" and a digit. The same
  * random state gives the same text, but for a few changes that another one draws; changes NULL:

@@ -250,9 +250,162 @@ static void test_wrong_forms_and_cluster_version_11_are_rejected(void **state)
     assert_int_equal(driver_decide(create), PAWL_OK);
 }
 
+#define PAGE(options) OFFER("{ title: 'Größe ${ .n }', " options " }")
+#define ORDER(options)                                                                             \
+    DRIVER_HEAD("order", "1.0.0", PAGE(options))                                                   \
+    INPUT                                                                                          \
+    "do:\n"                                                                                        \
+    "- open: { set: { n: '${ .n }', secret: 1 }, export: { as: '{ order: . }' } }\n"               \
+    "- review:\n"                                                                                  \
+    "    call: pawl.human\n"                                                                       \
+    "    with: { title: Review, groups: [ boss ], form: { properties: { answer: {\n"               \
+    "      x-buttons: true, oneOf: [ { const: go }, { const: back, title: Send back } ] } } } }\n" \
+    "- correct:\n"                                                                                 \
+    "    if: .value.answer == \"back\"\n"                                                          \
+    "    call: pawl.human\n"                                                                       \
+    "    with: { title: Correct, users: [ '${ $workflow.startedBy }' ] }\n"                        \
+    "    export: { as: '{ order: ($context.order + .value) }' }\n"                                 \
+    "    then: review\n"
+#define EVERYTHING "record: order, fields: { n: {} }, decisions: true, withdraw: true"
+#define BOSS       caller("boss", "work", "boss")
+
+static const char *shown(const struct credential_row *by, const char *id, const char *program)
+{
+    const struct msg_tasks asked = {.namespace_name = space, .id = bytes_string(id)};
+    return ask(by, REQUEST_SUBMISSIONS, asked, program);
+}
+
+static struct bytes review_id(void)
+{
+    return unquoted(ask(BOSS, REQUEST_TASKS, (struct msg_tasks){0}, ".tasks[0].id"));
+}
+
+static enum pawl_error act(const struct credential_row *by, enum verb verb, enum task_act kind,
+                           struct bytes id, const char *data)
+{
+    const struct msg_task_act task = {
+        .namespace_name = space, .id = id, .act = (uint8_t)kind, .data = json_value(data)};
+    return decide_as(by, (struct command){.kind = CMD_TASK, .verb = verb, .task = task});
+}
+
+static void review(const char *data)
+{
+    assert_int_equal(act(BOSS, VERB_WORK, TASK_COMPLETE, review_id(), data), PAWL_OK);
+}
+
+static enum pawl_error withdraw(const struct credential_row *by, const char *id)
+{
+    return act(by, VERB_REQUEST, TASK_WITHDRAW, bytes_string(id), "null");
+}
+
+static void test_a_requester_corrects_and_sees_each_round(void **state)
+{
+    (void)state;
+    driver_deploy(ORDER(EVERYTHING));
+    const char *id = accepted(ADA, submission("order", "{\"n\": 10}"));
+    review("{\"answer\": \"back\", \"reason\": \"Too many\", \"note\": \"secret\"}");
+    assert_string_equal(listed(ADA, "[.requests[].tasks[] | [.title, .form]]"),
+                        "[[\"Correct\",null]]");
+
+    const struct bytes task = unquoted(shown(ADA, id, ".tasks[0].id"));
+    assert_int_equal(act(BOB, VERB_REQUEST, TASK_COMPLETE, task, "{}"), PAWL_E_NOT_FOUND);
+    assert_int_equal(act(ADA, VERB_REQUEST, TASK_CLAIM, task, "{}"), PAWL_E_INVALID);
+    assert_int_equal(act(ADA, VERB_REQUEST, TASK_COMPLETE, task, "{\"n\": 1}"), PAWL_OK);
+    const struct msg_tasks one = {.namespace_name = space, .id = review_id()};
+    assert_string_equal(
+        ask(BOSS, REQUEST_TASKS, one, ".request | [.requestedBy, .fields, .canWithdraw]"),
+        "[\"ada\",{\"n\":1},null]");
+
+    review("{\"answer\": \"go\"}");
+    assert_string_equal(shown(ADA, id, "[.status, .fields, .truncated, .canWithdraw]"),
+                        "[\"completed\",{\"n\":1},false,null]");
+    assert_string_equal(
+        shown(ADA, id, "[.decisions[] | [.round, .actor, .answer, .label, .reason]]"),
+        "[[1,\"boss\",\"back\",\"Send back\",\"Too many\"],"
+        "[1,\"ada\",null,null,null],[2,\"boss\",\"go\",null,null]]");
+    assert_string_equal(shown(ADA, id, "tojson | test(\"secret\")"), "false");
+    assert_int_equal(withdraw(ADA, id), PAWL_E_CONFLICT);
+}
+
+static void test_a_requester_cannot_answer_for_a_group_or_a_namesake(void **state)
+{
+    (void)state;
+    const struct credential_row *member = caller("ada", "request", "boss");
+    struct credential_row *namesake = caller("ada", "request", NULL);
+    namesake->created_us = 1;
+    driver_deploy(ORDER(EVERYTHING));
+    const char *id = accepted(member, submission("order", "{\"n\": 1}"));
+    assert_string_equal(shown(member, id, ".tasks"), "null");
+    assert_int_equal(act(member, VERB_REQUEST, TASK_COMPLETE, review_id(), "{}"), PAWL_E_NOT_FOUND);
+
+    review("{\"answer\": \"back\"}");
+    const struct bytes task = unquoted(shown(member, id, ".tasks[0].id"));
+    assert_int_equal(act(namesake, VERB_REQUEST, TASK_COMPLETE, task, "{}"), PAWL_E_NOT_FOUND);
+    assert_int_equal(withdraw(namesake, id), PAWL_E_NOT_FOUND);
+}
+
+static void test_a_page_has_only_what_the_definition_offers(void **state)
+{
+    (void)state;
+    driver_deploy(ORDER("outcome: []"));
+    const char *id = accepted(ADA, submission("order", "{\"n\": 1}"));
+    const struct msg_tasks one = {.namespace_name = space, .id = review_id()};
+    assert_string_equal(ask(BOSS, REQUEST_TASKS, one, ".request"), "null");
+
+    review("{\"answer\": \"back\"}");
+    assert_string_equal(shown(ADA, id, "[.fields, .decisions, .canWithdraw]"), "[null,null,null]");
+    assert_int_equal(withdraw(ADA, id), PAWL_E_CONFLICT);
+    assert_string_equal(shown(ADA, id, ".status"), "\"running\"");
+}
+
+static void test_a_withdrawal_cancels_unless_an_operator_has_paused(void **state)
+{
+    (void)state;
+    driver_deploy(ORDER(EVERYTHING));
+    const char *id = accepted(ADA, submission("order", "{\"n\": 1}"));
+    control(id, (struct msg_control){.act = CONTROL_PAUSE});
+    assert_int_equal(withdraw(ADA, id), PAWL_E_CONFLICT);
+    control(id, (struct msg_control){.act = CONTROL_RESUME});
+    assert_int_equal(withdraw(BOB, id), PAWL_E_NOT_FOUND);
+
+    for (int i = 0; i < 2; i++)
+        assert_int_equal(withdraw(ADA, id), PAWL_OK);
+    assert_string_equal(shown(ADA, id, "[.status, .fields]"), "[\"cancelled\",{\"n\":1}]");
+    assert_string_equal(ask(BOSS, REQUEST_TASKS, (struct msg_tasks){0}, ".tasks"), "[]");
+}
+
+static const char *found(const char *text)
+{
+    char query[100];
+    (void)snprintf(query, sizeof query, "@request = \"%s\"", text);
+    const struct msg_list list = {
+        .namespace_name = space, .has_details = true, .query = bytes_string(query)};
+    return driver_ask(REQUEST_FIND, &schema_list, &list, "[.instances[].requestedBy] | sort");
+}
+
+static void test_a_request_is_found_by_title_requester_or_id(void **state)
+{
+    (void)state;
+    driver_deploy(ORDER("outcome: []"));
+    const char *id = accepted(ADA, submission("order", "{\"n\": 17}"));
+    (void)accepted(BOB, submission("order", "{\"n\": 2}"));
+    driver_start("order", "no-request", "{\"n\": 17}");
+
+    assert_string_equal(found("GRÖ"), "[\"ada\",\"bob\"]");
+    assert_string_equal(found("e 17"), "[\"ada\"]");
+    assert_string_equal(found("Bob"), "[\"bob\"]");
+    assert_string_equal(found(id), "[\"ada\"]");
+    assert_string_equal(found("170"), "[]");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(test_a_requester_corrects_and_sees_each_round),
+        TEST(test_a_requester_cannot_answer_for_a_group_or_a_namesake),
+        TEST(test_a_page_has_only_what_the_definition_offers),
+        TEST(test_a_withdrawal_cancels_unless_an_operator_has_paused),
+        TEST(test_a_request_is_found_by_title_requester_or_id),
         TEST(test_a_requester_sees_the_status_and_the_declared_outcome),
         TEST(test_a_failure_reveals_no_error),
         TEST(test_a_request_belongs_to_its_subject_and_not_to_a_name),

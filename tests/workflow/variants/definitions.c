@@ -101,6 +101,16 @@ static void signal_send(const char *id, bool starts)
                      PAWL_OK);
 }
 
+static void event_publish(const char *id)
+{
+    char event[100];
+    snprintf(event, sizeof event, "{ type: %c, source: /s, id: %s }", id[0], id);
+    const struct msg_publish publish = {.namespace_name = BYTES_LITERAL("test"),
+                                        .event = yaml_value(event)};
+    assert_int_equal(driver_decide((struct command){.kind = CMD_PUBLISH, .publish = publish}),
+                     PAWL_OK);
+}
+
 static void action_play(const char *name, const char *argument)
 {
     char key[100];
@@ -122,6 +132,10 @@ static void action_play(const char *name, const char *argument)
         step_lose(key);
     else if (strcmp(name, "input") == 0)
         ACCEPTED(CONTROL_SET, .input = yaml_value(argument));
+    else if (strcmp(name, "variables") == 0)
+        ACCEPTED(CONTROL_SET, .variables = yaml_value(argument));
+    else if (strcmp(name, "publish") == 0)
+        event_publish(argument);
     else if (strcmp(name, "pause") == 0)
         ACCEPTED(CONTROL_PAUSE);
     else if (strcmp(name, "cancel") == 0)

@@ -236,7 +236,9 @@ static enum pawl_error context_export(struct decide *decide, struct run *run, st
     struct bytes value;
     TRY(wf_render(decide, run, &place, task->export_as, &value));
     TRY(wf_schema_hold(decide, run, task->export_schema, value, "exported context"));
-    return wf_value_add(decide, run, value, wf_token_context(run, token, place.frame));
+    TRY(wf_value_add(decide, run, value, wf_token_context(run, token, place.frame)));
+    wf_token_context_share(run, token, place.frame);
+    return PAWL_OK;
 }
 
 /* Stores the compensation of a task that has one. After an incident, the token has no move. */

@@ -27,6 +27,23 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
+/* An exit is an error that a definition raises to leave a `try` that names its type. */
+static bool is_exit(const struct decide *decide, const struct run *run, const struct token *token)
+{
+    const struct bytes type = decide->fault.problem.type;
+    if (!bytes_have_prefix(type, BYTES_LITERAL("https://pawl.dev/exits/")) ||
+        decide->context->level < LEVEL_RECORDS)
+        return false;
+
+    for (uint32_t i = 0; i < token->frame_count; i++) {
+        const struct catch_spec *spec = wf_run_task(run, &token->frames[i])->catch_spec;
+        if (spec != NULL && token->frames[i].phase != PHASE_CATCH &&
+            bytes_equal(spec->filter.type, type))
+            return true;
+    }
+    return false;
+}
+
 /* Told once, where it happened. */
 static enum pawl_error fault_note_at(struct decide *decide, struct run *run,
                                      const struct token *token, const struct task_frame *frame)
@@ -35,6 +52,8 @@ static enum pawl_error fault_note_at(struct decide *decide, struct run *run,
     TRY(wf_fault_pack(decide, task->pointer));
     struct journal_event event = {
         .kind = EV_TASK_FAULTED, .task = task->pointer, .value = decide->fault.value};
+    if (is_exit(decide, run, token))
+        event.detail = BYTES_LITERAL("exit");
     /* An error of `collect` belongs to an item; the timeout or the output of a loop does not. */
     const uint32_t count = (uint32_t)(frame - token->frames) + (token->move.kind == MOVE_RESUME);
     const struct token around = {.frames = token->frames, .frame_count = count};

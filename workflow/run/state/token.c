@@ -95,6 +95,27 @@ uint32_t *wf_token_context(struct run *run, const struct token *token,
     return context;
 }
 
+void wf_token_context_share(struct run *run, const struct token *token,
+                            const struct task_frame *frame)
+{
+    uint32_t holder = 0; /* the workflow's frame copies nothing */
+    bool is_shared = false;
+    if (run->tokens->next == NULL)
+        return;
+
+    for (uint32_t i = 1; i < token->frame_count && &token->frames[i] != frame; i++) {
+        const struct task *task = wf_run_task(run, &token->frames[i]);
+        holder = task_copies_context(task) ? i : holder;
+        is_shared = holder != i && (is_shared || task->shares_context);
+    }
+    if (holder == 0 || !is_shared)
+        return;
+
+    for (struct token *other = run->tokens; other != NULL; other = other->next)
+        if (wf_frames_shared(token, other) > holder + 1)
+            other->frames[holder].context = token->frames[holder].context;
+}
+
 uint32_t wf_frames_shared(const struct token *a, const struct token *b)
 {
     uint32_t count = 0;

@@ -86,6 +86,10 @@ MUST_USE enum pawl_error wf_frame_pop(struct decide *decide, const struct run *r
  * of the branch. */
 uint32_t *wf_token_context(struct run *run, const struct token *token,
                            const struct task_frame *frame);
+/* Call it after changing that number. Each token has its own copy of the frame of an item or a
+ * branch, and the branches of a shared fork inside it must all see the new $context. */
+void wf_token_context_share(struct run *run, const struct token *token,
+                            const struct task_frame *frame);
 /* Tokens share the limits of the tasks that they are both in: the frame of a token before this one
  * that shares it; NULL: none does. */
 const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,

@@ -6,6 +6,7 @@
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/shape/lint/arguments.h"
+#include "workflow/shape/lint/behaviour.h"
 #include "workflow/shape/lint/conditions.h"
 #include "workflow/shape/lint/exports.h"
 #include "workflow/shape/lint/remedy.h"
@@ -344,6 +345,7 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     TRY(outcome_check(compile, linter.flow->tasks[0].output));
     TRY(arguments_check(compile, linter.flow));
     TRY(exports_check(compile, linter.flow));
+    TRY(behaviour_check(compile, linter.flow));
     return linter.flow->shapes->is_exhausted ? complexity_warn(compile) : PAWL_OK;
 }
 

@@ -1,0 +1,75 @@
+/* Warns of definitions that run without an error, and do what their author cannot have meant.
+ *
+ * The checks of decisions and of missing values judge by a log of the fields that expressions read.
+ * Inference does not enter the functions of jq, so each check stays silent where one could hide a
+ * read. */
+#ifndef PAWL_WORKFLOW_SHAPE_BEHAVIOUR_H
+#define PAWL_WORKFLOW_SHAPE_BEHAVIOUR_H
+
+#include "workflow/definition/read/compile.h"
+#include "workflow/expression/syntax/node.h"
+#include "workflow/shape/scope.h"
+
+/* Stops early if it exhausts `flow->shapes`. */
+MUST_USE enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow);
+
+/* ---- for the checks themselves ---- */
+
+struct logged_read {
+    struct field_read read;
+    struct bytes name; /* the last field of the path */
+    const struct task *task;
+    const struct shape *context; /* at that task */
+    bool is_condition, is_export;
+    const struct logged_read *next;
+};
+
+struct review {
+    struct compile *compile;
+    struct data_flow *flow;
+    const struct logged_read *reads;
+};
+
+/* Notes a pedantic warning, whose code is its reason. */
+#define REVIEW_WARN(review, node, reason, ...)                                                     \
+    review_mark((review), compile_warn((review)->compile, (node), (reason), __VA_ARGS__))
+MUST_USE enum pawl_error review_mark(const struct review *review, enum pawl_error error);
+
+static inline struct bytes member_of(struct bytes map, const char *key)
+{
+    return value_map_part(map, bytes_string(key));
+}
+
+static inline bool task_contains(const struct task *outer, uint32_t index)
+{
+    return outer->index <= index && index <= outer->last;
+}
+
+/* Returns the task that makes values of this shape, or the workflow if that is unknown. Of the two
+ * origins of a union, a shape keeps the later. */
+const struct task *review_origin(const struct review *review, const struct shape *shape);
+/* Returns whether a task from `first` to `last` acts outside the run, other than by asking a
+ * person. */
+bool review_has_effect(const struct review *review, uint32_t first, uint32_t last);
+/* Returns whether the task sends a mail. */
+bool task_is_mail(const struct task *task);
+/* Returns whether the read is the last step of the path `node`. */
+bool read_is_node(const struct logged_read *read, const struct node *node);
+/* Returns the template of a call's argument, or NULL if it has no expression. */
+const struct template *task_argument(const struct task *task, const char *name);
+
+/* decisions.c */
+/* Returns whether a condition can depend on the answer to a human task. */
+bool read_tests_answer(const struct review *review, const struct logged_read *read,
+                       const struct task *human);
+MUST_USE enum pawl_error decision_check(const struct review *review, const struct task *human);
+/* exits.c */
+MUST_USE enum pawl_error exits_check(const struct review *review, const struct task *human);
+/* cases.c */
+MUST_USE enum pawl_error covered_cases_check(const struct review *review, const struct task *task);
+/* absences.c */
+MUST_USE enum pawl_error absences_check(const struct review *review, const struct task *task);
+/* texts.c */
+MUST_USE enum pawl_error texts_check(const struct review *review, const struct task *task);
+
+#endif

@@ -1,0 +1,140 @@
+/* Finds a case of a switch whose condition implies that of an earlier case. */
+#include "proto/reasons/reasons.h"
+#include "workflow/expression/data/number.h"
+#include "workflow/expression/syntax/compile.h"
+#include "workflow/shape/lint/behaviour.h"
+#include "workflow/tasks/specs.h"
+
+enum { CASES_MAX = 64, STEPS_MAX = 4096 };
+
+/* `subject OPERATION bound` */
+struct comparison {
+    const struct node *subject;
+    enum operation operation;
+    struct datum bound;
+};
+
+static bool constants_equal(struct datum a, struct datum b)
+{
+    if (datum_is_number(a) && datum_is_number(b))
+        return number_compare(a, b) == 0;
+    if (a.kind == DATUM_STRING && b.kind == DATUM_STRING)
+        return bytes_equal(datum_bytes(a), datum_bytes(b));
+    return a.kind == b.kind &&
+           (a.kind == DATUM_NULL || a.kind == DATUM_TRUE || a.kind == DATUM_FALSE);
+}
+
+/* The parser limits the depth. A program's own function can differ from another of its name. */
+static bool nodes_equal(const struct node *a, const struct node *b)
+{
+    if (a->kind != b->kind || a->operation != b->operation || a->count != b->count ||
+        a->hops != b->hops || a->is_optional != b->is_optional || !bytes_equal(a->name, b->name) ||
+        (a->kind == NODE_CALL && a->function != b->function) ||
+        (a->kind == NODE_SLOT && a->slot != b->slot) ||
+        (a->kind == NODE_CONSTANT && !constants_equal(a->constant, b->constant)))
+        return false;
+    for (uint32_t i = 0; i < a->count; i++)
+        if (!nodes_equal(a->child[i], b->child[i]))
+            return false;
+    return true;
+}
+
+static bool number_read(const struct node *node, struct datum *number_out)
+{
+    const struct node *digits = node->kind == NODE_NEGATE ? node->child[0] : node;
+    if (digits->kind != NODE_CONSTANT || !datum_is_number(digits->constant))
+        return false;
+    *number_out = digits == node ? node->constant : number_negate(digits->constant);
+    return true;
+}
+
+static bool comparison_read(const struct node *node, struct comparison *out)
+{
+    static const enum operation mirrored[] = {
+        [OPERATE_EQUAL] = OPERATE_EQUAL,  [OPERATE_UNEQUAL] = OPERATE_UNEQUAL,
+        [OPERATE_LESS] = OPERATE_GREATER, [OPERATE_LESS_EQUAL] = OPERATE_GREATER_EQUAL,
+        [OPERATE_GREATER] = OPERATE_LESS, [OPERATE_GREATER_EQUAL] = OPERATE_LESS_EQUAL};
+    if (node->kind != NODE_OPERATE || node->operation < OPERATE_EQUAL)
+        return false;
+
+    /* The right operand is the first child. */
+    const bool is_mirrored = !number_read(node->child[0], &out->bound);
+    out->subject = node->child[is_mirrored ? 0 : 1];
+    out->operation = is_mirrored ? mirrored[node->operation] : (enum operation)node->operation;
+    return !is_mirrored || number_read(node->child[1], &out->bound);
+}
+
+/* Returns whether every value that satisfies `narrow` satisfies `wide`. */
+static bool comparison_implies(struct comparison narrow, struct comparison wide)
+{
+    const int order = number_compare(narrow.bound, wide.bound);
+    const bool is_equality = narrow.operation == OPERATE_EQUAL;
+    const bool is_above = narrow.operation == OPERATE_GREATER,
+               is_below = narrow.operation == OPERATE_LESS;
+    const bool has_floor = is_equality || is_above || narrow.operation == OPERATE_GREATER_EQUAL;
+    const bool has_ceiling = is_equality || is_below || narrow.operation == OPERATE_LESS_EQUAL;
+    const bool is_all_above = has_floor && (order > 0 || (order == 0 && is_above));
+    const bool is_all_below = has_ceiling && (order < 0 || (order == 0 && is_below));
+
+    if (wide.operation == OPERATE_GREATER || wide.operation == OPERATE_LESS)
+        return wide.operation == OPERATE_GREATER ? is_all_above : is_all_below;
+    if (wide.operation == OPERATE_GREATER_EQUAL)
+        return has_floor && order >= 0;
+    if (wide.operation == OPERATE_LESS_EQUAL)
+        return has_ceiling && order <= 0;
+    return wide.operation == OPERATE_EQUAL ? is_equality && order == 0
+                                           : is_all_above || is_all_below;
+}
+
+/* Returns false once it has used up `steps`, because `and` and `or` multiply the work. */
+static bool implies(const struct node *narrow, const struct node *wide, int *steps)
+{
+    struct comparison a, b;
+    if (--*steps < 0)
+        return false;
+
+    if (wide->kind == NODE_AND)
+        return implies(narrow, wide->child[0], steps) && implies(narrow, wide->child[1], steps);
+    if (narrow->kind == NODE_OR)
+        return implies(narrow->child[0], wide, steps) && implies(narrow->child[1], wide, steps);
+    if (narrow->kind == NODE_AND &&
+        (implies(narrow->child[0], wide, steps) || implies(narrow->child[1], wide, steps)))
+        return true;
+    if (wide->kind == NODE_OR)
+        return implies(narrow, wide->child[0], steps) || implies(narrow, wide->child[1], steps);
+
+    if (comparison_read(narrow, &a) && comparison_read(wide, &b) &&
+        nodes_equal(a.subject, b.subject))
+        return comparison_implies(a, b);
+    return narrow->kind != NODE_CONSTANT && nodes_equal(narrow, wide);
+}
+
+/* A repeated text has the warning `dead-code`. */
+static bool covers(const struct switch_case *earlier, const struct switch_case *later)
+{
+    int steps = STEPS_MAX;
+    return earlier->when != NULL && later->when != NULL &&
+           !bytes_equal(expression_text(earlier->when), expression_text(later->when)) &&
+           implies(later->when->root, earlier->when->root, &steps);
+}
+
+enum pawl_error covered_cases_check(const struct review *review, const struct task *task)
+{
+    const struct switch_spec *spec = task->spec;
+    for (size_t i = 1; i < spec->count && i < CASES_MAX; i++) {
+        const struct switch_case *later = &spec->cases[i], *earlier = spec->cases;
+        while (earlier < later && !covers(earlier, later))
+            earlier++;
+        if (earlier == later)
+            continue;
+
+        TRY(REVIEW_WARN(review, later->name,
+                        FINDING(review->compile, COVERED_CASE, named_text("task", task->name),
+                                named_text("case", later->name),
+                                named_text("earlier", earlier->name)),
+                        "the case '%.*s' is never taken, because the earlier case '%.*s' takes all "
+                        "of its values; put it first",
+                        TEXT_OF(later->name), TEXT_OF(earlier->name)));
+    }
+    return PAWL_OK;
+}

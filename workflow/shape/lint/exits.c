@@ -1,0 +1,199 @@
+/* Checks where a rejection and the deadline of a human task lead. */
+#include "proto/reasons/reasons.h"
+#include "workflow/definition/read/problem.h"
+#include "workflow/shape/lint/behaviour.h"
+#include "workflow/tasks/for_items.h"
+#include "workflow/tasks/kinds.h"
+#include "workflow/tasks/specs.h"
+
+static bool is_loop(const struct task *task)
+{
+    return task->kind == &task_for || task->is_batch;
+}
+
+/* Returns the innermost `try` or tolerant loop that takes the task's timeout, or NULL. */
+static const struct task *deadline_handler(const struct review *review, const struct task *human)
+{
+    for (const struct task *task = human; task->index != 0;) {
+        task = review->compile->tasks[task->owner];
+        const struct catch_spec *spec = task->catch_spec;
+        if (task->is_batch && ((const struct for_spec *)task->spec)->tolerated_max > 0)
+            return task;
+        if (spec != NULL && (spec->first == 0 || human->index < spec->first) &&
+            (spec->has_do || spec->retry == NULL || task->asks_person) &&
+            (spec->filter.type.size == 0 || problem_is(spec->filter.type, PROBLEM_TIMEOUT)))
+            return task;
+    }
+    return NULL;
+}
+
+static bool has_kind(const struct review *review, uint32_t first, uint32_t last,
+                     const struct task_kind *kind)
+{
+    for (uint32_t i = first; i <= last; i++)
+        if (review->compile->tasks[i]->kind == kind)
+            return true;
+    return false;
+}
+
+static bool has_flow(const struct task *task, enum flow_kind kind)
+{
+    struct way_on way;
+    for (uint32_t i = 0; task_way(task, i, &way); i++)
+        if (way.flow->kind == kind)
+            return true;
+    return false;
+}
+
+/* ---- a deadline that continues ---- */
+
+static bool catch_only_continues(const struct review *review, const struct task *handler)
+{
+    const struct catch_spec *spec = handler->catch_spec;
+    if (spec == NULL || spec->has_flow || spec->retry != NULL || handler->asks_person)
+        return false;
+    for (uint32_t i = spec->first; i != 0 && i <= handler->last; i++) {
+        const struct task *task = review->compile->tasks[i];
+        if (task->kind != &task_set || task->export_as != NULL || task->flow.kind == FLOW_END)
+            return false;
+    }
+    return true;
+}
+
+/* A value of the `catch` that is read later is a deliberate default. */
+static bool is_deadline_noticed(const struct review *review, const struct task *handler)
+{
+    const uint32_t caught = handler->catch_spec->first;
+    for (const struct logged_read *read = review->reads; read != NULL; read = read->next) {
+        const uint32_t origin = review_origin(review, read->read.value)->index;
+        const bool is_unknown = read->read.value->origin == 0 || read->read.value->is_step_result;
+        if (read->is_condition && read->task->index > handler->last &&
+            (is_unknown || task_contains(handler, origin)))
+            return true;
+        if (caught != 0 && origin >= caught && origin <= handler->last)
+            return true;
+    }
+    return false;
+}
+
+static enum pawl_error deadline_check(const struct review *review, const struct task *human,
+                                      const struct task *handler)
+{
+    struct task *const *tasks = review->compile->tasks;
+    bool has_later_step = false;
+    for (const struct task *at = handler; at->index != 0; at = tasks[at->owner])
+        for (uint32_t i = at->next; i != 0; i = tasks[i]->next)
+            has_later_step |= review_has_effect(review, i, tasks[i]->last);
+    /* A step inside the `try` is one that the deadline skips. */
+    if (!has_later_step || review_has_effect(review, human->index, handler->last) ||
+        !catch_only_continues(review, handler) || is_deadline_noticed(review, handler))
+        return PAWL_OK;
+
+    return REVIEW_WARN(
+        review, node_key(human->source, "timeout"),
+        FINDING(review->compile, DEADLINE_WITHOUT_EXIT, named_text("task", human->name)),
+        "after the deadline of '%.*s', the run continues as if a person had answered; end it in "
+        "the 'catch' of '%.*s', or test for the missing answer",
+        TEXT_OF(human->name), TEXT_OF(handler->name));
+}
+
+/* ---- exits that do too much, or too little ---- */
+
+/* Returns the last task before `human`, from `first` on, whose compensation is still stored. */
+static const struct task *stored_step(const struct review *review, uint32_t first,
+                                      const struct task *human)
+{
+    for (uint32_t i = human->index; i-- > first;) {
+        const struct task *task = review->compile->tasks[i];
+        if (task->is_commit || task->kind == &task_compensate)
+            return NULL;
+        if (task->compensation != NULL && !task_contains(task, human->index))
+            return task;
+    }
+    return NULL;
+}
+
+static enum pawl_error uncompensated_warn(const struct review *review, const struct task *human,
+                                          const struct task *step, struct bytes node,
+                                          const char *exit, const char *remedy)
+{
+    return REVIEW_WARN(review, node,
+                       FINDING(review->compile, UNCOMPENSATED_EXIT, named_text("task", human->name),
+                               named_text("step", step->name), named_string("exit", exit)),
+                       "the %s of '%.*s' does not compensate '%.*s'; %s, or call pawl.commit "
+                       "before '%.*s' if the step is to stay",
+                       exit, TEXT_OF(human->name), TEXT_OF(step->name), remedy,
+                       TEXT_OF(human->name));
+}
+
+static enum pawl_error all_items_warn(const struct review *review, const struct task *human,
+                                      const struct task *loop, struct bytes node, const char *exit)
+{
+    return REVIEW_WARN(review, node,
+                       FINDING(review->compile, EXIT_ENDS_ALL_ITEMS,
+                               named_text("task", human->name), named_text("loop", loop->name),
+                               named_string("exit", exit)),
+                       "the %s of '%.*s' for one item ends all items of '%.*s'; raise an error "
+                       "instead, and catch it inside the loop",
+                       exit, TEXT_OF(human->name), TEXT_OF(loop->name));
+}
+
+/* A loop without steps asks one approver after the other, and one rejection rightly ends it. */
+static const struct task *working_loop(const struct review *review, const struct task *task)
+{
+    while (task->index != 0 && !is_loop(task))
+        task = review->compile->tasks[task->owner];
+    return task->index != 0 && review_has_effect(review, task->index, task->last) ? task : NULL;
+}
+
+static bool ends_run(const struct review *review, const struct task *task)
+{
+    for (uint32_t i = task->index; i <= task->last; i++)
+        if (has_flow(review->compile->tasks[i], FLOW_END))
+            return true;
+    return false;
+}
+
+/* `test` is a task whose condition depends on the answer. */
+static enum pawl_error rejection_check(const struct review *review, const struct task *human,
+                                       const struct task *test)
+{
+    const struct task *loop = working_loop(review, human);
+    const bool ends = ends_run(review, test);
+    if (ends && loop != NULL && task_contains(loop, test->index))
+        return all_items_warn(review, human, loop, test->name, "rejection");
+
+    const bool leaves_item =
+        loop != NULL && test->owner == loop->index && test->flow.kind == FLOW_EXIT;
+    const struct task *step = stored_step(review, ends || loop == NULL ? 1 : loop->index, human);
+    /* The tasks of a switch's other cases follow it. A task with steps may be the approval. */
+    const uint32_t last = test->kind == &task_switch ? review->compile->task_count - 1 : test->last;
+    if ((!ends && !leaves_item) || step == NULL ||
+        review_has_effect(review, test->index, test->last) ||
+        has_kind(review, test->index, last, &task_compensate) ||
+        has_kind(review, human->index, test->index, &task_compensate))
+        return PAWL_OK;
+    return uncompensated_warn(review, human, step, test->name, "rejection",
+                              "call pawl.compensate there");
+}
+
+enum pawl_error exits_check(const struct review *review, const struct task *human)
+{
+    for (const struct logged_read *read = review->reads; read != NULL; read = read->next)
+        if (read->task->index > human->index && read_tests_answer(review, read, human))
+            TRY(rejection_check(review, human, read->task));
+    if (!human->timeout.is_given)
+        return PAWL_OK;
+
+    const struct task *handler = deadline_handler(review, human);
+    const struct task *loop = working_loop(review, human), *step = stored_step(review, 1, human);
+    const struct bytes node = node_key(human->source, "timeout");
+    if (handler != NULL)
+        return deadline_check(review, human, handler);
+    if (loop != NULL)
+        return all_items_warn(review, human, loop, node, "deadline");
+    if (step == NULL || review->compile->definition->compensates_on_fault)
+        return PAWL_OK;
+    return uncompensated_warn(review, human, step, node, "deadline",
+                              "catch the timeout and call pawl.compensate");
+}
