@@ -246,7 +246,8 @@ static enum pawl_error adopt(struct play *play)
     return play->rows.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
-static enum pawl_error decide(struct play *play, struct command *command)
+static enum pawl_error decide_as(struct play *play, struct command *command,
+                                 const struct credential_row *by)
 {
     const struct view view = shelf_view(&play->rows);
     const uint64_t index = ++play->index;
@@ -256,6 +257,7 @@ static enum pawl_error decide(struct play *play, struct command *command)
                                             .level = RELEASE_LEVEL,
                                             .seed = {index * 77, index * 1001},
                                             .dispatch = play->dispatch,
+                                            .by = by,
                                             .arena = &play->work};
     command->request = id_of(index);
     arena_reset(&play->work);
@@ -264,6 +266,11 @@ static enum pawl_error decide(struct play *play, struct command *command)
         return adopt(play);
     *play->diag = play->decision.diag;
     return play->decision.rejection;
+}
+
+static enum pawl_error decide(struct play *play, struct command *command)
+{
+    return decide_as(play, command, NULL);
 }
 
 /* ---- beginning ---- */
@@ -376,7 +383,14 @@ static enum pawl_error human_answer(struct play *play, const struct call *call)
     command.task.namespace_name = arena_copy(play->arena, row.namespace_name);
     TRY(answer_output(call->answer, call->handout.input, play->scenarios->zones, play->arena,
                       &command.task.data, play->diag));
-    return decide(play, &command);
+    if (call->answer->by.size == 0)
+        return decide(play, &command);
+
+    /* An administrator is a candidate of every task that does not exclude the name. */
+    struct credential_row user = {.name = call->answer->by};
+    TRY(rights_parse("admin", command.task.namespace_name, play->arena, &user.rights, play->diag));
+    command.verb = VERB_WORK;
+    return decide_as(play, &command, &user);
 }
 
 static enum pawl_error call_answer(struct play *play, struct call *call)

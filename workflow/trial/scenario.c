@@ -87,7 +87,7 @@ static enum pawl_error answer_read(struct compile *compile, struct bytes node,
 {
     static const struct key_rule rules[] = {{"with", NULL}, {"output", NULL}, {"error", NULL},
                                             {"lost", NULL}, {"after", NULL},  {"times", NULL},
-                                            {NULL, NULL}};
+                                            {"by", NULL},   {NULL, NULL}};
     struct bytes part;
     int64_t times = answer->times;
     answer->node = node;
@@ -102,6 +102,8 @@ static enum pawl_error answer_read(struct compile *compile, struct bytes node,
         CHECK(compile, node_want_bool(compile, part, "'lost'", &answer->is_lost));
     if (node_get(node, "after", &part))
         CHECK(compile, after_read(compile, part, answer));
+    if (node_get(node, "by", &part))
+        CHECK(compile, node_want_string(compile, part, "'by'", &answer->by));
     if (node_get(node, "times", &part))
         CHECK(compile, node_want_integer(compile, part, "'times'", &times));
     answer->times = times > 0 && times < UINT32_MAX ? (uint32_t)times : 0;

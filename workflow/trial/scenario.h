@@ -19,6 +19,7 @@ struct answer {
     struct bytes node;
     struct bytes with; /* only to arguments that have all of this; empty: to any */
     uint32_t times;    /* so often; 0: always */
+    struct bytes by;   /* the user who answers a human task; empty: `approver` */
     uint64_t after_us;
     bool is_never;                 /* its worker hangs */
     bool is_lost;                  /* its worker dies */

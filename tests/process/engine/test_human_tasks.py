@@ -241,7 +241,9 @@ def _authoring(office):
     test.pawl_ok('def', 'test', test.write('flow.test.yaml', json.dumps({
         'definition': 'flow.json', 'scenarios': {'yes': {
             'input': {'n': 1}, 'steps': {'ask': {'output': {'ok': True}}},
-            'expect': {'output': ['requester', 'approver', True]}}}})))
+            'expect': {'output': ['requester', 'approver', True]}}, 'named': {
+            'input': {'n': 1}, 'steps': {'ask': {'output': {'ok': True}, 'by': 'eve'}},
+            'expect': {'output': ['requester', 'eve', True]}}}})))
 
 
 def case_human_tasks(test):

@@ -210,6 +210,19 @@ static void test_trap_is_warned_of(void **state)
          {{4, 17, "can never run"}, {4, 33, "retries forever"}}},
         {HEAD "do:\n- a: { listen: { to: { one: { with: { type: paid } } } } }\n",
          {{3, 3, "if no event arrives"}}},
+        /* A race limits its branches only if another of them waits and then finishes. */
+        {HEAD "do:\n- a: { fork: { compete: true, branches: [ { b: { wait: PT1S } },\n"
+              "  { c: { listen: { to: { one: { with: { type: paid } } } } } } ] } }\n"
+              "- d: { fork: { compete: true, branches: [ { e: { do: [ f: { wait: PT1S, then: f } ] "
+              "} },\n"
+              "  { g: { listen: { to: { one: { with: { type: paid } } } } } } ] } }\n",
+         {{6, 5, "'g' has no timeout"}}},
+        {PATIENT "do:\n- a: { try: [ { b: " SAGA
+                 " } ], catch: { do: [ c: { call: pawl.compensate } ] } }\n"
+                 "- d: { if: .again, wait: PT1S, then: a }\n"
+                 "- e: { try: [ { f: " SAGA " } ], catch: { do: [ g: { wait: PT1S } ] } }\n"
+                 "- h: { if: .again, wait: PT1S, then: e }\n",
+         {{6, 17, "'f' stores a compensation in each iteration"}}},
         {HEAD "use: { extensions: [ { e: { extend: call, after: [] } } ] }\n"
               "do: [ { end: { wait: PT1S } } ]\n",
          {{2, 24, "'e' extends no task"}, {3, 9, "a task named 'end'"}}},

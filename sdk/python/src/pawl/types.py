@@ -255,6 +255,32 @@ class HistoryEvent(TypedDict):
     inferred: NotRequired[bool]
 
 
+class RequestDecision(TypedDict):
+    title: str
+    actor: str
+    decidedAt: str
+    round: int
+    answer: NotRequired[Any]
+    label: NotRequired[str]
+    reason: NotRequired[str]
+
+
+class RequestDetails(TypedDict):
+    id: str
+    namespace: str
+    definition: str
+    title: str
+    status: Literal["running", "completed", "failed", "cancelled"]
+    submittedAt: str
+    finishedAt: NotRequired[str]
+    outcome: NotRequired[Any]
+    requestedBy: NotRequired[str]
+    fields: NotRequired[Any]
+    fieldSchemas: NotRequired[Any]
+    decisions: NotRequired[list[RequestDecision]]
+    truncated: NotRequired[bool]
+
+
 class HumanTask(TypedDict):
     id: str
     namespace: str
@@ -265,6 +291,7 @@ class HumanTask(TypedDict):
     show: NotRequired[Any]
     form: NotRequired[Any]
     requiredToReject: NotRequired[list[str]]
+    request: NotRequired[RequestDetails]
 
 
 class HumanTaskChange(TypedDict):
@@ -377,6 +404,7 @@ class Workflow(TypedDict):
     dueAt: str | None
     positions: NotRequired[list[Position]]
     loops: NotRequired[list[LoopProgress]]
+    request: NotRequired[RequestDetails]
     input: Any
     output: NotRequired[Any]
     error: NotRequired[WorkflowError]
@@ -403,4 +431,6 @@ class WorkflowSummary(TypedDict):
     attributes: NotRequired[Attributes]
     tasks: NotRequired[list[str]]
     errorMessage: NotRequired[str]
+    requestTitle: NotRequired[str]
+    requestedBy: NotRequired[str]
     unknownKeys: NotRequired[list[str]]
