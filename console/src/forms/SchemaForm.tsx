@@ -3,6 +3,7 @@
 import { useEffect, useId, useRef, useState, type ComponentType, type ReactNode } from 'react';
 import { isObject, valueAt } from '../lib/json';
 import { Button } from '../ui';
+import { applyRules } from './conditions';
 import {
   ChoiceControl,
   JsonControl,
@@ -11,7 +12,8 @@ import {
   TimeControl,
   type ControlProps,
 } from './controls';
-import { defaultOf, type FieldError, type FormField } from './schema';
+import { FieldValues } from './FieldValue';
+import { defaultOf, hintOf, type FieldError, type FormField } from './schema';
 import './forms.css';
 
 interface PartProps extends ControlProps {
@@ -19,6 +21,8 @@ interface PartProps extends ControlProps {
   rejection?: FieldError;
   requiredToReject?: string[];
   isRejecting?: boolean;
+  answer?: Record<string, unknown>;
+  notes?: Map<string, string>;
 }
 
 function below(rejection: FieldError | undefined, key: string): FieldError | undefined {
@@ -27,7 +31,7 @@ function below(rejection: FieldError | undefined, key: string): FieldError | und
 
 function Group({ field, label, error, children }: PartProps & { children: ReactNode }) {
   const id = useId();
-  const note = error ?? field.description;
+  const note = error ?? hintOf(field);
   return (
     <fieldset
       className="form-group stack"
@@ -46,32 +50,47 @@ function Group({ field, label, error, children }: PartProps & { children: ReactN
   );
 }
 
-function labelOf({ name, label, required }: FormField, requiredToReject?: string[]): string {
-  if (required) return label;
-  return `${label} (${requiredToReject?.includes(name) ? 'required to reject' : 'optional'})`;
+function labelOf(member: FormField, isRequired: boolean, props: PartProps): string {
+  const { name, label } = member;
+  const note = props.requiredToReject?.includes(name)
+    ? 'required to reject'
+    : props.notes?.get(name);
+  return member.required || (isRequired && !note) ? label : `${label} (${note ?? 'optional'})`;
 }
 
 /** An optional object is omitted while it is blank, and none of its members is required then. */
 function Members(props: PartProps) {
   const { field, required, requiredToReject, rejection, value, onChange } = props;
   const requiredNow = props.isRejecting ? requiredToReject : undefined;
+  const members = isObject(value) ? value : {};
+  const now = applyRules(field.rules, { ...members, ...props.answer });
   const change = (name: string, member: unknown) => {
-    const next = { ...(isObject(value) && value), [name]: member };
+    const changed = { ...members, [name]: member };
+    const { hidden } = applyRules(field.rules, { ...changed, ...props.answer });
+    const next = Object.fromEntries(
+      Object.entries(changed).filter(([key]) => !hidden.includes(key)),
+    );
     onChange(required || Object.values(next).some((each) => each !== undefined) ? next : undefined);
   };
-  return field.fields.map((member) => (
-    <Part
-      key={member.name}
-      field={member}
-      label={labelOf(member, requiredToReject)}
-      required={
-        (requiredNow?.includes(member.name) ?? member.required) && (required || value !== undefined)
-      }
-      rejection={below(rejection, member.name)}
-      value={valueAt(value, member.name)}
-      onChange={(next) => change(member.name, next)}
-    />
-  ));
+  return field.fields.map((member) => {
+    const { name } = member;
+    if (now.hidden.includes(name)) return null;
+    if (member.isReadOnly) return <FieldValues key={name} fields={[member]} value={value} />;
+
+    const isConditional = now.required.includes(name);
+    const isRequired = isConditional || (requiredNow?.includes(name) ?? member.required);
+    return (
+      <Part
+        key={name}
+        field={member}
+        label={labelOf(member, isConditional, props)}
+        required={isRequired && (required || value !== undefined)}
+        rejection={below(rejection, name)}
+        value={valueAt(value, name)}
+        onChange={(next) => change(name, next)}
+      />
+    );
+  });
 }
 
 function ObjectControl(props: PartProps) {
@@ -112,7 +131,11 @@ function ListControl(props: PartProps) {
         const label = `${item.label || field.label || 'Item'} ${index + 1}`;
         const key = keys[index];
         return (
-          <div key={key} className="form-item" ref={key === added ? addedRow : undefined}>
+          <div
+            key={key}
+            className={item.kind === 'object' ? 'form-item form-row' : 'form-item'}
+            ref={key === added ? addedRow : undefined}
+          >
             <Part
               field={item}
               label={label}
@@ -130,7 +153,15 @@ function ListControl(props: PartProps) {
           </div>
         );
       })}
-      <Button ref={addButton} icon="plus" aria-label={`Add to ${field.label}`} onClick={add}>
+      <Button
+        ref={addButton}
+        icon="plus"
+        aria-label={`Add to ${field.label}`}
+        disabledReason={
+          items.length >= (field.maxItems ?? Infinity) ? 'The list is full.' : undefined
+        }
+        onClick={add}
+      >
         Add
       </Button>
     </Group>
@@ -175,6 +206,10 @@ interface SchemaFormProps {
   /** The members that the browser requires instead of the schema's, while `isRejecting`. */
   requiredToReject?: string[];
   isRejecting?: boolean;
+  /** The member that the pressed button adds. The form's conditions can depend on it. */
+  answer?: Record<string, unknown>;
+  /** By member, the words that take the place of "optional". */
+  notes?: Map<string, string>;
   /** Appears at its field, which takes the focus. */
   rejection?: FieldError;
   onChange: (value: unknown) => void;

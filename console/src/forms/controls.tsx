@@ -3,10 +3,10 @@
 import { useState } from 'react';
 import { plainText } from '../lib/format';
 import { displayValue, stringifyJson, tryParseJson } from '../lib/json';
-import { isNumeric, numberText, readNumber, spacedNumber } from '../lib/numbers';
+import { formatMoney, isNumeric, numberText, readNumber, spacedNumber } from '../lib/numbers';
 import { Field, Input, Select, TextArea } from '../ui';
 import { JsonField } from './JsonField';
-import { numberError, type FormField } from './schema';
+import { hintOf, numberError, type FormField } from './schema';
 import { TimeField } from './TimeField';
 
 export interface ControlProps {
@@ -42,14 +42,22 @@ export function ChoiceControl({ field, label, required, error, value, onChange }
 }
 
 export function StringControl({ field, label, required, error, value, onChange }: ControlProps) {
+  const isBlank = typeof value === 'string' && value !== '' && value.trim() === '';
+  const typo = isBlank && (required || field.needsText) ? 'Enter more than spaces.' : '';
   const control = {
+    ref: (element: HTMLInputElement | HTMLTextAreaElement | null) =>
+      element?.setCustomValidity(typo),
     required,
     value: value === undefined ? '' : displayValue(value),
     onChange: ({ target }: { target: { value: string } }) => onChange(target.value || undefined),
   };
   return (
     <Field label={label} hint={field.description} error={error}>
-      {field.isMultiline ? <TextArea {...control} rows={3} spellCheck /> : <Input {...control} />}
+      {field.isMultiline ? (
+        <TextArea {...control} rows={3} spellCheck />
+      ) : (
+        <Input {...control} type={field.isEmail ? 'email' : undefined} />
+      )}
     </Field>
   );
 }
@@ -95,9 +103,13 @@ export function NumberControl({ field, label, required, error, value, onChange }
     onChange(readNumber(next).value);
   };
   const typo = text ? numberError(field, text) : undefined;
-  const reading = isNumeric(value) ? spacedNumber(value) : undefined;
+  let reading;
+  if (isNumeric(value))
+    reading = field.currency ? formatMoney(value, field.currency) : spacedNumber(value);
+  // The reading names the currency, and a value within the limits needs no reminder of them.
+  const hint = reading ? field.description : hintOf(field);
   return (
-    <Field label={label} hint={field.description} reading={reading} error={typo ?? error}>
+    <Field label={label} hint={hint} reading={reading} error={typo ?? error}>
       <Input
         ref={(element) => element?.setCustomValidity(typo ?? '')}
         // The decimal keypad of a phone has no minus sign.

@@ -1,9 +1,10 @@
 /** Derives a form from a JSON Schema. The cluster remains the judge of the value. */
 
 import { ApiError } from '../api/request';
-import { capitalize, sentence } from '../lib/format';
+import { capitalize, plural, sentence } from '../lib/format';
 import { isObject, stringifyJson, valueAt, valueAtPointer } from '../lib/json';
 import { isNumeric, numberText, readNumber } from '../lib/numbers';
+import { rulesOf, type Rule } from './conditions';
 
 type Scalar = 'string' | 'number' | 'integer' | 'boolean' | 'date' | 'date-time';
 
@@ -26,6 +27,20 @@ export interface FormField {
   isMultiline: boolean;
   /** Also true for a list that is entered as JSON. */
   isList: boolean;
+  /** The code of the currency of an amount. */
+  currency?: string;
+  multipleOf?: number;
+  minItems?: number;
+  maxItems?: number;
+  isEmail?: boolean;
+  /** The cluster rejects a text that has only spaces. */
+  needsText?: boolean;
+  /** It is shown, and not asked for. */
+  isReadOnly?: boolean;
+  /** Each of its choices is a button that submits the form. */
+  hasButtons?: boolean;
+  /** Of an object: when its members are required or hidden. */
+  rules?: Rule[];
 }
 
 /** References can make a short schema describe a huge form. The remainder is entered as JSON. */
@@ -34,6 +49,21 @@ const LINE_LENGTH_MAX = 200;
 
 const asString = (value: unknown) => (typeof value === 'string' ? value : undefined);
 const asNumber = (value: unknown) => (isNumeric(value) ? value : undefined);
+
+function detailsOf(schema: Record<string, unknown>, required: boolean): Partial<FormField> {
+  const asPlain = (value: unknown) => (typeof value === 'number' ? value : undefined);
+  return {
+    currency: asString(schema['x-currency']),
+    multipleOf: asPlain(schema.multipleOf),
+    minItems: asPlain(schema.minItems),
+    maxItems: asPlain(schema.maxItems),
+    isEmail: schema.format === 'email',
+    needsText: schema.pattern === '\\S',
+    isReadOnly: schema.readOnly === true && !required,
+    hasButtons: schema['x-buttons'] === true,
+    rules: rulesOf(schema),
+  };
+}
 
 function resolve(root: unknown, schema: unknown): Record<string, unknown> {
   if (!isObject(schema)) return {};
@@ -107,6 +137,7 @@ export function formOf(root: unknown): FormField {
       maximum: asNumber(schema.maximum),
       isMultiline: (asNumber(schema.maxLength) ?? 0) > LINE_LENGTH_MAX,
       isList: schema.type === 'array',
+      ...detailsOf(schema, required),
     };
     // The list would look blank, and still send its default.
     if (
@@ -151,7 +182,7 @@ export function defaultsOf(fields: FormField[]): Record<string, unknown> {
 
 /** Returns what is wrong with the text of a number field, if anything. */
 export function numberError(
-  { kind, minimum, maximum }: FormField,
+  { kind, minimum, maximum, multipleOf }: FormField,
   text: string,
 ): string | undefined {
   const { value, error } = readNumber(text);
@@ -159,7 +190,21 @@ export function numberError(
   if (kind === 'integer' && !Number.isInteger(Number(value))) return 'Enter a whole number.';
   if (minimum !== undefined && value < minimum) return `The minimum is ${numberText(minimum)}.`;
   if (maximum !== undefined && value > maximum) return `The maximum is ${numberText(maximum)}.`;
+  const decimals = /^0\.(0*1)$/.exec(String(multipleOf))?.[1]?.length;
+  if (decimals && Number(Number(value).toFixed(decimals)) !== Number(value))
+    return `Enter at most ${plural(decimals, 'decimal')}.`;
   return undefined;
+}
+
+/** Returns the help of a field, followed by its currency and limits. */
+export function hintOf(field: FormField): string | undefined {
+  const isList = field.kind === 'list';
+  const [least, most] = isList ? [field.minItems, field.maxItems] : [field.minimum, field.maximum];
+  const [from, to] = [least, most].map((limit) => limit !== undefined && numberText(limit));
+  const limits =
+    from && to ? `${from} to ${to}.` : (from && `At least ${from}.`) || (to && `At most ${to}.`);
+  const parts = [field.description, field.currency && `In ${field.currency}.`, limits];
+  return parts.filter(Boolean).join(' ') || undefined;
 }
 
 export interface FieldError {

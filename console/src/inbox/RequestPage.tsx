@@ -8,6 +8,7 @@ import { queryClient, refresh, useApi } from '../api/queries';
 import { useFormDraft } from '../forms/drafts';
 import { defaultsOf, fieldErrorOf, formOf } from '../forms/schema';
 import { SchemaForm } from '../forms/SchemaForm';
+import { submittedOf } from '../forms/submitted';
 import { valueAt } from '../lib/json';
 import { requestsLink } from '../shell/links';
 import { Button, ErrorState, Loaded, toast } from '../ui';
@@ -37,7 +38,7 @@ function RequestForm({ offer }: { offer: Schemas['RequestForm'] }) {
       );
       return api.post('/v1/namespaces/{namespace}/requests', {
         path: { namespace },
-        body: { definition, input },
+        body: { definition, input: submittedOf(form, input) },
         requestId: draft.requestId,
       });
     },
@@ -63,7 +64,7 @@ function RequestForm({ offer }: { offer: Schemas['RequestForm'] }) {
           <Shown value={summary} />
         </p>
       )}
-      {/* A request cannot be taken back, so Enter in a field does not submit it. */}
+      {/* A request can rarely be taken back, so Enter in a field does not submit it. */}
       <form
         className="card card-body stack"
         aria-label="Your request"

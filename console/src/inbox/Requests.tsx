@@ -6,35 +6,38 @@ import { usePages } from '../api/pages';
 import { requestsLink } from '../shell/links';
 import { allowsSomewhere } from '../shell/permissions';
 import { useSession } from '../shell/session';
-import { Badge, Button, Empty, Icon, Loaded, type Tone } from '../ui';
+import { Badge, Button, Empty, Icon, Loaded } from '../ui';
+import { OwnRequest } from './OwnRequest';
 import { Heading, useDates } from './parts';
 import { RequestPage } from './RequestPage';
+import { RequestStatus } from './RequestView';
 import { Shown } from './Shown';
 
 type Request = Schemas['SubmittedRequest'];
 
 const POLL_MS = 5000;
 
-/** A completed request may have been rejected, so only its outcome can be good news. */
-const STATUSES: Record<Request['status'], [Tone, string]> = {
-  running: ['accent', 'In progress'],
-  completed: ['neutral', 'Finished'],
-  failed: ['danger', 'Failed'],
-  cancelled: ['warning', 'Cancelled'],
-};
-
-function Item({ request: { id, title, status, submittedAt, outcome } }: { request: Request }) {
+function Item({ request }: { request: Request }) {
+  const { id, namespace, title, status, submittedAt, outcome, tasks } = request;
   const dates = useDates();
-  const [tone, label] = STATUSES[status];
+  const link = requestsLink('requests', { namespace, request: id });
   return (
     <li>
-      <strong className="wrap">{title}</strong>
+      <div>
+        <Link to={link}>
+          <strong className="wrap">{title}</strong>
+        </Link>
+      </div>
       <div className="row muted small">
-        <Badge dot tone={tone}>
-          {label}
-        </Badge>
+        <RequestStatus status={status} />
         <time dateTime={submittedAt}>Submitted {dates.format(Date.parse(submittedAt))}</time>
       </div>
+      {tasks?.map((task) => (
+        <p key={task.id} className="row small wrap">
+          <Badge tone="warning">Waits for you</Badge>
+          <Link to={link}>{task.title}</Link>
+        </p>
+      ))}
       {outcome !== undefined && <Shown value={outcome} />}
       {status === 'failed' && (
         <p className="muted small wrap">
@@ -141,7 +144,7 @@ function FormList() {
 export default function Requests() {
   const { name, permissions } = useSession();
   const [params] = useSearchParams();
-  const [namespace, form] = [params.get('namespace'), params.get('form')];
+  const [namespace, form, id] = ['namespace', 'form', 'request'].map((key) => params.get(key));
   if (!allowsSomewhere(permissions, 'request'))
     return (
       <>
@@ -151,17 +154,18 @@ export default function Requests() {
         </Empty>
       </>
     );
-  if (params.get('view') !== 'new') return <RequestList />;
+
+  let content = <FormList />;
+  if (namespace && id) content = <OwnRequest key={id} path={{ namespace, id }} />;
+  else if (params.get('view') !== 'new') return <RequestList />;
+  else if (namespace && form)
+    content = <RequestPage key={`${namespace}/${form}`} path={{ namespace, name: form }} />;
   return (
     <>
       <Link className="inbox-back" to={requestsLink('requests')}>
         <Icon name="left" /> Your requests
       </Link>
-      {namespace && form ? (
-        <RequestPage key={`${namespace}/${form}`} path={{ namespace, name: form }} />
-      ) : (
-        <FormList />
-      )}
+      {content}
     </>
   );
 }

@@ -89,3 +89,9 @@ export function spacedNumber(value: Numeric, locale?: string): string {
     whole.replace(/\B(?=(\d{3})+$)/g, '\u00a0'),
   );
 }
+
+/** Shows the currency's usual decimals, and any further ones that the amount has. */
+export function formatMoney(amount: Numeric, currency: string, locale?: string): string {
+  if (!/^[A-Za-z]{3}$/.test(currency)) return `${spacedNumber(amount, locale)} ${currency}`;
+  return amount.toLocaleString(locale, { style: 'currency', currency, maximumFractionDigits: 20 });
+}

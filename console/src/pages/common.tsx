@@ -50,9 +50,13 @@ export function isOpen(status: Status): boolean {
 export function WorkflowLink({
   of,
 }: {
-  of: { namespace: string; workflowId: string; run?: string };
+  of: { namespace: string; workflowId: string; run?: string; requestTitle?: string };
 }) {
-  return <Link to={workflowLink(of.namespace, of.workflowId, of.run)}>{of.workflowId}</Link>;
+  return (
+    <Link to={workflowLink(of.namespace, of.workflowId, of.run)}>
+      {of.requestTitle ?? of.workflowId}
+    </Link>
+  );
 }
 
 /** Formats a count that may be a lower bound. */

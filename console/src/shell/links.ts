@@ -13,7 +13,8 @@ export function inboxLink(query: Partial<Record<'workflow' | 'namespace' | 'task
   return urlOf('/inbox', { query });
 }
 
-/** The view `new` lists the request forms; `namespace` and `form` open one of them. */
+/** The view `new` lists the request forms; `namespace` and `form` open one of them. In the other
+ * view, `namespace` and `request` open a request. */
 export function requestsLink(view: 'requests' | 'new', query: Query = {}): string {
   return urlOf('/inbox', { query: { view, ...query } });
 }

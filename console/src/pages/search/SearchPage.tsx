@@ -19,6 +19,7 @@ import { literal, queryOf, type Vocabulary } from './completion';
 import { useCount } from './count';
 import { workflowPages } from './list';
 import { QueryInput } from './QueryInput';
+import { RequestSearch } from './RequestSearch';
 
 const PRESETS = {
   All: '',
@@ -87,6 +88,7 @@ export function SearchPage() {
   const vocabulary = useVocabulary(namespace, list.data);
   const columns = searchColumns(list.data ?? [], params.getAll('column'));
   const chosen = useChosenColumns(columns);
+  const isInvalid = list.error instanceof ApiError && list.error.status === 400;
   const empty = query ? (
     <Empty icon="search" title="No workflow matches this query">
       Compare with <code>=</code>, <code>!=</code>, <code>&lt;</code>, <code>&gt;</code> or{' '}
@@ -127,7 +129,7 @@ export function SearchPage() {
         <QueryInput
           query={query}
           vocabulary={vocabulary}
-          invalid={list.error instanceof ApiError && list.error.status === 400}
+          invalid={isInvalid}
           onSearch={(text) =>
             text === query ? void refresh() : navigate(withQuery(params, queryOf(text)))
           }
@@ -155,6 +157,9 @@ export function SearchPage() {
           )}
         </div>
         {list.first?.warning && <Notice tone="warning">{list.first.warning}</Notice>}
+        {(isInvalid || list.data?.length === 0) && (
+          <RequestSearch query={query} linkTo={(next) => withQuery(params, next)} />
+        )}
         <Card flush>
           <PagedTable
             key={query}

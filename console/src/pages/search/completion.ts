@@ -48,6 +48,7 @@ const FIELDS = new Map<string, { note: string; values?: string[] }>([
   ['@error', { note: 'error or open incident' }],
   ['@parent', { note: 'workflow ID or run ID of the parent' }],
   ['@run', { note: 'run ID' }],
+  ['@request', { note: 'part of the title or requester, or reference' }],
 ]);
 
 /** These names are not suggested, but their operators and values are. */

@@ -5,6 +5,7 @@ import { isCode, isScaffolding, withLines } from '../../code/code';
 import { Conversation } from '../../conversation/Conversation';
 import { transcriptOf } from '../../conversation/messages';
 import { Diagram } from '../../diagram/Diagram';
+import { RequestView } from '../../inbox/RequestView';
 import { formatNumber, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
 import { Button, Loaded, Tabs } from '../../ui';
@@ -59,6 +60,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   );
   const transcript = useMemo(() => transcriptOf(workflow, events), [workflow, events]);
   const tabs = [
+    ...(workflow.request ? [{ id: 'request', label: 'Request' }] : []),
     { id: 'timeline', label: 'Timeline' },
     { id: 'history', label: 'History' },
     { id: 'data', label: 'Data' },
@@ -100,6 +102,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
       )}
       <section className="card panel" aria-label="Activity">
         <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
+          {tab === 'request' && workflow.request && <RequestView request={workflow.request} />}
           {tab === 'data' && <Data workflow={workflow} />}
           {tab === 'conversation' && transcript && <Conversation {...transcript} />}
           {tab === 'human' && <HumanTasks spans={spans.filter(({ opened }) => opened)} />}

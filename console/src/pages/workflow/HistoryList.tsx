@@ -1,11 +1,11 @@
 import { useMemo, useState } from 'react';
 import { download } from '../../lib/files';
 import { plural, sentence, taskSelector } from '../../lib/format';
-import { stringifyJson } from '../../lib/json';
+import { stringifyJson, valueAt } from '../../lib/json';
 import { useStore } from '../../lib/store';
 import { formatAbsolute, formatClock, offsetAt, timeStyle } from '../../lib/time';
 import { Button, Empty, Facts, Input, JsonView, type Tone } from '../../ui';
-import { detailOf, type HistoryEvent } from './history';
+import { detailOf, isExit, type HistoryEvent } from './history';
 import { itemName } from './loops';
 import { Rows } from './Rows';
 
@@ -19,7 +19,14 @@ function Clock({ value }: { value: string }) {
   );
 }
 
-function toneOf({ event }: HistoryEvent): Tone {
+function nameOf(event: HistoryEvent): string {
+  if (!isExit(event)) return sentence(event.event);
+  const title = valueAt(event.value, 'title');
+  return typeof title === 'string' ? `Outcome: ${title}` : 'Outcome';
+}
+
+function toneOf({ event, detail }: HistoryEvent): Tone {
+  if (isExit({ event, detail })) return 'accent';
   if (/failed|faulted|raised|rejected|lost/.test(event)) return 'danger';
   if (/completed|resolved|consumed/.test(event)) return 'success';
   if (/compensation-started|retry|paused|cancelled|terminated|dropped/.test(event))
@@ -123,7 +130,7 @@ export function HistoryList({ run, events, isComplete, isHidden }: HistoryListPr
           summary={(event) => (
             <>
               <Clock value={event.time} />
-              <span className={`event-name tone-${toneOf(event)}`}>{sentence(event.event)}</span>
+              <span className={`event-name tone-${toneOf(event)}`}>{nameOf(event)}</span>
               <span className="grow truncate">
                 {itemName(event)}{' '}
                 <span className="muted">

@@ -64,6 +64,8 @@ function Summary({ workflow }: { workflow: Workflow }) {
             {definition} {version}
           </Link>,
         ],
+        ['Workflow ID', workflow.request && workflow.workflowId],
+        ['Requested by', workflow.request?.requestedBy],
         ['Started', <Time value={workflow.startedAt} />],
         ['Duration', <Elapsed from={workflow.startedAt} to={workflow.finishedAt} />],
         [
@@ -142,7 +144,7 @@ function RunView({ state }: { state: RunState }) {
   return (
     <div className="workflow-page">
       <Page
-        title={workflow.workflowId}
+        title={workflow.request?.title ?? workflow.workflowId}
         badges={
           <>
             <StatusBadge status={status} />

@@ -15,6 +15,10 @@ export function detailOf({ event, detail }: Pick<HistoryEvent, 'event' | 'detail
   return event === 'compensation-completed' ? detail?.replace(/ .*/, ' compensated') : detail;
 }
 
+/** An exit is an error that a definition raises and catches to leave a part of itself. */
+export const isExit = ({ event, detail }: Pick<HistoryEvent, 'event' | 'detail'>) =>
+  event === 'task-faulted' && detail === 'exit';
+
 export interface History {
   events: HistoryEvent[];
   /** The cursor of the events that are not loaded yet. */

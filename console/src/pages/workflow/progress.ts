@@ -2,7 +2,7 @@
 
 import type { Overlay } from '../../diagram/Diagram';
 import { deleteAround, endingsOf, isEnd, isWithin, VISITS } from './endings';
-import type { HistoryEvent } from './history';
+import { isExit, type HistoryEvent } from './history';
 
 export { isWithin };
 
@@ -58,8 +58,8 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
     }
     if (isVisit) deleteAround(failed, task);
     if (event.event === 'step-skipped') failed.delete(task);
-    if (event.event === 'task-faulted' || event.event === 'compensation-step-failed')
-      failed.add(task);
+    const isFailure = event.event === 'task-faulted' && !isExit(event);
+    if (isFailure || event.event === 'compensation-step-failed') failed.add(task);
     if (event.event === 'compensation-step-completed') {
       failed.delete(task);
       compensated.add(task);

@@ -48,14 +48,16 @@ static struct rows_snapshot *snapshot_of(const struct page *page, enum moment mo
 static bool row_get(const struct page *page, enum moment moment, enum row_table table,
                     struct bytes key, void *row)
 {
-    static const struct schema *const schemas[] = {[TABLE_INSTANCE] = &schema_run_row,
-                                                   [TABLE_HANDOUT] = &schema_handout_row,
+    static const struct schema *const schemas[] = {[TABLE_HANDOUT] = &schema_handout_row,
                                                    [TABLE_LIMIT] = &schema_limit,
                                                    [TABLE_LANE] = &schema_lane};
     const struct rows_port *port = &page->sim->chain.port;
     struct bytes value;
-    return port->get(port->self, snapshot_of(page, moment), table, key, &value) == PAWL_OK &&
-           (row == NULL || codec_decode(schemas[table], value, page->arena, row, NULL) == PAWL_OK);
+    if (port->get(port->self, snapshot_of(page, moment), table, key, &value) != PAWL_OK)
+        return false;
+    if (row != NULL && table == TABLE_INSTANCE) /* the lanes of a loop are stored as differences */
+        return run_row_read(value, page->arena, row) == PAWL_OK;
+    return row == NULL || codec_decode(schemas[table], value, page->arena, row, NULL) == PAWL_OK;
 }
 
 /* After the entry. */

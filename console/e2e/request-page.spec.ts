@@ -1,0 +1,159 @@
+import type { Schemas } from '../src/api/client';
+import { expect, expectAccessible, logIn, test } from './fixtures';
+import { button, submit } from './support/pages';
+
+const PURCHASE = `
+document:
+  dsl: '1.0.3'
+  namespace: buying
+  name: purchase
+  version: '1.0.0'
+  title: Purchase
+  metadata:
+    pawl:
+      request:
+        title: Order from \${ .supplier }
+        record: order
+        decisions: true
+        withdraw: true
+        fields:
+          supplier: &supplier { type: string, pattern: '\\S', description: As on the offer. }
+          due: &due { title: Needed by, type: string, format: date }
+          lines: &lines
+            type: array
+            minItems: 1
+            items:
+              title: Line
+              required: [ item, quantity, price ]
+              properties:
+                item: { type: string }
+                quantity: { type: integer, minimum: 1, maximum: 100 }
+                price: { type: number, multipleOf: 0.01, x-currency: EUR }
+input:
+  schema:
+    document:
+      required: [ supplier, lines ]
+      properties: { supplier: *supplier, lines: *lines, urgent: { type: boolean }, due: *due }
+      allOf:
+        - if: { required: [ urgent ], properties: { urgent: { const: true } } }
+          then: { required: [ due ] }
+          else: { properties: { due: false } }
+do:
+  - open: { set: '\${ . }', export: { as: '{ order: . }' } }
+  - review:
+      call: pawl.human
+      with:
+        title: Approve the purchase
+        users: [ lead ]
+        form:
+          required: [ answer ]
+          properties:
+            total: { type: number, x-currency: EUR, readOnly: true }
+            answer:
+              x-buttons: true
+              oneOf: [ { const: go, title: Approve }, { const: back, title: Send back } ]
+            reason: { type: string }
+          if: { required: [ answer ], properties: { answer: { const: back } } }
+          then: { required: [ reason ] }
+        defaults: { total: '\${ [$context.order.lines[] | .quantity * .price] | add }' }
+  - correct:
+      if: .value.answer == "back"
+      call: pawl.human
+      with:
+        title: Correct your order
+        users: [ '\${ $workflow.startedBy }' ]
+        form: { required: [ lines ], properties: { lines: *lines } }
+        defaults: { lines: '\${ $context.order.lines }' }
+      export: { as: '{ order: ($context.order + .value) }' }
+      then: review
+  - deliver: { wait: P1D }
+`;
+
+test('requester, approver and operator see one request', async ({ page, cluster }) => {
+  const tokens = new Map<string, string>();
+  const enter = async (name: string, permission: string, url = '/') => {
+    const body = { name, namespace: 'buying', permissions: [permission] };
+    const token =
+      tokens.get(name) ??
+      (await cluster.api<Schemas['NewCredential']>('POST', '/v1/credentials', body)).token;
+    tokens.set(name, token);
+    await logIn(page, cluster.url, token);
+    await page.goto(url);
+  };
+  const open = (name: string) => page.getByRole('link', { name }).click();
+  const look = (name: string) =>
+    page.screenshot({ path: test.info().outputPath(`${name}.png`), fullPage: true });
+  const line = page.getByRole('row').last();
+  await cluster.api('POST', '/v1/namespaces/buying/definitions', PURCHASE);
+
+  await enter('orderer', 'request', '/inbox?view=new&namespace=buying&form=purchase');
+  await page.getByLabel('Supplier').fill(' ');
+  await button(page, 'Add to Lines').click();
+  await page.getByLabel('Item').fill('Laptop');
+  await page.getByLabel('Quantity').fill('10');
+  await page.getByLabel('Price').fill('1250.5');
+  await expect(page.getByLabel('Needed by')).toBeHidden();
+  await page.getByLabel('Urgent').selectOption('Yes');
+  await page.getByLabel('Needed by', { exact: true }).fill('2030-01-31');
+  await button(page, 'Submit').click();
+  await expect(page.getByLabel('Supplier')).toBeFocused();
+  await page.getByLabel('Supplier').fill('Acme');
+  await look('form');
+  await button(page, 'Submit').click();
+  await expect(page.getByRole('link', { name: 'Order from Acme' })).toBeVisible();
+
+  await enter('lead', 'work');
+  await open('Approve the purchase');
+  await expect(line).toHaveText('Laptop10€1,250.50');
+  await expect(page.getByRole('form')).toContainText('Total€12,505.00');
+  await button(page, 'Send back').click();
+  await expect(page.getByLabel('Reason (required for Send back)')).toBeFocused();
+  await page.keyboard.type('One is enough');
+  await button(page, 'Send back').click();
+  await expect(page.getByText('No tasks are waiting for you')).toBeVisible();
+
+  await enter('orderer', 'request');
+  await expect(page.getByText('Waits for you')).toBeVisible();
+  await look('list');
+  await open('Correct your order');
+  await expect(page.getByRole('region', { name: 'Decisions' })).toContainText('One is enough');
+  await page.getByLabel('Quantity').fill('1');
+  await page.setViewportSize({ width: 360, height: 740 });
+  await look('correction');
+  expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBe(0);
+  await expectAccessible(page);
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await button(page, 'Complete').click();
+  await expect(line).toHaveText('Laptop1€1,250.50');
+  const own = page.url();
+
+  await enter('lead', 'work');
+  await open('Approve the purchase');
+  await expect(line).toHaveText('Laptop1€1,250.50');
+  await look('approval');
+  await button(page, 'Approve').click();
+  await expect(page.getByText('No tasks are waiting for you')).toBeVisible();
+
+  await enter('watcher', 'read', '/n/buying/workflows');
+  for (const text of ['ORDERER', 'from acme', new URL(own).searchParams.get('request') ?? '']) {
+    await page.getByRole('main').getByRole('combobox').first().fill(text);
+    await button(page, 'Search').click();
+    await expect(page).toHaveURL(
+      (url) =>
+        url.searchParams.get('q')?.endsWith(`"${text}"`) === true &&
+        !url.searchParams.get('q')?.startsWith('id'),
+    );
+    await expect(line).toContainText('Order from Acme from orderer');
+  }
+  await look('search');
+  await open('Order from Acme');
+  await page.getByRole('tab', { name: 'Request' }).click();
+  await expect(page.getByRole('region', { name: 'Round 2' })).toContainText(/Approvelead/);
+  await look('operator');
+
+  await enter('orderer', 'request', own);
+  await button(page, 'Withdraw').click();
+  await submit(page, 'Withdraw');
+  await expect(page.getByText('Cancelled')).toBeVisible();
+  await expect(line).toHaveText('Laptop1€1,250.50');
+});

@@ -1,0 +1,88 @@
+/** The buttons of a human task, and what each of them sends. */
+
+import { applyRules } from '../forms/conditions';
+import { formOf, type FormField } from '../forms/schema';
+import { submittedOf } from '../forms/submitted';
+import { plainText } from '../lib/format';
+import { isObject } from '../lib/json';
+import type { IconName } from '../ui';
+
+export interface Answer {
+  label: string;
+  /** The confirmation. */
+  done: string;
+  icon?: IconName;
+  /** The member that it adds to the form's data. */
+  member?: Record<string, unknown>;
+}
+
+const COMPLETE: Answer = { label: 'Complete', done: 'Completed', icon: 'check' };
+const APPROVAL: Answer[] = [
+  { label: 'Approve', done: 'Approved', icon: 'check', member: { approved: true } },
+  { label: 'Reject', done: 'Rejected', icon: 'close', member: { approved: false } },
+];
+
+export const isRejection = (answer?: Answer) => answer?.member?.approved === false;
+
+function answersOf(field?: FormField): Answer[] {
+  if (!field) return [COMPLETE];
+  if (field.kind === 'boolean') return APPROVAL;
+  return field.choices.map((choice, index) => {
+    const label = field.choiceLabels[index] ?? plainText(choice);
+    return { label, done: label, member: { [field.name]: choice } };
+  });
+}
+
+/** Says of each field that only some answers require which answers those are. */
+function notesOf({ fields, rules }: FormField, answers: Answer[]): Map<string, string> {
+  const notes = new Map<string, string>();
+  for (const { name } of fields) {
+    const needing = answers.filter(({ member }) =>
+      applyRules(rules, member).required.includes(name),
+    );
+    if (needing.length > 0 && needing.length < answers.length)
+      notes.set(name, `required for ${needing.map(({ label }) => label).join(' or ')}`);
+  }
+  return notes;
+}
+
+/** Buttons take the place of the field with `x-buttons`, or else of a boolean `approved`. */
+export function decisionFormOf(schema: unknown) {
+  const whole = formOf(schema);
+  const decision =
+    whole.fields.find(({ hasButtons, choices }) => hasButtons && choices.length > 0) ??
+    whole.fields.find(({ name, kind }) => name === 'approved' && kind === 'boolean');
+  const form = { ...whole, fields: whole.fields.filter((field) => field !== decision) };
+  const answers = answersOf(
+    decision?.hasButtons && decision.choices.length > 0
+      ? { ...decision, kind: 'choice' }
+      : decision,
+  );
+  return {
+    form: (schema ?? null) === null ? undefined : form,
+    answers,
+    notes: notesOf(form, answers),
+  };
+}
+
+/** A required list or group starts as an empty value, which a rejection can omit. */
+function isBlank(value: unknown): boolean {
+  return (
+    value === undefined || (typeof value === 'object' && Object.values(value ?? {}).every(isBlank))
+  );
+}
+
+export function dataOf(
+  form: FormField | undefined,
+  answer: Answer,
+  value: unknown,
+  requiredToReject?: string[],
+): unknown {
+  if (!form) return value;
+  if (!answer.member) return submittedOf(form, value);
+  const members = Object.entries(isObject(value) ? value : {}).filter(
+    ([name, member]) =>
+      !isRejection(answer) || (requiredToReject?.includes(name) ?? true) || !isBlank(member),
+  );
+  return submittedOf(form, { ...Object.fromEntries(members), ...answer.member });
+}
