@@ -143,7 +143,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
         url.searchParams.get('q')?.endsWith(`"${text}"`) === true &&
         !url.searchParams.get('q')?.startsWith('id'),
     );
-    await expect(line).toContainText('Order from Acme from orderer');
+    await expect(line).toContainText('Order from Acme · orderer');
   }
   await look('search');
   await open('Order from Acme');

@@ -20,7 +20,7 @@ ORDER = {
         "decision storage state eval throttle events recovery execute forms repair control "
         "commands",
     "workflow/query": "index scan people usage .",
-    "workflow/shape": ". lint migration",
+    "workflow/shape": ". behaviour lint migration",
     "node/store": ". memory lmdb",
     "node/replica": "base membership io sessions consensus maintenance requests remote admin .",
     "node": "storage rivals daemon offline .",

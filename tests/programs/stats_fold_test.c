@@ -297,8 +297,9 @@ static void test_each_kind_of_task_is_counted(void **state)
         assert_non_null(strstr(types, names[i]));
     }
     event(0, 2, "task-faulted", "\"task\":\"/do/1/b\"");
+    event(0, 3, "task-faulted", "\"task\":\"/do/0/a\",\"detail\":\"exit\"");
     fold_and_ask();
-    EXPECT("tasks.0.count", "4");
+    EXPECT("tasks.0.count", "5");
     EXPECT("tasks.0.failures", "0");
     EXPECT("tasks.1.count", "0");
     EXPECT("tasks.1.failures", "1");

@@ -1,3 +1,3 @@
 pawl_room(shape
-  FOLDERS . lint migration
+  FOLDERS . behaviour lint migration
   ROOMS tasks run definition schema expression proto)

@@ -29,9 +29,11 @@ function below(rejection: FieldError | undefined, key: string): FieldError | und
   return rejection?.path[0] === key ? { ...rejection, path: rejection.path.slice(1) } : undefined;
 }
 
-function Group({ field, label, error, children }: PartProps & { children: ReactNode }) {
+function Group({ field, label, error, value, children }: PartProps & { children: ReactNode }) {
   const id = useId();
-  const note = error ?? hintOf(field);
+  const count = Array.isArray(value) ? value.length : 0;
+  const isAtLimit = count < (field.minItems ?? 0) || count >= (field.maxItems ?? Infinity);
+  const note = error ?? (isAtLimit ? hintOf(field) : field.description);
   return (
     <fieldset
       className="form-group stack"

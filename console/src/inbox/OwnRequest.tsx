@@ -4,7 +4,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { refresh, useApi } from '../api/queries';
-import { Button, Card, Dialog, ErrorState, Loaded, toast } from '../ui';
+import { Button, Card, Dialog, ErrorState, Loaded, Notice, toast } from '../ui';
 import { DecisionForm, useDecision } from './DecisionForm';
 import { Heading, TaskStatus } from './parts';
 import { RequestView } from './RequestView';
@@ -75,6 +75,11 @@ function Content({ request }: { request: Request }) {
         <Heading>{request.title}</Heading>
         {request.canWithdraw && <Button onClick={() => setWithdrawing(true)}>Withdraw</Button>}
       </div>
+      {request.tasks && (
+        <Notice tone="warning" title="This request waits for you">
+          Your task is at the end of this page.
+        </Notice>
+      )}
       <Card>
         <RequestView request={request} />
       </Card>

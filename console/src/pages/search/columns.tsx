@@ -18,7 +18,7 @@ export const workflowColumns: WorkflowColumn[] = [
     cell: (row) => (
       <div className="workflow-id clamp" title={row.workflowId}>
         <WorkflowLink of={row} />
-        {row.requestedBy && <span className="muted"> from {row.requestedBy}</span>}
+        {row.requestedBy && <span className="muted"> · {row.requestedBy}</span>}
       </div>
     ),
   },

@@ -1,7 +1,7 @@
-/* Finds texts that reach a person or a service in another form than their author expects. */
+#include "workflow/shape/behaviour/texts.h"
+
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/syntax/compile.h"
-#include "workflow/shape/lint/behaviour.h"
 
 /* Returns whether the text is two or more expressions, with only `*` or a spaced `+` between. */
 static bool is_formula(struct bytes text)

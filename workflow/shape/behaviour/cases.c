@@ -1,8 +1,8 @@
-/* Finds a case of a switch whose condition implies that of an earlier case. */
+#include "workflow/shape/behaviour/cases.h"
+
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/syntax/compile.h"
-#include "workflow/shape/lint/behaviour.h"
 #include "workflow/tasks/specs.h"
 
 enum { CASES_MAX = 64, STEPS_MAX = 4096 };

@@ -1,19 +1,14 @@
-/* Warns of definitions that run without an error, and do what their author cannot have meant.
+/* What the checks of behaviour share.
  *
  * The checks of decisions and of missing values judge by a log of the fields that expressions read.
  * Inference does not enter the functions of jq, so each check stays silent where one could hide a
  * read. */
-#ifndef PAWL_WORKFLOW_SHAPE_BEHAVIOUR_H
-#define PAWL_WORKFLOW_SHAPE_BEHAVIOUR_H
+#ifndef PAWL_WORKFLOW_SHAPE_BEHAVIOUR_REVIEW_H
+#define PAWL_WORKFLOW_SHAPE_BEHAVIOUR_REVIEW_H
 
 #include "workflow/definition/read/compile.h"
 #include "workflow/expression/syntax/node.h"
 #include "workflow/shape/scope.h"
-
-/* Stops early if it exhausts `flow->shapes`. */
-MUST_USE enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow);
-
-/* ---- for the checks themselves ---- */
 
 struct logged_read {
     struct field_read read;
@@ -57,19 +52,5 @@ bool task_is_mail(const struct task *task);
 bool read_is_node(const struct logged_read *read, const struct node *node);
 /* Returns the template of a call's argument, or NULL if it has no expression. */
 const struct template *task_argument(const struct task *task, const char *name);
-
-/* decisions.c */
-/* Returns whether a condition can depend on the answer to a human task. */
-bool read_tests_answer(const struct review *review, const struct logged_read *read,
-                       const struct task *human);
-MUST_USE enum pawl_error decision_check(const struct review *review, const struct task *human);
-/* exits.c */
-MUST_USE enum pawl_error exits_check(const struct review *review, const struct task *human);
-/* cases.c */
-MUST_USE enum pawl_error covered_cases_check(const struct review *review, const struct task *task);
-/* absences.c */
-MUST_USE enum pawl_error absences_check(const struct review *review, const struct task *task);
-/* texts.c */
-MUST_USE enum pawl_error texts_check(const struct review *review, const struct task *task);
 
 #endif

@@ -1,8 +1,8 @@
-/* Finds human tasks whose answer, or whose corrected data, changes nothing. */
+#include "workflow/shape/behaviour/decisions.h"
+
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/syntax/walk.h"
 #include "workflow/run/forms/task_form.h"
-#include "workflow/shape/lint/behaviour.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 

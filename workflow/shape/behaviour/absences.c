@@ -1,7 +1,7 @@
-/* Finds values that some runs do not have, or have in another type than the definition expects. */
+#include "workflow/shape/behaviour/absences.h"
+
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/syntax/walk.h"
-#include "workflow/shape/lint/behaviour.h"
 #include "workflow/tasks/kinds.h"
 
 /* ---- fields ---- */
@@ -58,8 +58,8 @@ static bool passes_as_null(const struct review *review, const struct logged_read
 {
     struct logged_read operand = *read;
     /* Only a schema makes a number optional. Another null may come from a path that no run takes. */
-    const bool is_optional = read->read.value->kinds == (KIND_NUMBER | KIND_NULL) &&
-                             read->read.value->schema.size > 0;
+    const bool is_optional =
+        read->read.value->kinds == (KIND_NUMBER | KIND_NULL) && read->read.value->schema.size > 0;
     if (!read->is_condition || !is_optional || is_tested(review, read, read->name, true))
         return false;
 

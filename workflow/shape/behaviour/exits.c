@@ -1,7 +1,8 @@
-/* Checks where a rejection and the deadline of a human task lead. */
+#include "workflow/shape/behaviour/exits.h"
+
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/problem.h"
-#include "workflow/shape/lint/behaviour.h"
+#include "workflow/shape/behaviour/decisions.h"
 #include "workflow/tasks/for_items.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"

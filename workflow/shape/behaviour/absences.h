@@ -1,0 +1,9 @@
+/* Finds values that some runs do not have, or have in another type than the definition expects. */
+#ifndef PAWL_WORKFLOW_SHAPE_BEHAVIOUR_ABSENCES_H
+#define PAWL_WORKFLOW_SHAPE_BEHAVIOUR_ABSENCES_H
+
+#include "workflow/shape/behaviour/review.h"
+
+MUST_USE enum pawl_error absences_check(const struct review *review, const struct task *task);
+
+#endif

@@ -1,0 +1,9 @@
+/* Checks where a rejection and the deadline of a human task lead. */
+#ifndef PAWL_WORKFLOW_SHAPE_BEHAVIOUR_EXITS_H
+#define PAWL_WORKFLOW_SHAPE_BEHAVIOUR_EXITS_H
+
+#include "workflow/shape/behaviour/review.h"
+
+MUST_USE enum pawl_error exits_check(const struct review *review, const struct task *human);
+
+#endif
