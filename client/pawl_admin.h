@@ -730,7 +730,7 @@ enum pawl_error pawl_request_submit(struct pawl *pawl, const struct pawl_request
 enum pawl_error pawl_request_list(struct pawl *pawl, const struct pawl_list *list,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Answer: as in the list, and what the definition offers: fields, fieldSchemas, decisions[],
- * canWithdraw; tasks[], the open human tasks that name the caller, with their forms. */
+ * cancellable; tasks[], the open human tasks that name the caller, with their forms. */
 enum pawl_error pawl_request_show(struct pawl *pawl, const char *id,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
 

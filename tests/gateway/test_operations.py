@@ -596,13 +596,13 @@ do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy
     own = {'id': api.submitRequest({'definition': 'plea', 'input': {'n': 1}})['id']}
     api.completeRequestTask({}, taskId=api.getRequest(**own)['tasks'][0]['id'])
     request = api.getRequest(**own)
-    assert request['canWithdraw'] and request['fields'] == {'n': 1}
+    assert request['cancellable'] and request['fields'] == {'n': 1}
     assert [decision['title'] for decision in request['decisions']] == ['Fix']
 
-    [task], _ = request.pop('tasks'), request.pop('canWithdraw')
+    [task], _ = request.pop('tasks'), request.pop('cancellable')
     assert api.getHumanTask(taskId=task['id'])['request'] == request
     assert api.getRun(run=own['id'])['request'] == request
-    [found] = api.listWorkflows(query='@request = "D PLEA"', details='true')['workflows']
+    [found] = api.listWorkflows(q='@request = "D PLEA"', details='true')['workflows']
     assert (found['requestTitle'], found['requestedBy']) == ('Kind plea', request['requestedBy'])
     api.withdrawRequest(**own)
     assert api.getRequest(**own)['status'] == 'cancelled'

@@ -354,7 +354,7 @@ static struct state branches_visit(struct walk *walk, struct scope scope)
     return all;
 }
 
-/* The branches of a shared fork see every $context that an earlier pass has found in any of them. */
+/* The branches of a shared fork see every $context that an earlier pass has found in them. */
 static struct state fork_visit(struct walk *walk, struct scope scope)
 {
     struct task_shapes *fork = shapes_of(walk, scope.task);

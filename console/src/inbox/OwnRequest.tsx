@@ -73,7 +73,7 @@ function Content({ request }: { request: Request }) {
     <>
       <div className="row inbox-status">
         <Heading>{request.title}</Heading>
-        {request.canWithdraw && <Button onClick={() => setWithdrawing(true)}>Withdraw</Button>}
+        {request.cancellable && <Button onClick={() => setWithdrawing(true)}>Withdraw</Button>}
       </div>
       {request.tasks && (
         <Notice tone="warning" title="This request waits for you">

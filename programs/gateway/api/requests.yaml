@@ -165,7 +165,7 @@ components:
         title: {type: string, description: The title of the human task.}
         actor: {type: string}
         decidedAt: {type: string, format: date-time}
-        round: {type: integer, description: 'Counts from 1, and rises when a task is decided again.'}
+        round: {type: integer, description: 'From 1; it rises when a task is decided again.'}
         answer: {description: 'The value of the field with `x-buttons`, or of `approved`.'}
         label: {type: string, description: The title of that answer.}
         reason: {type: string, description: The value of the field `reason`.}
@@ -222,7 +222,7 @@ components:
       required: [id, namespace, definition, title, status, submittedAt]
       properties:
         <<: *details
-        canWithdraw: {type: boolean, description: Present if the caller can withdraw the request.}
+        cancellable: {type: boolean, description: Present if the caller can withdraw the request.}
         tasks:
           type: array
           description: The open human tasks that name the caller, if there are any.

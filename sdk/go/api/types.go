@@ -602,7 +602,7 @@ type RequestDecision struct {
 	Label string `json:"label,omitempty"`
 	// The value of the field "reason".
 	Reason string `json:"reason,omitempty"`
-	// Counts from 1, and rises when a task is decided again.
+	// From 1; it rises when a task is decided again.
 	Round int64 `json:"round"`
 	// The title of the human task.
 	Title string `json:"title"`

@@ -1,6 +1,7 @@
-/* Starts runs whose branches count in one $context, in a shared fork, in a fork with copies inside
- * it, in a race, and in concurrent items. One branch leaves by an exit once it has seen the writes of the others. A run
- * that has lost or repeated a write never finishes, which the simulator reports. */
+/* Starts runs whose branches count in one $context: in a shared fork, in a fork with copies inside
+ * it, in a race, and in concurrent items. One branch leaves by an exit once it has seen the writes
+ * of the others. A run that has lost or repeated a write never finishes, which the simulator
+ * reports. */
 #include <stdio.h>
 
 #include "tests/sim/actors/definitions.h"
@@ -24,7 +25,8 @@ static const char source[] =
     "                                      right: " COUNT("b.right", "right") " ] } },\n"
     "        leave: { do: [\n"
     "          poll: { if: '$context != {count: 6, left: 1, right: 1}', wait: PT2S, then: poll },\n"
-    "          exit: { raise: { error: { type: 'https://pawl.dev/exits/all', status: 409 } } } ] } ] } }\n"
+    "          exit: { raise: { error: { type: 'https://pawl.dev/exits/all', status: 409 } } }\n"
+    "        ] } ] } }\n"
     "    catch: { errors: { with: { type: 'https://pawl.dev/exits/all' } } }\n"
     "- race: { " SHARED ", fork: { compete: true, branches: [\n"
     "    loser: { do: [ mark: { set: { n: 1 }, export: { as: '$context | .count += 1' } },\n"

@@ -313,11 +313,11 @@ static void test_a_requester_corrects_and_sees_each_round(void **state)
     assert_int_equal(act(ADA, VERB_REQUEST, TASK_COMPLETE, task, "{\"n\": 1}"), PAWL_OK);
     const struct msg_tasks one = {.namespace_name = space, .id = review_id()};
     assert_string_equal(
-        ask(BOSS, REQUEST_TASKS, one, ".request | [.requestedBy, .fields, .canWithdraw]"),
+        ask(BOSS, REQUEST_TASKS, one, ".request | [.requestedBy, .fields, .cancellable]"),
         "[\"ada\",{\"n\":1},null]");
 
     review("{\"answer\": \"go\"}");
-    assert_string_equal(shown(ADA, id, "[.status, .fields, .truncated, .canWithdraw]"),
+    assert_string_equal(shown(ADA, id, "[.status, .fields, .truncated, .cancellable]"),
                         "[\"completed\",{\"n\":1},false,null]");
     assert_string_equal(
         shown(ADA, id, "[.decisions[] | [.round, .actor, .answer, .label, .reason]]"),
@@ -353,7 +353,7 @@ static void test_a_page_has_only_what_the_definition_offers(void **state)
     assert_string_equal(ask(BOSS, REQUEST_TASKS, one, ".request"), "null");
 
     review("{\"answer\": \"back\"}");
-    assert_string_equal(shown(ADA, id, "[.fields, .decisions, .canWithdraw]"), "[null,null,null]");
+    assert_string_equal(shown(ADA, id, "[.fields, .decisions, .cancellable]"), "[null,null,null]");
     assert_int_equal(withdraw(ADA, id), PAWL_E_CONFLICT);
     assert_string_equal(shown(ADA, id, ".status"), "\"running\"");
 }

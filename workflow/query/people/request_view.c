@@ -171,7 +171,7 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
         pack_value(out, optional[i].value);
     }
     if (parts->can_withdraw) {
-        pack_text(out, "canWithdraw");
+        pack_text(out, "cancellable");
         pack_bool(out, true);
     }
     if (is_whole) {

@@ -171,7 +171,7 @@ static enum pawl_error topic_find(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
-/* Signals wait in the run, not at a topic. This topic stays empty, because no type is invalid UTF-8. */
+/* Signals wait in the run. This topic stays empty, because the type of an event is UTF-8. */
 static struct topic signal_topic(const struct event_filter *filter)
 {
     struct topic topic = wf_topic_of(BYTES_LITERAL("\xff"), bytes_of(NULL, 0), bytes_of(NULL, 0));

@@ -57,7 +57,7 @@ static bool is_smaller_operand(const struct node *node, void *read)
 static bool passes_as_null(const struct review *review, const struct logged_read *read)
 {
     struct logged_read operand = *read;
-    /* Only a schema makes a number optional. Another null may come from a path that no run takes. */
+    /* Only a schema makes a number optional. Another null may be from a path that no run takes. */
     const bool is_optional =
         read->read.value->kinds == (KIND_NUMBER | KIND_NULL) && read->read.value->schema.size > 0;
     if (!read->is_condition || !is_optional || is_tested(review, read, read->name, true))
