@@ -44,10 +44,10 @@ enum pawl_error file_read(const char *path, size_t bytes_max, struct buffer *out
     return error;
 }
 
-int file_open_regular(const char *path, uint64_t *size_out, struct pawl_diag *reason)
+static int regular_open(const char *path, int flags, uint64_t *size_out, struct pawl_diag *reason)
 {
     struct stat file;
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
     if (fd >= 0 && fstat(fd, &file) == 0 && S_ISREG(file.st_mode)) {
         *size_out = (uint64_t)file.st_size;
         return fd;
@@ -56,6 +56,16 @@ int file_open_regular(const char *path, uint64_t *size_out, struct pawl_diag *re
     if (fd >= 0)
         close(fd);
     return -1;
+}
+
+int file_open_regular(const char *path, uint64_t *size_out, struct pawl_diag *reason)
+{
+    return regular_open(path, 0, size_out, reason);
+}
+
+int file_open_no_link(const char *path, uint64_t *size_out, struct pawl_diag *reason)
+{
+    return regular_open(path, O_NOFOLLOW, size_out, reason);
 }
 
 enum pawl_error file_read_regular(const char *path, const char *what, struct buffer *out,

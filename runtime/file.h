@@ -16,6 +16,8 @@ MUST_USE enum pawl_error file_read_regular(const char *path, const char *what, s
                                            struct pawl_diag *diag);
 /* Opens a regular file for reading, and never waits for a pipe. Returns -1 after a failure. */
 int file_open_regular(const char *path, uint64_t *size_out, struct pawl_diag *reason);
+/* The same, but fails for a symbolic link. For directories that less trusted programs can write. */
+int file_open_no_link(const char *path, uint64_t *size_out, struct pawl_diag *reason);
 
 /* All zero for a file that does not exist. */
 struct file_version {

@@ -13,6 +13,7 @@ enum exit_code dev_run(const struct arguments *arguments);
 enum exit_code health_show(const struct arguments *arguments);
 enum exit_code worker_run(const struct arguments *arguments);
 enum exit_code connector_become(const struct arguments *arguments);
+enum exit_code file_become(const struct arguments *arguments);
 enum exit_code sql_become(const struct arguments *arguments);
 enum exit_code gateway_become(const struct arguments *arguments);
 enum exit_code sso_become(const struct arguments *arguments);

@@ -1,7 +1,9 @@
 /* pawl connect, gateway and stats: programs of their own, since only they need their libraries. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "programs/cli/commands.h"
+#include "programs/cli/files/local.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/sibling.h"
 
@@ -18,6 +20,16 @@ static enum exit_code become(const struct arguments *arguments, char *program)
 enum exit_code connector_become(const struct arguments *arguments)
 {
     return become(arguments, (char[]){"pawl-connect"});
+}
+
+enum exit_code file_become(const struct arguments *arguments)
+{
+    struct arena arena = {0};
+    const char *settings = local_files_find(arguments, &arena);
+    const bool is_passed = settings == NULL || setenv("PAWL_FILES", settings, 1) == 0;
+    arena_done(&arena);
+    return is_passed ? connector_become(arguments)
+                     : error_print(arguments, PAWL_E_NO_MEMORY, NULL, NULL);
 }
 
 enum exit_code sql_become(const struct arguments *arguments)

@@ -117,7 +117,7 @@ static void spec_own(struct plan *plan, struct spec *spec, const char *log)
     /* The user's terminal may name another cluster. */
     spec->environment = (struct texts){0};
     for (char **pair = environ; *pair != NULL; pair++)
-        if (fnmatch("PAWL_*CONNECTION=*", *pair, 0) != 0)
+        if (fnmatch("PAWL_*CONNECTION=*", *pair, 0) != 0 && fnmatch("PAWL_FILES=*", *pair, 0) != 0)
             TEXTS_ADD(arena, &spec->environment, "%s", *pair);
     TEXTS_ADD(arena, &spec->environment, "PAWL_LOG_FORMAT=text");
 }

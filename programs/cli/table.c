@@ -8,6 +8,7 @@
 #include "programs/cli/starter/commands.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/connect_command.h"
+#include "programs/common/exec/file_command.h"
 #include "programs/common/exec/gateway_command.h"
 #include "programs/common/exec/health.h"
 #include "programs/common/exec/hooks_command.h"
@@ -51,6 +52,7 @@ const struct noun nouns[] = {
     {"step", "Finish a detached step", "workflows"},
     {"event", "Publish an event", "workflows"},
     {"events", "Follow history events", "workflows"},
+    {"file", "Store, save, delete files", "workflows"},
     {"retention", "Set retention periods", "workflows"},
 
     {"run", "Run a program as a worker", "workers"},

@@ -8,9 +8,15 @@
 #include "programs/common/shell/print.h"
 #include "programs/connect/connect.h"
 #include "programs/connect/fetch.h"
+#include "programs/connect/store/file_commands.h"
+#include "programs/connect/store/keeper.h"
 #include "runtime/variables.h"
 
-static const struct command commands[] = {CONNECT_COMMAND(connect_run), {0}};
+static const struct command commands[] = {CONNECT_COMMAND(connect_run),
+                                          FILE_PUT_COMMAND(file_put_run),
+                                          FILE_GET_COMMAND(file_get_run),
+                                          FILE_RM_COMMAND(file_rm_run),
+                                          {0}};
 
 /* Takes the types from the environment unless the command line has them. */
 static enum pawl_error types_take(struct arguments *arguments, struct pawl_diag *diag)
@@ -35,6 +41,8 @@ int main(int count, char **texts)
 {
     if (count > 1 && strcmp(texts[1], "fetch") == 0)
         return fetch_run(count > 2 ? texts[2] : NULL);
+    if (count > 1 && strcmp(texts[1], "keep-files") == 0)
+        return keeper_main(count, texts);
     struct arguments arguments;
     struct pawl_diag diag = {0};
     const bool is_parsed =
@@ -43,6 +51,8 @@ int main(int count, char **texts)
         fprintf(stderr, "pawl-connect is started by pawl; see pawl connect --help\n");
         return EXIT_USAGE;
     }
+    if (arguments.command->run != connect_run)
+        return arguments.command->run(&arguments);
     if (service_begin(&arguments, "PAWL_CONNECT", &diag) == PAWL_OK &&
         types_take(&arguments, &diag) == PAWL_OK)
         return arguments.command->run(&arguments);

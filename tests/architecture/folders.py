@@ -26,8 +26,9 @@ ORDER = {
     "node": "storage rivals daemon offline .",
     "client": "core lib people values worker .",
     "programs/cli":
-        "batch code workflow people definition types admin process serve lifecycle starter .",
-    "programs/connect": "call route http openapi api mail model mcp .",
+        "batch code workflow people definition types process files admin serve lifecycle "
+        "starter .",
+    "programs/connect": "call route http openapi api mail model mcp store .",
     "programs/kafka": "formats config records registry .",
     "programs/stats": "rows .",
     "programs/sql": "database steps copy outbox .",

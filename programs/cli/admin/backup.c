@@ -12,6 +12,7 @@
 
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/admin/pawld.h"
+#include "programs/cli/files/mirror.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
 
@@ -140,6 +141,8 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
         error = copy_once(copy);
     if (error == PAWL_OK)
+        error = mirror_update(copy->session.arguments, path, copy->fd, &copy->session.diag);
+    if (error == PAWL_OK)
         error = name_file(copy, path);
     if (error != PAWL_OK)
         unlink(copy->path);
@@ -152,6 +155,7 @@ static enum pawl_error copy_stream(struct copy *copy)
 {
     snprintf(copy->path, sizeof copy->path, "standard output");
     TRY(copy_once(copy));
+    mirror_warn_of_stream(copy->session.arguments);
     return fsync(copy->fd) == 0 || errno == EINVAL ? PAWL_OK : fail(copy, "sync");
 }
 
@@ -231,6 +235,15 @@ enum exit_code backup_verify(const struct arguments *arguments)
     return pawld_ask(arguments, &words);
 }
 
+static enum exit_code node_restore(const struct arguments *arguments,
+                                   const struct pawld_words *words)
+{
+    struct pawl_diag diag = {0};
+    const enum exit_code code = pawld_ask(arguments, words);
+    const enum pawl_error error = code == EXIT_OK ? mirror_restore(arguments, &diag) : PAWL_OK;
+    return error == PAWL_OK ? code : error_print(arguments, error, diag.text, NULL);
+}
+
 enum exit_code backup_restore(const struct arguments *arguments)
 {
     static const enum option passed[] = {OPTION_DATA,    OPTION_NAME, OPTION_PEER,   OPTION_CLIENT,
@@ -245,7 +258,7 @@ enum exit_code backup_restore(const struct arguments *arguments)
                                       .passed = passed,
                                       .passed_count = sizeof passed / sizeof passed[0]};
     if (arguments->values[OPTION_DATA] != NULL)
-        return pawld_ask(arguments, &words);
+        return node_restore(arguments, &words);
     (void)error_print(arguments, PAWL_E_INVALID,
                       "missing data directory of the new node; pass --data DIR", NULL);
     return EXIT_USAGE;

@@ -85,7 +85,7 @@ static enum pawl_error program_ask(const struct plan *plan, const struct spec *s
     char chunk[1024];
     int ends[2];
     if (spec->role == ROLE_STATS || spec->role == ROLE_TRACES || spec->role == ROLE_BACKUP ||
-        spec->role == ROLE_SCRIPTS)
+        spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES)
         return PAWL_OK; /* the schema covers all of their settings */
     if (spec->own_log != NULL)
         return PAWL_OK;

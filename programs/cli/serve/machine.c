@@ -26,7 +26,8 @@ enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPE
 
 static bool is_allowed(const struct machine *machine, const struct part *part)
 {
-    return part->spec != NULL && !standing_holds(&machine->standing, part->spec->role);
+    return part->spec != NULL && !standing_holds(&machine->standing, part->spec->role) &&
+           (part->spec->role != ROLE_FILES || machine->needs_file_keeper);
 }
 
 /* ---- fingerprints ---- */
@@ -62,6 +63,8 @@ static uint64_t part_fingerprint(const struct machine *machine, const struct par
         digest = digest_add(digest, i == 0 && spec->section.size > 0
                                         ? excerpt_value(spec->attachments[i])
                                         : spec->attachments[i]);
+    if (spec->files.settings != NULL)
+        digest = digest_add(digest, bytes_string(spec->files.settings));
     if (spec->role == ROLE_SCRIPTS) /* a new secret may lie in a directory that scripts can read */
         digest = digest_texts(digest, spec->sandbox.hidden);
     if (machine->sandbox_problem != NULL || spec->own_log != NULL)
@@ -76,6 +79,9 @@ static uint64_t part_fingerprint(const struct machine *machine, const struct par
         if (!machine->can_renew || !texts_contain(&spec->sandbox.renewable, files.at[i]))
             digest = digest_file(digest, files.at[i]);
     arena_done(&arena);
+    if (spec->files.folder != NULL && machine->plan->files.place == FILES_SHARED) /* a mount */
+        digest =
+            digest_file(digest_file(digest, machine->plan->files.directory), spec->files.folder);
     return digest;
 }
 
@@ -180,6 +186,31 @@ static enum pawl_error rules_update(struct machine *machine, struct provision *p
     return PAWL_OK;
 }
 
+/* The machine that records the identity also marks the store. On the others, a store without that
+ * mark is the wrong one. */
+static enum pawl_error files_identify(struct machine *machine, struct provision *provision)
+{
+    const struct file_setup *files = &machine->plan->files;
+    struct record *record = &provision->record;
+    if (!provision->has_record || !file_setup_has_identity(files))
+        return PAWL_OK;
+
+    if (record->file_store == 0 && !provision->is_outdated &&
+        machine->standing.state == STANDING_ACTIVE) {
+        uint8_t random[KEY_BYTES];
+        randombytes_buf(random, sizeof random);
+        record->file_store = record_digest(bytes_of(random, sizeof random));
+        file_setup_allow_claim(files, true, &provision->arena);
+        const enum pawl_error error = provision_store_record(provision);
+        if (error == PAWL_E_CONFLICT)
+            file_setup_allow_claim(files, false, &provision->arena);
+        TRY(error);
+    }
+    if (record->file_store != 0)
+        file_setup_publish_identity(files, record->file_store, &provision->arena);
+    return PAWL_OK;
+}
+
 static enum pawl_error cluster_update(struct machine *machine, struct provision *provision)
 {
     TRY(pawl_open(&provision->options, &provision->admin, &provision->diag));
@@ -192,6 +223,7 @@ static enum pawl_error cluster_update(struct machine *machine, struct provision 
     if (!machine->is_shared_stored && machine->dev_line == NULL)
         TRY(provision_shared(provision, &machine->rejection));
     machine->is_shared_stored = true;
+    TRY(files_identify(machine, provision));
     TRY(rules_update(machine, provision));
 
     EACH_PART (part, machine)
@@ -267,6 +299,12 @@ static enum pawl_error part_start(struct machine *machine, struct part *part, st
     connection_line_write(&line, connection);
     if (spec->permissions.count > 0)
         TEXTS_ADD(arena, &environment, "PAWL_CONNECTION=%s", connection);
+    if (spec->files.settings != NULL) {
+        file_setup_prepare(&plan->files, &spec->files, arena);
+        TEXTS_ADD(arena, &environment, "PAWL_FILES=%s", spec->files.settings);
+    }
+    if (spec->files.folder != NULL)
+        TEXTS_ADD(arena, &sandbox.writable, "%s", spec->files.folder);
     launch.words = words.at;
     launch.environment = environment.at;
     launch.directory = spec->state != NULL ? spec->state : launch.directory;
@@ -438,6 +476,11 @@ static void parts_inspect(struct machine *machine)
     const struct bytes backup = config_get(&plan->config, "backup");
     struct backup_settings settings = {.rank = (uint64_t)(plan->self - plan->config.nodes)};
     int64_t keep = 0;
+    const bool had_file_keeper = machine->needs_file_keeper;
+    machine->needs_file_keeper = file_setup_needs_keeper(&machine->plan->files);
+    if (machine->needs_file_keeper && !had_file_keeper)
+        machine->provision_ms = 0;
+
     EACH_PART (part, machine) {
         if (!is_allowed(machine, part)) {
             part->is_changing = false;

@@ -49,6 +49,7 @@ struct machine {
     char cluster[40]; /* its ID, once known */
     struct turn turn;
     struct standing standing;
+    bool needs_file_keeper;
     bool has_node_answered, are_rules_stored, is_shared_stored;
     uint64_t reloaded_from;               /* the revision before the last reload; 0: none */
     struct pawl_diag rejection, obstacle; /* of a rule; of the last provisioning */

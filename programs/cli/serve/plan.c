@@ -34,6 +34,7 @@ static const struct program {
     [ROLE_SQL] = {"sql", {"pawl-sql", "sql", "serve"}, "listen"},
     [ROLE_KAFKA] = {"kafka", {"pawl-kafka", "kafka"}, "listen"},
     [ROLE_SCRIPTS] = {"scripts", {"pawl-connect", "connect"}, "listen"},
+    [ROLE_FILES] = {"files", {"pawl-connect", "keep-files"}, "listen"},
 };
 
 /* ---- what any part can get ---- */
@@ -573,6 +574,68 @@ static void scripts_add(struct plan *plan, const char *space, struct bytes setti
     callback_url_pass(plan, spec, settings);
 }
 
+/* ---- files ---- */
+
+static void shared_directory_check(struct plan *plan, struct bytes node)
+{
+    const char *path = plan->files.directory;
+    const struct bytes to = member_of(SETTING("backup"), "to");
+    if (path_is_within(plan->data, path) || path_is_within(plan->secret.path, path) ||
+        path_is_within(plan->config.directory, path) ||
+        (to.size > 0 && path_is_within(config_path(&plan->config, to), path)))
+        REJECT(&plan->config, node,
+               "'directory' must not contain this file, the secret, the data directory or the "
+               "backups");
+    TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", path);
+}
+
+static void files_grant(struct plan *plan, struct spec *spec)
+{
+    struct arena *arena = &plan->config.arena;
+    const struct bytes s3 = member_of(SETTING("files"), "s3");
+    const char *slash = strchr(spec->name, '/');
+
+    /* A script can read whatever its part can, and the bucket's keys reach every namespace. */
+    if (s3.size > 0 && spec->role == ROLE_SCRIPTS &&
+        !value_map_is_true(s3, BYTES_LITERAL("shareWithScripts"))) {
+        spec->files = file_grant_none(arena, "scripts could read the keys of the bucket, so they "
+                                             "get no files unless 'files.s3.shareWithScripts' is "
+                                             "true in pawl.yaml");
+        return;
+    }
+
+    spec->files = file_setup_grant(&plan->files, arena, slash != NULL ? slash + 1 : NULL);
+    if (spec->role != ROLE_BACKUP)
+        references_grant(plan, spec, s3, false);
+}
+
+/* Call this when all other parts are planned. */
+static void files_add(struct plan *plan)
+{
+    struct config *config = &plan->config;
+    const struct bytes section = member_of(config->document.root, "files");
+    const struct bytes directory = member_of(section, "directory");
+    plan->files.data = plan->data;
+    file_setup_make(&plan->files, &config->arena, section, config->directory, config->is_dev,
+                    config->node_count);
+    if (directory.size > 0 && member_of(section, "s3").size > 0)
+        REJECT(config, directory, "'files' takes either 'directory' or 's3'");
+    if (plan->files.place == FILES_SHARED)
+        shared_directory_check(plan, directory);
+
+    /* A file of an earlier release may use all slots. Its local store is then not swept. */
+    const bool has_room = plan->spec_count < PARTS_MAX;
+    if (file_setup_has_identity(&plan->files) || (plan->files.place == FILES_LOCAL && has_room)) {
+        struct spec *spec = spec_add(plan, ROLE_FILES, NULL, section);
+        (void)state_grant(plan, spec, "files");
+        permit(plan, spec, "*", "read");
+    }
+    for (struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++)
+        if (spec->role == ROLE_GATEWAY || spec->role == ROLE_HOOKS || spec->role == ROLE_BACKUP ||
+            spec->role == ROLE_CONNECT || spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES)
+            files_grant(plan, spec);
+}
+
 void plan_make(struct plan *plan)
 {
     const struct config *config = &plan->config;
@@ -605,4 +668,5 @@ void plan_make(struct plan *plan)
         if (scripts.size > 0 && !is_off(scripts))
             scripts_add(plan, space, pair.value);
     }
+    files_add(plan);
 }

@@ -3,6 +3,7 @@
 #define PAWL_CLI_SERVE_PLAN_H
 
 #include "client/lib/connection_line.h"
+#include "programs/cli/files/setup.h"
 #include "programs/cli/process/child.h"
 #include "programs/cli/serve/secret.h"
 
@@ -19,7 +20,8 @@ enum role {
     ROLE_CONNECT,
     ROLE_SQL,
     ROLE_KAFKA,
-    ROLE_SCRIPTS
+    ROLE_SCRIPTS,
+    ROLE_FILES
 };
 
 struct spec {
@@ -31,6 +33,7 @@ struct spec {
     const char *state;          /* its own directory; may be NULL */
     struct texts permissions;   /* none: it has no credential */
     struct sandbox sandbox;
+    struct file_grant files;
     struct texts required; /* it is not started while one of these paths is missing */
     struct bytes attachments[ATTACHMENTS_MAX];
     size_t attachment_count;
@@ -55,6 +58,7 @@ struct plan {
     struct spec specs[PARTS_MAX + 1]; /* the last one takes any excess */
     size_t spec_count;
     struct texts hidden;
+    struct file_setup files;
 };
 
 /* Replaces the specs. Also accepts a config with mistakes, and may record more. */

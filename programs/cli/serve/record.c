@@ -27,7 +27,8 @@ void record_read(struct bytes answer, struct arena *arena, struct record *record
     *record = (struct record){.version = number_of(member_of(answer, "version")),
                               .revision = number_of(member_of(value, "revision")),
                               .turn_holder = number_of(member_of(value, "turn")),
-                              .turn_until_ms = number_of(member_of(value, "turnUntil"))};
+                              .turn_until_ms = number_of(member_of(value, "turnUntil")),
+                              .file_store = number_of(member_of(value, "files"))};
 
     EACH_ELEMENT (element, member_of(value, "former"))
         if (former_count < FORMER_REVISIONS_MAX)
@@ -47,7 +48,8 @@ void record_read(struct bytes answer, struct arena *arena, struct record *record
 
 void record_write(const struct record *record, struct buffer *out)
 {
-    pack_map(out, 6);
+    pack_map(out, 7);
+    pack_pair_unsigned(out, "files", record->file_store);
     pack_pair_unsigned(out, "revision", record->revision);
     pack_pair_unsigned(out, "turn", record->turn_holder);
     pack_pair_unsigned(out, "turnUntil", record->turn_until_ms);

@@ -27,6 +27,7 @@ struct record {
     size_t rule_count;
     uint64_t turn_holder;   /* the digest of a machine's name */
     uint64_t turn_until_ms; /* by its wall clock */
+    uint64_t file_store;    /* the random identity of the store that the machines share */
 };
 
 /* Digests are stored, so this function must never change. */

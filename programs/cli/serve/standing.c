@@ -79,6 +79,7 @@ bool standing_holds(const struct standing *standing, enum role role)
     case ROLE_SQL:
     case ROLE_KAFKA:
     case ROLE_SCRIPTS:
+    case ROLE_FILES:
         break;
     }
     return standing->state != STANDING_ACTIVE;

@@ -1,0 +1,47 @@
+#include "programs/cli/files/local.h"
+
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
+
+#include "programs/cli/process/texts.h"
+#include "programs/common/shell/session.h"
+#include "runtime/file.h"
+
+/* Returns the resolved path of the socket or the file that the command connects with. */
+static char *connection_path(const struct arguments *arguments, char out[PATH_MAX])
+{
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct access access;
+    if (session_options(arguments, path, &options, NULL) != PAWL_OK ||
+        access_find(options.connection, &access, NULL) != PAWL_OK)
+        return NULL;
+    if (access.socket[0] != '\0')
+        return realpath(access.socket, out);
+
+    const char *file = options.connection != NULL ? options.connection : getenv("PAWL_CONNECTION");
+    if (bytes_string(file).size == 0)
+        file = access_path("context", path) ? path : NULL;
+    return file != NULL && realpath(file, out) != NULL &&
+                   strcmp(strrchr(out, '/'), "/connection") == 0
+               ? out
+               : NULL;
+}
+
+const char *local_files_find(const struct arguments *arguments, struct arena *arena)
+{
+    const char *given = getenv("PAWL_FILES"), *settings = NULL;
+    char resolved[PATH_MAX];
+    struct buffer text = {0};
+    if (bytes_string(given).size > 0)
+        return given;
+    if (connection_path(arguments, resolved) == NULL)
+        return NULL;
+
+    const char *path = texts_format(arena, "%s/parts/files.json", dirname(resolved));
+    if (file_read_regular(path, "settings", &text, NULL) == PAWL_OK)
+        settings = arena_string(arena, buffer_bytes(&text));
+    buffer_done(&text);
+    return settings;
+}

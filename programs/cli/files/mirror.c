@@ -1,0 +1,350 @@
+#include "programs/cli/files/mirror.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "programs/cli/files/local.h"
+#include "programs/cli/files/setup.h"
+#include "proto/text/file_id.h"
+#include "proto/text/json.h"
+#include "runtime/file.h"
+
+#define DRAFT_PREFIX ".tmp-"
+
+enum { CHUNK_BYTES = 8 << 20, CLUSTER_DIGITS = 36, CLOCK_SKEW_S = 3600 };
+enum { SCHEDULED_PREFIX_BYTES = sizeof "pawl-" - 1 + CLUSTER_DIGITS };
+
+struct walk {
+    struct arena arena;
+    const char *from, *to;
+    /* `key` is NAME or NAMESPACE/NAME, below `from`. */
+    enum pawl_error (*visit)(struct walk *walk, const char *key);
+    int snapshot_fd; /* -1: none */
+    uint64_t count, oldest_s;
+    struct pawl_diag *diag;
+};
+
+static enum pawl_error fail(struct walk *walk, const char *action, const char *path)
+{
+    return diag_fail(walk->diag, PAWL_E_IO, "cannot %s %s: %s", action, path, strerror(errno));
+}
+
+static char *path_join(const char *folder, const char *name, char out[PATH_MAX])
+{
+    if (snprintf(out, PATH_MAX, "%s%s%s", folder, folder[0] != '\0' ? "/" : "", name) >= PATH_MAX)
+        out[0] = '\0';
+    return out;
+}
+
+static bool has_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* ---- walking ---- */
+
+static enum pawl_error folder_walk(struct walk *walk, const char *space, struct texts *spaces_out)
+{
+    char path[PATH_MAX], key[PATH_MAX];
+    DIR *folder = opendir(path_join(walk->from, space, path));
+    const struct dirent *entry;
+    struct stat file;
+    enum pawl_error error = PAWL_OK;
+    if (folder == NULL)
+        return fail(walk, "list", path);
+
+    for (errno = 0; error == PAWL_OK && (entry = readdir(folder)) != NULL; errno = 0) {
+        const char *name = entry->d_name;
+        if (fstatat(dirfd(folder), name, &file, AT_SYMLINK_NOFOLLOW) != 0)
+            error = errno == ENOENT ? PAWL_OK : fail(walk, "read a file in", path);
+        else if (S_ISREG(file.st_mode))
+            error = walk->visit(walk, path_join(space, name, key));
+        else if (S_ISDIR(file.st_mode) && spaces_out != NULL &&
+                 file_space_is_valid(bytes_string(name)))
+            TEXTS_ADD(&walk->arena, spaces_out, "%s", name);
+    }
+
+    if (error == PAWL_OK && errno != 0)
+        error = fail(walk, "list", path);
+    closedir(folder);
+    return error;
+}
+
+static enum pawl_error store_walk(struct walk *walk)
+{
+    struct texts spaces = {0};
+    TRY(folder_walk(walk, "", &spaces));
+    for (size_t i = 0; i < spaces.count; i++)
+        TRY(folder_walk(walk, spaces.at[i], NULL));
+    return PAWL_OK;
+}
+
+/* Drafts and the notes of sweeps belong to no backup. */
+static bool is_lasting(const char *key)
+{
+    const char *name = strchr(key, '/');
+    if (name == NULL)
+        return has_prefix(key, ".store-");
+    return strcmp(name + 1, ".key") == 0 || file_id_is_valid(bytes_string(name + 1));
+}
+
+/* ---- copying ---- */
+
+/* The service does not run as root, and could not read what root has restored. */
+static bool owner_inherit(const char *path)
+{
+    char copy[PATH_MAX];
+    struct stat parent;
+    return geteuid() != 0 || stat(dirname(path_join("", path, copy)), &parent) != 0 ||
+           lchown(path, parent.st_uid, parent.st_gid) == 0 || errno == EPERM;
+}
+
+static enum pawl_error folder_make(struct walk *walk, const char *path)
+{
+    if (mkdir(path, 0700) != 0)
+        return errno == EEXIST ? PAWL_OK : fail(walk, "create", path);
+    return owner_inherit(path) ? PAWL_OK : fail(walk, "set the owner of", path);
+}
+
+static enum pawl_error content_copy(struct walk *walk, int source, const char *target)
+{
+    char copy[PATH_MAX], draft[PATH_MAX];
+    const char *folder = dirname(path_join("", target, copy));
+    TRY(folder_make(walk, walk->to));
+    TRY(folder_make(walk, folder));
+    const int fd = mkostemp(path_join(folder, DRAFT_PREFIX "XXXXXX", draft), O_CLOEXEC);
+    if (fd < 0)
+        return fail(walk, "write to", folder);
+
+    ssize_t count;
+    while ((count = sendfile(fd, source, NULL, CHUNK_BYTES)) > 0)
+        (void)futimens(walk->snapshot_fd, NULL);
+    const bool is_copied =
+        count == 0 && fsync(fd) == 0 && owner_inherit(draft) && rename(draft, target) == 0;
+    const enum pawl_error error = is_copied ? PAWL_OK : fail(walk, "write", target);
+    if (!is_copied)
+        (void)unlink(draft);
+    close(fd);
+    return error;
+}
+
+static enum pawl_error file_copy(struct walk *walk, const char *key)
+{
+    char source[PATH_MAX], target[PATH_MAX];
+    struct pawl_diag reason = {0};
+    uint64_t size;
+    if (!is_lasting(key))
+        return PAWL_OK;
+
+    if (walk->count++ % 1000 == 0)
+        (void)futimens(walk->snapshot_fd, NULL);
+    if (utimensat(AT_FDCWD, path_join(walk->to, key, target), NULL, AT_SYMLINK_NOFOLLOW) == 0)
+        return PAWL_OK;
+
+    const int fd = file_open_no_link(path_join(walk->from, key, source), &size, &reason);
+    if (fd < 0 && access(source, F_OK) != 0 && errno == ENOENT)
+        return PAWL_OK; /* it was deleted meanwhile */
+    if (fd < 0)
+        return diag_fail(walk->diag, PAWL_E_IO, "cannot read %s: %s", source, reason.text);
+
+    const enum pawl_error error = content_copy(walk, fd, target);
+    close(fd);
+    return error;
+}
+
+static enum pawl_error store_copy(struct walk *walk)
+{
+    walk->visit = file_copy;
+    TRY(store_walk(walk));
+    if (walk->count == 0)
+        return PAWL_OK;
+
+    /* The contents are durable, but not yet their names. */
+    const int fd = open(walk->to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const enum pawl_error error =
+        fd >= 0 && syncfs(fd) == 0 ? PAWL_OK : fail(walk, "flush", walk->to);
+    if (fd >= 0)
+        close(fd);
+    return error;
+}
+
+/* ---- backups ---- */
+
+/* Returns the time in the name of a scheduled backup, or 0 for any other name. */
+static uint64_t scheduled_time(const char *name)
+{
+    struct id128 cluster;
+    struct tm civil = {0};
+    if (!has_prefix(name, "pawl-") || strlen(name) <= SCHEDULED_PREFIX_BYTES ||
+        !id128_parse(bytes_of(name + strlen("pawl-"), CLUSTER_DIGITS), &cluster) ||
+        strptime(name + SCHEDULED_PREFIX_BYTES, "-%Y%m%dT%H%M%SZ-", &civil) == NULL)
+        return 0;
+    return (uint64_t)timegm(&civil);
+}
+
+static const char *name_of(const char *path)
+{
+    return strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+}
+
+static const char *mirror_path(struct arena *arena, const char *backup)
+{
+    const char *name = name_of(backup);
+    const size_t size = scheduled_time(name) != 0 ? (size_t)(name - backup) + SCHEDULED_PREFIX_BYTES
+                                                  : strlen(backup);
+    return texts_format(arena, "%.*s.files", (int)size, backup);
+}
+
+static enum pawl_error copy_prune(struct walk *walk, const char *key)
+{
+    char path[PATH_MAX];
+    struct stat file;
+    if (lstat(path_join(walk->from, key, path), &file) == 0 &&
+        (uint64_t)file.st_mtime + CLOCK_SKEW_S < walk->oldest_s)
+        (void)unlink(path);
+    return PAWL_OK;
+}
+
+/* A failure only keeps copies for longer. */
+static void mirror_prune(struct walk *walk, const char *backup)
+{
+    const char *name = name_of(backup);
+    walk->oldest_s = scheduled_time(name);
+    DIR *folder =
+        walk->oldest_s != 0 ? opendir(dirname(texts_format(&walk->arena, "%s", backup))) : NULL;
+    if (folder == NULL)
+        return;
+
+    const struct dirent *entry;
+    for (errno = 0; (entry = readdir(folder)) != NULL; errno = 0) {
+        const uint64_t time_s = scheduled_time(entry->d_name);
+        if (time_s != 0 && time_s < walk->oldest_s &&
+            strncmp(entry->d_name, name, SCHEDULED_PREFIX_BYTES) == 0)
+            walk->oldest_s = time_s;
+    }
+    const bool is_listed = errno == 0;
+    closedir(folder);
+
+    walk->from = walk->to;
+    walk->visit = copy_prune;
+    if (is_listed)
+        (void)store_walk(walk);
+}
+
+/* Sets `from` to the directory of the local store, or leaves it NULL if there is none. */
+static enum pawl_error store_find(const struct arguments *arguments, struct walk *walk)
+{
+    const char *text = local_files_find(arguments, &walk->arena);
+    struct buffer value = {0};
+    char identity[64] = "";
+    if (text == NULL || json_read(bytes_string(text), NULL, &value, NULL) != PAWL_OK) {
+        buffer_done(&value);
+        walk->from = text;
+        return PAWL_OK;
+    }
+
+    const struct bytes settings = arena_copy(&walk->arena, buffer_bytes(&value));
+    buffer_done(&value);
+    memory_require(settings.data != NULL);
+
+    const struct bytes directory = value_map_string(settings, BYTES_LITERAL("directory"));
+    const struct bytes link = value_map_string(settings, BYTES_LITERAL("identity"));
+    if (directory.size == 0 || member_of(settings, "s3").size > 0)
+        return PAWL_OK;
+    const char *store = texts_format(&walk->arena, "%.*s", TEXT_OF(directory));
+    if (link.size == 0) {
+        walk->from = access(store, F_OK) == 0 || errno != ENOENT ? store : NULL;
+        return PAWL_OK;
+    }
+
+    /* Without a recorded identity, nothing can have been stored. */
+    const char *link_path = texts_format(&walk->arena, "%.*s", TEXT_OF(link));
+    if (readlink(link_path, identity, sizeof identity - 1) <= 0)
+        return PAWL_OK;
+    if (access(texts_format(&walk->arena, "%s/.store-%s", store, identity), F_OK) != 0)
+        return diag_fail(walk->diag, PAWL_E_IO,
+                         "%s is not the file store of this cluster, so the backup would lack its "
+                         "files; nothing was written; mount the store",
+                         store);
+    walk->from = store;
+    return PAWL_OK;
+}
+
+enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,
+                              int snapshot_fd, struct pawl_diag *diag)
+{
+    struct walk walk = {.snapshot_fd = snapshot_fd, .diag = diag};
+    walk.to = mirror_path(&walk.arena, backup);
+    enum pawl_error error = store_find(arguments, &walk);
+    if (error == PAWL_OK && walk.from != NULL)
+        error = store_copy(&walk);
+
+    walk.diag = NULL;
+    if (error == PAWL_OK && walk.from != NULL)
+        mirror_prune(&walk, backup);
+    arena_done(&walk.arena);
+    return error;
+}
+
+static enum pawl_error file_count(struct walk *walk, const char *key)
+{
+    walk->count += file_id_is_valid(bytes_string(name_of(key)));
+    return PAWL_OK;
+}
+
+void mirror_warn_of_stream(const struct arguments *arguments)
+{
+    struct walk walk = {.visit = file_count};
+    if (store_find(arguments, &walk) == PAWL_OK && walk.from != NULL &&
+        store_walk(&walk) == PAWL_OK && walk.count > 0)
+        fprintf(stderr, "warning: a stream does not contain the stored files; copy %s too\n",
+                walk.from);
+    arena_done(&walk.arena);
+}
+
+/* ---- restoring ---- */
+
+static enum pawl_error target_find(const struct arguments *arguments, struct walk *walk)
+{
+    const char *config = arguments->values[OPTION_CONFIG];
+    struct file_setup setup = {.data = arguments->values[OPTION_DATA]};
+    struct document document = {0};
+    if (config != NULL)
+        TRY(document_read(config, &walk->arena, &document, walk->diag));
+
+    const char *base = dirname(texts_format(&walk->arena, "%s", config != NULL ? config : ""));
+    file_setup_make(&setup, &walk->arena, member_of(document.root, "files"), base, false, 1);
+    walk->to = setup.directory;
+    if (setup.place == FILES_BUCKET)
+        return diag_fail(walk->diag, PAWL_E_UNSUPPORTED, "the new store is a bucket");
+    return setup.place == FILES_SHARED && access(walk->to, F_OK) != 0 ? fail(walk, "find", walk->to)
+                                                                      : PAWL_OK;
+}
+
+enum pawl_error mirror_restore(const struct arguments *arguments, struct pawl_diag *diag)
+{
+    struct pawl_diag why = {0};
+    struct walk walk = {.snapshot_fd = -1, .diag = &why};
+    walk.from = mirror_path(&walk.arena, arguments->words[0]);
+    const bool has_files = access(walk.from, F_OK) == 0 || errno != ENOENT;
+
+    enum pawl_error error = has_files ? target_find(arguments, &walk) : PAWL_OK;
+    if (has_files && error == PAWL_OK)
+        error = store_copy(&walk);
+    if (error != PAWL_OK)
+        error = diag_fail(diag, PAWL_E_IO,
+                          "the node is restored, but not its files: %s; copy the contents of %s "
+                          "into the file store before you start the node",
+                          why.text, walk.from);
+    arena_done(&walk.arena);
+    return error;
+}

@@ -1,0 +1,20 @@
+/* The copy of a directory's files that belongs to a backup. That of FILE is FILE.files; the
+ * scheduled backups of a cluster share pawl-CLUSTER.files.
+ *
+ * Each backup renews the time of every copy whose file is still in the store. A copy that is older
+ * than the oldest backup therefore belongs to none, and is deleted. */
+#ifndef PAWL_CLI_FILES_MIRROR_H
+#define PAWL_CLI_FILES_MIRROR_H
+
+#include "programs/common/shell/command.h"
+
+/* Call this after the snapshot, and before it gets its name `backup`. `snapshot_fd` is touched
+ * meanwhile, so that other machines see progress. Does nothing without a local directory. */
+MUST_USE enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,
+                                       int snapshot_fd, struct pawl_diag *diag);
+/* Warns that a backup on standard output lacks the files, if the store has any. */
+void mirror_warn_of_stream(const struct arguments *arguments);
+/* Copies the files of the command's backup, if it has any, into the store of the restored node. */
+MUST_USE enum pawl_error mirror_restore(const struct arguments *arguments, struct pawl_diag *diag);
+
+#endif

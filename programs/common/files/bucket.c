@@ -1,0 +1,350 @@
+/* A store in an S3 bucket. An object is written to a local file first, because its key depends on
+ * its content, and is read in ranges.
+ *
+ * libcurl signs the requests. That of Debian 12 signs a URL as it is spelled, so keys have only
+ * unreserved characters, and queries are sorted and encoded here. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "programs/common/files/backend.h"
+#include "programs/common/formats/xml.h"
+#include "programs/common/transfer/transfer.h"
+
+#define EMPTY_SHA256 "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+
+enum { WINDOW_BYTES = 4 << 20, URL_BYTES = 4 * PATH_MAX, CONNECT_S = 10, SILENCE_S = 30 };
+enum { HTTP_MULTIPLE_CHOICES = 300, HTTP_NOT_FOUND = 404 };
+
+struct exchange {
+    const struct file_location *location;
+    const char *method, *key; /* `key` is NULL for the bucket */
+    const char *query, *range;
+    const struct object_draft *draft;
+    uint64_t sent;
+    struct buffer *body; /* may be NULL */
+    curl_off_t size, stored_s;
+};
+
+/* ---- requests ---- */
+
+static size_t body_take(char *data, size_t one, size_t size, void *self)
+{
+    struct buffer *body = self;
+    (void)one;
+    buffer_append(body, data, size);
+    return body->is_failed ? 0 : size;
+}
+
+static size_t draft_give(char *data, size_t one, size_t size, void *self)
+{
+    struct exchange *exchange = self;
+    const ssize_t count = pread(exchange->draft->fd, data, one * size, (off_t)exchange->sent);
+    if (count < 0)
+        return CURL_READFUNC_ABORT;
+
+    exchange->sent += (uint64_t)count;
+    return (size_t)count;
+}
+
+static void request_prepare(CURL *curl, struct exchange *exchange)
+{
+    const struct file_location *location = exchange->location;
+    char text[URL_BYTES];
+    if (exchange->key != NULL)
+        snprintf(text, sizeof text, "%s/%s%s", location->url, location->prefix, exchange->key);
+    else
+        snprintf(text, sizeof text, "%s/?%s", location->url, exchange->query);
+    curl_easy_setopt(curl, CURLOPT_URL, text);
+
+    snprintf(text, sizeof text, "aws:amz:%s:s3", location->region);
+    curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, text);
+    curl_easy_setopt(curl, CURLOPT_USERNAME, location->access_key_id);
+    curl_easy_setopt(curl, CURLOPT_PASSWORD, location->secret_access_key);
+
+    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, exchange->method);
+    curl_easy_setopt(curl, CURLOPT_NOBODY, (long)(strcmp(exchange->method, "HEAD") == 0));
+    curl_easy_setopt(curl, CURLOPT_RANGE, exchange->range);
+    curl_easy_setopt(curl, CURLOPT_FILETIME, 1L);
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
+    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, (long)SILENCE_S);
+    if (exchange->draft == NULL)
+        return;
+
+    curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
+    curl_easy_setopt(curl, CURLOPT_INFILESIZE_LARGE, (curl_off_t)exchange->draft->size);
+    curl_easy_setopt(curl, CURLOPT_READFUNCTION, draft_give);
+    curl_easy_setopt(curl, CURLOPT_READDATA, exchange);
+}
+
+static enum pawl_error status_judge(const struct exchange *exchange, long status, struct bytes body,
+                                    struct pawl_diag *diag)
+{
+    struct buffer value = {0};
+    struct bytes code = BYTES_LITERAL("");
+    if (status < HTTP_MULTIPLE_CHOICES)
+        return PAWL_OK;
+    if (status == HTTP_NOT_FOUND && exchange->key != NULL && exchange->draft == NULL)
+        return PAWL_E_NOT_FOUND;
+
+    if (body.size > 0 && xml_read(body, &value, NULL) == PAWL_OK) {
+        const struct bytes error = value_map_part(buffer_bytes(&value), BYTES_LITERAL("Error"));
+        (void)value_string(value_map_part(error, BYTES_LITERAL("Code")), &code);
+    }
+    (void)diag_fail(diag, PAWL_E_NOT_READY, "the file store %s answered %s with %ld%s%.*s",
+                    exchange->location->url, exchange->method, status, code.size > 0 ? " " : "",
+                    (int)code.size, (const char *)code.data);
+    buffer_done(&value);
+    return PAWL_E_NOT_READY;
+}
+
+static enum pawl_error exchange_run_on(CURL *curl, struct exchange *exchange,
+                                       struct pawl_diag *diag)
+{
+    char problem[CURL_ERROR_SIZE] = "", line[128];
+    struct buffer discarded = {.limit = WINDOW_BYTES};
+    struct buffer *body = exchange->body != NULL ? exchange->body : &discarded;
+    long status = 0;
+    snprintf(line, sizeof line, "x-amz-content-sha256: %s",
+             exchange->draft != NULL ? exchange->draft->sha256 : EMPTY_SHA256);
+    struct curl_slist *headers = curl != NULL ? curl_slist_append(NULL, line) : NULL;
+    if (headers == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl", .problem = problem});
+    request_prepare(curl, exchange);
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, body_take);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, body);
+    buffer_reset(body);
+
+    const CURLcode code = curl_easy_perform(curl);
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &exchange->size);
+    curl_easy_getinfo(curl, CURLINFO_FILETIME_T, &exchange->stored_s);
+    const enum pawl_error error =
+        code == CURLE_OK ? status_judge(exchange, status, buffer_bytes(body), diag)
+                         : diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the file store %s: %s",
+                                     exchange->location->url,
+                                     problem[0] != '\0' ? problem : curl_easy_strerror(code));
+
+    curl_easy_reset(curl); /* keeps the connection */
+    curl_slist_free_all(headers);
+    buffer_done(&discarded);
+    return error;
+}
+
+static enum pawl_error exchange_run(struct exchange *exchange, struct pawl_diag *diag)
+{
+    CURL *curl = curl_easy_init();
+    const enum pawl_error error = exchange_run_on(curl, exchange, diag);
+    curl_easy_cleanup(curl);
+    return error;
+}
+
+/* ---- reading ---- */
+
+static enum pawl_error object_open(const struct file_location *location, const char *key,
+                                   struct object_source *source, struct pawl_diag *diag)
+{
+    struct exchange exchange = {.location = location, .method = "HEAD", .key = key};
+    if (source == NULL)
+        return exchange_run(&exchange, diag);
+
+    source->connection = curl_easy_init();
+    source->window.limit = WINDOW_BYTES;
+    TRY(exchange_run_on(source->connection, &exchange, diag));
+    source->size = exchange.size > 0 ? (uint64_t)exchange.size : 0;
+    return PAWL_OK;
+}
+
+static enum pawl_error window_move(const struct file_location *location,
+                                   struct object_source *source, uint64_t offset,
+                                   struct pawl_diag *diag)
+{
+    const uint64_t left = source->size - offset, size = left < WINDOW_BYTES ? left : WINDOW_BYTES;
+    char range[48];
+    struct exchange exchange = {.location = location,
+                                .method = "GET",
+                                .key = source->key,
+                                .range = range,
+                                .body = &source->window};
+    snprintf(range, sizeof range, "%llu-%llu", (unsigned long long)offset,
+             (unsigned long long)(offset + size - 1));
+
+    source->window_at = offset;
+    const enum pawl_error error = exchange_run_on(source->connection, &exchange, diag);
+    if (error == PAWL_OK && source->window.size == size)
+        return PAWL_OK;
+
+    buffer_reset(&source->window);
+    return error != PAWL_OK ? error
+                            : diag_fail(diag, PAWL_E_NOT_READY,
+                                        "the file store %s did not return the bytes %s of %s",
+                                        location->url, range, source->key);
+}
+
+static enum pawl_error object_read(const struct file_location *location,
+                                   struct object_source *source, uint64_t offset, void *data,
+                                   size_t capacity, size_t *size_out, struct pawl_diag *diag)
+{
+    if (offset < source->window_at || offset >= source->window_at + source->window.size)
+        TRY(window_move(location, source, offset, diag));
+
+    const size_t at = (size_t)(offset - source->window_at), left = source->window.size - at;
+    *size_out = left < capacity ? left : capacity;
+    memcpy(data, source->window.data + at, *size_out);
+    return PAWL_OK;
+}
+
+static void object_close(struct object_source *source)
+{
+    curl_easy_cleanup(source->connection);
+    buffer_done(&source->window);
+}
+
+/* ---- writing ---- */
+
+static enum pawl_error draft_open(const struct file_location *location, const char *space,
+                                  struct object_draft *draft, struct pawl_diag *diag)
+{
+    char path[PATH_MAX];
+    (void)space;
+    snprintf(path, sizeof path, "%s/" TEMPORARY_PREFIX "XXXXXX", location->directory);
+    draft->fd = mkostemp(path, O_CLOEXEC);
+    if (draft->fd >= 0 && unlink(path) == 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_NOT_READY, "the file store cannot write to %s: %s",
+                     location->directory, strerror(errno));
+}
+
+static enum pawl_error draft_publish(const struct file_location *location,
+                                     struct object_draft *draft, const char *key,
+                                     struct pawl_diag *diag)
+{
+    return exchange_run(
+        &(struct exchange){.location = location, .method = "PUT", .key = key, .draft = draft},
+        diag);
+}
+
+/* ---- upkeep ---- */
+
+static enum pawl_error object_remove(const struct file_location *location, const char *key,
+                                     uint64_t until_s, struct pawl_diag *diag)
+{
+    struct exchange exchange = {.location = location, .method = "HEAD", .key = key};
+    TRY(exchange_run(&exchange, diag));
+    if ((uint64_t)exchange.stored_s > until_s) /* also if the time is unknown, which is -1 */
+        return PAWL_E_CONFLICT;
+
+    exchange.method = "DELETE";
+    return exchange_run(&exchange, diag);
+}
+
+struct listing {
+    const struct file_location *location;
+    object_visitor visit;
+    void *user;
+    char after[PATH_MAX]; /* the last key so far */
+};
+
+static void member_copy(struct bytes map, const char *key, char *out, size_t size)
+{
+    const struct bytes text = value_map_string(map, bytes_string(key));
+    snprintf(out, size, "%.*s", (int)text.size, text.size > 0 ? (const char *)text.data : "");
+}
+
+static void entry_visit(struct listing *listing, struct bytes entry)
+{
+    const struct bytes prefix = bytes_string(listing->location->prefix);
+    char size[32], time[40];
+    struct tm civil = {0};
+    member_copy(entry, "Key", listing->after, sizeof listing->after);
+    member_copy(entry, "Size", size, sizeof size);
+    member_copy(entry, "LastModified", time, sizeof time);
+
+    /* An object of unknown age must never look old. */
+    const bool has_time = strptime(time, "%Y-%m-%dT%H:%M:%S", &civil) != NULL;
+    if (bytes_have_prefix(bytes_string(listing->after), prefix))
+        listing->visit(listing->user, &(struct object_entry){
+                                          listing->after + prefix.size, strtoull(size, NULL, 10),
+                                          has_time ? (uint64_t)timegm(&civil) : UINT64_MAX});
+}
+
+/* Returns whether further pages follow. */
+static bool page_visit(struct listing *listing, struct bytes page)
+{
+    struct bytes entry = value_map_part(page, BYTES_LITERAL("Contents"));
+    struct value_cursor cursor = value_cursor_of(entry);
+    struct value_head head;
+    if (entry.size == 0)
+        return false;
+
+    if (value_kind_of(entry) != VALUE_ARRAY)
+        entry_visit(listing, entry);
+    else if (value_next(&cursor, &head) == PAWL_OK)
+        for (uint32_t i = 0; i < head.count && value_take(&cursor, &entry) == PAWL_OK; i++)
+            entry_visit(listing, entry);
+    return bytes_equal(value_map_string(page, BYTES_LITERAL("IsTruncated")), BYTES_LITERAL("true"));
+}
+
+/* An empty parameter is left out, because servers disagree on its signature. */
+static bool parameter_append(char query[URL_BYTES], const char *name, const char *value)
+{
+    if (value[0] == '\0')
+        return true;
+
+    char *escaped = curl_easy_escape(NULL, value, 0);
+    if (escaped != NULL)
+        snprintf(query + strlen(query), URL_BYTES - strlen(query), "&%s=%s", name, escaped);
+    curl_free(escaped);
+    return escaped != NULL;
+}
+
+static enum pawl_error page_list(struct listing *listing, const char *prefix, bool *has_more_out,
+                                 struct pawl_diag *diag)
+{
+    char query[URL_BYTES] = "list-type=2";
+    struct buffer body = {.limit = WINDOW_BYTES}, value = {0};
+    struct bytes page;
+    struct exchange exchange = {
+        .location = listing->location, .method = "GET", .query = query, .body = &body};
+    if (!parameter_append(query, "prefix", prefix) ||
+        !parameter_append(query, "start-after", listing->after))
+        return PAWL_E_NO_MEMORY;
+
+    enum pawl_error error = exchange_run(&exchange, diag);
+    if (error == PAWL_OK && xml_read(buffer_bytes(&body), &value, NULL) == PAWL_OK &&
+        value_map_get(buffer_bytes(&value), BYTES_LITERAL("ListBucketResult"), &page))
+        *has_more_out = page_visit(listing, page);
+    else if (error == PAWL_OK)
+        error = diag_fail(diag, PAWL_E_NOT_READY,
+                          "%s did not list its objects; check that it is the URL of a bucket",
+                          listing->location->url);
+    buffer_done(&body);
+    buffer_done(&value);
+    return error;
+}
+
+static enum pawl_error objects_list(const struct file_location *location, const char *space,
+                                    object_visitor visit, void *user, struct pawl_diag *diag)
+{
+    struct listing listing = {location, visit, user, ""};
+    char prefix[PATH_MAX];
+    snprintf(prefix, sizeof prefix, "%s%s%s", location->prefix, space, space[0] != '\0' ? "/" : "");
+    for (bool has_more = true; has_more;)
+        TRY(page_list(&listing, prefix, &has_more, diag));
+    return PAWL_OK;
+}
+
+const struct backend bucket_backend = {.open = object_open,
+                                       .read = object_read,
+                                       .close = object_close,
+                                       .draft = draft_open,
+                                       .publish = draft_publish,
+                                       .remove = object_remove,
+                                       .list = objects_list};

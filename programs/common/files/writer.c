@@ -1,0 +1,268 @@
+#include <fcntl.h>
+#include <gnutls/crypto.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "programs/common/files/settings.h"
+#include "programs/common/files/upkeep.h"
+#include "runtime/clock.h"
+
+#define KEY_NOTE ".key"
+
+enum { STRETCH_BYTES = 1 << 20, SIZE_BYTES = 32 };
+/* A namespace is counted again after this multiple of the time that the last count took. */
+enum { RECOUNT_FACTOR = 20, RECOUNT_MS_MIN = 1000 };
+
+struct file_writer {
+    struct file_store *store;
+    char space[NAME_BYTES_MAX + 1], owner[NAME_BYTES_MAX + 1];
+    uint8_t key[FILE_KEY_BYTES];
+    struct space_usage *usage;
+    struct object_draft draft;
+    gnutls_hash_hd_t hash;
+    uint64_t flushed_bytes;
+};
+
+static const char *size_format(uint64_t bytes, char out[SIZE_BYTES])
+{
+    static const char *const units[] = {"bytes", "KiB", "MiB", "GiB", "TiB"};
+    size_t unit = 0;
+    for (; bytes > 0 && bytes % 1024 == 0 && unit + 1 < sizeof units / sizeof *units; unit++)
+        bytes /= 1024;
+    snprintf(out, SIZE_BYTES, "%llu %s", (unsigned long long)bytes, units[unit]);
+    return out;
+}
+
+/* ---- limits ---- */
+
+/* Call this with the mutex held. */
+static struct space_usage *usage_find(struct file_store *store, const char *space)
+{
+    struct space_usage *usage = store->usages;
+    while (usage != NULL && strcmp(usage->space, space) != 0)
+        usage = usage->next;
+    if (usage != NULL || (usage = arena_alloc(&store->arena, sizeof *usage)) == NULL)
+        return usage;
+
+    snprintf(usage->space, sizeof usage->space, "%s", space);
+    usage->next = store->usages;
+    store->usages = usage;
+    return usage;
+}
+
+static void entry_charge(void *total, const struct object_entry *entry)
+{
+    *(uint64_t *)total += file_charged_bytes(entry);
+}
+
+/* Other processes write too, so a process adds its own files to a count that it renews. */
+static enum pawl_error usage_update(struct file_writer *writer, struct pawl_diag *diag)
+{
+    struct file_store *store = writer->store;
+    const uint64_t now_ms = clock_monotonic_ms();
+    uint64_t total = 0;
+
+    pthread_mutex_lock(&store->mutex);
+    struct space_usage *usage = writer->usage = usage_find(store, writer->space);
+    const bool is_recent =
+        usage != NULL && usage->counted_ms != 0 &&
+        now_ms < usage->counted_ms + RECOUNT_MS_MIN + RECOUNT_FACTOR * usage->count_duration_ms;
+    if (usage != NULL && usage->counted_ms != 0 && !is_recent)
+        usage->counted_ms = now_ms; /* other threads need not count too */
+    pthread_mutex_unlock(&store->mutex);
+    if (usage == NULL || is_recent)
+        return usage != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+
+    TRY(file_store_list(store, writer->space, entry_charge, &total, diag));
+    pthread_mutex_lock(&store->mutex);
+    usage->bytes = total;
+    usage->counted_ms = clock_monotonic_ms();
+    usage->count_duration_ms = usage->counted_ms - now_ms;
+    pthread_mutex_unlock(&store->mutex);
+    return PAWL_OK;
+}
+
+/* Returns the bytes that the namespace then uses. */
+static uint64_t usage_add(struct file_writer *writer, uint64_t bytes)
+{
+    pthread_mutex_lock(&writer->store->mutex);
+    const uint64_t total = writer->usage->bytes += bytes;
+    pthread_mutex_unlock(&writer->store->mutex);
+    return total;
+}
+
+static enum pawl_error size_check(const struct file_store *store, uint64_t size,
+                                  struct pawl_diag *diag)
+{
+    char limit[SIZE_BYTES];
+    if (size <= store->file_bytes_max)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_LIMIT,
+                     "the file is larger than %s; nothing was stored; 'files.maxFileSize' in "
+                     "pawl.yaml sets the limit",
+                     size_format(store->file_bytes_max, limit));
+}
+
+enum pawl_error file_writer_expect(struct file_writer *writer, uint64_t size,
+                                   struct pawl_diag *diag)
+{
+    const struct file_store *store = writer->store;
+    char limit[SIZE_BYTES];
+    if (size == FILE_SIZE_UNKNOWN)
+        size = writer->draft.size;
+    TRY(size_check(store, size, diag));
+
+    if (usage_add(writer, 0) + (size > 0 ? size : 1) > store->space_bytes_max)
+        return diag_fail(diag, PAWL_E_QUOTA,
+                         "the files of the namespace %s would exceed %s; nothing was stored; a "
+                         "file is kept as long as a run mentions it, so set a retention for the "
+                         "namespace, or raise 'files.maxNamespaceSize' in pawl.yaml",
+                         writer->space, size_format(store->space_bytes_max, limit));
+
+    const uint64_t missing_bytes = size > writer->draft.size ? size - writer->draft.size : 0;
+    if (file_store_room_bytes(store) <= missing_bytes)
+        return diag_fail(diag, PAWL_E_DISK_FULL,
+                         "the disk of %s would have less than %s free; nothing was stored; free "
+                         "some space",
+                         store->location.directory, size_format(store->free_bytes_min, limit));
+    return PAWL_OK;
+}
+
+/* ---- writing ---- */
+
+/* If two first writers race, equal bytes may get two IDs, and both work. */
+static enum pawl_error key_load(struct file_writer *writer, struct pawl_diag *diag)
+{
+    struct buffer key = {0};
+    const enum pawl_error error =
+        file_note_read(writer->store, writer->space, KEY_NOTE, &key, diag);
+    const bool has_key = error == PAWL_OK && key.size == FILE_KEY_BYTES;
+    if (has_key)
+        memcpy(writer->key, key.data, FILE_KEY_BYTES);
+    buffer_done(&key);
+    if (has_key || (error != PAWL_OK && error != PAWL_E_NOT_FOUND))
+        return error;
+
+    randombytes_buf(writer->key, FILE_KEY_BYTES);
+    return file_note_write(writer->store, writer->space, KEY_NOTE,
+                           bytes_of(writer->key, FILE_KEY_BYTES), diag);
+}
+
+static enum pawl_error writer_begin(struct file_writer *writer, uint64_t size,
+                                    struct pawl_diag *diag)
+{
+    struct file_store *store = writer->store;
+    if (gnutls_hash_init(&writer->hash, GNUTLS_DIG_SHA256) != 0) {
+        writer->hash = NULL;
+        return PAWL_E_NO_MEMORY;
+    }
+
+    TRY(store->backend->draft(&store->location, writer->space, &writer->draft, diag));
+    TRY(usage_update(writer, diag));
+    TRY(file_writer_expect(writer, size, diag));
+    return key_load(writer, diag);
+}
+
+enum pawl_error file_writer_open(struct file_store *store, const char *space, uint64_t size,
+                                 struct file_writer **out, struct pawl_diag *diag)
+{
+    TRY(file_store_check(store, diag));
+    if (!file_space_is_valid(bytes_string(space)))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a namespace needs a name of letters, digits and hyphens to hold files");
+
+    struct file_writer *writer = malloc(sizeof *writer);
+    if (writer == NULL)
+        return PAWL_E_NO_MEMORY;
+    *writer = (struct file_writer){.store = store, .draft.fd = -1};
+    snprintf(writer->space, sizeof writer->space, "%s", space);
+
+    const enum pawl_error error = writer_begin(writer, size, diag);
+    if (error == PAWL_OK)
+        *out = writer;
+    else
+        file_writer_close(writer);
+    return error;
+}
+
+void file_writer_set_owner(struct file_writer *writer, struct bytes credential)
+{
+    snprintf(writer->owner, sizeof writer->owner, "%.*s", (int)credential.size,
+             credential.size > 0 ? (const char *)credential.data : "");
+}
+
+enum pawl_error file_writer_write(struct file_writer *writer, struct bytes data,
+                                  struct pawl_diag *diag)
+{
+    struct object_draft *draft = &writer->draft;
+    const uint64_t size = draft->size + data.size;
+    const bool ends_stretch = size - writer->flushed_bytes >= STRETCH_BYTES;
+    TRY(ends_stretch ? file_writer_expect(writer, size, diag)
+                     : size_check(writer->store, size, diag));
+    if (data.size == 0)
+        return PAWL_OK;
+
+    TRY(draft_append(draft, data, diag));
+    (void)gnutls_hash(writer->hash, data.data, data.size);
+    if (!ends_stretch)
+        return PAWL_OK;
+
+    /* One large flush at the end would stall the log of a node on the same disk. */
+    if (draft->path[0] != '\0')
+        (void)sync_file_range(draft->fd, (off_t)writer->flushed_bytes, 0, SYNC_FILE_RANGE_WRITE);
+    writer->flushed_bytes = size;
+    return PAWL_OK;
+}
+
+enum pawl_error file_writer_commit(struct file_writer *writer, struct bytes name, struct bytes type,
+                                   struct file_reference *out, struct pawl_diag *diag)
+{
+    struct file_store *store = writer->store;
+    struct object_draft *draft = &writer->draft;
+    struct file_reference reference = {.size = draft->size};
+    uint8_t hash[FILE_HASH_BYTES];
+    char key[OBJECT_KEY_BYTES];
+    TRY(file_writer_expect(writer, draft->size, diag));
+
+    gnutls_hash_output(writer->hash, hash);
+    sodium_bin2hex(draft->sha256, sizeof draft->sha256, hash, sizeof hash);
+    memcpy(reference.sha256, draft->sha256, sizeof reference.sha256);
+    memcpy(reference.space, writer->space, sizeof reference.space);
+    file_id_make(writer->key, bytes_string(writer->space), hash, bytes_string(writer->owner),
+                 reference.id);
+    file_reference_label(&reference, name, type);
+
+    snprintf(key, sizeof key, "%s/%s", reference.space, reference.id);
+    const bool is_new = store->backend->open(&store->location, key, NULL, NULL) != PAWL_OK;
+    TRY(store->backend->publish(&store->location, draft, key, diag));
+    if (is_new)
+        (void)usage_add(writer, file_charged_bytes(&(struct object_entry){key, draft->size, 0}));
+    *out = reference;
+    return PAWL_OK;
+}
+
+void file_writer_close(struct file_writer *writer)
+{
+    if (writer == NULL)
+        return;
+
+    draft_discard(&writer->draft);
+    if (writer->hash != NULL)
+        gnutls_hash_deinit(writer->hash, NULL);
+    free(writer);
+}
+
+enum pawl_error file_store_put(struct file_store *store, const char *space, struct bytes data,
+                               struct bytes name, struct bytes type, struct file_reference *out,
+                               struct pawl_diag *diag)
+{
+    struct file_writer *writer = NULL;
+    TRY(file_writer_open(store, space, data.size, &writer, diag));
+
+    enum pawl_error error = file_writer_write(writer, data, diag);
+    if (error == PAWL_OK)
+        error = file_writer_commit(writer, name, type, out, diag);
+    file_writer_close(writer);
+    return error;
+}

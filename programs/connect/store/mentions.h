@@ -1,0 +1,17 @@
+/* Shows a sweep everything that the runs of a namespace hold. */
+#ifndef PAWL_CONNECT_STORE_MENTIONS_H
+#define PAWL_CONNECT_STORE_MENTIONS_H
+
+#include "client/pawl.h"
+#include "programs/connect/store/sweep.h"
+#include "proto/base/error.h"
+
+/* Reads the history and the current data of every run, and then of those that changed meanwhile,
+ * because a reference may have moved to a run that was already read. The event feed would lack the
+ * values that a run has inherited. `pawl` is a handle of the namespace.
+ *
+ * Fails the sweep after any error, and once `may_continue` returns false. */
+MUST_USE enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweep,
+                                       bool (*may_continue)(void), struct pawl_diag *diag);
+
+#endif
