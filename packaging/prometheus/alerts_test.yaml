@@ -492,3 +492,23 @@ tests:
           - {labels: '{alertname="PawlReloadRejected", part="bad"}', value: 1}
           - {labels: '{alertname="PawlFilesDiffer", part="bad"}', value: 1}
           - {labels: '{alertname="PawlOutboxStalled", part="bad"}', value: 1}
+
+  - name: the file store
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x370}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x370}
+      - {series: 'pawl_files_limit_bytes{instance="a"}', values: 1000x370}
+      - {series: 'pawl_files_bytes{instance="a", namespace="bad"}', values: 801x370}
+      - {series: 'pawl_files_bytes{instance="a", namespace="good"}', values: 800x370}
+      - {series: 'pawl_files_disk_available_bytes{instance="bad"}', values: 500000000x370}
+      - {series: 'pawl_files_disk_available_bytes{instance="good"}', values: 600000000x370}
+      - {series: 'pawl_files_sweep_failed{namespace="bad"}', values: 1x370}
+      - {series: 'pawl_files_sweep_failed{namespace="good"}', values: 0x20 1x350}
+    promql_expr_test:
+      - expr: *labelled
+        eval_time: 370m
+        exp_samples:
+          - {labels: '{alertname="PawlFileStoreFull", namespace="bad"}', value: 1}
+          - {labels: '{alertname="PawlFileStoreFull", instance="bad"}', value: 1}
+          - {labels: '{alertname="PawlFileSweepFailing", namespace="bad"}', value: 1}

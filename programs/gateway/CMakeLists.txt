@@ -25,9 +25,9 @@ embed(reference_pages ${language} ${guides}
 embed(cookbook_pages ${docs}/guides/patterns.md)
 
 pawl_room(gateway
-  FOLDERS base openapi callers http routes workers authoring service mcp .
+  FOLDERS base openapi callers http routes workers authoring service files mcp .
   SOURCES ${embedded}
-  ROOMS monitor tls admin authoring exec shell client tasks definition schema time regex proto
+  ROOMS files monitor tls admin authoring exec shell client tasks definition schema time regex proto
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)
 
 pawl_program(pawl_gateway_program NAME pawl-gateway ROOM gateway COMPONENT node)

@@ -13,6 +13,7 @@
 #include "programs/common/tls/tls.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/bindings.h"
+#include "programs/gateway/files/file_job.h"
 #include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/server.h"
 #include "programs/gateway/openapi/document.h"
@@ -212,6 +213,7 @@ static enum pawl_error process_open(struct process *process, struct pawl_diag *d
     struct gateway *gateway = &process->gateway;
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
+    TRY(file_store_open(&gateway->file_store, diag));
     TRY(loop_init(&gateway->loop, diag));
     TRY(signals_watch(process, diag));
     randombytes_buf(gateway->cookie_key, sizeof gateway->cookie_key);
@@ -249,6 +251,7 @@ static void process_close(struct process *process)
     struct gateway *gateway = &process->gateway;
     monitor_close(&process->private_port.monitor);
     server_close(gateway);
+    file_jobs_close(gateway->file_store);
     pawl_close(gateway->readiness.probe);
     gateway->readiness.probe = NULL;
     jwts_done(&gateway->jwts);

@@ -32,7 +32,7 @@ ORDER = {
     "programs/kafka": "formats config records registry .",
     "programs/stats": "rows .",
     "programs/sql": "database steps copy outbox .",
-    "programs/gateway": "base openapi callers http routes workers authoring service mcp .",
+    "programs/gateway": "base openapi callers http routes workers authoring service files mcp .",
 }
 
 # Headers that lower sub-folders include for their types and constants, as they may any header

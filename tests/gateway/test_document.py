@@ -49,6 +49,7 @@ COMMANDS = {
     'request forms': ['listRequestForms', 'getRequestForm'], 'request submit': ['submitRequest'],
     'request ls': ['listRequests'], 'request show': ['getRequest'],
     'request complete': ['completeRequestTask'], 'request withdraw': ['withdrawRequest'],
+    'file put': ['uploadFile'], 'file get': ['downloadFile'], 'file rm': ['deleteFile'],
     'retention set': ['setRetention'], 'retention unset': ['deleteRetention'],
     'retention ls': ['getRetention'],
     'archive': ['listWorkflows', 'getRunHistory', 'getRun', 'deleteRun'],

@@ -570,6 +570,19 @@ def restore_paused(test, api, node):
     assert 'paused' not in api.getNode(node=node.name)
 
 
+def pass_a_file(api):
+    reference = api.uploadFile(body=b'a receipt', name='receipt.txt')
+    file = {'fileId': reference['$file'].partition('/')[2]}
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: look, version: '1.0.0'}\n"
+               "do: [ask: {call: pawl.human, with: {title: Look, groups: [all], show: '${ . }'}}]")
+    api.start('look', 'look', {'receipt': reference})
+    [task] = api.listHumanTasks(workflowId='look')['tasks']
+    request = api.submitRequest({'definition': 'wish', 'input': {'what': reference, 'why': 1}})
+    assert {api.downloadFile(**file), api.downloadTaskFile(taskId=task['id'], **file),
+            api.downloadRequestFile(id=request['id'], **file)} == {b'a receipt'}
+    api.deleteFile(**file)
+
+
 def call_the_rest_with_examples(api):
     """The authoring and service operations, whose own tests check their content."""
     api.logIn({'token': api.gateway.token}, token=None, headers={'Origin': api.gateway.url})
@@ -640,7 +653,8 @@ def test_every_operation(test):
     cluster.nodes[0].start()
     test.pawl_ok('cluster', 'init', '--voters', '1', at=cluster.nodes[0])
     cluster.enter(cluster.nodes[0])
-    gateway = Gateway(test, *Stats(test).start().gateway_options).start()
+    gateway = Gateway(test, *Stats(test).start().gateway_options,
+                      environment={'PAWL_FILES': test.directory}).start()
     api = Api(gateway)
     deploy_definitions(api)
     queue_a_start(api)
@@ -668,6 +682,7 @@ def test_every_operation(test):
     renew_a_compensation(api)
     submit_and_reassign(api)
     call_the_rest_with_examples(api)
+    pass_a_file(api)
     restore_paused(test, api, cluster.nodes[0])
 
     assert api.document.operations.keys() - api.succeeded == set()

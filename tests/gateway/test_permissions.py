@@ -36,6 +36,9 @@ def test_every_operation_checks_the_credential(test):
     without = {verb.partition(':')[0]: token_with(f'without-{i}', 'shop', [*{*VERBS} - {verb}])
                for i, verb in enumerate(VERBS)}
     without['admin'] = without['*/read'] = token_with('shop', 'shop', VERBS)
+    # Other permissions also allow these.
+    lacking = {'uploadFile': token_with('no-upload', 'shop', ['control', 'read', 'deploy']),
+               'downloadFile': token_with('no-download', 'shop', [*{*VERBS} - {'read', 'serve:*'}])}
     before = api.listAuditRecords(), api.getWorkflowHistory(workflowId='order-17')
 
     wrong, public = [], set()
@@ -50,7 +53,8 @@ def test_every_operation_checks_the_credential(test):
         assert (permission or '{namespace}' not in operation.path
                 or operation.id in ('sendMcpMessage', 'sendCalls')), operation.id
         if permission:
-            cases += [('foreign', foreign, 403), (f'no {permission}', without[permission], 403)]
+            cases += [('foreign', foreign, 403),
+                      (f'no {permission}', lacking.get(operation.id, without[permission]), 403)]
         for name, token, status in cases:
             response = api.request(operation.id, body, token=token, **options)
             if response.status != status:
@@ -121,7 +125,7 @@ def test_a_requester_reaches_nothing_but_its_own_requests(test):
             if (response.status != 403 and operation.spec.get('x-permission') != 'request'
                     and not operation.path.startswith('/v1/authoring/')):  # these read no data
                 allowed.add(operation.id)
-    assert allowed == {'whoami', 'checkPermission', 'sendCalls', 'sendMcpMessage'}
+    assert allowed == {'whoami', 'checkPermission', 'sendCalls', 'sendMcpMessage', 'uploadFile'}
 
     api.revokeCredential(name='ada')
     api.getRequest(id=run, token=requester('ada'), status=404)

@@ -138,6 +138,23 @@ groups:
         annotations:
           summary: No backup has succeeded in the last {{ $value | humanizeDuration }}
           runbook: docs/operating/alerts.md#pawlbackupmissed
+      - alert: PawlFileStoreFull
+        expr: |
+          max by (cluster, namespace) (
+            pawl_files_bytes > ignoring (namespace) group_left 0.8 * pawl_files_limit_bytes)
+          or min by (cluster, instance) (pawl_files_disk_available_bytes) < 2 ^ 29
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The file store is nearly full
+          runbook: docs/operating/alerts.md#pawlfilestorefull
+      - alert: PawlFileSweepFailing
+        expr: min by (cluster, namespace) (pawl_files_sweep_failed) == 1
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: Unused files of {{ $labels.namespace }} are not deleted
+          runbook: docs/operating/alerts.md#pawlfilesweepfailing
 
   - name: pawl-workflows
     rules:

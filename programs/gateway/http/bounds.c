@@ -7,7 +7,8 @@ void bounds_init(struct gateway *gateway)
         [RESOURCE_BODIES] = {.name = "body_bytes", .limit = 512 << 20},
         [RESOURCE_RESPONSES] = {.name = "response_bytes", .limit = 128 << 20},
         [RESOURCE_AUTHORING] = {.name = "authoring_requests", .limit = AUTHORING_REQUESTS_MAX},
-        [RESOURCE_STATISTICS] = {.name = "statistics_queries", .limit = SHARE_LIMIT_FOR(32)}};
+        [RESOURCE_STATISTICS] = {.name = "statistics_queries", .limit = SHARE_LIMIT_FOR(32)},
+        [RESOURCE_FILES] = {.name = "file_transfers", .limit = SHARE_LIMIT_FOR(64)}};
     shares_init(&gateway->shares, pools, RESOURCE_COUNT);
 }
 

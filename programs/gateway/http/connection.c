@@ -9,7 +9,12 @@
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/bounds.h"
 
-enum { LINGER_MS = 5000, STREAM_BLOCK_BYTES = 256, ROOM_CHECK_MS = 250 };
+enum {
+    LINGER_MS = 5000,
+    STREAM_BLOCK_BYTES = 256,
+    SIZED_BLOCK_BYTES = 128 << 10,
+    ROOM_CHECK_MS = 250
+};
 
 void connection_suspend(struct connection *connection)
 {
@@ -99,7 +104,7 @@ static void response_queue(struct exchange *exchange, struct MHD_Response *respo
 void response_send(struct exchange *exchange, unsigned status)
 {
     struct gateway *gateway = exchange->request.gateway;
-    const bool is_early = exchange->phase < PHASE_HANDLING;
+    const bool is_early = exchange->phase < PHASE_HANDLING || exchange->upload.is_incomplete;
     exchange->status = status;
     exchange_finish(exchange);
     if (exchange->part.parent != NULL) {
@@ -172,6 +177,16 @@ void stream_begin(struct exchange *exchange)
     if (response != NULL && strcmp(exchange->method, "HEAD") == 0)
         (void)MHD_set_response_options(response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
     response_queue(exchange, response);
+}
+
+void stream_begin_sized(struct exchange *exchange, uint64_t size)
+{
+    if (exchange->phase != PHASE_HANDLING)
+        return;
+    exchange->status = MHD_HTTP_OK;
+    exchange->phase = PHASE_STREAMING;
+    response_queue(exchange, MHD_create_response_from_callback(size, SIZED_BLOCK_BYTES, stream_read,
+                                                               exchange, NULL));
 }
 
 void stream_flush(struct exchange *exchange, request_handler on_empty)

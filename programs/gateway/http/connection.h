@@ -20,6 +20,8 @@ void response_send_file(struct exchange *exchange, int fd, uint64_t size);
 /* A stream is a 200 response of unknown length, whose content the handler appends to
  * exchange->out. */
 void stream_begin(struct exchange *exchange);
+/* The same with a Content-Length. */
+void stream_begin_sized(struct exchange *exchange, uint64_t size);
 /* Sends exchange->out, then calls on_empty once. A slow client therefore slows the producer. */
 void stream_flush(struct exchange *exchange, request_handler on_empty);
 /* Call before appending about `bytes`. Returns true if they exceed the credential's share.

@@ -176,6 +176,20 @@ static size_t jwt_size(struct request *request)
     return request->gateway->config->sso_address != NULL && field_is_jwt(token) ? token.size : 0;
 }
 
+/* Other requests are routed when they are complete, and only once. */
+static bool has_streamed_body(struct exchange *exchange)
+{
+    const struct bytes path = exchange->path, end = BYTES_LITERAL("/files");
+    struct request *request = &exchange->request;
+    struct route route;
+    if (path.size < end.size || memcmp(path.data + path.size - end.size, end.data, end.size) != 0)
+        return false;
+
+    return route_find(&request->gateway->api, exchange->method, path, &request->arena, &route,
+                      NULL) == PAWL_OK &&
+           route.operation != NULL && route.operation->has_streamed_body;
+}
+
 void exchange_take_head(struct exchange *exchange, const char *method)
 {
     const size_t target_bytes = exchange->path.size + exchange->query.size;
@@ -206,6 +220,8 @@ void exchange_take_head(struct exchange *exchange, const char *method)
     else if (head.has_conflict)
         reject(exchange, PAWL_E_INVALID, 0,
                "Content-Type or Last-Event-ID is repeated with another value");
+    else if (has_streamed_body(exchange))
+        exchange->upload.is_streamed = exchange->upload.is_incomplete = true;
     else if (head.length != NULL && strtoull(head.length, NULL, 10) > BODY_BYTES_MAX)
         body_too_large(exchange);
 }
@@ -252,6 +268,9 @@ static void memory_claim(struct exchange *exchange, size_t size)
 bool exchange_take_body(struct exchange *exchange, struct bytes part)
 {
     const size_t size = exchange->received.size + part.size;
+    if (exchange->phase == PHASE_HANDLING && exchange->upload.is_streamed)
+        return exchange->upload.on_part != NULL &&
+               exchange->upload.on_part(&exchange->request, part);
     if (exchange->phase == PHASE_BODY && size > BODY_BYTES_MAX)
         body_too_large(exchange);
     if (exchange->phase == PHASE_BODY && size > SMALL_BYTES && !sender_find(exchange))

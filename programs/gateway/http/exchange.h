@@ -56,6 +56,13 @@ struct exchange {
     struct buffer received;
     struct share_claim body_share;
     struct caller_use sender; /* verified before a large body is read */
+    struct {
+        bool is_streamed;   /* the handler runs before the body has arrived */
+        bool is_incomplete; /* some of that body has yet to arrive */
+        /* Takes each part, and then no bytes. After false, it resumes the connection to get that
+         * part again. The body waits while this is NULL. */
+        bool (*on_part)(struct request *request, struct bytes part);
+    } upload;
     struct route route;
     struct input input;
     const struct forward *forward; /* NULL unless a handler has passed the request on */

@@ -135,6 +135,10 @@ static enum MHD_Result request_advanced(void *user, struct MHD_Connection *handl
     struct connection *connection = exchange->connection;
     if (exchange->phase == PHASE_HEAD) {
         exchange_take_head(exchange, method);
+        if (exchange->upload.is_streamed) {
+            loop_timer_stop(&gateway->loop, &connection->deadline);
+            exchange_dispatch(exchange);
+        }
         return MHD_YES;
     }
     if (*part_size > 0) {
@@ -143,6 +147,11 @@ static enum MHD_Result request_advanced(void *user, struct MHD_Connection *handl
         else
             connection_suspend(connection);
         return MHD_YES;
+    }
+    if (exchange->upload.is_streamed && exchange->phase == PHASE_HANDLING) {
+        exchange->upload.is_incomplete = false;
+        if (exchange->upload.on_part != NULL)
+            (void)exchange->upload.on_part(&exchange->request, bytes_of(NULL, 0));
     }
     if (exchange->phase == PHASE_BODY) {
         loop_timer_stop(&gateway->loop, &connection->deadline);

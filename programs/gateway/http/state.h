@@ -15,6 +15,7 @@
 
 struct connection;
 struct exchange;
+struct file_store;
 struct MHD_Daemon;
 struct tls;
 
@@ -46,6 +47,7 @@ struct gateway {
     struct query_queue statistics;
     struct sso sso;
     struct jwts jwts;
+    struct file_store *file_store;
 
     uint8_t cookie_key[TICKET_KEY_BYTES];
     char cookie_name[32];

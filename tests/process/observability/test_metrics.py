@@ -323,7 +323,8 @@ def case_dashboards_and_alerts_in_prometheus(test):
         'pawl-sso': [sso.address], 'pawl-connect': [monitor], 'pawl-kafka': [bridge.address],
         'pawl': [node.http for node in cluster.nodes], 'pawl-gateway': [gateway.address],
         'pawl-hooks': [hooks.monitor], 'pawl-sql': [sql.address],
-        'pawl-stats': [stats.address], 'pawl-traces': [traces.address]}, [serve_start(test)])
+        'pawl-stats': [stats.address], 'pawl-traces': [traces.address]},
+        [serve_start(test, has_files=True)])
     for name, text in (('order', ORDER), ('stuck', STUCK)):
         test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
     for command in ('quota set open=100000', 'limit pause ship', 'wf start stuck',

@@ -83,7 +83,7 @@ OTHERS = {'cluster prepare', 'sql serve', 'sql schema',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
           'def types', 'health', 'sso', 'stats', 'traces', 'kafka', 'hooks', 'init', 'serve',
-          'secret create', 'secret rotate'}
+          'secret create', 'secret rotate', 'file put', 'file get', 'file rm'}
 
 
 def _create(test, name, *words, namespace):

@@ -79,12 +79,16 @@ def outbox_start(test: Test) -> tuple[Server, SqlService]:
     return server, service
 
 
-def serve_start(test: Test) -> str:
+def serve_start(test: Test, has_files: bool = False) -> str:
     """Runs a separate cluster under `pawl serve`, and returns the address of its metrics."""
     ports = dict(zip(('client', 'peer', 'monitor', 'http', 'webhooks'), free_ports(5), strict=True))
     Path(test.path('served/backups')).mkdir(parents=True)
-    path = test.write('served/pawl.yaml', json.dumps({
-        'ports': ports, 'backup': {'every': '1d', 'keep': 1, 'to': 'backups'}}))
+    settings = {'ports': ports, 'backup': {'every': '1d', 'keep': 1, 'to': 'backups'}}
+    if has_files:
+        Path(test.path('served/files/shop')).mkdir(parents=True)
+        test.write(f'served/files/shop/{64 * "a"}', 'a file')
+        settings['files'] = {'directory': 'files'}
+    path = test.write('served/pawl.yaml', json.dumps(settings))
     program = test.spawn('serve', test.words('serve', path))
     address = f'127.0.0.1:{ports["monitor"]}'
     wait_until('pawl serve to listen', lambda: listens(address) or not program.is_running())

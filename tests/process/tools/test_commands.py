@@ -329,6 +329,10 @@ def _alone(story, test):
         story(f'{line} {site}', namespace=None)
     dev = story.begin('dev', f'dev --data {test.path("kept")}')
     wait_until('pawl dev to be ready', lambda: 'cluster status\n' in dev.log())
+    local = f'--connection {test.path("kept/connection")}'
+    path = story(f'file put {site} {local}', '"name":"site.yaml"').json['$file']
+    story(f'file get {path} - {local}', '^nodes:')
+    story(f'file rm {path} {local}')
     dev.terminate()
     dev.wait()
 

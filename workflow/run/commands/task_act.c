@@ -17,6 +17,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forms/own_files.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
@@ -127,6 +128,8 @@ static enum pawl_error data_check(struct decide *decide, struct act *act, struct
     TRY(wf_quota_payload(decide, act->run.row.namespace_name, "the data", data));
     if (step->arguments_value != 0)
         TRY(wf_value_get(decide, &act->run, step->arguments_value, &arguments));
+    TRY(wf_own_files_check(decide, act->run.row.namespace_name, data, arguments,
+                           "the task is still open"));
     struct bytes form;
     if (!node_get(arguments, "form", &form))
         return PAWL_OK;

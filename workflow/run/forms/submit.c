@@ -10,6 +10,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/start.h"
+#include "workflow/run/forms/own_files.h"
 #include "workflow/run/forms/submission.h"
 
 enum { INPUT_BYTES_MAX = 64 << 10, TITLE_BYTES_MAX = 200 };
@@ -89,6 +90,8 @@ static enum pawl_error run_start(struct decide *decide, struct id128 *run_out)
     TRY(wf_request_form_find(&decide->changes, start->namespace_name, start->definition, &form,
                              diag));
     TRY(fields_check(form.schema, start->input, diag));
+    TRY(wf_own_files_check(decide, start->namespace_name, start->input, bytes_of(NULL, 0),
+                           "nothing was submitted"));
     TRY(wf_run_new(decide, &run));
     TRY(input_check(decide, &run, form.schema));
     TRY(wf_request_keep(decide, &(struct request_row){.run = run.id}));

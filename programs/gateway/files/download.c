@@ -1,0 +1,175 @@
+/* Sends and deletes files. One chunk is read while the previous one is sent. */
+#include <microhttpd.h>
+#include <stdio.h>
+
+#include "programs/common/files/upkeep.h"
+#include "programs/gateway/base/fields.h"
+#include "programs/gateway/files/file_job.h"
+#include "programs/gateway/http/connection.h"
+#include "programs/gateway/http/reply.h"
+
+#include "programs/gateway/files/handlers.def"
+
+/* ---- on the job's thread ---- */
+
+static enum pawl_error chunk_read(struct file_job *job)
+{
+    size_t size = 0;
+    buffer_reset(&job->chunk);
+    uint8_t *data = buffer_extend(&job->chunk, FILE_CHUNK_BYTES);
+    if (data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(file_reader_read(job->reader, data, FILE_CHUNK_BYTES, &size, &job->diag));
+    job->chunk.size = size;
+    return PAWL_OK;
+}
+
+static enum pawl_error first_chunk_read(struct file_job *job)
+{
+    TRY(file_reader_open(job->store, job->reference.space, &job->reference, 0, &job->reader,
+                         &job->diag));
+    return chunk_read(job);
+}
+
+static enum pawl_error file_erase(struct file_job *job)
+{
+    return file_store_erase(job->store, &job->reference, &job->diag);
+}
+
+/* ---- sending ---- */
+
+static void chunk_wanted(struct request *request);
+
+/* Does nothing until a chunk is both read and wanted. */
+static void chunk_send(struct request *request)
+{
+    struct exchange *exchange = exchange_of(request);
+    struct file_job *job = request->state;
+    if (job->is_busy || !job->is_wanted)
+        return;
+    if (job->chunk.size == 0) {
+        stream_end(exchange, true);
+        return;
+    }
+
+    job->is_wanted = false;
+    buffer_append(&exchange->out, job->chunk.data, job->chunk.size);
+    file_job_run(job, chunk_read, chunk_send);
+    stream_flush(exchange, chunk_wanted);
+}
+
+static void chunk_wanted(struct request *request)
+{
+    struct file_job *job = request->state;
+    job->is_wanted = true;
+    chunk_send(request);
+}
+
+/* As in RFC 8187, with a plain name for clients such as curl. */
+static void disposition_add(struct request *request, const char *name)
+{
+    char text[4 * FILE_NAME_BYTES_MAX + 64], plain[FILE_NAME_BYTES_MAX + 1] = "";
+    char escaped[3 * FILE_NAME_BYTES_MAX + 1];
+    size_t size = 0;
+    for (size_t i = 0; name[i] != '\0'; i++) {
+        const unsigned char byte = (unsigned char)name[i];
+        const bool is_letter = (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
+        const bool is_safe = is_letter || strchr("0123456789.-_", byte) != NULL;
+        plain[i] = (char)(is_safe || byte == ' ' ? byte : '_');
+        size += (size_t)(is_safe ? snprintf(escaped + size, 2, "%c", byte)
+                                 : snprintf(escaped + size, 4, "%%%02X", byte));
+    }
+    escaped[size] = '\0';
+
+    snprintf(text, sizeof text, "attachment; filename=\"%s\"; filename*=UTF-8''%s", plain, escaped);
+    request_add_header(request, "Content-Disposition", text);
+}
+
+/* Whatever the file contains, a browser must not run it with the console's origin. */
+static void response_begin(struct request *request)
+{
+    const struct file_job *job = request->state;
+    disposition_add(request, job->reference.name);
+    request_add_header(request, "Content-Security-Policy", "sandbox; default-src 'none'");
+    reply_headers_add(request, "application/octet-stream");
+    stream_begin_sized(exchange_of(request), file_reader_size(job->reader));
+    chunk_wanted(request);
+}
+
+/* ---- handlers ---- */
+
+/* Returns NAMESPACE/ID. */
+static struct bytes path_of(struct request *request, char out[OBJECT_KEY_BYTES])
+{
+    snprintf(out, OBJECT_KEY_BYTES, "%s/%s", request->namespace_name,
+             request_text(request, "fileId"));
+    return bytes_string(out);
+}
+
+static void job_begin(struct request *request, file_step step, request_handler on_finished)
+{
+    char path[OBJECT_KEY_BYTES];
+    struct file_job *job = file_job_new(request);
+    if (job == NULL)
+        return;
+    if (file_reference_parse(path_of(request, path), &job->reference, NULL) != PAWL_OK) {
+        request_fail(request, PAWL_E_INVALID, "the ID of a file has 64 hexadecimal digits");
+        return;
+    }
+
+    file_reference_label(&job->reference, bytes_string(request_text(request, "name")),
+                         bytes_of(NULL, 0));
+    file_job_run(job, step, on_finished);
+}
+
+static void reader_known(struct request *request, struct pawl_answer *whoami)
+{
+    if (files_permit(request, whoami, (const char *const[]){"read", "serve", NULL}))
+        job_begin(request, first_chunk_read, response_begin);
+}
+
+void files_download(struct request *request)
+{
+    REQUEST_CALL(request, reader_known, pawl_whoami);
+}
+
+/* The cluster has decided what the caller may see of the task or the request. */
+static void view_known(struct request *request, struct pawl_answer *view)
+{
+    char path[OBJECT_KEY_BYTES];
+    if (request_relay_error(request, view))
+        return;
+
+    if (file_path_is_in(answer_value(view), path_of(request, path)))
+        job_begin(request, first_chunk_read, response_begin);
+    else
+        request_fail(request, PAWL_E_NOT_FOUND, "the %s shows no such file",
+                     request_text(request, "taskId") != NULL ? "task" : "request");
+}
+
+void files_download_of_task(struct request *request)
+{
+    REQUEST_CALL(request, view_known, pawl_human_task_show, request_text(request, "taskId"));
+}
+
+void files_download_of_request(struct request *request)
+{
+    REQUEST_CALL(request, view_known, pawl_request_show, request_text(request, "id"));
+}
+
+static void erased(struct request *request)
+{
+    request_reply(request, MHD_HTTP_NO_CONTENT, value_null);
+}
+
+static void eraser_known(struct request *request, struct pawl_answer *whoami)
+{
+    if (files_permit(request, whoami, (const char *const[]){"control", NULL}))
+        job_begin(request, file_erase, erased);
+}
+
+void files_delete(struct request *request)
+{
+    REQUEST_CALL(request, eraser_known, pawl_whoami);
+}
