@@ -52,7 +52,6 @@ const struct noun nouns[] = {
     {"step", "Finish a detached step", "workflows"},
     {"event", "Publish an event", "workflows"},
     {"events", "Follow history events", "workflows"},
-    {"file", "Store, save, delete files", "workflows"},
     {"retention", "Set retention periods", "workflows"},
 
     {"run", "Run a program as a worker", "workers"},
@@ -68,6 +67,7 @@ const struct noun nouns[] = {
     {"top", "Show live activity", "cluster"},
     {"backup", "Create, verify, restore", "cluster"},
     {"archive", "Export and delete old runs", "cluster"},
+    {"file", "Store, save, delete files", "cluster"},
     {"offline", "Recover a stopped node", "cluster"},
     {"auth", "Manage credentials", "cluster"},
     {"audit", "Show the audit log", "cluster"},

@@ -82,7 +82,8 @@ def test_a_file_returns_unchanged_and_only_as_an_attachment(test):
     connection = api.gateway.socket()
     connection.sendall(f'GET {FILES}/{large.name} HTTP/1.0\r\n'
                        f'Authorization: Bearer {api.gateway.token}\r\n\r\n'.encode())
-    assert MIB < len(connection.makefile('rb').read()) < len(content)
+    received = connection.makefile('rb').read().partition(b'\r\n\r\n')[2]
+    assert MIB < len(received) < len(content)
     assert api.gateway.stop() == 0
 
 

@@ -260,14 +260,16 @@ static enum pawl_error store_find(const struct arguments *arguments, struct walk
     const struct bytes link = value_map_string(settings, BYTES_LITERAL("identity"));
     if (directory.size == 0 || member_of(settings, "s3").size > 0)
         return PAWL_OK;
-    const char *store = texts_format(&walk->arena, "%.*s", TEXT_OF(directory));
+    const char *store =
+        texts_format(&walk->arena, "%.*s", (int)directory.size, (const char *)directory.data);
     if (link.size == 0) {
         walk->from = access(store, F_OK) == 0 || errno != ENOENT ? store : NULL;
         return PAWL_OK;
     }
 
     /* Without a recorded identity, nothing can have been stored. */
-    const char *link_path = texts_format(&walk->arena, "%.*s", TEXT_OF(link));
+    const char *link_path =
+        texts_format(&walk->arena, "%.*s", (int)link.size, (const char *)link.data);
     if (readlink(link_path, identity, sizeof identity - 1) <= 0)
         return PAWL_OK;
     if (access(texts_format(&walk->arena, "%s/.store-%s", store, identity), F_OK) != 0)

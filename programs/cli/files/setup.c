@@ -12,6 +12,13 @@
 
 /* ---- the settings ---- */
 
+static const char *text_of(struct arena *arena, struct bytes text)
+{
+    const char *copy = arena_string(arena, text);
+    memory_require(copy != NULL);
+    return copy;
+}
+
 /* The schema has checked the node: it is a number, or one with a unit. */
 static uint64_t size_of(struct arena *arena, struct bytes node)
 {
@@ -22,7 +29,7 @@ static uint64_t size_of(struct arena *arena, struct bytes node)
     if (!value_string(node, &text))
         return value_integer(node, &number) ? (uint64_t)number : 0;
 
-    const uint64_t count = strtoull(texts_format(arena, "%.*s", TEXT_OF(text)), &unit, 10);
+    const uint64_t count = strtoull(text_of(arena, text), &unit, 10);
     const char *found = *unit != '\0' ? strchr(units, *unit) : NULL;
     return found != NULL ? count << 10 * (found - units) : 0;
 }
@@ -36,7 +43,7 @@ static const char *json_take(struct arena *arena, uint32_t pair_count, struct bu
     json_write(buffer_bytes(&value), JSON_COMPACT, &json);
     memory_require(!json.is_failed);
 
-    const char *text = texts_format(arena, "%.*s", TEXT_OF(buffer_bytes(&json)));
+    const char *text = text_of(arena, buffer_bytes(&json));
     buffer_done(pairs);
     buffer_done(&value);
     buffer_done(&json);
@@ -57,7 +64,7 @@ static void bucket_pack(struct arena *arena, struct bytes s3, const char *base, 
         }
         pack_map(out, 1);
         pack_pair_string(out, "file",
-                         bytes_string(texts_format(arena, "%s/%.*s", base, TEXT_OF(path))));
+                         bytes_string(texts_format(arena, "%s/%s", base, text_of(arena, path))));
     }
 }
 
@@ -106,8 +113,8 @@ void file_setup_make(struct file_setup *setup, struct arena *arena, struct bytes
     } else if (!is_dev && given.size > 0) {
         const bool is_absolute = given.data[0] == '/';
         setup->place = FILES_SHARED;
-        setup->directory = texts_format(arena, "%s%s%.*s", is_absolute ? "" : base,
-                                        is_absolute ? "" : "/", TEXT_OF(given));
+        setup->directory = texts_format(arena, "%s%s%s", is_absolute ? "" : base,
+                                        is_absolute ? "" : "/", text_of(arena, given));
     } else {
         setup->place = is_dev || node_count == 1 ? FILES_LOCAL : FILES_OFF;
         setup->directory = texts_format(arena, "%s/files", setup->data);

@@ -580,9 +580,16 @@ static void shared_directory_check(struct plan *plan, struct bytes node)
 {
     const char *path = plan->files.directory;
     const struct bytes to = member_of(SETTING("backup"), "to");
-    if (path_is_within(plan->data, path) || path_is_within(plan->secret.path, path) ||
-        path_is_within(plan->config.directory, path) ||
-        (to.size > 0 && path_is_within(config_path(&plan->config, to), path)))
+    const char *backups = to.size > 0 ? config_path(&plan->config, to) : plan->data;
+
+    /* Only the names can be compared while a mount is missing. */
+    bool is_exposed = false;
+    for (const char *const *inner =
+             NAMES(plan->data, plan->secret.path, plan->config.directory, backups);
+         *inner != NULL; inner++)
+        is_exposed |= path_is_within(*inner, path) || path_is_below(*inner, path) ||
+                      strcmp(*inner, path) == 0;
+    if (is_exposed)
         REJECT(&plan->config, node,
                "'directory' must not contain this file, the secret, the data directory or the "
                "backups");

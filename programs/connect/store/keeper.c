@@ -167,15 +167,16 @@ static struct space *space_find(struct bytes name)
 static void entry_survey(void *unused, const struct object_entry *entry)
 {
     const char *slash = strchr(entry->key, '/');
-    struct bytes name, id;
+    const struct bytes name =
+        bytes_of(entry->key, slash != NULL ? (size_t)(slash - entry->key) : 0);
     (void)unused;
+    if (slash == NULL || !file_space_is_valid(name))
+        return;
 
-    if (file_path_split(bytes_string(entry->key), &name, &id)) {
-        struct space *space = space_find(name);
-        if (space != NULL)
-            space->counting += file_charged_bytes(entry);
-    } else if (slash != NULL &&
-               bytes_have_prefix(bytes_string(slash + 1), BYTES_LITERAL(TEMPORARY_PREFIX))) {
+    struct space *space = space_find(name);
+    if (space != NULL)
+        space->counting += file_charged_bytes(entry);
+    if (bytes_have_prefix(bytes_string(slash + 1), BYTES_LITERAL(TEMPORARY_PREFIX))) {
         /* Its writer was killed, unless it is still growing. The next survey tries again. */
         const enum pawl_error ignored =
             file_store_remove(keeper.store, entry->key, now_s() - ABANDONED_S, NULL);

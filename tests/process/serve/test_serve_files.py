@@ -56,7 +56,7 @@ def age(path, days):
 def sweep(machine, folder):
     """Lets a day pass for a cluster that has swept for a month, and waits for the next sweep."""
     note = folder / '.sweep'
-    head, _, rest = wait_until('a note', lambda: note.exists() and note.read_text()).partition('\n')
+    head, _, rest = note.read_text().partition('\n')
     now = int(time.time())
     earlier = f'{head.split()[0]} {now - 30 * DAY_S} {now - DAY_S - 1}\n{rest}'
     note.write_text(earlier)
@@ -89,6 +89,7 @@ def test_only_files_that_no_run_mentions_are_swept(test):
 
     def stored():
         return {name for name in names if (folder.parent / files[name]['$file']).exists()}
+    wait_until('the first sweep', (folder / '.sweep').exists)
     for name in names:
         age(folder.parent / files[name]['$file'], 7 if name == 'young' else 9)
     for draft, days in (('.tmp-killed', 1), ('.tmp-active', 0)):
