@@ -27,6 +27,7 @@ var (
 	humanTaskMembers  = []string{"id", "title", "openedAt"}
 	humanTasksMembers = []string{"tasks", "next"}
 	decisionMembers   = []string{"id", "state", "actor"}
+	fileMembers       = []string{"$file", "size", "sha256"}
 	searchMembers     = []string{"workflows", "next"}
 	feedMembers       = []string{"events", "next"}
 	pollMembers       = []string{"steps", "revoked", "leaseMs"}

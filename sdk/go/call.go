@@ -16,6 +16,8 @@ const (
 	// A shorter attempt would only turn an error without effect into an unknown outcome.
 	attemptTimeoutMin = 2 * time.Second
 	longPoll          = 20 * time.Second
+	// The transfer of a file may be this slow.
+	fileBytesPerMillisecondMin = 128
 	// The cluster stores the keys of starts in time order if they begin with this and the time.
 	timedKeyPrefix = "pawl.timed."
 )
@@ -41,7 +43,9 @@ type call struct {
 	members          []string // identify the answer
 	query            url.Values
 	body             any
-	yaml             []byte // a body that is not JSON
+	raw              []byte // a body that is not JSON
+	mediaType        string // of that body, if it is a file
+	fileBytes        int64  // extend the time of an attempt
 	key, traceparent string
 	wait             time.Duration
 	persistent       bool // retry without a deadline
@@ -60,7 +64,7 @@ func queryOf(pairs ...string) url.Values {
 
 // attempt returns the request without its headers and timeout.
 func (c *call) attempt() (attempt, error) {
-	a := attempt{method: c.method, path: c.path, members: c.members, body: c.yaml}
+	a := attempt{method: c.method, path: c.path, members: c.members, body: c.raw}
 	if !isPrintable(c.key) || !isPrintable(c.traceparent) {
 		return a, invalid("an idempotency key or a traceparent must be printable ASCII")
 	}
@@ -93,7 +97,9 @@ func (c *call) attempt() (attempt, error) {
 // headers returns the headers of one attempt.
 func (c *call) headers(extra http.Header, token string, wait time.Duration) http.Header {
 	contentType := ""
-	if c.yaml != nil {
+	if c.mediaType != "" {
+		contentType = c.mediaType
+	} else if c.raw != nil {
 		contentType = "application/yaml"
 	} else if c.body != nil {
 		contentType = "application/json"
@@ -166,6 +172,7 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 			a.wait = longer(time.Second, c.gateways.allowedWait(r.wait).Truncate(time.Second))
 			a.timeout += a.wait
 		}
+		a.timeout += time.Duration(r.fileBytes/fileBytesPerMillisecondMin) * time.Millisecond
 		a.headers = r.headers(extra, token, a.wait)
 		sent := time.Now()
 		if failure = c.gateways.send(ctx, a, out); failure == nil {

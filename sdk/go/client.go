@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -49,7 +50,7 @@ func (c *Client) Close() { c.gateways.closeIdle() }
 func (c *Client) Deploy(ctx context.Context, source []byte) (*api.Deployment, error) {
 	request := call{
 		operation: "deploy", method: http.MethodPost, path: "definitions", members: deploymentMembers,
-		yaml: append([]byte{}, source...),
+		raw: append([]byte{}, source...),
 	}
 	return do[api.Deployment](ctx, c, request)
 }
@@ -199,4 +200,40 @@ func (c *Client) Request(
 	ctx context.Context, method, path string, body, out any, opts ...CallOption,
 ) error {
 	return c.do(ctx, call{operation: "request", method: method, path: path, body: body}, out, opts)
+}
+
+// Upload stores a file, and returns the reference that stands for it in the data of a run. The name
+// and the media type may be empty.
+func (c *Client) Upload(
+	ctx context.Context, content []byte, name, mediaType string,
+) (*api.FileReference, error) {
+	if !isPrintable(mediaType) {
+		return nil, invalid("a media type must be printable ASCII")
+	}
+	return do[api.FileReference](ctx, c, call{
+		operation: "upload", method: http.MethodPost, path: "files", members: fileMembers,
+		query: queryOf("name", name), raw: content, fileBytes: int64(len(content)),
+		mediaType: firstOf(mediaType, "application/octet-stream"),
+	})
+}
+
+// fileContent is an answer that is not JSON.
+type fileContent []byte
+
+var filePath = regexp.MustCompile(`^([A-Za-z0-9-]+)/([0-9a-f]{64})$`)
+
+// Download returns the content of a stored file.
+func (c *Client) Download(ctx context.Context, file api.FileReference) ([]byte, error) {
+	parts := filePath.FindStringSubmatch(file.File)
+	if parts == nil {
+		return nil, invalid("the File of a reference must be NAMESPACE/ID")
+	}
+	content, err := do[fileContent](ctx, c, call{
+		operation: "download", method: http.MethodGet, fileBytes: file.Size,
+		path: "/v1/namespaces/" + parts[1] + "/files/" + parts[2],
+	})
+	if err != nil {
+		return nil, err
+	}
+	return *content, nil
 }

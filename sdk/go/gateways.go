@@ -178,6 +178,12 @@ func (g *gateways) exchange(ctx context.Context, to *gateway, a attempt, out any
 		defer buffers.give(body)
 		_, err = body.ReadFrom(io.LimitReader(response.Body, responseBytesMax))
 		response.Body.Close()
+		file, wantsFile := out.(*fileContent)
+		if err == nil && wantsFile && response.StatusCode == http.StatusOK &&
+			response.Header.Get("Pawl-Api") != "" {
+			*file = append(fileContent{}, body.Bytes()...)
+			return nil
+		}
 		if err == nil {
 			failure := decodeResponse(to.url, response, body.Bytes(), a, out)
 			if failure != nil && failure.Outcome == OutcomeNone && trace.obtained.Load() > 1 {

@@ -1,3 +1,6 @@
+import json
+import os
+
 import pytest
 
 from drivers import LANGUAGES, Sdk
@@ -25,5 +28,7 @@ def sdk(request, test, route):
         return Sdk(test, request.param, *(test.environment[f'PAWL_{name}']
                                           for name in ('URL', 'TOKEN', 'NAMESPACE')))
     test.cluster(1, worker_lease='5s').form()
-    gateway = Gateway(test).start()
+    os.mkdir(store := test.path('files'))
+    files = json.dumps({'directory': store, 'maxFileBytes': 2 << 20})
+    gateway = Gateway(test, environment={'PAWL_FILES': files}).start()
     return Sdk(test, request.param, behind(test, route, gateway.url), gateway.token)

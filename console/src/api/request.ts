@@ -23,6 +23,8 @@ export interface RequestOptions {
   body?: unknown;
   /** A text that is sent unchanged, instead of `body`. */
   yaml?: string;
+  /** Is sent with its own media type, instead of `body`. */
+  file?: Blob;
   /** Makes a repeated change apply at most once; see `newRequestId`. */
   requestId?: string;
   signal?: AbortSignal;
@@ -99,7 +101,7 @@ export async function request(
       method,
       headers,
       signal: abort.signal,
-      body: body === undefined ? yaml : stringifyJson(body),
+      body: body === undefined ? (options.file ?? yaml) : stringifyJson(body),
     }).finally(() => clearTimeout(timer));
     text = await response.text();
   } catch (error) {

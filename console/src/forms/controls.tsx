@@ -8,6 +8,7 @@ import { Field, Input, Select, TextArea } from '../ui';
 import { JsonField } from './JsonField';
 import { hintOf, numberError, type FormField } from './schema';
 import { TimeField } from './TimeField';
+import { FileField } from './FileField';
 
 export interface ControlProps {
   field: FormField;
@@ -73,8 +74,13 @@ export function TimeControl({ field, value, ...props }: ControlProps) {
   );
 }
 
+export function JsonControl(props: ControlProps) {
+  const { isFile, description } = props.field;
+  return isFile ? <FileField {...props} hint={description} /> : <JsonTextControl {...props} />;
+}
+
 /** It keeps its own text, because half-typed text has no value. */
-export function JsonControl({ field, label, required, error, value, onChange }: ControlProps) {
+function JsonTextControl({ field, label, required, error, value, onChange }: ControlProps) {
   const [text, setText] = useState(() => (value === undefined ? '' : stringifyJson(value, 2)));
   const change = (next: string) => {
     const parsed = tryParseJson(next);

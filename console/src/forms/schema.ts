@@ -14,6 +14,8 @@ export interface FormField {
   description?: string;
   required: boolean;
   kind: Scalar | 'choice' | 'list' | 'object' | 'json';
+  /** Its value, which is of the kind `json`, is the reference of an uploaded file. */
+  isFile?: boolean;
   choices: unknown[];
   /** By the index of the choice; missing if the choice is shown as it is. */
   choiceLabels: (string | undefined)[];
@@ -128,7 +130,8 @@ export function formOf(root: unknown): FormField {
       label: asString(schema.title) ?? sentence(name),
       description: asString(schema.description),
       required,
-      kind: kindOf(schema, required),
+      kind: schema.format === 'file' ? 'json' : kindOf(schema, required),
+      isFile: schema.format === 'file',
       choices,
       choiceLabels: labelsOf(schema, choices),
       fields: [],

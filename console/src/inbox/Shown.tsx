@@ -1,3 +1,5 @@
+import { FileLink } from '../forms/FileLink';
+import { isFileReference } from '../forms/files';
 import { plainText, sentence } from '../lib/format';
 import { isObject } from '../lib/json';
 import './shown.css';
@@ -25,6 +27,7 @@ function withLinks(text: string) {
 
 /** Shows a value as labelled text, without JSON's punctuation. */
 export function Shown({ value }: { value: unknown }) {
+  if (isFileReference(value)) return <FileLink file={value} />;
   if (Array.isArray(value) && value.length > 0)
     return (
       <ol className="shown-list">

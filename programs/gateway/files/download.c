@@ -125,7 +125,7 @@ static void job_begin(struct request *request, file_step step, request_handler o
 
 static void reader_known(struct request *request, struct pawl_answer *whoami)
 {
-    if (files_permit(request, whoami, (const char *const[]){"read", "serve", NULL}))
+    if (files_permit(request, whoami, (const enum verb[]){VERB_READ, VERB_SERVE, VERB_NONE}))
         job_begin(request, first_chunk_read, response_begin);
 }
 
@@ -165,7 +165,7 @@ static void erased(struct request *request)
 
 static void eraser_known(struct request *request, struct pawl_answer *whoami)
 {
-    if (files_permit(request, whoami, (const char *const[]){"control", NULL}))
+    if (files_permit(request, whoami, (const enum verb[]){VERB_CONTROL, VERB_NONE}))
         job_begin(request, file_erase, erased);
 }
 

@@ -6,7 +6,6 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "programs/common/admin/credentials.h"
 #include "programs/common/shell/session.h"
 #include "programs/gateway/http/bounds.h"
 #include "programs/gateway/routes/route.h"
@@ -159,13 +158,27 @@ void file_jobs_close(struct file_store *store)
         file_store_close(store);
 }
 
-bool files_permit(struct request *request, struct pawl_answer *whoami,
-                  const char *const *permissions)
+/* Unlike credential_require, this accepts `serve` for any one step type. */
+static bool is_allowed(struct request *request, struct bytes whoami, enum verb verb)
 {
-    for (const char *const *other = permissions + 1;
-         pawl_answer_error(whoami) == PAWL_OK && *other != NULL; other++)
-        if (credential_require(answer_value(whoami), *other, request->namespace_name, NULL) ==
-            PAWL_OK)
+    for (struct members at = members_of(member_of(whoami, "can")); members_next(&at);) {
+        struct bytes text;
+        struct list held;
+        const char *permission =
+            value_string(at.value, &text) ? arena_string(&request->arena, text) : NULL;
+        if (permission != NULL &&
+            rights_parse(permission, bytes_of(NULL, 0), &request->arena, &held, NULL) == PAWL_OK &&
+            rights_allow(&held, verb, bytes_string(request->namespace_name), bytes_of(NULL, 0)))
             return true;
-    return route_permits(request, whoami, permissions[0]);
+    }
+    return false;
+}
+
+bool files_permit(struct request *request, struct pawl_answer *whoami, const enum verb *verbs)
+{
+    for (const enum verb *other = verbs + 1;
+         pawl_answer_error(whoami) == PAWL_OK && *other != VERB_NONE; other++)
+        if (is_allowed(request, answer_value(whoami), *other))
+            return true;
+    return route_permits(request, whoami, verb_rule((uint8_t)verbs[0])->text);
 }

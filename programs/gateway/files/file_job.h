@@ -10,6 +10,7 @@
 
 #include "programs/common/files/store.h"
 #include "programs/gateway/http/exchange.h"
+#include "proto/messages/rights.h"
 
 enum { FILE_CHUNK_BYTES = 512 << 10 };
 
@@ -47,9 +48,8 @@ void file_job_run(struct file_job *job, file_step step, request_handler on_finis
 /* Closes the store when the last job has cleaned up, unless that takes too long. */
 void file_jobs_close(struct file_store *store);
 
-/* Checks an answer of pawl_whoami for any of the permissions, which end with NULL. Returns false
+/* Checks an answer of pawl_whoami for any of the permissions, which end with VERB_NONE. Returns false
  * after failing the request. */
-bool files_permit(struct request *request, struct pawl_answer *whoami,
-                  const char *const *permissions);
+bool files_permit(struct request *request, struct pawl_answer *whoami, const enum verb *verbs);
 
 #endif

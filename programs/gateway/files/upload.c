@@ -98,11 +98,12 @@ static void writer_opened(struct request *request)
 
 static void caller_known(struct request *request, struct pawl_answer *whoami)
 {
-    static const char *const permissions[] = {"start", "signal", "serve", "work", "request", NULL};
+    static const enum verb verbs[] = {VERB_START, VERB_SIGNAL,  VERB_SERVE,
+                                      VERB_WORK,  VERB_REQUEST, VERB_NONE};
     const char *length = request_header(request, "Content-Length");
     const char *encoding = request_header(request, "Content-Encoding");
     const struct bytes media_type = bytes_string(request->media_type);
-    if (!files_permit(request, whoami, permissions))
+    if (!files_permit(request, whoami, verbs))
         return;
     if (text_is(media_type, "multipart/form-data") ||
         (encoding != NULL && !list_has("identity", bytes_string(encoding)))) {

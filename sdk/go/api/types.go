@@ -265,6 +265,20 @@ type FeedPage struct {
 	RestoredToIndex string `json:"restoredToIndex"`
 }
 
+// FileReference is a schema of the HTTP API. Stands for a file in the data of a run. Pass it
+// on unchanged.
+type FileReference struct {
+	// The namespace, a slash, and the ID of the file.
+	File string `json:"$file"`
+	Name string `json:"name"`
+	// The hash of the content, in hexadecimal.
+	Sha256 string `json:"sha256"`
+	// In bytes.
+	Size int64 `json:"size"`
+	// The media type.
+	Type string `json:"type"`
+}
+
 // FinishedStep is a schema of the HTTP API.
 type FinishedStep struct {
 	// The step was already completed with this output.

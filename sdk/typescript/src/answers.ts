@@ -105,6 +105,7 @@ function isProblem(body: Members | undefined): body is Problem & { code: string 
 /** Returns the answer of a gateway, or throws. Without `isAnswer`, the headers identify it. */
 export function answerOf(url: string, response: HttpResponse, isAnswer?: Recogniser): unknown {
   const { status } = response;
+  if (response.file) return response.file;
   const body = objectOf(response.text);
   if (status >= 200 && status < 300) {
     if (isAnswer ? body && isAnswer(body) : (body || status === 204) && isFromGateway(response)) {

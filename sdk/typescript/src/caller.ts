@@ -4,7 +4,7 @@ import { checkHeaders, type Connection, segment } from './connection.js';
 import { invalid, messageOf, PawlError } from './errors.js';
 import { type Attempt, Gateways, Retries } from './gateways.js';
 import { stringify } from './json.js';
-import { type HeaderMap, type Platform, sleep } from './platform.js';
+import { type HeaderMap, type Platform, sleep, type Transfer } from './platform.js';
 
 const ATTEMPT_MS = 10_000;
 /** A shorter attempt would only turn an error without effect into an unknown outcome. */
@@ -63,6 +63,7 @@ export interface Route {
 export interface CallOptions extends RequestOptions {
   /** A body that is not JSON. */
   yaml?: string;
+  transfer?: Transfer;
   traceparent?: string | undefined;
   waitS?: number;
   /** Retry without a deadline. */
@@ -166,15 +167,17 @@ export class Caller {
     const headers: HeaderMap = Object.assign({}, extra, { Authorization: `Bearer ${token}` });
     if (key !== undefined) headers['Idempotency-Key'] = key;
     if (body) headers['Content-Type'] = options.yaml ? 'application/yaml' : 'application/json';
+    const { transfer } = options;
+    if (transfer?.type) headers['Content-Type'] = transfer.type;
     let waitMs = 0;
     if (options.waitS) {
       const waitS = Math.floor(this.gateways.allowedWaitMs(options.waitS * 1000) / 1000) || 1;
       headers.Prefer = `wait=${waitS}`;
       waitMs = waitS * 1000;
     }
-    const timeoutMs = Math.min(ATTEMPT_MS, this.#timeoutMs / 3, leftMs) + waitMs;
+    const timeoutMs = Math.min(ATTEMPT_MS, this.#timeoutMs / 3, leftMs) + waitMs + (transfer?.durationMs ?? 0);
     const { method, isAnswer } = route;
-    return { method, path, headers, body, timeoutMs, signal: options.signal, waitMs, isAnswer };
+    return { method, path, headers, body, transfer, timeoutMs, signal: options.signal, waitMs, isAnswer };
   }
 
   async #retry(call: Prepared, extra: HeaderMap): Promise<unknown> {

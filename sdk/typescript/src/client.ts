@@ -20,6 +20,7 @@ import {
 import { type BaseConnectionOptions, resolveConnection, segment } from './connection.js';
 import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
+import { download, type FileReference, upload, type UploadOptions } from './files.js';
 import type { Platform } from './platform.js';
 import { type Check, checkedOutput } from './shapes.js';
 import type { Definition, Fixed } from './typed.js';
@@ -217,6 +218,16 @@ export class BaseClient {
   ): Promise<Schemas['HumanTaskChange']> {
     const path = `tasks/${segment(id)}/complete`;
     return this.#caller.call(DECIDE, path, { ...options, body: { data } });
+  }
+
+  /** Stores a file, and returns the reference that stands for it in the data of a run. */
+  upload(content: Uint8Array, options: UploadOptions = {}): Promise<FileReference> {
+    return upload(this.#caller, content, options);
+  }
+
+  /** Returns the content of a stored file. */
+  download(reference: FileReference, options: ReadOptions = {}): Promise<Uint8Array> {
+    return download(this.#caller, reference, options);
   }
 
   /** Yields the runs that match a query, newest first. */

@@ -10,6 +10,7 @@ export type {
 export type { StartOptions, TypedStartOptions } from './client.js';
 export { type Outcome, PawlError, type Problem, WorkflowFailedError } from './errors.js';
 export type { Feed, FeedOptions } from './feed.js';
+export type { FileReference, UploadOptions } from './files.js';
 export { parse as parseJson, stringify as stringifyJson } from './json.js';
 export type { TokenFunction } from './token.js';
 export type { Definition, StepType } from './typed.js';

@@ -5,6 +5,7 @@ import {
   type HttpRequest,
   type HttpResponse,
   type Interruption,
+  isFile,
   noResponse,
   randomId,
   watch,
@@ -27,7 +28,8 @@ async function send(
   request: HttpRequest,
   custom: Fetch | undefined,
 ): Promise<HttpResponse> {
-  const { method, path, headers, body = null } = request;
+  const { method, path, headers } = request;
+  const body = (request.transfer?.content as Uint8Array<ArrayBuffer> | undefined) ?? request.body ?? null;
   const controller = new AbortController();
   let interruption: [Interruption, Error] | undefined;
   const unwatch = watch(request, (reason, cause) => {
@@ -38,6 +40,10 @@ async function send(
     const init = { method, headers, body, redirect: 'manual', signal: controller.signal } as const;
     const response = await (custom ?? fetch)(url + path, init);
     const header = (name: string): string | undefined => response.headers.get(name) ?? undefined;
+    if (isFile(request, response.status, header('pawl-api'))) {
+      const file = new Uint8Array(await response.arrayBuffer());
+      return { status: response.status, text: '', file, header, mayBeResent: true };
+    }
     return { status: response.status, text: await response.text(), header, mayBeResent: true };
   } catch (error) {
     const [reason, cause] = interruption ?? ['NETWORK', error];

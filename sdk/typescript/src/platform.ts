@@ -5,12 +5,27 @@ export type HeaderMap = Record<string, string>;
 
 export const STREAM_TYPE = 'application/x-ndjson';
 
+/** The upload or the download of a file. */
+export interface Transfer {
+  /** Both are missing for a download. */
+  content?: Uint8Array;
+  type?: string;
+  /** The time that it may take in addition to an ordinary request. */
+  durationMs: number;
+}
+
+/** Whether the body of a response is the file that was requested. */
+export function isFile({ transfer }: HttpRequest, status: number | undefined, mark: unknown): boolean {
+  return transfer !== undefined && !transfer.content && status === 200 && Boolean(mark);
+}
+
 export interface HttpRequest {
   method: string;
   /** Starts with a slash, and is relative to the URL of the gateway. */
   path: string;
   headers: HeaderMap;
   body: string | undefined;
+  transfer?: Transfer | undefined;
   timeoutMs: number;
   signal: AbortSignal | undefined;
   /** Takes the lines of a successful response of `STREAM_TYPE`. Throwing fails the request. */
@@ -20,6 +35,8 @@ export interface HttpRequest {
 export interface HttpResponse {
   status: number;
   text: string;
+  /** Takes the place of `text`. */
+  file?: Uint8Array;
   /** Takes a name in lower case. */
   header: (name: string) => string | undefined;
   /** The HTTP client may have sent the request more than once. */

@@ -18,7 +18,8 @@ import (
 var roots = strings.Fields(`FinishedStep Problem Deployment StartRequest StartedWorkflow WorkflowResult
 	WorkflowList Workflow Explanation History FeedPage CloudEvent EventReceipt ControlRequest
 	RetryRequest SkipRequest GiveUpRequest SetRequest MoveRequest MigrateRequest ForkRequest
-	SettleRequest SignalWithStartRequest ControlResult ForkResult HumanTaskList HumanTaskChange`)
+	SettleRequest SignalWithStartRequest ControlResult ForkResult HumanTaskList HumanTaskChange
+	FileReference`)
 
 type schema struct {
 	Ref                  string `json:"$ref"`
@@ -40,7 +41,7 @@ type generator struct {
 var initialism = regexp.MustCompile(`(Id|Pid|Url)$`)
 
 func exported(name string) string {
-	words := strings.Split(name, "-")
+	words := strings.Split(strings.TrimPrefix(name, "$"), "-")
 	for i, word := range words {
 		words[i] = strings.ToUpper(word[:1]) + word[1:]
 	}

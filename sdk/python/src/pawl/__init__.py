@@ -21,6 +21,7 @@ from pawl._code.declarations import (
 )
 from pawl._code.operations import Operation, StepFailed, WorkflowCodeError
 from pawl._errors import Effect, FeedGap, PawlError, StepCancelled, StepError, WorkflowFailed
+from pawl._files import FileReference
 from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
 from pawl._shapes import register_shapes
@@ -45,6 +46,7 @@ __all__ = [
     "Effect",
     "EventFeed",
     "FeedGap",
+    "FileReference",
     "Operation",
     "PawlError",
     "Step",

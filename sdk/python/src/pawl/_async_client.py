@@ -19,6 +19,7 @@ import httpx
 from pawl import types as api
 from pawl._combiner import AsyncCombiner
 from pawl._errors import FeedGap, PawlError, StepError
+from pawl._files import FileReference, download_request, upload_request
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._middleware import Call, Middleware, around_async, check
 from pawl._problems import problem
@@ -57,6 +58,7 @@ _FORMS: dict[str, Form | None] = {  # by operation; the answers of all others de
     "count": having("count", "next"),
     "incidents": having("causes", "next"),
     "events": having("events", "next", "missingUpToIndex", "restoredToIndex"),
+    "upload": having("$file", "size", "sha256"),
     "request": None,
 }
 
@@ -302,6 +304,19 @@ class AsyncClient:
             "complete_human_task", "POST", f"tasks/{segment(id)}/complete", {"data": data},
             idempotency_key=idempotency_key,
         )
+        return answer
+
+    async def upload(
+        self, content: bytes, *, name: str | None = None, type: str = "application/octet-stream"
+    ) -> FileReference:
+        """Store a file, and return the reference that stands for it in the data of a run."""
+        request = upload_request(self._path("files", {"name": name}), content, type)
+        answer: FileReference = await self._call("upload", request)
+        return answer
+
+    async def download(self, reference: Mapping[str, Any]) -> bytes:
+        """Return the content of a stored file."""
+        answer: bytes = await self._call("download", download_request(reference))
         return answer
 
     async def search(

@@ -68,6 +68,8 @@ class Request:
     headers: dict[str, str] = field(default_factory=dict)
     form: Form | None = None
     wait: int = 0
+    transfer: float = 0.0  # further seconds for a file
+    wants_file: bool = False
 
     def __post_init__(self) -> None:
         if not re.fullmatch(r"[!-~]+", self.path):

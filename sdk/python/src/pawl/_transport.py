@@ -49,14 +49,17 @@ def _is_stream(response: httpx.Response) -> bool:
 class _Body(bytearray):
     """The body of a response. One that never ends, or is not JSON, is not read to its end."""
 
-    def __init__(self, timeout: float) -> None:
-        self._deadline = time.monotonic() + timeout
+    def __init__(self, request: Request, attempt: Attempt, response: httpx.Response) -> None:
+        self._deadline = time.monotonic() + attempt.timeout + request.transfer
+        is_answer = response.status_code == 200 and "Pawl-Api" in response.headers
+        self.is_file = request.wants_file and is_answer
 
     def wants_more_after(self, chunk: bytes) -> bool:
         self.extend(chunk)
         if time.monotonic() > self._deadline:
             raise httpx.ReadTimeout("the body did not end")
-        return len(self) < EXCERPT_BYTES or self[:EXCERPT_BYTES].lstrip().startswith(b"{")
+        return (self.is_file or len(self) < EXCERPT_BYTES
+                or self[:EXCERPT_BYTES].lstrip().startswith(b"{"))
 
 
 class _Transport(Generic[_Connection]):
@@ -77,7 +80,7 @@ class _Transport(Generic[_Connection]):
         self._failures = (httpx.HTTPError, OSError) if has_client else (Exception,)
 
     def _build(self, request: Request, attempt: Attempt) -> httpx.Request:
-        client, seconds = self.gateways.http_client, attempt.timeout
+        client, seconds = self.gateways.http_client, attempt.timeout + request.transfer
         connect = min(seconds, _CONNECT_TIMEOUT)
         return (client.build_request if client else httpx.Request)(
             request.method,
@@ -125,7 +128,7 @@ class Transport(_Transport[httpx.HTTPTransport]):
                 connection = self._take(gateway, owner) or self._new(gateway)
                 response = connection.handle_request(built)
             with contextlib.closing(response):
-                body = _Body(attempt.timeout)
+                body = _Body(request, attempt, response)
                 reader = reader if reader and _is_stream(response) else None
                 for chunk in response.iter_bytes():
                     if not (reader or body.wants_more_after)(chunk):
@@ -139,6 +142,8 @@ class Transport(_Transport[httpx.HTTPTransport]):
                 connection.close()
         if reader:
             return None
+        if body.is_file:
+            return bytes(body)
         return decode(gateway.url, request.form, response.status_code, response.headers, body)
 
     def close(self) -> None:
@@ -166,7 +171,7 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
                 connection = self._take(gateway, owner) or self._new(gateway)
                 response = await connection.handle_async_request(built)
             async with contextlib.aclosing(response):
-                body = _Body(attempt.timeout)
+                body = _Body(request, attempt, response)
                 reader = reader if reader and _is_stream(response) else None
                 async for chunk in response.aiter_bytes():
                     if not (reader or body.wants_more_after)(chunk):
@@ -180,6 +185,8 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
                 await connection.aclose()
         if reader:
             return None
+        if body.is_file:
+            return bytes(body)
         return decode(gateway.url, request.form, response.status_code, response.headers, body)
 
     async def close(self) -> None:

@@ -11,6 +11,7 @@ import {
   type HttpRequest,
   type HttpResponse,
   type Interruption,
+  isFile,
   noResponse,
   type Platform,
   STREAM_TYPE,
@@ -144,14 +145,20 @@ class NodeTransport implements Transport {
         message.on('end', () => {
           isSettled = true;
           unwatch();
-          resolve(responseOf(message, chunks));
+          if (isFile(request, message.statusCode, message.headers['pawl-api'])) {
+            resolve({ ...responseOf(message, []), file: Buffer.concat(chunks) });
+          } else {
+            resolve(responseOf(message, chunks));
+          }
         });
       });
-      outgoing.end(request.body);
+      outgoing.end(request.transfer?.content ?? request.body);
     });
   }
 
-  #open({ method, path, headers, body }: HttpRequest): http.ClientRequest {
+  #open(request: HttpRequest): http.ClientRequest {
+    const { method, path, headers } = request;
+    const body = request.transfer?.content ?? request.body;
     // Adding members to a copy that the spread syntax made is twenty times slower in V8.
     const all: http.OutgoingHttpHeaders = Object.assign({}, this.#headers, headers);
     // Node.js would send the body of a DELETE without a length.

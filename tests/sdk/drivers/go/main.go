@@ -32,6 +32,25 @@ func raw(text string) any {
 	return json.RawMessage(text)
 }
 
+func transfer(ctx context.Context, client *pawl.Client, c command) (any, error) {
+	if c.Op == "upload" {
+		content, err := os.ReadFile(c.Path)
+		if err != nil {
+			return nil, err
+		}
+		return client.Upload(ctx, content, c.Key, c.Type)
+	}
+	var file api.FileReference
+	if err := json.Unmarshal([]byte(c.DataJSON), &file); err != nil {
+		return nil, err
+	}
+	content, err := client.Download(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+	return nil, os.WriteFile(c.Path, content, 0o600)
+}
+
 func search(ctx context.Context, client *pawl.Client, c command) (ids []string, err error) {
 	ids = []string{}
 	client.Search(ctx, pawl.SearchOptions{Query: c.Query, PageSize: c.PageSize})(
@@ -111,6 +130,8 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return client.HumanTask(ctx, c.Key)
 	case "completeHumanTask":
 		return client.CompleteHumanTask(ctx, c.Key, raw(c.DataJSON))
+	case "upload", "download":
+		return transfer(ctx, client, c)
 	case "failStep":
 		failure := &pawl.StepError{
 			Type: c.Type, Detail: c.Detail, NonRetryable: true, Effect: pawl.EffectNone,

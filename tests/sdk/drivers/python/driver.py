@@ -226,6 +226,11 @@ async def execute(client, command):
         return await call(client.human_task, command['key'])
     if op == 'completeHumanTask':
         return await call(client.complete_human_task, command['key'], value)
+    if op == 'upload':
+        content = pathlib.Path(command['path']).read_bytes()
+        return await call(client.upload, content, name=command['key'], type=command['type'])
+    if op == 'download':
+        return pathlib.Path(command['path']).write_bytes(await call(client.download, value))
     if op == 'failStep':
         error = pawl.StepError(command['detail'], type=command['type'], retryable=False,
                                effect='none')

@@ -1,7 +1,7 @@
 // Runs the TypeScript SDK for the conformance suite; tests/sdk/README.md has the contract.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
@@ -177,6 +177,10 @@ async function execute(client, command) {
       return client.humanTask(command.key);
     case 'completeHumanTask':
       return client.completeHumanTask(command.key, data);
+    case 'upload':
+      return client.upload(readFileSync(command.path), { name: command.key, type: command.type });
+    case 'download':
+      return writeFileSync(command.path, await client.download(data));
     case 'failStep': {
       const options = { type: command.type, retryable: false, effect: 'none' };
       return client.failStep(command.key, new pawl.StepError(command.detail, options));

@@ -152,6 +152,9 @@ public final class Api {
   public record FeedPage(List<FeedEvent> events, String next, boolean hasMore,
       @Nullable String missingUpToIndex, @Nullable String restoredToIndex) {}
 
+  /** The schema FileReference. */
+  public record FileReference(String $file, String name, String type, long size, String sha256) {}
+
   /** The schema FinishedStep. */
   public record FinishedStep(String run, String workflowId, boolean repeated) {}
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
+import example.pawl.internal.FileCalls;
 import example.pawl.internal.Json;
 import example.pawl.internal.Request;
 import java.time.Duration;
@@ -203,6 +204,16 @@ public final class Client implements AutoCloseable {
     return caller.call(
         options.applyTo(request).json(Map.of("data", Json.embed(caller.codec(), data))),
         Api.HumanTaskChange.class);
+  }
+
+  /** Stores a file, and returns the reference that stands for it in the data of a run. */
+  public Api.FileReference upload(byte[] content, String name, String mediaType) {
+    return FileCalls.upload(caller, content, name, mediaType);
+  }
+
+  /** Returns the content of a stored file. */
+  public byte[] download(Api.FileReference reference) {
+    return FileCalls.download(caller, reference);
   }
 
   /**

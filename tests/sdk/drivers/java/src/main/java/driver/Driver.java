@@ -164,6 +164,7 @@ public final class Driver {
           client.humanTasks(text.apply("workflowId"), pageSize).map(Api.HumanTask::id).toList();
       case "humanTask" -> client.humanTask(text.apply("key"));
       case "completeHumanTask" -> client.completeHumanTask(text.apply("key"), data);
+      case "upload", "download" -> transfer(client, text);
       case "cancel" -> workflow.cancel();
       case "terminate" -> workflow.terminate();
       case "pause" -> workflow.pause();
@@ -181,6 +182,15 @@ public final class Driver {
       case "events" -> follow(client, command);
       default -> throw new IllegalArgumentException("unknown op " + text.apply("op"));
     };
+  }
+
+  private static Object transfer(Client client, UnaryOperator<String> text) throws IOException {
+    Path path = Path.of(text.apply("path"));
+    if ("upload".equals(text.apply("op"))) {
+      return client.upload(Files.readAllBytes(path), text.apply("key"), text.apply("type"));
+    }
+    var reference = new ObjectMapper().readValue(text.apply("dataJson"), Api.FileReference.class);
+    return Files.write(path, client.download(reference)).toString();
   }
 
   private static Object start(Client client, UnaryOperator<String> text) throws IOException {

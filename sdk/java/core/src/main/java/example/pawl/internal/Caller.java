@@ -140,6 +140,9 @@ public final class Caller {
     JsonNode run() {
       Responses.Reader<JsonNode> reader =
           request.members.isEmpty() ? Responses::anyAnswer : Responses.withMembers(request.members);
+      if (request.reader != null) {
+        reader = request.reader;
+      }
       long freeWait = request.waits ? WAIT_MS : 0;
       while (true) {
         long sent = Pacer.now();
@@ -185,7 +188,7 @@ public final class Caller {
           request.target(),
           headers,
           request.body,
-          timeout,
+          timeout + request.transferMs,
           waitSeconds * 1000,
           request.isCombinable());
     }

@@ -2,6 +2,7 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,13 @@ public final class Request {
   boolean waits;
   boolean isPersistent;
   long limit = NO_LIMIT;
+
+  /** The time that a file adds to an attempt. */
+  long transferMs;
+
+  /** Recognises an answer that is not JSON. */
+  Responses.@Nullable Reader<JsonNode> reader;
+
   private final Map<String, String> query = new LinkedHashMap<>();
 
   /** The members identify the answer. Without them, the headers of the response do. */
