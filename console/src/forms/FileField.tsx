@@ -39,7 +39,8 @@ export function FileField({ label, hint, required, error, value, onChange }: Fil
     if (input.current) input.current.value = '';
   };
   const choose = (file: File | undefined) => {
-    if (file) upload.mutate(file, { onSuccess: (stored) => change.current(stored), onError: clear });
+    if (file)
+      upload.mutate(file, { onSuccess: (stored) => change.current(stored), onError: clear });
   };
   const remove = () => {
     upload.reset();

@@ -1,5 +1,6 @@
 #include "programs/cli/files/mirror.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -62,9 +63,11 @@ static enum pawl_error folder_walk(struct walk *walk, const char *space, struct 
     if (folder == NULL)
         return fail(walk, "list", path);
 
+    const int fd = dirfd(folder);
+    assert(fd >= 0);
     for (errno = 0; error == PAWL_OK && (entry = readdir(folder)) != NULL; errno = 0) {
         const char *name = entry->d_name;
-        if (fstatat(dirfd(folder), name, &file, AT_SYMLINK_NOFOLLOW) != 0)
+        if (fstatat(fd, name, &file, AT_SYMLINK_NOFOLLOW) != 0)
             error = errno == ENOENT ? PAWL_OK : fail(walk, "read a file in", path);
         else if (S_ISREG(file.st_mode))
             error = walk->visit(walk, path_join(space, name, key));

@@ -179,9 +179,9 @@ bool file_setup_needs_keeper(struct file_setup *setup)
 
     DIR *store = setup->is_used ? NULL : opendir(setup->directory);
     for (const struct dirent *entry; store != NULL && (entry = readdir(store)) != NULL;) {
-        char key[NAME_MAX + sizeof "/.key"];
-        snprintf(key, sizeof key, "%s/.key", entry->d_name);
-        setup->is_used |= entry->d_name[0] != '.' && faccessat(dirfd(store), key, F_OK, 0) == 0;
+        char key[PATH_MAX];
+        snprintf(key, sizeof key, "%s/%s/.key", setup->directory, entry->d_name);
+        setup->is_used |= entry->d_name[0] != '.' && access(key, F_OK) == 0;
     }
     if (store != NULL)
         closedir(store);

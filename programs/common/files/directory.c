@@ -1,5 +1,6 @@
 /* A store in a directory. Scripts can write to the folder of their namespace, so no link in it is
  * followed. The directory itself is never created, because it may be a mount that is missing. */
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -163,9 +164,11 @@ static enum pawl_error folder_list(struct listing *listing, const char *space,
     if (folder == NULL)
         return errno == ENOENT && space[0] != '\0' ? PAWL_OK : fail(diag, "list", path);
 
+    const int fd = dirfd(folder);
+    assert(fd >= 0);
     for (errno = 0; (entry = readdir(folder)) != NULL; errno = 0) {
         const char *name = entry->d_name;
-        if (fstatat(dirfd(folder), name, &file, AT_SYMLINK_NOFOLLOW) != 0)
+        if (fstatat(fd, name, &file, AT_SYMLINK_NOFOLLOW) != 0)
             continue;
         snprintf(key, sizeof key, "%s%s%s", space, space[0] != '\0' ? "/" : "", name);
         if (S_ISREG(file.st_mode))

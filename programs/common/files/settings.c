@@ -121,8 +121,8 @@ static enum pawl_error text_read(struct bytes text, struct buffer *out, struct p
     return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
-enum pawl_error file_store_open_as(const char *settings, struct file_store **out,
-                                   struct pawl_diag *diag)
+static enum pawl_error store_open(const char *settings, struct file_store **out,
+                                  struct pawl_diag *diag)
 {
     struct buffer value = {0};
     struct file_store *store = sodium_init() >= 0 ? calloc(1, sizeof *store) : NULL;
@@ -144,7 +144,7 @@ enum pawl_error file_store_open_as(const char *settings, struct file_store **out
 
 enum pawl_error file_store_open(struct file_store **out, struct pawl_diag *diag)
 {
-    const enum pawl_error error = file_store_open_as(getenv(VARIABLE), out, diag);
+    const enum pawl_error error = store_open(getenv(VARIABLE), out, diag);
     (void)unsetenv(VARIABLE);
     return error;
 }
@@ -157,9 +157,4 @@ void file_store_close(struct file_store *store)
     (void)pthread_mutex_destroy(&store->mutex);
     arena_done(&store->arena);
     free(store);
-}
-
-uint64_t file_store_file_bytes_max(const struct file_store *store)
-{
-    return store->file_bytes_max;
 }

@@ -27,12 +27,8 @@ struct file_writer;
 /* Reads the variable PAWL_FILES and removes it, so call this before the process has threads. Does
  * not touch the store. Without the variable it succeeds, and every use is PAWL_E_UNSUPPORTED. */
 MUST_USE enum pawl_error file_store_open(struct file_store **out, struct pawl_diag *diag);
-/* The same for the text of such a variable, which may be NULL. */
-MUST_USE enum pawl_error file_store_open_as(const char *settings, struct file_store **out,
-                                            struct pawl_diag *diag);
 /* Accepts NULL. */
 void file_store_close(struct file_store *store);
-uint64_t file_store_file_bytes_max(const struct file_store *store);
 
 /* Fails unless the file exists, in the namespace `space`. Reading from offset 0 verifies it. */
 MUST_USE enum pawl_error file_reader_open(struct file_store *store, const char *space,

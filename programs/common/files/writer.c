@@ -1,3 +1,4 @@
+#include <assert.h>
 #include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <sodium.h>
@@ -259,6 +260,7 @@ enum pawl_error file_store_put(struct file_store *store, const char *space, stru
 {
     struct file_writer *writer = NULL;
     TRY(file_writer_open(store, space, data.size, &writer, diag));
+    assert(writer != NULL);
 
     enum pawl_error error = file_writer_write(writer, data, diag);
     if (error == PAWL_OK)

@@ -48,7 +48,7 @@ void file_job_run(struct file_job *job, file_step step, request_handler on_finis
 /* Closes the store when the last job has cleaned up, unless that takes too long. */
 void file_jobs_close(struct file_store *store);
 
-/* Checks an answer of pawl_whoami for any of the permissions, which end with VERB_NONE. Returns false
+/* Checks an answer of pawl_whoami for any of the verbs, which end with VERB_NONE. Returns false
  * after failing the request. */
 bool files_permit(struct request *request, struct pawl_answer *whoami, const enum verb *verbs);
 

@@ -175,9 +175,20 @@ export class Caller {
       headers.Prefer = `wait=${waitS}`;
       waitMs = waitS * 1000;
     }
-    const timeoutMs = Math.min(ATTEMPT_MS, this.#timeoutMs / 3, leftMs) + waitMs + (transfer?.durationMs ?? 0);
+    const timeoutMs =
+      Math.min(ATTEMPT_MS, this.#timeoutMs / 3, leftMs) + waitMs + (transfer?.durationMs ?? 0);
     const { method, isAnswer } = route;
-    return { method, path, headers, body, transfer, timeoutMs, signal: options.signal, waitMs, isAnswer };
+    return {
+      method,
+      path,
+      headers,
+      body,
+      transfer,
+      timeoutMs,
+      signal: options.signal,
+      waitMs,
+      isAnswer,
+    };
   }
 
   async #retry(call: Prepared, extra: HeaderMap): Promise<unknown> {

@@ -29,7 +29,8 @@ async function send(
   custom: Fetch | undefined,
 ): Promise<HttpResponse> {
   const { method, path, headers } = request;
-  const body = (request.transfer?.content as Uint8Array<ArrayBuffer> | undefined) ?? request.body ?? null;
+  const body =
+    (request.transfer?.content as Uint8Array<ArrayBuffer> | undefined) ?? request.body ?? null;
   const controller = new AbortController();
   let interruption: [Interruption, Error] | undefined;
   const unwatch = watch(request, (reason, cause) => {

@@ -15,7 +15,11 @@ export interface Transfer {
 }
 
 /** Whether the body of a response is the file that was requested. */
-export function isFile({ transfer }: HttpRequest, status: number | undefined, mark: unknown): boolean {
+export function isFile(
+  { transfer }: HttpRequest,
+  status: number | undefined,
+  mark: unknown,
+): boolean {
   return transfer !== undefined && !transfer.content && status === 200 && Boolean(mark);
 }
 
