@@ -78,10 +78,14 @@ def copy_libraries(conda: Path, tree: Path) -> list[str]:
 
 def copy_licenses(conda: Path, paths: list[str], folder: Path) -> None:
     shutil.copytree('/usr/share/common-licenses', folder / 'common-licenses')
-    (folder / 'cjose').mkdir()
-    shutil.copy('/usr/share/doc/libcjose0/copyright', folder / 'cjose')
-    lines = ["cjose, MIT: Debian's package libcjose0"]
-    left = {(conda / path).resolve() for path in paths if 'libcjose' not in path}
+    lines = []
+    for name, licence, debian in (('cjose', 'MIT', 'libcjose0'),
+                                  ('libcsv', 'LGPL-2.1-or-later', 'libcsv3')):
+        (folder / name).mkdir()
+        shutil.copy(f'/usr/share/doc/{debian}/copyright', folder / name)
+        lines.append(f"{name}, {licence}: Debian's package {debian}")
+    left = {(conda / path).resolve() for path in paths
+            if not Path(path).name.startswith(('libcjose.', 'libcsv.'))}
     for record in sorted(conda.glob('conda-meta/*.json')):
         package = json.loads(record.read_text())
         if not (own := left & {conda.resolve() / path for path in package['files']}):

@@ -1,9 +1,12 @@
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
+find_library(CSV_LIBRARY csv REQUIRED) # it has no file for pkg-config
 
 pawl_room(connect
-  FOLDERS call route http openapi api mail model mcp store .
-  ROOMS files transfer monitor rules resources exec shell client definition schema time expression proto
-  LIBRARIES Threads::Threads PkgConfig::CURL PkgConfig::GNUTLS PkgConfig::SODIUM resolv)
+  FOLDERS call route upload http openapi api mail model mcp table file store .
+  ROOMS files formats transfer monitor rules resources exec shell client definition schema time
+    expression proto
+  LIBRARIES Threads::Threads PkgConfig::CURL PkgConfig::GNUTLS PkgConfig::SODIUM resolv
+    ${CSV_LIBRARY})
 
 pawl_program(pawl_connector NAME pawl-connect ROOM connect COMPONENT node)

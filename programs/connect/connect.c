@@ -8,6 +8,7 @@
 #include "programs/connect/api/token.h"
 #include "programs/connect/call/callback.h"
 #include "programs/connect/failure.h"
+#include "programs/connect/file/step.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
@@ -20,6 +21,7 @@
 #include "programs/connect/route/settings.h"
 #include "programs/connect/share.h"
 #include "programs/connect/sql.h"
+#include "programs/connect/upload/stream.h"
 #include "programs/connect/workspace.h"
 #include "proto/text/callback_token.h"
 #include "runtime/clock.h"
@@ -30,8 +32,15 @@ struct connection {
     enum pawl_error (*run)(struct call *call, struct buffer *output);
 };
 static const struct connection connections[] = {
-    {"http", http_run},      {"openapi", openapi_run},   {"shell", process_run},
-    {"script", process_run}, {"container", process_run}, {"mcp", mcp_run},
+    {"http", http_run},
+    {"openapi", openapi_run},
+    {"shell", process_run},
+    {"script", process_run},
+    {"container", process_run},
+    {"mcp", mcp_run},
+    {"pawl.file.rows", file_rows_run},
+    {"pawl.file.read", file_read_run},
+    {"pawl.file.write", file_write_run},
 };
 enum { CONNECTIONS = sizeof connections / sizeof connections[0], CONCURRENCY = 64 };
 
@@ -171,6 +180,7 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
     const uint64_t began_us = clock_monotonic_us();
     service->metrics.running_count++;
     const enum pawl_error error = call_run(service, &call, &output);
+    streams_close(&call);
     service->metrics.running_count--;
     running_end(&connector->running, &call.running);
     const enum step_outcome outcome = outcome_tell(&call, error, &output);
@@ -337,6 +347,8 @@ static enum exit_code service_run(struct service *service, const struct argument
     }
     if (arguments->values[OPTION_CHECK] != NULL)
         return check_finish(service, arguments);
+    if ((error = file_store_open(&connector->store, &diag)) != PAWL_OK)
+        return error_print(arguments, error, diag.text, NULL);
     const enum exit_code delegated =
         sql_start(arguments, &service->resources, service->types[0] != NULL);
     if (delegated != EXIT_OK)
@@ -373,6 +385,7 @@ enum exit_code connect_run(const struct arguments *arguments)
     service.connector.serves_mcp_stdio = arguments->values[OPTION_MCP_STDIO] != NULL;
     workspaces_clean();
     const enum exit_code code = service_run(&service, arguments);
+    file_store_close(service.connector.store);
     arena_done(&service.arena);
     return code;
 }

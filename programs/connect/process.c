@@ -7,6 +7,7 @@
 #include "programs/common/exec/outcome.h"
 #include "programs/common/exec/step_program.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/file/folder.h"
 #include "programs/connect/http/resource.h"
 #include "programs/connect/script.h"
 #include "programs/connect/workspace.h"
@@ -393,6 +394,30 @@ static void result_pack(const struct program *program, struct bytes wanted, stru
     }
 }
 
+/* The result of a step with `outputs` is a map: their references, and the parts that it returns. */
+static enum pawl_error outputs_pack(const struct process *process, const struct program *program,
+                                    struct bytes wanted, struct buffer *out)
+{
+    static const char *const parts[] = {"code", "stdout", "stderr"};
+    const bool wants_all = bytes_equal(wanted, KEY("all"));
+    if (wanted.size == 0)
+        wanted = KEY("stdout");
+
+    pack_map(out, wants_all ? 4 : bytes_equal(wanted, KEY("none")) ? 1 : 2);
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        if (!wants_all && !bytes_equal(wanted, bytes_string(parts[i])))
+            continue;
+        pack_text(out, parts[i]);
+        result_pack(program, bytes_string(parts[i]), out);
+    }
+
+    pack_text(out, "files");
+    if (program->exit_code == 0)
+        return folder_collect(process->call, process->workspace.own, out);
+    pack_map(out, 0); /* those of a failed program may be incomplete */
+    return PAWL_OK;
+}
+
 static void mask(const struct call *call, struct buffer *text)
 {
     struct buffer masked = {.limit = 0};
@@ -428,6 +453,8 @@ static enum pawl_error outcome_take(const struct process *process, struct progra
         (has_run && (bytes_equal(wanted, KEY("code")) || bytes_equal(wanted, KEY("all"))))) {
         if (program->exit_code == 0)
             effect_answer(&call->effect, PAWL_EFFECT_DONE);
+        if (value_map_part(call->arguments, KEY("outputs")).size > 0)
+            return outputs_pack(process, program, wanted, output);
         result_pack(program, wanted, output);
         return PAWL_OK;
     }
@@ -452,7 +479,7 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
                               .keeps_errors = true,
                               .ending = &call->running.ending};
     struct pawl_diag diag = {.line = 0};
-    if (process->workspace.shared != NULL)
+    if (process->workspace.confinement.directory != NULL)
         program.confinement = &process->workspace.confinement;
     enum pawl_error error = program_execute(&program, &diag);
     if (error == PAWL_E_DISK_FULL) {
@@ -493,6 +520,9 @@ static enum pawl_error prepared_run(struct process *process, bool is_awaited, st
     TRY(environment_make(process));
     if (program_find(process->words[0], &diag) != PAWL_OK)
         return call_refuse(call, "configuration", "%s", diag.text);
+    if (folder_is_needed(call))
+        TRY(folder_fill(call, process->workspace.own,
+                        process->workspace.confinement.file_bytes_max));
     if (process->has_own_name && pawl_task_attempt(call->task) > 1)
         container_end(process); /* that of an earlier attempt */
     if (!is_awaited)
@@ -509,7 +539,10 @@ enum pawl_error process_run(struct call *call, struct buffer *output)
     if (value_map_get(call->arguments, KEY("await"), &part))
         (void)value_boolean(part, &is_awaited);
     TRY(words_make(&process));
-    if (workspace_open(&process.workspace, !is_awaited, &diag) != PAWL_OK)
+    const enum workspace_use use = folder_is_needed(call) ? WORKSPACE_SEPARATE
+                                   : is_awaited           ? WORKSPACE_USUAL
+                                                          : WORKSPACE_LASTING;
+    if (workspace_open(&process.workspace, use, &diag) != PAWL_OK)
         return call_fail(call, "runtime", "%s", diag.text);
 
     const enum pawl_error error = prepared_run(&process, is_awaited, output);

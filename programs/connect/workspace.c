@@ -88,15 +88,36 @@ static bool own_create(struct workspace *workspace)
     return mkdtemp(own) != NULL;
 }
 
-enum pawl_error workspace_open(struct workspace *workspace, bool outlives_step,
+static bool is_never_full(const struct confinement *confinement)
+{
+    (void)confinement;
+    return false;
+}
+
+/* Outside pawl serve, the connector knows of no node on its disk. */
+static enum pawl_error temporary_open(struct workspace *workspace, struct pawl_diag *diag)
+{
+    const char *given = getenv("TMPDIR");
+    const char *parent = given != NULL && given[0] != '\0' ? given : "/tmp";
+    snprintf(workspace->own, PATH_MAX, "%s/pawl-step-XXXXXX", parent);
+    if (mkdtemp(workspace->own) == NULL)
+        return diag_fail(diag, PAWL_E_IO, "cannot create a directory in %s: %s", parent,
+                         strerror(errno));
+
+    workspace->confinement = (struct confinement){workspace->own, INT64_MAX, is_never_full};
+    return PAWL_OK;
+}
+
+enum pawl_error workspace_open(struct workspace *workspace, enum workspace_use use,
                                struct pawl_diag *diag)
 {
     const char *kind = getenv(SCRIPT_DIRECTORY_VARIABLE);
     *workspace = (struct workspace){.shared = shared_find()};
     if (kind == NULL || workspace->shared == NULL)
-        return PAWL_OK;
+        return use == WORKSPACE_SEPARATE ? temporary_open(workspace, diag) : PAWL_OK;
 
-    const bool has_own = strcmp(kind, "attempt") == 0 && !outlives_step;
+    const bool has_own =
+        use == WORKSPACE_SEPARATE || (use == WORKSPACE_USUAL && strcmp(kind, "attempt") == 0);
     if (has_own && !own_create(workspace))
         return diag_fail(diag, PAWL_E_IO, "cannot create a directory in %s: %s", workspace->shared,
                          strerror(errno));

@@ -9,16 +9,22 @@
 
 #include "programs/common/exec/program.h"
 
+enum workspace_use {
+    WORKSPACE_USUAL,    /* as the settings say */
+    WORKSPACE_LASTING,  /* the program outlives its step, so it gets the shared directory */
+    WORKSPACE_SEPARATE, /* the step has files, so it gets its own, also outside pawl serve */
+};
+
 struct workspace {
-    struct confinement confinement; /* its directory is NULL outside pawl serve */
+    struct confinement confinement; /* its directory is NULL if there is no workspace */
     const char *shared;             /* the directory of all scripts of the namespace */
     char own[PATH_MAX];             /* of this attempt; "": it has none */
 };
 
 /* Removes the directories of attempts that an earlier process has left. */
 void workspaces_clean(void);
-/* A program that outlives its step gets the shared directory. The workspace must not move. */
-MUST_USE enum pawl_error workspace_open(struct workspace *workspace, bool outlives_step,
+/* The workspace must not move. */
+MUST_USE enum pawl_error workspace_open(struct workspace *workspace, enum workspace_use use,
                                         struct pawl_diag *diag);
 /* Returns whether scripts have no space left. */
 bool workspace_is_full(const struct workspace *workspace);

@@ -127,7 +127,7 @@ static enum pawl_error reading_read(const struct document *document, struct byte
     const struct bytes names = member_of(entry, "query");
     struct bytes name;
     unsigned body;
-    TRY(document_choice(document, entry, "body", NAMES("json", "xml", "multipart"), &body));
+    TRY(document_choice(document, entry, "body", NAMES("json", "xml", "multipart", "file"), &body));
     endpoint->body = (enum body_format)body;
 
     bool is_valid = names.size == 0 || value_kind_of(names) == VALUE_ARRAY;

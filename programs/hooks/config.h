@@ -10,16 +10,19 @@
 #include "programs/hooks/signature.h"
 #include "proto/text/callback_token.h"
 
+struct file_store;
+
 enum { SECRETS_MAX = 2 };
 
 /* Forms are read wherever JSON is. A sender of multipart forms may also send those two. */
-enum body_format { BODY_JSON, BODY_XML, BODY_MULTIPART };
+enum body_format { BODY_JSON, BODY_XML, BODY_MULTIPART, BODY_FILE };
 
 /* A path of `in`, or that of all callbacks, which has no rules. */
 struct endpoint {
     const char *path;
     const char *namespace_name; /* NULL: that of the server's handle */
     struct pawl *pawl;          /* for that namespace; set before the server starts */
+    struct file_store *store;   /* likewise */
     struct scheme scheme;
     size_t body_bytes_max;
     enum body_format body;

@@ -4,9 +4,6 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "programs/common/formats/multipart.h"
-#include "programs/common/formats/xml.h"
-#include "programs/common/rules/numbers.h"
 #include "programs/hooks/form.h"
 #include "proto/base/limits.h"
 #include "runtime/clock.h"
@@ -22,61 +19,16 @@ struct reading {
     const char *namespace_name;
     const struct endpoint *endpoint;
     const struct post *post;
+    struct body *body;
     struct pawl_diag *diag;
 
-    struct buffer data, rounded; /* as in struct rule_input */
-    bool is_multipart;
     struct buffer query; /* a map of the parameters that the path lists; empty: it lists none */
     char id[REQUEST_UUID_BYTES];
     struct buffer members;     /* of $delivery, apart from its ID */
     struct buffer description; /* $delivery */
 };
 
-/* ---- the body and the query ---- */
-
-static enum pawl_error body_read(struct reading *reading)
-{
-    /* The limits of a payload apply only to what a rule takes from the body. */
-    static const struct value_limits limits = {BUFFER_BYTES_MAX, VALUE_DEPTH_MAX, UINT32_MAX};
-    const struct endpoint *endpoint = reading->endpoint;
-    const struct bytes field = BYTES_LITERAL("payload=");
-    struct bytes body = reading->post->body;
-    struct arena arena = {.limit = HEAVY_ARENA_MAX};
-    struct pawl_diag cause = {0};
-    const char *format = "JSON";
-    enum pawl_error error;
-
-    const bool has_payload = endpoint->scheme.has_payload_field && bytes_have_prefix(body, field);
-    reading->is_multipart = endpoint->body == BODY_MULTIPART && multipart_has_boundary(body);
-    if (endpoint->body == BODY_XML) {
-        format = "XML";
-        error = xml_read(body, &reading->data, &cause);
-    } else if (reading->is_multipart) {
-        format = "a multipart form";
-        error = multipart_read(body, &reading->data, &cause);
-    } else if (!has_payload && form_is_posted(reading->post)) {
-        return form_read(body, &reading->data, reading->diag);
-    } else {
-        if (has_payload)
-            body = form_unescape(bytes_of(body.data + field.size, body.size - field.size), &arena);
-        error = has_payload && body.data == NULL
-                    ? PAWL_E_NO_MEMORY
-                    : numbers_json_read(body.size > 0 ? body : BYTES_LITERAL("null"), &limits,
-                                        &reading->data, &reading->rounded, &cause);
-        arena_done(&arena);
-    }
-
-    if (error == PAWL_OK)
-        return PAWL_OK;
-    const bool is_xml =
-        endpoint->body != BODY_XML && bytes_have_prefix(reading->post->body, BYTES_LITERAL("<"));
-    const bool is_multipart = !reading->is_multipart && multipart_has_boundary(reading->post->body);
-    return diag_fail(reading->diag, error, "the body cannot be read as %s: %s%s", format,
-                     cause.text[0] != '\0' ? cause.text : pawl_error_text(error),
-                     is_xml         ? "; for XML, set 'body: xml'"
-                     : is_multipart ? "; for a multipart form, set 'body: multipart'"
-                                    : "");
-}
+/* ---- the query ---- */
 
 static bool is_listed(const struct endpoint *endpoint, struct bytes name)
 {
@@ -121,7 +73,8 @@ static enum pawl_error query_read(struct reading *reading)
 static enum pawl_error id_derive(struct reading *reading)
 {
     const struct scheme *scheme = &reading->endpoint->scheme;
-    const struct bytes data = buffer_bytes(&reading->data), query = buffer_bytes(&reading->query);
+    const struct bytes data = buffer_bytes(&reading->body->data),
+                       query = buffer_bytes(&reading->query);
     struct bytes id = scheme->id_member != NULL
                           ? value_map_string(data, bytes_string(scheme->id_member))
                           : signature_id(scheme, reading->post);
@@ -132,7 +85,7 @@ static enum pawl_error id_derive(struct reading *reading)
         id = buffer_bytes(&fields);
     }
     if (id.size == 0) /* each attempt of a multipart form has a new boundary */
-        id = reading->is_multipart ? data : reading->post->body;
+        id = reading->body->is_multipart ? data : reading->post->body;
 
     /* Anyone can add a query to a signed request. A token proves the query as much as the body. */
     const bool has_query = scheme->kind == SCHEME_TOKEN && node_pairs_of(query).left > 0;
@@ -272,8 +225,8 @@ static enum pawl_error rules_apply(struct reading *reading, struct arena *scratc
 {
     const struct endpoint *endpoint = reading->endpoint;
     struct rule_input input = {.scope = {reading->namespace_name, endpoint->path},
-                               .data = buffer_bytes(&reading->data),
-                               .rounded = buffer_bytes(&reading->rounded),
+                               .data = buffer_bytes(&reading->body->data),
+                               .rounded = buffer_bytes(&reading->body->rounded),
                                .event = value_null,
                                .traceparent = post_header(reading->post, "traceparent"),
                                .now_us = clock_wall_us()};
@@ -313,14 +266,13 @@ static bool is_slack_challenge(const struct endpoint *endpoint, struct bytes dat
 static enum pawl_error reading_run(struct reading *reading, struct arena *scratch,
                                    struct delivery *delivery, struct buffer *content_out)
 {
-    TRY(body_read(reading));
     TRY(query_read(reading));
     delivery->is_read = true;
-    callback_tokens_mask(&reading->data);
-    callback_tokens_mask(&reading->rounded);
+    callback_tokens_mask(&reading->body->data);
+    callback_tokens_mask(&reading->body->rounded);
     TRY(id_derive(reading));
 
-    const struct bytes data = buffer_bytes(&reading->data);
+    const struct bytes data = buffer_bytes(&reading->body->data);
     if (!is_slack_challenge(reading->endpoint, data))
         return rules_apply(reading, scratch, delivery, content_out);
     pack_string(content_out, value_map_string(data, BYTES_LITERAL("challenge")));
@@ -328,18 +280,20 @@ static enum pawl_error reading_run(struct reading *reading, struct arena *scratc
 }
 
 enum pawl_error delivery_build(const char *namespace_name, const struct endpoint *endpoint,
-                               const struct post *post, struct delivery *delivery_out,
-                               struct buffer *content_out, struct pawl_diag *diag)
+                               const struct post *post, struct body *body,
+                               struct delivery *delivery_out, struct buffer *content_out,
+                               struct pawl_diag *diag)
 {
-    struct reading reading = {
-        .namespace_name = namespace_name, .endpoint = endpoint, .post = post, .diag = diag};
+    struct reading reading = {.namespace_name = namespace_name,
+                              .endpoint = endpoint,
+                              .post = post,
+                              .body = body,
+                              .diag = diag};
     struct arena scratch = {.limit = HEAVY_ARENA_MAX};
     assert(endpoint->rule_count > 0);
     *delivery_out = (struct delivery){0};
     const enum pawl_error error = reading_run(&reading, &scratch, delivery_out, content_out);
 
-    buffer_done(&reading.data);
-    buffer_done(&reading.rounded);
     buffer_done(&reading.query);
     buffer_done(&reading.members);
     buffer_done(&reading.description);

@@ -1,9 +1,9 @@
-/* What a verified delivery asks of the cluster: its body, its identity, and its rule's requests. */
+/* What a verified delivery asks of the cluster: its identity, and its rule's requests. */
 #ifndef PAWL_HOOKS_DELIVERY_H
 #define PAWL_HOOKS_DELIVERY_H
 
 #include "programs/common/rules/request.h"
-#include "programs/hooks/config.h"
+#include "programs/hooks/body.h"
 
 struct delivery {
     bool is_read;               /* its body and query; a later error is one of the rule */
@@ -15,8 +15,9 @@ struct delivery {
 /* Builds all requests, so that an unusable item is found before any item has an effect. The answer
  * to a challenge goes to `content_out`. Call delivery_done whatever the result. */
 MUST_USE enum pawl_error delivery_build(const char *namespace_name, const struct endpoint *endpoint,
-                                        const struct post *post, struct delivery *delivery_out,
-                                        struct buffer *content_out, struct pawl_diag *diag);
+                                        const struct post *post, struct body *body,
+                                        struct delivery *delivery_out, struct buffer *content_out,
+                                        struct pawl_diag *diag);
 void delivery_done(struct delivery *delivery);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "programs/common/admin/credentials.h"
 #include "programs/common/exec/hooks_command.h"
+#include "programs/common/files/store.h"
 #include "programs/common/monitor/skeleton.h"
 #include "programs/hooks/server.h"
 #include "runtime/file.h"
@@ -24,6 +25,7 @@ static const struct command commands[] = {HOOKS_COMMAND(NULL), {0}};
 
 struct program {
     struct config config;
+    struct file_store *store;
     struct server server;
     struct monitor monitor;
     struct tls_paths tls_paths;
@@ -174,6 +176,7 @@ static enum pawl_error handles_open(struct program *program, struct pawl_options
     struct endpoint *first = program->config.endpoints;
     for (struct endpoint *at = first; at < first + program->config.endpoint_count; at++) {
         options.namespace_name = at->namespace_name;
+        at->store = program->store;
         if (at->namespace_name == program->config.namespace_name)
             at->pawl = program->server.pawl;
         else if (at > first && at->namespace_name == at[-1].namespace_name)
@@ -209,6 +212,7 @@ static enum pawl_error program_open(struct program *program, const struct argume
     program->tls_paths = (struct tls_paths){values[OPTION_TLS_CERT], values[OPTION_TLS_KEY], NULL};
     if ((values[OPTION_TLS_CERT] == NULL) != (values[OPTION_TLS_KEY] == NULL))
         return diag_fail(diag, PAWL_E_INVALID, "TLS needs both --tls-cert and --tls-key");
+    TRY(file_store_open(&program->store, diag));
     TRY(descriptors_reserve(server->connections_max, diag));
     TRY(certificate_update(program, diag));
     TRY(listener_open(server, arguments, diag));
@@ -285,6 +289,7 @@ int main(int argc, char **argv)
     server_close(&program.server);
     pawl_close(program.server.pawl);
     handles_close(&program);
+    file_store_close(program.store);
     arena_done(&program.config.arena);
     return (int)code;
 }

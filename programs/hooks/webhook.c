@@ -64,11 +64,13 @@ static bool is_acknowledged(const struct in_rule *rule, enum pawl_error error, s
            (rule->acknowledges[TARGET_EXISTING] && error == PAWL_E_EXISTS);
 }
 
-static struct reply unread_reply(const struct endpoint *endpoint, enum pawl_error error)
+static struct reply unread_reply(const struct endpoint *endpoint, const struct body *body,
+                                 enum pawl_error error)
 {
-    if (error == PAWL_E_UNSUPPORTED)
-        return (struct reply){VERDICT_REJECTED, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
-                              "the form has a file, but only text fields are accepted"};
+    if (body->is_unstored && (error == PAWL_E_QUOTA || error == PAWL_E_DISK_FULL))
+        return (struct reply){VERDICT_DEFERRED, MHD_HTTP_INSUFFICIENT_STORAGE, "retry later"};
+    if (body->is_unstored && error != PAWL_E_LIMIT)
+        return reply_deferred(error);
     if (error != PAWL_E_INVALID)
         return rejection_of(error);
     const bool is_plain = endpoint->body == BODY_JSON && endpoint->query_names.size == 0;
@@ -171,21 +173,41 @@ static struct reply batch_answer(struct pawl *pawl, const struct delivery *deliv
     return reply;
 }
 
+/* A slow file store must not hold up other deliveries. */
+static enum pawl_error delivery_read(const char *namespace_name, const struct endpoint *endpoint,
+                                     const struct post *post, struct body *body,
+                                     struct delivery *delivery_out, struct buffer *content_out,
+                                     struct pawl_diag *diag)
+{
+    const bool can_wait = body_can_have_files(endpoint, post);
+    enum pawl_error error =
+        can_wait ? body_read(namespace_name, endpoint, post, body, diag) : PAWL_OK;
+
+    pthread_mutex_lock(&building);
+    if (!can_wait)
+        error = body_read(namespace_name, endpoint, post, body, diag);
+    if (error == PAWL_OK)
+        error =
+            delivery_build(namespace_name, endpoint, post, body, delivery_out, content_out, diag);
+    body_done(body);
+    pthread_mutex_unlock(&building);
+    return error;
+}
+
 struct reply webhook_answer(struct pawl *pawl, const struct endpoint *endpoint,
                             const struct post *post, struct buffer *content_out,
                             struct pawl_diag *diag)
 {
-    struct delivery delivery;
+    struct delivery delivery = {0};
+    struct body body = {0};
     struct reply reply = verify(endpoint, post, diag);
     if (reply.verdict != VERDICT_ACCEPTED)
         return reply;
-    pthread_mutex_lock(&building);
     const enum pawl_error error =
-        delivery_build(pawl_namespace(pawl), endpoint, post, &delivery, content_out, diag);
-    pthread_mutex_unlock(&building);
+        delivery_read(pawl_namespace(pawl), endpoint, post, &body, &delivery, content_out, diag);
 
     if (error != PAWL_OK)
-        reply = delivery.is_read ? rejection_of(error) : unread_reply(endpoint, error);
+        reply = delivery.is_read ? rejection_of(error) : unread_reply(endpoint, &body, error);
     else if (delivery.request_count == 0)
         reply = skipped;
     else if (delivery.rule->items != NULL)

@@ -728,6 +728,12 @@ $defs:
         then: { required: [with], properties: { with: { $ref: '#/$defs/human' } } }
       - if: { properties: { call: { pattern: '^sql\.' } } }
         then: { properties: { with: { $ref: '#/$defs/sql' } } }
+      - if: { properties: { call: { const: pawl.file.rows } } }
+        then: { required: [with], properties: { with: { $ref: '#/$defs/fileRows' } } }
+      - if: { properties: { call: { const: pawl.file.read } } }
+        then: { required: [with], properties: { with: { $ref: '#/$defs/fileRead' } } }
+      - if: { properties: { call: { const: pawl.file.write } } }
+        then: { required: [with], properties: { with: { $ref: '#/$defs/fileWrite' } } }
       - if: { properties: { call: { const: http } } }
         then: { required: [with], properties: { with: { $ref: '#/$defs/http' } } }
       - if: { properties: { call: { const: openapi } } }
@@ -800,7 +806,7 @@ $defs:
     required: [endpoint]
     additionalProperties: false
     properties: { name: { type: string }, endpoint: { $ref: '#/$defs/endpoint' } }
-  resultForm: { enum: [raw, content, response] }
+  resultForm: { enum: [raw, content, response, file, xml] }
 
   secret:
     type: object
@@ -909,6 +915,42 @@ $defs:
       output: { $ref: '#/$defs/resultForm' }
       redirect: { type: boolean }
       exact: { type: boolean }
+      file: { description: A file as the body., $ref: '#/$defs/computedMap' }
+      files: { description: The files of a multipart form., $ref: '#/$defs/computedMap' }
+  computedMap:
+    anyOf: [{ type: object }, { $ref: '#/$defs/computed' }]
+  fileRows:
+    type: object
+    required: [file]
+    additionalProperties: false
+    properties:
+      file: { $ref: '#/$defs/computedMap' }
+      after: { description: The cursor of the previous page. }
+      limit: { description: The most rows of a page. }
+      format: { enum: [csv, jsonl] }
+      header: { description: 'The line of the header, or false.' }
+      delimiter: { type: string }
+      encoding: { type: string }
+  fileRead:
+    type: object
+    required: [file]
+    additionalProperties: false
+    properties:
+      file: { $ref: '#/$defs/computedMap' }
+      format: { enum: [text, json, xml] }
+  fileWrite:
+    type: object
+    required: [name]
+    oneOf: [{ required: [rows] }, { required: [text] }, { required: [$base64] }]
+    additionalProperties: false
+    properties:
+      name: { type: string }
+      type: { type: string }
+      text: { type: string }
+      $base64: { type: string }
+      rows: { description: A list of maps or of lists. }
+      columns: { description: The names in the header. }
+      delimiter: { type: string }
   openapi:
     type: object
     required: [document, operationId]
@@ -1087,6 +1129,8 @@ $defs:
     properties:
       await: { description: 'Otherwise the workflow goes on at once.', type: boolean }
       return: { enum: [stdout, stderr, code, all, none] }
+      inputs: { description: Files for the program's folder., $ref: '#/$defs/computedMap' }
+      outputs: { description: The files that it writes there., type: array, items: { type: string } }
       workflow:
         description: Another workflow; one of another namespace has to agree, by runBy.
         type: object

@@ -64,11 +64,11 @@ static const char argument_schemas[] =
         " into: " CLOSED("table", "table: {}, schema: {}, upsert: {type: array}") ","
         " after: {}") "\n"
     "mailArguments: " CLOSED("",
-        "to: {}, cc: {}, bcc: {}, replyTo: {}, subject: {}, text: {}, html: {},"
+        "to: {}, cc: {}, bcc: {}, replyTo: {}, subject: {}, text: {}, html: {}, attachments: {},"
         " table: " CLOSED("rows, columns", "rows: {type: array}, columns: "
             LIST(CLOSED("field", "field: {}, title: {}, currency: {}")))) "\n"
     "modelArguments: " CLOSED("",
-        "messages: {type: array}, schema: {}, options: {}, tools: "
+        "messages: {type: array}, schema: {}, options: {}, files: {}, tools: "
         LIST(OBJECT("", "name: {}, description: {}, parameters: {}, strict: {}"))) "\n";
 /* clang-format on */
 

@@ -501,6 +501,11 @@ static void connect_add(struct plan *plan, const char *space, struct bytes setti
     }
     EACH_ELEMENT (type, types)
         type_serve(plan, spec, space, TEXT(type));
+    if (!is_off(connect)) {
+        for (const char *const *verb = NAMES("rows", "read", "write"); *verb != NULL; verb++)
+            ADD(words, "pawl.file.%s", *verb);
+        permit(plan, spec, space, "serve:pawl.file.*");
+    }
     if (has_resources(settings, "api"))
         permit(plan, spec, space, "serve:api.*");
     if (has_resources(settings, "mail"))

@@ -9,6 +9,7 @@ enum { PARTS_MAX = 1000, BOUNDARY_BYTES_MAX = 70 };
 
 struct part {
     struct bytes name, content; /* `name.data` is NULL if there is no name */
+    struct bytes file_name, type;
     bool is_file, has_file_name;
     bool is_encoded; /* in base64 or quoted-printable */
 };
@@ -76,8 +77,17 @@ static void disposition_read(struct bytes rest, struct part *part)
         } else if (is_word(key, "filename") || is_word(key, "filename*")) {
             part->is_file = true;
             part->has_file_name |= value.size > 0;
+            if (is_word(key, "filename")) /* RFC 7578 forbids the encoded form */
+                part->file_name = value;
         }
     }
+}
+
+struct bytes multipart_file_name(struct bytes disposition)
+{
+    struct part part = {0};
+    disposition_read(disposition, &part);
+    return part.file_name;
 }
 
 /* Returns false if the headers do not end. */
@@ -93,6 +103,8 @@ static bool part_parse(struct bytes text, struct part *part_out)
             continue;
         if (is_word(header, "content-disposition"))
             disposition_read(line, part_out);
+        else if (is_word(header, "content-type"))
+            part_out->type = trimmed(line);
         else if (is_word(header, "content-transfer-encoding"))
             part_out->is_encoded =
                 !is_word(line, "7bit") && !is_word(line, "8bit") && !is_word(line, "binary");
@@ -100,7 +112,8 @@ static bool part_parse(struct bytes text, struct part *part_out)
     return text.size == 0; /* a part without content needs no empty line */
 }
 
-static enum pawl_error part_add(struct bytes text, size_t number, struct fields *fields,
+static enum pawl_error part_add(struct bytes text, size_t number,
+                                const struct multipart_store *store, struct fields *fields,
                                 struct pawl_diag *diag)
 {
     struct part part;
@@ -108,19 +121,19 @@ static enum pawl_error part_add(struct bytes text, size_t number, struct fields 
         return diag_fail(diag, PAWL_E_INVALID, "part %zu has no name, or its headers do not end",
                          number);
     /* A browser sends a file input without a file as an empty file without a name. */
-    if (part.is_file && (part.has_file_name || part.content.size > 0))
-        return diag_fail(diag, PAWL_E_UNSUPPORTED,
-                         "part %zu is a file, but only text fields are accepted; send the file's "
-                         "URL instead",
-                         number);
+    const bool is_file = part.is_file && (part.has_file_name || part.content.size > 0);
     if (part.is_encoded)
         return diag_fail(diag, PAWL_E_INVALID,
                          "part %zu has a Content-Transfer-Encoding; send it as plain UTF-8",
                          number);
-    if (!utf8_is_valid(part.name) || !utf8_is_valid(part.content))
+    if (!utf8_is_valid(part.name) || (!is_file && !utf8_is_valid(part.content)))
         return diag_fail(diag, PAWL_E_INVALID, "part %zu is not UTF-8", number);
 
     pack_string(&fields->pairs, part.name);
+    if (is_file)
+        return store->put(store->user,
+                          &(struct multipart_file){part.content, part.file_name, part.type},
+                          &fields->pairs, diag);
     pack_string(&fields->pairs, part.content);
     return PAWL_OK;
 }
@@ -128,14 +141,15 @@ static enum pawl_error part_add(struct bytes text, size_t number, struct fields 
 /* ---- the body ---- */
 
 /* `rest` follows the first boundary's line, and `delimiter` is a line break with the boundary. */
-static enum pawl_error parts_read(struct bytes rest, struct bytes delimiter, struct fields *fields,
+static enum pawl_error parts_read(struct bytes rest, struct bytes delimiter,
+                                  const struct multipart_store *store, struct fields *fields,
                                   struct pawl_diag *diag)
 {
     for (size_t number = 1; number <= PARTS_MAX; number++) {
         struct bytes text, padding;
         if (!until_take(&rest, delimiter, &text))
             return diag_fail(diag, PAWL_E_INVALID, "no boundary follows part %zu", number);
-        TRY(part_add(text, number, fields, diag));
+        TRY(part_add(text, number, store, fields, diag));
 
         if (bytes_have_prefix(rest, BYTES_LITERAL("--")))
             return PAWL_OK;
@@ -158,7 +172,8 @@ static bool is_empty_form(struct bytes body)
            bytes_equal(rest_of(body, body.size - 2), BYTES_LITERAL("--"));
 }
 
-enum pawl_error multipart_read(struct bytes body, struct buffer *value_out, struct pawl_diag *diag)
+enum pawl_error multipart_read(struct bytes body, const struct multipart_store *store,
+                               struct buffer *value_out, struct pawl_diag *diag)
 {
     uint8_t delimiter[sizeof "\r\n--" + BOUNDARY_BYTES_MAX] = "\r\n";
     struct bytes rest = trimmed(body), line = {0};
@@ -171,7 +186,7 @@ enum pawl_error multipart_read(struct bytes body, struct buffer *value_out, stru
             return diag_fail(diag, PAWL_E_INVALID,
                              "the first line must be a boundary, and end with CR LF");
         memcpy(delimiter + 2, line.data, line.size);
-        error = parts_read(rest, bytes_of(delimiter, 2 + line.size), &fields, diag);
+        error = parts_read(rest, bytes_of(delimiter, 2 + line.size), store, &fields, diag);
     }
 
     fields_take(&fields, value_out);

@@ -1,4 +1,4 @@
-/* The text fields of a multipart/form-data body (RFC 7578). Pure.
+/* The fields of a multipart/form-data body (RFC 7578). Pure.
  *
  * The boundary comes from the body's first line and not from the Content-Type, which no signature
  * covers. */
@@ -7,11 +7,24 @@
 
 #include "proto/value/value.h"
 
+struct multipart_file {
+    struct bytes content, name, type; /* any bytes */
+};
+
+struct multipart_store {
+    /* Appends the value that stands for the file. */
+    enum pawl_error (*put)(void *user, const struct multipart_file *file, struct buffer *value_out,
+                           struct pawl_diag *diag);
+    void *user;
+};
+
 /* Returns true if the body starts with a boundary, which JSON never does. */
 bool multipart_has_boundary(struct bytes body);
-/* Appends a map of strings, with a list for each repeated name. Returns PAWL_E_UNSUPPORTED for a
- * file, PAWL_E_INVALID for a malformed or incomplete body, and PAWL_E_LIMIT for too many parts. */
-MUST_USE enum pawl_error multipart_read(struct bytes body, struct buffer *value_out,
-                                        struct pawl_diag *diag);
+/* Appends a map of strings and files, with a list for each repeated name. Returns PAWL_E_INVALID
+ * for a malformed or incomplete body, PAWL_E_LIMIT for too many parts, or an error of the store. */
+MUST_USE enum pawl_error multipart_read(struct bytes body, const struct multipart_store *store,
+                                        struct buffer *value_out, struct pawl_diag *diag);
+/* Returns the file name in the value of a Content-Disposition header, or an empty view. */
+struct bytes multipart_file_name(struct bytes disposition);
 
 #endif

@@ -163,12 +163,23 @@ static enum pawl_error reader_fail(const struct reader *reader, struct pawl_diag
                      is_own ? reader->cause : XML_ErrorString(error), remedy_of(error));
 }
 
-enum pawl_error xml_read(struct bytes text, struct buffer *value_out, struct pawl_diag *diag)
+/* Templates often leave an empty line before the declaration, where XML allows nothing. */
+static struct bytes declaration_find(struct bytes text)
 {
+    struct bytes rest = text;
+    while (rest.size > 0 && memchr(" \t\r\n", rest.data[0], 4) != NULL)
+        rest = bytes_of(rest.data + 1, rest.size - 1);
+    return bytes_have_prefix(rest, BYTES_LITERAL("<?xml ")) ? rest : text;
+}
+
+static enum pawl_error document_parse(struct bytes text, const char *encoding,
+                                      struct buffer *value_out, struct pawl_diag *diag)
+{
+    text = declaration_find(text);
     if (text.size > BUFFER_BYTES_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "the document exceeds %zu MiB",
                          BUFFER_BYTES_MAX >> 20);
-    struct reader reader = {.parser = XML_ParserCreate(NULL)};
+    struct reader reader = {.parser = XML_ParserCreate(encoding)};
     if (reader.parser == NULL)
         return PAWL_E_NO_MEMORY;
     XML_SetUserData(reader.parser, &reader);
@@ -188,4 +199,14 @@ enum pawl_error xml_read(struct bytes text, struct buffer *value_out, struct paw
         element_done(&reader.open[i]);
     XML_ParserFree(reader.parser);
     return error == PAWL_OK && value_out->is_failed ? PAWL_E_NO_MEMORY : error;
+}
+
+enum pawl_error xml_read(struct bytes text, struct buffer *value_out, struct pawl_diag *diag)
+{
+    return document_parse(text, NULL, value_out, diag);
+}
+
+enum pawl_error xml_read_utf8(struct bytes text, struct buffer *value_out, struct pawl_diag *diag)
+{
+    return document_parse(text, "UTF-8", value_out, diag);
 }

@@ -12,5 +12,8 @@
  * an error, `value_out` may hold a part of a value. */
 MUST_USE enum pawl_error xml_read(struct bytes text, struct buffer *value_out,
                                   struct pawl_diag *diag);
+/* The same for text that is already decoded, whatever encoding it declares. */
+MUST_USE enum pawl_error xml_read_utf8(struct bytes text, struct buffer *value_out,
+                                       struct pawl_diag *diag);
 
 #endif

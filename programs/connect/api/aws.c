@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -196,6 +197,10 @@ static enum pawl_error canonical_build(struct signing *signing)
 
     const char *host = strstr(url.text, "://") + 3, *path = host + strcspn(host, "/");
     hash_format(request->body, body_hash);
+    if (request->stream != NULL)
+        snprintf(body_hash, sizeof body_hash, "%s",
+                 bytes_string(request->stream_sha256).size > 0 ? request->stream_sha256
+                                                               : "UNSIGNED-PAYLOAD");
     TRY(request_header(call, request, KEY("Host"), bytes_of(host, (size_t)(path - host)), true));
     TRY(request_header(call, request, KEY("X-Amz-Date"), bytes_string(signing->timestamp), true));
     TRY(request_header(call, request, KEY("X-Amz-Content-Sha256"), bytes_string(body_hash), true));

@@ -5,6 +5,7 @@
 #include "client/worker/assignment.h"
 #include "programs/connect/api/credentials.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/http/attach.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
@@ -31,7 +32,7 @@ static enum pawl_error names_check(struct call *call)
 {
     const bool is_operation = has_argument(call, "operation");
     const char *const *common =
-        NAMES("headers", "body", "output", "redact", "redirect", "repeatable");
+        NAMES("headers", "body", "file", "files", "output", "redact", "redirect", "repeatable");
     const char *const *own =
         is_operation ? NAMES("operation", "parameters") : NAMES("method", "path", "query");
     struct bytes name, value;
@@ -40,7 +41,7 @@ static enum pawl_error names_check(struct call *call)
         if (!is_listed(name, common) && !is_listed(name, own))
             return call_refuse(call, "configuration",
                                "unknown argument '%s'; the arguments are %s, headers, body, "
-                               "output, redact, redirect and repeatable",
+                               "file, files, output, redact, redirect and repeatable",
                                call_quote(call, name),
                                is_operation ? "operation, parameters" : "method, path, query");
     return PAWL_OK;
@@ -72,8 +73,10 @@ static enum pawl_error arguments_check(struct call *call)
     TRY(kind_check(call, "repeatable", VALUE_BOOL, "true or false"));
 
     const struct bytes form = value_map_string(call->arguments, KEY("output"));
-    if (has_argument(call, "output") && !is_listed(form, NAMES("content", "response", "raw")))
-        return call_refuse(call, "configuration", "'output' must be content, response or raw");
+    if (has_argument(call, "output") &&
+        !is_listed(form, NAMES("content", "response", "raw", "file", "xml")))
+        return call_refuse(call, "configuration",
+                           "'output' must be content, response, raw, file or xml");
     return PAWL_OK;
 }
 
@@ -249,6 +252,7 @@ enum pawl_error api_run(struct call *call, const struct api *api, struct buffer 
 
     struct request request = {.service = &credentials.service};
     TRY(request_headers_read(call, call->arguments, &request));
+    TRY(attach_files(call, &request));
     TRY(content_type_add(call, &credentials, &request));
     TRY(has_argument(call, "operation") ? operation_request(call, api, &request)
                                         : path_request(call, api, &request));

@@ -12,9 +12,12 @@
 #include "programs/connect/call/secrets.h"
 
 struct client;
+struct file_store;
 struct http_settings;
 struct kept;
 struct kept_lock;
+struct model_files;
+struct stream;
 
 enum http_result {
     HTTP_RESULT_2XX,
@@ -33,6 +36,7 @@ struct connector {
     struct reach reach;
     bool serves_mcp_stdio;
     const struct http_settings *http; /* NULL: none */
+    struct file_store *store;
     _Atomic uint64_t http_results[HTTP_RESULT_COUNT];
     struct running_list running;
     pthread_mutex_t mutex;   /* over what follows */
@@ -63,6 +67,8 @@ struct call {
     bool has_succeeded;     /* the service or program has: only the result can still fail */
     bool is_unconfirmed;    /* a redirect of this write did not lead to its result */
     bool is_unrepeatable;   /* at most once, although the definition does not say so */
+    struct stream *streams; /* which may have open files; see streams_close */
+    struct model_files *model_files; /* NULL: none */
     struct effect effect;
     const struct answer *acceptance; /* the HTTP response by which the effect is done, or NULL */
     struct pawl_problem problem;

@@ -12,6 +12,7 @@
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
 #include "proto/text/callback_token.h"
+#include "proto/text/files_guard.h"
 #include "proto/text/json.h"
 
 /* One step's arguments being filled. */
@@ -205,6 +206,10 @@ static enum pawl_error secret_read(const struct filling *filling, struct bytes w
     if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY || head.count == 0 ||
         value_take(&cursor, &part) != PAWL_OK || !value_string(part, &name))
         return diag_fail(filling->diag, PAWL_E_INVALID, "a secret without a name");
+    if (bytes_equal(name, BYTES_LITERAL(FILES_GUARD))) {
+        *value_out = value_null;
+        return PAWL_OK;
+    }
     if (filling->callback_url.size > 0 && bytes_equal(name, filling->callback_secret))
         text = filling->callback_url;
     else

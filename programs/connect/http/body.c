@@ -1,5 +1,6 @@
 #include "programs/connect/http/body.h"
 
+#include "programs/common/files/reference.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/binary.h"
 #include "programs/connect/http/charset.h"
@@ -131,6 +132,11 @@ static enum pawl_error part_add(struct call *call, struct request *request, stru
     const bool is_marked = binary_is_marked(value);
     struct part part = {.name = arena_string(&call->arena, name),
                         .is_file = is_marked || value_map_is_true(options, KEY("isFile"))};
+    if (file_reference_is(value) && !content_is_json(type))
+        return call_refuse(call, "configuration",
+                           "the field '%s' is a file reference; move it to 'files' to send the "
+                           "file; no request was sent",
+                           call_quote(call, name));
     if (is_marked) {
         TRY(marked_check(call, value, true));
         if (value_map_string(value, KEY("filename")).size > 0)
@@ -242,6 +248,12 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
     bool is_marked = binary_is_marked(value);
     if (strcmp(request->method, "HEAD") == 0)
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
+    /* A service would accept the reference in place of the file, and the run would not notice. */
+    const struct header *given = request_find_header(request, "content-type");
+    if (file_reference_is(value) && (given == NULL || !content_is_json(bytes_string(given->value))))
+        return call_refuse(call, "configuration",
+                           "the body is a file reference; pass it as 'file' to send the file, or "
+                           "set a JSON Content-Type to send the reference; no request was sent");
     TRY(request_header(call, request, KEY("Content-Type"),
                        is_string   ? KEY("text/plain; charset=utf-8")
                        : is_marked ? KEY("application/octet-stream")

@@ -4,6 +4,7 @@
 #include <float.h>
 #include <strings.h>
 
+#include "programs/common/formats/xml.h"
 #include "programs/common/rules/numbers.h"
 #include "programs/connect/http/charset.h"
 #include "proto/base/limits.h"
@@ -193,6 +194,20 @@ enum pawl_error content_read_exact(struct bytes body, struct bytes type, struct 
     const bool is_failed = text.is_failed || value_out->is_failed;
     buffer_done(&text);
     return error == PAWL_OK && is_failed ? PAWL_E_NO_MEMORY : error;
+}
+
+enum pawl_error content_read_xml(struct bytes body, struct bytes type, struct buffer *value_out,
+                                 struct pawl_diag *diag)
+{
+    struct buffer text = {0};
+    /* iconv knows more encodings than the parser, which explains what remains undecoded. */
+    const bool is_decoded = content_decode(body, type, true, &text);
+
+    const enum pawl_error error = text.is_failed ? PAWL_E_NO_MEMORY
+                                  : is_decoded ? xml_read_utf8(buffer_bytes(&text), value_out, diag)
+                                               : xml_read(body, value_out, diag);
+    buffer_done(&text);
+    return error;
 }
 
 /* Most responses have no number that a double could round, and need no second reading. */

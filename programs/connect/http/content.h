@@ -35,6 +35,9 @@ MUST_USE enum pawl_error content_read(struct bytes body, struct bytes type,
  * text that cannot be decoded is PAWL_E_INVALID. It also knows more types of JSON and text. */
 MUST_USE enum pawl_error content_read_exact(struct bytes body, struct bytes type,
                                             struct buffer *value_out, struct pawl_diag *diag);
+/* Appends a body as XML, whatever its type. Returns the errors of xml_read. */
+MUST_USE enum pawl_error content_read_xml(struct bytes body, struct bytes type,
+                                          struct buffer *value_out, struct pawl_diag *diag);
 /* Returns what content_read loses of this body, as the end of a sentence, or NULL. */
 const char *content_loss(struct bytes body, struct bytes type);
 /* Appends a body in base64 in any case. */

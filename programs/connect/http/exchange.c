@@ -10,9 +10,11 @@
 #include "programs/common/transfer/transfer.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
+#include "programs/connect/http/download.h"
 #include "programs/connect/http/redirect.h"
 #include "programs/connect/http/url.h"
 #include "programs/connect/route/route.h"
+#include "programs/connect/upload/stream.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
@@ -173,12 +175,31 @@ static size_t body_take(char *data, size_t size, size_t count, void *user)
     struct exchange *exchange = user;
     const struct request *request = exchange->request;
     (void)size; /* 1 */
+    if (request->download != NULL && exchange->answer.status / 100 == 2)
+        return download_write(request->download, &exchange->answer, bytes_of(data, count)) ? count
+                                                                                           : 0;
+
     buffer_append(&exchange->body, data, count);
     exchange->is_too_large = exchange->body.is_failed;
     exchange->has_enough =
         request->is_enough != NULL && !exchange->is_too_large &&
         request->is_enough(request->user_data, &exchange->answer, buffer_bytes(&exchange->body));
     return exchange->is_too_large || exchange->has_enough ? 0 : count;
+}
+
+static size_t body_give(char *data, size_t size, size_t count, void *stream)
+{
+    size_t given;
+    return stream_read(stream, data, size * count, &given) ? given : CURL_READFUNC_ABORT;
+}
+
+static int body_seek(void *stream, curl_off_t offset, int origin)
+{
+    if (offset != 0 || origin != SEEK_SET)
+        return CURL_SEEKFUNC_CANTSEEK;
+
+    stream_rewind(stream);
+    return CURL_SEEKFUNC_OK;
 }
 
 /* content-type and CONTENT-TYPE are Content-Type. */
@@ -292,15 +313,29 @@ static struct curl_slist *headers_make(const struct request *request)
     return list;
 }
 
+static CURLcode part_data_set(curl_mimepart *part, const struct part *given)
+{
+    if (given->stream == NULL)
+        return curl_mime_data(part, (const char *)given->data.data, given->data.size);
+
+    stream_rewind(given->stream);
+    return curl_mime_data_cb(part, (curl_off_t)stream_size(given->stream), body_give, body_seek,
+                             NULL, given->stream);
+}
+
 /* Returns NULL if there is no memory. */
 static curl_mime *multipart_make(CURL *curl, const struct request *request)
 {
     curl_mime *mime = curl_mime_init(curl);
-    for (size_t i = 0; i < request->part_count && mime != NULL; i++) {
-        const struct part *given = &request->parts[i];
+    /* Files come in a second round, because services such as S3 ignore the fields after one. */
+    for (size_t i = 0; i < 2 * request->part_count && mime != NULL; i++) {
+        const struct part *given = &request->parts[i % request->part_count];
+        if ((given->stream != NULL) != (i >= request->part_count))
+            continue;
+
         curl_mimepart *part = curl_mime_addpart(mime);
         if (curl_mime_name(part, given->name) != CURLE_OK ||
-            curl_mime_data(part, (const char *)given->data.data, given->data.size) != CURLE_OK ||
+            part_data_set(part, given) != CURLE_OK ||
             (given->type[0] != '\0' && curl_mime_type(part, given->type) != CURLE_OK) ||
             (given->is_file && curl_mime_filename(part, given->filename) != CURLE_OK)) {
             curl_mime_free(mime);
@@ -317,6 +352,15 @@ static void method_set(CURL *curl, const struct request *request, curl_mime *mul
                           strcmp(request->method, "PATCH") == 0;
     if (multipart != NULL) {
         curl_easy_setopt(curl, CURLOPT_MIMEPOST, multipart);
+    } else if (request->stream != NULL) {
+        stream_rewind(request->stream);
+        curl_easy_setopt(curl, CURLOPT_POST, 1L);
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
+                         (curl_off_t)stream_size(request->stream));
+        curl_easy_setopt(curl, CURLOPT_READFUNCTION, body_give);
+        curl_easy_setopt(curl, CURLOPT_READDATA, request->stream);
+        curl_easy_setopt(curl, CURLOPT_SEEKFUNCTION, body_seek);
+        curl_easy_setopt(curl, CURLOPT_SEEKDATA, request->stream);
     } else if (has_body) {
         curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)request->body.size);
         curl_easy_setopt(curl, CURLOPT_POSTFIELDS,
@@ -426,6 +470,9 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
     const char *const why = code == CURLE_ABORTED_BY_CALLBACK ? "it would have to be sent again"
                             : exchange->trouble[0] != '\0'    ? exchange->trouble
                                                               : curl_easy_strerror(code);
+    TRY(streams_check(call));
+    if (exchange->request->download != NULL)
+        TRY(download_check(exchange->request->download));
     if (is_blocked(exchange) && exchange->is_unsealed)
         return call_refuse(call, "authorization",
                            "%s is not asked without TLS; --allow and the name of its host have "
@@ -570,6 +617,8 @@ static enum pawl_error ask_one(struct call *call, const struct request *request,
         .call = call, .request = request, .body = {.limit = RESPONSE_BYTES_MAX}};
     if (!url_parse(&call->arena, NULL, request->uri, &exchange.url))
         return trouble_tell(&exchange, CURLE_URL_MALFORMAT);
+    if (request->download != NULL)
+        TRY(download_prepare(request->download));
     exchange.is_unsealed = call->is_sealed && strcasecmp(exchange.url.scheme, "https") != 0;
     struct client *client = client_take(call->connector, call->is_resource);
     if (client == NULL)

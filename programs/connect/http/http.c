@@ -1,9 +1,11 @@
 #include "programs/connect/http/http.h"
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/http/attach.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
+#include "programs/connect/http/download.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/result.h"
@@ -81,10 +83,36 @@ static enum pawl_error content_pack(struct call *call, const struct request *req
     return error;
 }
 
+static enum pawl_error xml_pack(struct call *call, const struct answer *answer, struct buffer *out)
+{
+    struct pawl_diag diag = {0};
+    const enum pawl_error error = content_read_xml(answer->body, answer->type, out, &diag);
+
+    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
+        return call_refuse(call, "communication", "the response cannot be read as XML: %s",
+                           diag.text);
+    return error;
+}
+
+static enum pawl_error file_pack(struct call *call, const struct request *request,
+                                 const struct answer *answer, struct buffer *out)
+{
+    const enum pawl_error error = download_finish(request->download, answer, out);
+
+    /* A read can be repeated once the store is back. */
+    if (error != PAWL_OK && !request->is_write && !call->problem.is_final)
+        call->has_succeeded = false;
+    return error;
+}
+
 static enum pawl_error answer_pack(struct call *call, const struct request *request,
                                    const struct answer *answer, struct buffer *out)
 {
     const struct bytes form = value_map_string(call->arguments, BYTES_LITERAL("output"));
+    if (request->download != NULL)
+        return file_pack(call, request, answer, out);
+    if (bytes_equal(form, BYTES_LITERAL("xml")))
+        return xml_pack(call, answer, out);
     if (bytes_equal(form, BYTES_LITERAL("raw"))) {
         content_raw(answer->body, out);
         return PAWL_OK;
@@ -140,8 +168,8 @@ static enum pawl_error answer_mask(struct call *call, const struct named_service
 
 /* ---- the step ---- */
 
-enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
-                          struct buffer *output)
+static enum pawl_error request_send(struct call *call, struct request *request,
+                                    struct bytes authentication, struct buffer *output)
 {
     const bool keeps_redirects = value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
     struct answer answer = {.status = 0};
@@ -172,12 +200,29 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
     return request->service != NULL ? result_check(call, output) : result_fit(call, output);
 }
 
+enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
+                          struct buffer *output)
+{
+    const struct bytes form = value_map_string(call->arguments, BYTES_LITERAL("output"));
+    struct download download = {
+        .call = call, .secrets = request->service != NULL ? &request->service->carried : NULL};
+    if (strcmp(request->method, "HEAD") == 0 && request->has_body)
+        return call_refuse(call, "configuration", "a HEAD request cannot have a body");
+
+    request->download = bytes_equal(form, BYTES_LITERAL("file")) ? &download : NULL;
+    const enum pawl_error error = request_send(call, request, authentication, output);
+    request->download = NULL;
+    download_done(&download);
+    return error;
+}
+
 enum pawl_error http_run(struct call *call, struct buffer *output)
 {
     const struct bytes body = value_map_part(call->arguments, BYTES_LITERAL("body"));
     struct request request;
     struct bytes authentication;
     TRY(request_read(call, call->arguments, &request, &authentication));
+    TRY(attach_files(call, &request));
     if (value_kind_of(body) != VALUE_NULL)
         TRY(body_set(call, &request, body, bytes_of(NULL, 0)));
     return http_send(call, &request, authentication, output);

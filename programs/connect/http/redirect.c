@@ -82,6 +82,7 @@ static enum pawl_error method_change(struct call *call, struct request *request,
     request->method = "GET";
     request->has_body = false;
     request->body = bytes_of(NULL, 0);
+    request->stream = NULL;
     request->part_count = 0;
     return headers_filter(call, request, describes_body);
 }

@@ -9,10 +9,12 @@ struct part {
     const char *name;
     const char *type; /* empty: plain text */
     struct bytes data;
+    struct stream *stream; /* instead of `data`, or NULL */
     bool is_file;
     const char *filename; /* if it is a file */
 };
 
+struct download;
 struct request;
 
 /* The resource to which a request goes. */
@@ -34,18 +36,21 @@ struct request {
     size_t own_count; /* the first of them are the definition's */
     bool has_body;
     struct bytes body;
-    struct part *parts; /* instead of `body` */
+    struct stream *stream;     /* instead of `body`, or NULL */
+    const char *stream_sha256; /* in hexadecimal; NULL or empty: unknown */
+    struct part *parts;        /* instead of `body` */
     size_t part_count, part_capacity;
     const char *user, *password;   /* NULL: none */
     struct bytes encoded_password; /* with the user, as basic authentication sends them */
     struct bytes token;            /* of the cache, which must drop it if it is rejected */
     bool is_digest;
-    enum key_use key;        /* before the first transmission of this attempt */
-    bool is_token_cached;    /* its access token is older than this call */
-    bool is_write;           /* it carries out the step, and counts towards call->effect */
-    bool is_at_most_once;    /* it is never sent a second time */
-    bool is_uninterruptible; /* it runs to its end even if the step is cancelled */
-    uint64_t timeout_ms;     /* 0: the default of exchange.h */
+    enum key_use key;          /* before the first transmission of this attempt */
+    bool is_token_cached;      /* its access token is older than this call */
+    bool is_write;             /* it carries out the step, and counts towards call->effect */
+    bool is_at_most_once;      /* it is never sent a second time */
+    bool is_uninterruptible;   /* it runs to its end even if the step is cancelled */
+    struct download *download; /* takes the body of a successful response, or NULL */
+    uint64_t timeout_ms;       /* 0: the default of exchange.h */
     /* Optional. Sees the body received so far, and returns true to end the response there. */
     bool (*is_enough)(void *user_data, const struct answer *answer, struct bytes body);
     void *user_data;

@@ -7,6 +7,7 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/oauth.h"
+#include "programs/connect/mail/attachment.h"
 #include "programs/connect/mail/smtp.h"
 #include "programs/connect/mail/table.h"
 #include "proto/text/base64.h"
@@ -18,8 +19,8 @@ enum { HEADER_BYTES_MAX = 2000, ID_HASH_BYTES = 16, ID_BYTES = 300 };
 
 static enum pawl_error keys_check(struct call *call)
 {
-    static const char *const keys[] = {"to",   "cc",   "bcc",   "replyTo", "subject",
-                                       "text", "html", "table", NULL};
+    static const char *const keys[] = {"to",   "cc",   "bcc",   "replyTo",     "subject",
+                                       "text", "html", "table", "attachments", NULL};
     struct bytes name, value;
     for (struct value_cursor members = members_of(call->arguments);
          member_next(&members, &name, &value);) {
@@ -29,7 +30,7 @@ static enum pawl_error keys_check(struct call *call)
         if (*key == NULL)
             return call_refuse(call, "configuration",
                                "unknown argument '%s'; a mail has to, cc, bcc, replyTo, subject, "
-                               "text, html and table",
+                               "text, html, table and attachments",
                                call_quote(call, name));
     }
     return PAWL_OK;
@@ -271,15 +272,11 @@ enum pawl_error mail_run(struct call *call, const struct mail_account *account,
     struct message message = {
         .id = id, .date = (time_t)(clock_wall_us() / 1000000), .from = account->from};
     struct submission submission = {.account = account};
-    struct buffer content = {0};
     TRY(message_read(call, &message));
     id_write(call, &account->from, id);
     for (size_t i = 0; i < message.recipients.count; i++)
         address_add(&submission, message.recipients.at[i].address);
-    message_write(&message, &content);
-    submission.content = arena_take(&call->arena, &content);
-    if (submission.content.data == NULL)
-        return PAWL_E_NO_MEMORY;
+    TRY(message_stream(call, &message, &submission.content));
     TRY(submit(call, &submission));
     result_pack(id, &submission, output);
     return PAWL_OK;

@@ -140,10 +140,11 @@ static void part_write(const char *type, struct bytes text, struct buffer *out)
     quoted_printable_write(text, out);
 }
 
-void message_write(const struct message *message, struct buffer *out)
+void message_write(const struct message *message, const char *envelope, struct buffer *out)
 {
     const bool has_both = message->text.data != NULL && message->html.data != NULL;
     headers_write(message, out);
+    put(out, envelope);
     if (has_both)
         put(out, "Content-Type: multipart/alternative; boundary=\"" BOUNDARY "\"\r\n\r\n"
                  "--" BOUNDARY "\r\n");

@@ -24,7 +24,8 @@ struct message {
     struct bytes text, html; /* `data` is NULL for one that is absent */
 };
 
-/* Appends the message as short lines of ASCII, none of which starts with a dot. */
-void message_write(const struct message *message, struct buffer *out);
+/* Appends the message as short lines of ASCII, none of which starts with a dot. `envelope` comes
+ * between the headers and those of the text, which it can make the first of several parts. */
+void message_write(const struct message *message, const char *envelope, struct buffer *out);
 
 #endif

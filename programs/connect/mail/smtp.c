@@ -6,6 +6,7 @@
 
 #include "programs/common/transfer/transfer.h"
 #include "programs/connect/http/kept.h"
+#include "programs/connect/upload/stream.h"
 #include "proto/base/utf8.h"
 
 enum {
@@ -38,7 +39,8 @@ struct session {
 
 static bool is_sent(const struct session *session)
 {
-    return session->sent_bytes > 0 && session->sent_bytes == session->submission->content.size;
+    return session->sent_bytes > 0 &&
+           session->sent_bytes == stream_size(session->submission->content);
 }
 
 /* Few sessions log in concurrently, so that a burst of steps with a stale password does not lock
@@ -140,12 +142,10 @@ static size_t line_take(char *data, size_t size, size_t count, void *user)
 static size_t content_give(char *data, size_t size, size_t count, void *user)
 {
     struct session *session = user;
-    const struct bytes content = session->submission->content;
-    const size_t left = content.size - session->sent_bytes;
-    const size_t given = left < size * count ? left : size * count;
-    if (call_is_cancelled(session->call))
+    size_t given;
+    if (call_is_cancelled(session->call) ||
+        !stream_read(session->submission->content, data, size * count, &given))
         return CURL_READFUNC_ABORT;
-    memcpy(data, content.data + session->sent_bytes, given);
     session->sent_bytes += given;
     if (given > 0 && is_sent(session)) /* a server discards an incomplete message */
         effect_send(&session->call->effect);
@@ -174,7 +174,7 @@ static void options_set(CURL *curl, struct session *session, struct curl_slist *
                      (long)(submission->account->has_tls ? CURLUSESSL_ALL : CURLUSESSL_NONE));
     curl_easy_setopt(curl, CURLOPT_PROXY, "");
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-    curl_easy_setopt(curl, CURLOPT_CONNECT_ONLY, (long)(submission->content.size == 0));
+    curl_easy_setopt(curl, CURLOPT_CONNECT_ONLY, (long)(submission->content == NULL));
     if (session->call->task == NULL || pawl_task_deadline_ms(session->call->task) == 0)
         curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
     curl_easy_setopt(curl, CURLOPT_USERNAME, submission->account->user);
@@ -190,7 +190,9 @@ static void options_set(CURL *curl, struct session *session, struct curl_slist *
     curl_easy_setopt(curl, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);
 #endif
     curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
-    curl_easy_setopt(curl, CURLOPT_INFILESIZE_LARGE, (curl_off_t)submission->content.size);
+    curl_easy_setopt(
+        curl, CURLOPT_INFILESIZE_LARGE,
+        (curl_off_t)(submission->content != NULL ? stream_size(submission->content) : 0));
     curl_easy_setopt(curl, CURLOPT_READFUNCTION, content_give);
     curl_easy_setopt(curl, CURLOPT_READDATA, session);
     curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, line_take);
@@ -244,6 +246,7 @@ static enum pawl_error failure_note(const struct session *session, CURLcode code
     const char *url = session->submission->account->url;
     const char *why = session->trouble[0] != '\0' ? session->trouble : curl_easy_strerror(code);
     const unsigned status = session->refusal.code;
+    TRY(streams_check(call));
     if (status != 0) {
         (void)call_fail(call, status >= 530 && status <= 535 ? "authentication" : "communication",
                         "%s %s %s (%s); no mail was sent", url,
@@ -281,8 +284,7 @@ enum pawl_error smtp_submit(struct call *call, struct submission *submission)
     const CURLcode code = mechanisms_try(&session, recipients);
     curl_slist_free_all(recipients);
     buffer_done(&session.lines);
-    const bool has_succeeded =
-        submission->content.size > 0 ? session.is_accepted : code == CURLE_OK;
+    const bool has_succeeded = submission->content != NULL ? session.is_accepted : code == CURLE_OK;
     const enum pawl_error error = has_succeeded ? PAWL_OK : failure_note(&session, code);
     if ((code == CURLE_LOGIN_DENIED || code == CURLE_AUTH_ERROR) &&
         session.refusal.code / 100 != 4 && submission->account->user != NULL)

@@ -14,8 +14,8 @@ struct smtp_reply {
 struct submission {
     const struct mail_account *account;
     const char *password;
-    const char *token;    /* of OAuth; if not NULL, it is sent instead of the password */
-    struct bytes content; /* empty: only log in */
+    const char *token;      /* of OAuth; if not NULL, it is sent instead of the password */
+    struct stream *content; /* NULL: only log in */
     const char *addresses[RECIPIENTS_MAX];
     struct smtp_reply replies[RECIPIENTS_MAX]; /* to each address; set by smtp_submit */
     size_t address_count;

@@ -1,5 +1,6 @@
 #include "programs/connect/model/model.h"
 
+#include "programs/connect/model/attachment.h"
 #include "programs/connect/model/completion.h"
 #include "programs/connect/model/unwrap.h"
 
@@ -49,6 +50,7 @@ enum pawl_error model_run(struct call *call, struct provider *provider, struct b
     if (!login_admit(provider->login, call))
         return PAWL_E_NOT_READY;
     TRY(prompt_read(call, &prompt));
+    TRY(attachments_add(call, &prompt.messages));
     enum pawl_error error = ask(call, provider, &prompt, &usage, &completion, &reason);
     if (error == PAWL_E_INVALID) {
         TRY(prompt_correct(call, &prompt, completion.message, reason.text));

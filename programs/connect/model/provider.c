@@ -8,6 +8,7 @@
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/url.h"
+#include "programs/connect/model/attachment.h"
 
 #define COMPLETIONS_PATH "/chat/completions"
 
@@ -246,6 +247,7 @@ static enum pawl_error body_post(struct call *call, const struct provider *provi
     struct bytes policy;
     if (request.body.data == NULL)
         return PAWL_E_NO_MEMORY;
+    TRY(attachments_stream(call, request.body, &request.stream));
     TRY(policy_make(call, provider, &policy));
     TRY(request_header(call, &request, KEY("Content-Type"), KEY("application/json"), false));
     if (call->task != NULL)

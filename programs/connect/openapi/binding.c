@@ -94,6 +94,18 @@ static bool is_body_apart(const struct binding *binding, struct bytes parameter)
             value_kind_of(binding->body_argument) != VALUE_NULL);
 }
 
+/* Returns true if the step's argument `file` or `files` supplies the parameter. */
+static bool is_attached(const struct binding *binding, struct bytes parameter)
+{
+    const struct request *request = binding->request;
+    const struct bytes name = value_map_string(parameter, KEY("name"));
+
+    for (size_t i = 0; i < request->part_count && is_in(parameter, "form"); i++)
+        if (bytes_equal(bytes_string(request->parts[i].name), name))
+            return true;
+    return request->has_body && is_in(parameter, "body");
+}
+
 /* A field that takes one string gets a list as JSON, like the `blocks` of Slack. */
 static enum pawl_error field_bind(struct binding *binding, struct bytes parameter,
                                   struct bytes value)
@@ -123,7 +135,7 @@ static enum pawl_error parameter_bind(struct binding *binding, struct bytes para
         binding->is_for_resource && (is_in(parameter, "header") || is_in(parameter, "query"));
     if (value_kind_of(value) == VALUE_NULL || is_shadowed) {
         if (!value_map_is_true(parameter, KEY("required")) || may_be_added ||
-            (is_body && binding->member_count > 0))
+            (is_body && binding->member_count > 0) || is_attached(binding, parameter))
             return PAWL_OK;
         return call_refuse(binding->call, "configuration", "the operation needs the parameter '%s'",
                            call_quote(binding->call, name));
@@ -236,6 +248,9 @@ static enum pawl_error body_bind(struct binding *binding)
     struct bytes body = binding->body;
     if (body.size == 0 && binding->member_count == 0)
         return PAWL_OK;
+    if (binding->request->has_body && binding->request->part_count == 0)
+        return call_refuse(binding->call, "configuration",
+                           "'file' is the whole body, but 'parameters' has fields for it too");
     TRY(media_type_bind(binding));
     const struct header *type = request_find_header(binding->request, "content-type");
     if (body.size == 0) {

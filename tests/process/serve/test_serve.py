@@ -42,7 +42,7 @@ def test_one_file_runs_every_part(test: Any) -> None:
             if name != 'formation'} == {
         'stats': ['*/read'], 'traces': ['*/read'],
         'hooks': ['hr/start', 'shop/callback', 'shop/start'],
-        'connect': ['shop/serve:http', 'shop/serve:openapi']}
+        'connect': ['shop/serve:http', 'shop/serve:openapi', 'shop/serve:pawl.file.*']}
 
     machine.deploy('hr', 'hire', {'set': {'hired': True}})
     machine.deploy('shop', 'scan', {

@@ -79,6 +79,18 @@ class Stub:
         self.server.shutdown()
 
 
+def raw(content: bytes, media_type: str, headers: dict[str, str] | None = None) -> object:
+    """Returns an answer with a body of any bytes."""
+    def answer(_: Asked, handler: http.server.BaseHTTPRequestHandler) -> None:
+        handler.send_response(200)
+        for name, value in {'Content-Type': media_type, 'Content-Length': str(len(content)),
+                            'Connection': 'close', **(headers or {})}.items():
+            handler.send_header(name, value)
+        handler.end_headers()
+        handler.wfile.write(content)
+    return answer
+
+
 def basic(user, password):
     return 'Basic ' + base64.b64encode(f'{user}:{password}'.encode()).decode()
 

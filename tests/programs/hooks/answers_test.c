@@ -1,6 +1,7 @@
 /* What pawl hooks asks of the cluster for a request, and what it answers to the sender. */
 #include <sodium.h>
 
+#include "programs/common/files/store.h"
 #include "programs/common/rules/request.h"
 #include "programs/hooks/callback.h"
 #include "programs/hooks/webhook.h"
@@ -31,6 +32,19 @@ static enum pawl_error (*error_of_input)(const char *json);
 __typeof__(pawl_namespace) fake_namespace __asm__("__wrap_pawl_namespace");
 __typeof__(request_call) fake_call __asm__("__wrap_request_call");
 __typeof__(pawl_step_finish) fake_finish __asm__("__wrap_pawl_step_finish");
+__typeof__(file_store_put) fake_put __asm__("__wrap_file_store_put");
+
+static enum pawl_error store_error;
+
+enum pawl_error fake_put(struct file_store *store, const char *space, struct bytes data,
+                         struct bytes name, struct bytes type, struct file_reference *out,
+                         struct pawl_diag *diag)
+{
+    (void)store, (void)space, (void)diag;
+    *out = (struct file_reference){.space = "a", .id = "0", .size = data.size, .sha256 = "0"};
+    file_reference_label(out, name, type);
+    return store_error;
+}
 
 const char *fake_namespace(const struct pawl *pawl)
 {
@@ -467,9 +481,26 @@ static void test_xml_and_multipart_are_read_on_request(void **state)
     assert_string_equal(call_of(BODY("multipart"), multipart("other", "")).id, call.id);
     assert_string_not_equal(call_of(BODY("multipart"), multipart("b", "2")).id, call.id);
     assert_string_equal(call_of(BODY("multipart"), "a=1").json, call.json);
-    assert_int_equal(deliver(BODY("multipart"), multipart("b", "; filename=f"), PAWL_OK).status,
-                     415);
-    assert_null(sent.id);
+}
+
+static void test_a_delivery_has_no_effect_unless_its_files_are_stored(void **state)
+{
+    (void)state;
+    static const struct {
+        enum pawl_error error;
+        unsigned status;
+    } cases[] = {{PAWL_E_UNSUPPORTED, 503}, {PAWL_E_NOT_READY, 503}, {PAWL_E_QUOTA, 507},
+                 {PAWL_E_DISK_FULL, 507},   {PAWL_E_LIMIT, 413},     {PAWL_OK, 200}};
+
+    FOR_EACH (at, cases) {
+        store_error = at->error;
+        assert_int_equal(deliver(BODY("multipart"), multipart("b", "; filename=f"), PAWL_OK).status,
+                         at->status);
+        assert_int_equal(sent.id != NULL, at->error == PAWL_OK);
+        assert_int_equal(deliver(BODY("file"), "\xff", PAWL_OK).status, at->status);
+        assert_int_equal(sent.id != NULL, at->error == PAWL_OK);
+    }
+    assert_non_null(strstr(sent.json, "\"size\":1"));
 }
 
 #define SIGNED(rest)                                                                               \
@@ -601,6 +632,7 @@ int main(void)
         TEST(test_a_batch_gets_200_only_if_every_item_is_acknowledged),
         TEST(test_rules_see_the_listed_parameters_of_the_query),
         TEST(test_xml_and_multipart_are_read_on_request),
+        TEST(test_a_delivery_has_no_effect_unless_its_files_are_stored),
         TEST(test_a_file_rejects_settings_that_cannot_work),
         TEST(test_a_signed_form_is_the_same_delivery_in_any_order),
         TEST(test_a_file_has_limits_and_serves_only_its_exact_paths),

@@ -78,6 +78,27 @@ static void test_xml_is_rejected_with_its_cause(void **state)
 #define TEXT                PART("name=t", "1")
 #define END                 "--b--\r\n"
 
+static enum pawl_error file_describe(void *user, const struct multipart_file *file,
+                                     struct buffer *value_out, struct pawl_diag *diag)
+{
+    (void)user;
+    if (bytes_equal(file->content, BYTES_LITERAL("too large")))
+        return diag_fail(diag, PAWL_E_LIMIT, "the store is full");
+
+    pack_text(value_out, formatted("%.*s %.*s %zu", (int)file->name.size,
+                                   file->name.size > 0 ? (const char *)file->name.data : "",
+                                   (int)file->type.size,
+                                   file->type.size > 0 ? (const char *)file->type.data : "",
+                                   file->content.size));
+    return PAWL_OK;
+}
+
+static enum pawl_error form_read(struct bytes body, struct buffer *value_out,
+                                 struct pawl_diag *diag)
+{
+    return multipart_read(body, &(struct multipart_store){file_describe, NULL}, value_out, diag);
+}
+
 static void test_multipart_fields_become_strings(void **state)
 {
     (void)state;
@@ -86,18 +107,19 @@ static void test_multipart_fields_become_strings(void **state)
         {PART("name=\"z\"", "2") PART("name=\"a;b\"", " ë\r\n-- b\r\n") PART("NAME=z", "") END,
          "{\"a;b\":\" ë\\r\\n-- b\\r\\n\",\"z\":[\"2\",\"\"]}"},
         {"\r\n" PART("name=a\r\nContent-Type: application/json", "{}") "--b--", "{\"a\":\"{}\"}"},
-        {PART("name=f; filename=\"\"", "") END "epilogue", "{\"f\":\"\"}"}};
+        {PART("name=f; filename=\"\"", "") END "epilogue", "{\"f\":\"\"}"},
+        {PART("name=f; filename=\"a.txt\"\r\nContent-Type: a/b", "\xeb\r\n")
+             TEXT PART("name=f; filename=\"\"", "x") END,
+         "{\"f\":[\"a.txt a/b 3\",\"  1\"],\"t\":\"1\"}"}};
     FOR_EACH (at, cases)
-        assert_string_equal(outcome_of(multipart_read, bytes_string((*at)[0])), (*at)[1]);
+        assert_string_equal(outcome_of(form_read, bytes_string((*at)[0])), (*at)[1]);
 }
 
 static void test_multipart_is_rejected_with_its_cause(void **state)
 {
     (void)state;
     const char *const cases[][2] = {
-        {PART("name=f; filename=\"a.txt\"", "") TEXT END, "UNSUPPORTED: part 1 is a file"},
-        {TEXT PART("filename*=utf-8''a; name=f", "x") TEXT END, "part 2 is a file"},
-        {TEXT PART("name=f; filename=\"\"", "x") END, "part 2 is a file"},
+        {TEXT PART("name=f; filename=a", "too large") TEXT END, "LIMIT: the store is full"},
         {PART("name=a", "\xeb") END, "not UTF-8"},
         {PART("name=a\r\nContent-Transfer-Encoding: base64", "eA==") END, "plain UTF-8"},
         {PART("id=a", "x") END, "no name"},
@@ -106,11 +128,11 @@ static void test_multipart_is_rejected_with_its_cause(void **state)
         {formatted("%s" END, repeated(TEXT, 1000)), NULL},
         {formatted("%s" END, repeated(TEXT, 1001)), "LIMIT: it has more than 1000"}};
     FOR_EACH (at, cases)
-        rejection_check(multipart_read, (*at)[0], (*at)[1]);
+        rejection_check(form_read, (*at)[0], (*at)[1]);
 
     static const char whole[] = TEXT TEXT "--b--";
     for (int size = 0; size < (int)strlen(whole); size++)
-        rejection_check(multipart_read, formatted("%.*s", size, whole), "INVALID");
+        rejection_check(form_read, formatted("%.*s", size, whole), "INVALID");
 }
 
 int main(void)

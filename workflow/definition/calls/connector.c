@@ -39,6 +39,23 @@ static enum pawl_error http_check(const struct compile *compile, struct bytes no
     return PAWL_OK;
 }
 
+static enum pawl_error program_check(const struct compile *compile, struct bytes node)
+{
+    struct bytes part;
+    bool is_awaited = true;
+    if (node_get(node, "await", &part))
+        (void)value_boolean(part, &is_awaited);
+
+    const char *key = node_get(node, "inputs", &part) ? "inputs" : "outputs";
+    if (is_awaited || !node_get(node, key, &part))
+        return PAWL_OK;
+    return compile_fail(
+        compile, node_key(node, key), PAWL_E_INVALID,
+        FINDING(compile, CONFLICTING_KEYS, named_string("key", key),
+                named_string("otherKey", "await")),
+        "a program with '%s' must be awaited, because its folder ends with its step", key);
+}
+
 /* clang-format off */
 #define SHAPE(NAME, ...)  static const struct shape NAME = {__VA_ARGS__}
 #define END               {NULL, NULL, false}
@@ -60,7 +77,8 @@ SHAPE(named_texts, .takes = SHAPE_MAP, .inner = &text);
 SHAPE(computed_texts, .takes = SHAPE_MAP | SHAPE_EXPRESSION, .inner = &text);
 SHAPE(parameters, .takes = SHAPE_MAP | SHAPE_TEXT);
 SHAPE(some_parameters, .takes = SHAPE_MAP | SHAPE_TEXT, .check = parameters_check);
-SHAPE(output, .takes = SHAPE_WORD, WORDS("raw", "content", "response"));
+SHAPE(output, .takes = SHAPE_WORD, WORDS("raw", "content", "response", "file", "xml"));
+SHAPE(computed_map, .takes = SHAPE_MAP | SHAPE_EXPRESSION);
 
 /* ---- authentication ---- */
 
@@ -113,7 +131,8 @@ SHAPE(resource, .takes = SHAPE_MAP, FIELDS(MAYBE("name", text), NEEDED("endpoint
 SHAPE(http, .takes = SHAPE_MAP,
       FIELDS(NEEDED("method", text), NEEDED("endpoint", endpoint), MAYBE("headers", computed_texts),
              MAYBE("body", anything), MAYBE("query", computed_texts), MAYBE("output", output),
-             MAYBE("redirect", truth), MAYBE("exact", truth)),
+             MAYBE("redirect", truth), MAYBE("exact", truth), MAYBE("file", computed_map),
+             MAYBE("files", computed_map)),
       .check = http_check);
 
 SHAPE(openapi, .takes = SHAPE_MAP,
@@ -172,24 +191,43 @@ SHAPE(mcp, .takes = SHAPE_MAP,
              MAYBE("parameters", parameters), MAYBE("timeout", duration),
              NEEDED("transport", mcp_transport), MAYBE("client", mcp_client)));
 
+/* ---- files ---- */
+
+SHAPE(row_format, .takes = SHAPE_WORD, WORDS("csv", "jsonl"));
+SHAPE(file_rows, .takes = SHAPE_MAP,
+      FIELDS(NEEDED("file", computed_map), MAYBE("after", anything), MAYBE("limit", anything),
+             MAYBE("format", row_format), MAYBE("header", anything), MAYBE("delimiter", text),
+             MAYBE("encoding", text)));
+SHAPE(value_format, .takes = SHAPE_WORD, WORDS("text", "json", "xml"));
+SHAPE(file_read, .takes = SHAPE_MAP,
+      FIELDS(NEEDED("file", computed_map), MAYBE("format", value_format)));
+SHAPE(file_write, .takes = SHAPE_MAP,
+      FIELDS(NEEDED("name", text), MAYBE("type", text), MAYBE("text", text), MAYBE("$base64", text),
+             MAYBE("rows", anything), MAYBE("columns", anything), MAYBE("delimiter", text)),
+      .apart = {APART("rows", "text", "$base64")});
+
 /* ---- programs ---- */
 
 SHAPE(returned, .takes = SHAPE_WORD, WORDS("stdout", "stderr", "code", "all", "none"));
 #define PROGRAM(KEY, WHAT)                                                                         \
     FIELDS(NEEDED(KEY, WHAT), MAYBE("await", truth), MAYBE("return", returned))
+#define PROGRAM_WITH_FILES(KEY, WHAT)                                                              \
+    FIELDS(NEEDED(KEY, WHAT), MAYBE("await", truth), MAYBE("return", returned),                    \
+           MAYBE("inputs", computed_map), MAYBE("outputs", texts)),                                \
+    .check = program_check
 
 SHAPE(program_arguments, .takes = SHAPE_LIST | SHAPE_MAP | SHAPE_FREE_MAP, .inner = &text);
 SHAPE(shell_program, .takes = SHAPE_MAP,
       FIELDS(NEEDED("command", text), MAYBE("stdin", text), MAYBE("arguments", program_arguments),
              MAYBE("environment", members)));
-SHAPE(shell, .takes = SHAPE_MAP, PROGRAM("shell", shell_program));
+SHAPE(shell, .takes = SHAPE_MAP, PROGRAM_WITH_FILES("shell", shell_program));
 
 SHAPE(script_program, .takes = SHAPE_MAP,
       FIELDS(NEEDED("language", text), MAYBE("code", text), MAYBE("source", resource),
              MAYBE("stdin", text), MAYBE("arguments", program_arguments),
              MAYBE("environment", members)),
       .apart = {APART("code", "source")});
-SHAPE(script, .takes = SHAPE_MAP, PROGRAM("script", script_program));
+SHAPE(script, .takes = SHAPE_MAP, PROGRAM_WITH_FILES("script", script_program));
 
 SHAPE(cleanup, .takes = SHAPE_WORD, WORDS("always", "never", "eventually"));
 SHAPE(lifetime, .takes = SHAPE_MAP, FIELDS(NEEDED("cleanup", cleanup), MAYBE("after", duration)),
@@ -216,6 +254,9 @@ static const struct connector connectors[] = {
     {"asyncapi", &asyncapi, true, false},
     {"a2a", &a2a, true, false},
     {"mcp", &mcp, true, true},
+    {"pawl.file.rows", &file_rows, true, true},
+    {"pawl.file.read", &file_read, true, true},
+    {"pawl.file.write", &file_write, true, true},
     {"shell", &shell, false, true},
     {"script", &script, false, true},
     {"container", &container, false, true},
@@ -267,6 +308,19 @@ struct bytes connector_subscription(struct bytes task)
                           BYTES_LITERAL("subscription"));
 }
 
+/* Returns true for arguments that a connector of cluster version 12 would ignore. */
+static bool has_file_arguments(struct bytes node)
+{
+    static const char *const keys[] = {"file", "files", "inputs", "outputs"};
+    const struct bytes form = value_map_string(node, BYTES_LITERAL("output"));
+    struct bytes part;
+
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
+        if (node_get(node, keys[i], &part))
+            return true;
+    return bytes_equal(form, BYTES_LITERAL("file")) || bytes_equal(form, BYTES_LITERAL("xml"));
+}
+
 enum pawl_error compile_connector(struct compile *compile, struct bytes type, struct bytes node,
                                   enum expression_place place, const struct template **template_out)
 {
@@ -275,7 +329,10 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     if (arguments == NULL)
         return PAWL_E_NO_MEMORY;
     compile_need_level(compile, LEVEL_CONNECTORS);
-    compile->takes_secrets = true;
+    const bool is_file_step = bytes_have_prefix(type, BYTES_LITERAL("pawl.file."));
+    if (is_file_step || has_file_arguments(node))
+        compile_need_level(compile, LEVEL_EFFECTS);
+    compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */
     const enum pawl_error error =
         compile_shape(compile, node, connector->arguments, connector->is_called ? "with" : "run",
                       place, arguments);
@@ -283,6 +340,8 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     TRY(error);
     if (connector->arguments == &shell || connector->arguments == &script)
         TRY(argument_map_translate(compile, type, node, arguments));
+    if (!is_file_step && has_file_arguments(node))
+        TRY(compile_files_guard(compile, arguments));
     *template_out = arguments;
     return compile_secret_places(compile, arguments);
 }

@@ -107,7 +107,8 @@ static enum pawl_error built_in_reject(struct compile *compile, struct bytes nod
     return compile_fail(compile, node, PAWL_E_INVALID,
                         FINDING(compile, UNKNOWN_FUNCTION, named_text("name", name)),
                         "'%.*s' is not a built-in function; those are pawl.attributes, "
-                        "pawl.compensate, pawl.commit, pawl.human and pawl.reply",
+                        "pawl.compensate, pawl.commit, pawl.file.read, pawl.file.rows, "
+                        "pawl.file.write, pawl.human and pawl.reply",
                         TEXT_OF(name));
 }
 
@@ -144,7 +145,7 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
                             "'%.*s' is not a valid function name: use up to %d letters, digits and "
                             ". _ : / -, starting with a letter or digit",
                             TEXT_OF(name), NAME_BYTES_MAX);
-    if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")))
+    if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")) && !connector_is_called(name))
         return built_in_reject(compile, at, name);
     use.type = name;
     *use_out = use;

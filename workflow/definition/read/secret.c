@@ -1,6 +1,7 @@
 #include "workflow/definition/read/secret.h"
 
 #include "proto/reasons/reasons.h"
+#include "proto/text/files_guard.h"
 #include "workflow/definition/read/compile.h"
 
 #define VARIABLE "$secrets"
@@ -181,6 +182,18 @@ enum pawl_error compile_argument_add(struct compile *compile, const char *key, s
     map->parts = parts;
     map->keys = keys;
     map->count++;
+    return PAWL_OK;
+}
+
+enum pawl_error compile_files_guard(struct compile *compile, struct template *arguments)
+{
+    struct template guard;
+    TRY(secret_make(compile, &BYTES_LITERAL(FILES_GUARD), 1, &guard));
+    TRY(compile_argument_add(compile, "requires", value_null, arguments));
+
+    /* The parts are a copy that was just made. */
+    ((struct template *)(uintptr_t)arguments->parts)[arguments->count - 1] = guard;
+    arguments->reads_dot = true;
     return PAWL_OK;
 }
 

@@ -1,0 +1,297 @@
+#include "programs/connect/table/layout.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
+#include "proto/base/utf8.h"
+
+#define SHOWN(text) (int)utf8_cut(text, 60).size, (const char *)(text).data
+
+enum { SAMPLE_ROWS = 100, COLUMNS_MAX = 2000 };
+
+/* The first rows, as one delimiter divides them. */
+struct sample {
+    struct {
+        struct record_size size;
+        struct line_position start;
+        bool follows_gap;
+    } rows[SAMPLE_ROWS];
+    size_t count;
+};
+
+struct reading {
+    char delimiter;
+    struct line_position header;
+    size_t score;     /* the header, and the rows that fit it; 0: this is no reading */
+    bool is_doubtful; /* the header may be a title, or the row above it the header */
+};
+
+/* ---- the delimiter and the header's line ---- */
+
+/* Excel takes the delimiter from a first line such as "sep=;". */
+static enum pawl_error declaration_read(struct lines *lines, char *delimiter,
+                                        struct pawl_diag *diag)
+{
+    const struct line_position start = lines->next;
+    struct bytes line;
+    TRY(lines_next(lines, &line, diag));
+    if (line.size > 2 && line.data[0] == '"' && line.data[line.size - 1] == '"')
+        line = bytes_of(line.data + 1, line.size - 2);
+
+    const size_t size = strlen("sep=");
+    const bool is_declared = line.size == size + 1 && line.data[size] != '"' &&
+                             (bytes_have_prefix(line, BYTES_LITERAL("sep=")) ||
+                              bytes_have_prefix(line, BYTES_LITERAL("SEP=")));
+    if (!is_declared)
+        lines->next = start;
+    else if (*delimiter == DELIMITER_NONE)
+        *delimiter = (char)line.data[size];
+    return PAWL_OK;
+}
+
+/* An invalid row only ends the sample: the delimiter may be wrong, and otherwise the row is
+ * reported when it is read. */
+static enum pawl_error sample_take(struct lines *lines, char delimiter, struct sample *sample,
+                                   struct pawl_diag *diag)
+{
+    const struct line_position start = lines->next;
+    struct record record = {0};
+    enum pawl_error error = PAWL_OK;
+
+    for (sample->count = 0; sample->count < SAMPLE_ROWS; sample->count++) {
+        error = record_next(lines, delimiter, &record, diag);
+        if (error != PAWL_OK || record.size.count == 0)
+            break;
+        sample->rows[sample->count].size = record.size;
+        sample->rows[sample->count].start = record.start;
+        sample->rows[sample->count].follows_gap = record.follows_gap;
+    }
+
+    buffer_done(&record.cells);
+    lines->next = start;
+    return error == PAWL_E_INVALID && !lines->is_undecodable ? PAWL_OK : error;
+}
+
+/* Returns the number of columns that most cells belong to. A spreadsheet pads every row to the
+ * width of the sheet, so it is at most the number of cells that some row fills. */
+static uint32_t width_of(const struct sample *sample)
+{
+    uint32_t width = 0, filled = 0;
+    uint64_t best = 0;
+
+    for (size_t i = 0; i < sample->count; i++) {
+        const struct record_size size = sample->rows[i].size;
+        uint64_t weight = 1;
+        for (size_t k = i + 1; k < sample->count; k++)
+            weight += sample->rows[k].size.count == size.count ? size.count : 0;
+        if (size.count > 1 && weight > best) {
+            best = weight;
+            width = size.count;
+        }
+        filled = size.filled > filled ? size.filled : filled;
+    }
+    return width < filled ? width : filled;
+}
+
+static bool is_header(const struct sample *sample, size_t at, uint32_t width, int64_t wish)
+{
+    const struct record_size size = sample->rows[at].size;
+    if (wish != HEADER_UNKNOWN)
+        return wish == HEADER_NONE || sample->rows[at].start.count + 1 == (uint64_t)wish;
+
+    const bool stands_apart = at + 1 < sample->count && sample->rows[at + 1].follows_gap &&
+                              sample->rows[at + 1].size.filled > size.filled;
+    return size.count > 1 && 2 * size.filled > width && !stands_apart;
+}
+
+static struct reading reading_of(const struct sample *sample, char delimiter, int64_t wish)
+{
+    const uint32_t width = width_of(sample);
+    struct reading reading = {.delimiter = delimiter};
+    size_t at = 0;
+    while (at < sample->count && !is_header(sample, at, width, wish))
+        at++;
+    if (at == sample->count || sample->rows[at].size.count < 2)
+        return reading;
+
+    const struct record_size header = sample->rows[at].size;
+    for (size_t i = at; i < sample->count; i++)
+        reading.score += sample->rows[i].size.count >= header.extent &&
+                         sample->rows[i].size.extent <= header.count;
+    /* Below its first row, a file with one column can have any character now and then. */
+    if (at > 0 && wish == HEADER_UNKNOWN && 2 * reading.score <= sample->count - at)
+        reading.score = 0;
+
+    reading.header = sample->rows[at].start;
+    reading.is_doubtful =
+        at > 0 && sample->rows[at - 1].size.count == 1 && !sample->rows[at].follows_gap;
+    return reading;
+}
+
+/* A file with one column. */
+static enum pawl_error column_find(struct lines *lines, struct layout_wishes wishes,
+                                   struct reading *reading_out, struct pawl_diag *diag)
+{
+    struct sample sample;
+    TRY(sample_take(lines, wishes.delimiter, &sample, diag));
+    *reading_out = (struct reading){.delimiter = wishes.delimiter, .header = lines->next};
+
+    for (size_t i = 0; i + 1 < sample.count && i < 3; i++)
+        reading_out->is_doubtful |= sample.rows[i + 1].follows_gap;
+    return PAWL_OK;
+}
+
+static enum pawl_error reading_find(struct lines *lines, struct layout_wishes wishes,
+                                    struct reading *reading_out, struct pawl_diag *diag)
+{
+    /* The comma loses a tie, because it is also a part of numbers and names. */
+    const char given[] = {wishes.delimiter, '\0'};
+    struct sample sample;
+    *reading_out = (struct reading){0};
+
+    for (const char *at = given[0] != DELIMITER_NONE ? given : "\t;|,"; *at != '\0'; at++) {
+        TRY(sample_take(lines, *at, &sample, diag));
+        const struct reading reading = reading_of(&sample, *at, wishes.header);
+        if (reading.score > reading_out->score)
+            *reading_out = reading;
+    }
+    return reading_out->score > 0 ? PAWL_OK : column_find(lines, wishes, reading_out, diag);
+}
+
+/* ---- the names ---- */
+
+/* Returns true for a number, a date or a mail address. A year is a common name of a column. */
+static bool is_data(struct bytes text)
+{
+    size_t digit_count = 0, other_count = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        digit_count += isdigit(text.data[i]) != 0;
+        other_count += strchr("0123456789.,-+/: ", text.data[i]) == NULL;
+    }
+
+    const bool is_year = digit_count == 4 && text.size == 4 &&
+                         (bytes_have_prefix(text, BYTES_LITERAL("19")) ||
+                          bytes_have_prefix(text, BYTES_LITERAL("20")));
+    const bool is_address = text.size > 1 && memchr(text.data + 1, '@', text.size - 1) != NULL &&
+                            memchr(text.data, '.', text.size) != NULL;
+    return (digit_count > 0 && other_count == 0 && !is_year) || is_address;
+}
+
+static bool is_taken(const struct layout *layout, struct bytes name)
+{
+    struct value_cursor names = value_cursor_of(buffer_bytes(&layout->names));
+    while (names.at != names.end)
+        if (bytes_equal(cell_next(&names), name))
+            return true;
+    return false;
+}
+
+/* Returns the letters by which a spreadsheet names the column. */
+static struct bytes letters_of(uint32_t index, char letters[static 4])
+{
+    size_t at = 4;
+    for (uint32_t rest = index + 1; rest > 0 && at > 0; rest = (rest - 1) / 26)
+        letters[--at] = (char)('A' + (rest - 1) % 26);
+    return bytes_of(letters + at, 4 - at);
+}
+
+static enum pawl_error name_add(struct layout *layout, struct bytes name, bool is_confirmed,
+                                struct pawl_diag *diag)
+{
+    char letters[4];
+    if (!is_confirmed && is_data(name))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " has \"%.*s\", which looks like data and not like the "
+                         "name of a column; set 'header' to the line of the names, or to false",
+                         layout->header_line, SHOWN(name));
+
+    if (is_confirmed && (name.size == 0 || is_taken(layout, name)))
+        name = letters_of(layout->count, letters);
+    if (name.size > 0 && is_taken(layout, name))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " has two columns named \"%.*s\"; rename one%s",
+                         layout->header_line, SHOWN(name),
+                         is_confirmed ? ""
+                                      : ", or set 'header' to that line to name the second by its "
+                                        "letter");
+
+    pack_string(&layout->names, name);
+    layout->count++;
+    return layout->names.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+static enum pawl_error names_set(const struct record *header, int64_t wish, struct layout *layout,
+                                 struct pawl_diag *diag)
+{
+    struct value_cursor cells = value_cursor_of(buffer_bytes(&header->cells));
+    const uint32_t count = wish == HEADER_NONE ? header->size.count : header->size.extent;
+    if (count > COLUMNS_MAX)
+        return diag_fail(diag, PAWL_E_INVALID, "it has more than %d columns", COLUMNS_MAX);
+
+    for (uint32_t i = 0; i < count; i++)
+        TRY(name_add(layout, wish == HEADER_NONE ? BYTES_LITERAL("") : cell_next(&cells),
+                     wish != HEADER_UNKNOWN, diag));
+    return PAWL_OK;
+}
+
+/* "name" above "Smith, Ann" is a header with its rows, and "Report" above "id,name" is a title. */
+static enum pawl_error doubt_check(struct lines *lines, const struct reading *reading,
+                                   struct pawl_diag *diag)
+{
+    struct bytes line;
+    TRY(lines_next(lines, &line, diag));
+    const uint64_t number = lines->next.count;
+    lines->next = reading->header;
+
+    const bool is_prose =
+        reading->delimiter == ',' && memmem(line.data, line.size, ", ", 2) != NULL;
+    if (reading->score > 0 && !is_prose)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "line %" PRIu64 " may or may not be the header; set 'header' to the line of "
+                     "the columns' names",
+                     number);
+}
+
+static enum pawl_error header_read(struct lines *lines, int64_t wish, struct record *header,
+                                   struct layout *layout, struct pawl_diag *diag)
+{
+    TRY(record_next(lines, layout->delimiter, header, diag));
+    if (wish == HEADER_NONE) {
+        lines->next = header->start;
+        return names_set(header, wish, layout, diag);
+    }
+
+    layout->header_line = header->start.count + 1;
+    if (wish != HEADER_UNKNOWN &&
+        (header->size.count == 0 || layout->header_line != (uint64_t)wish))
+        return diag_fail(diag, PAWL_E_INVALID, "'header' is line %" PRId64 ", which is empty",
+                         wish);
+    if (header->size.count == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "it is empty, without even a header");
+    return names_set(header, wish, layout, diag);
+}
+
+enum pawl_error layout_find(struct lines *lines, struct layout_wishes wishes,
+                            struct layout *layout_out, struct pawl_diag *diag)
+{
+    struct reading reading;
+    *layout_out = (struct layout){0};
+    TRY(declaration_read(lines, &wishes.delimiter, diag));
+
+    /* What precedes a known header need not be CSV. */
+    for (struct bytes line = BYTES_LITERAL("");
+         line.data != NULL && wishes.header > 0 && lines->next.count + 1 < (uint64_t)wishes.header;)
+        TRY(lines_next(lines, &line, diag));
+
+    TRY(reading_find(lines, wishes, &reading, diag));
+    layout_out->delimiter = reading.delimiter;
+    lines->next = reading.header;
+    if (reading.is_doubtful && wishes.header == HEADER_UNKNOWN)
+        TRY(doubt_check(lines, &reading, diag));
+
+    struct record header = {0};
+    const enum pawl_error error = header_read(lines, wishes.header, &header, layout_out, diag);
+    buffer_done(&header.cells);
+    return error;
+}

@@ -1,0 +1,207 @@
+#include "programs/connect/table/lines.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <strings.h>
+
+#include "programs/connect/http/charset.h"
+#include "programs/connect/table/western.h"
+#include "proto/base/utf8.h"
+
+enum { CHUNK_BYTES = 64 << 10, HEAD_BYTES = 16 };
+
+/* ---- bytes ---- */
+
+static bool window_has_next(const struct lines *lines)
+{
+    return lines->raw.size > 0 && lines->next.offset >= lines->raw_offset &&
+           lines->next.offset - lines->raw_offset < lines->raw.size;
+}
+
+/* Returns the bytes from the next line on: at least `size` of them, unless the file ends. */
+static enum pawl_error window_get(struct lines *lines, size_t size, struct bytes *window_out,
+                                  struct pawl_diag *diag)
+{
+    struct buffer *raw = &lines->raw;
+    size_t skipped = window_has_next(lines) ? lines->next.offset - lines->raw_offset : raw->size;
+
+    for (size_t count = 1; raw->size - skipped < size && count > 0; skipped = 0) {
+        if (skipped > 0)
+            memmove(raw->data, raw->data + skipped, raw->size - skipped);
+        raw->size -= skipped;
+        lines->raw_offset = lines->next.offset;
+
+        const uint64_t offset = lines->raw_offset + raw->size;
+        uint8_t *end = buffer_extend(raw, CHUNK_BYTES);
+        if (end == NULL)
+            return PAWL_E_NO_MEMORY;
+        raw->size -= CHUNK_BYTES;
+        TRY(lines->source->read(lines->source->user, offset, end, CHUNK_BYTES, &count, diag));
+        raw->size += count;
+    }
+    *window_out = bytes_of(raw->data + skipped, raw->size - skipped);
+    return PAWL_OK;
+}
+
+/* ---- the start of the file ---- */
+
+static enum pawl_error kind_check(struct bytes head, struct pawl_diag *diag)
+{
+    static const char *const kinds[][2] = {
+        {"PK\3\4", "a workbook or a ZIP archive; save the sheet as CSV"},
+        {"\xd0\xcf\x11\xe0", "an Excel workbook; save the sheet as CSV"},
+        {"\x1f\x8b", "compressed with gzip; unpack it first"},
+        {"%PDF-", "a PDF document"},
+        {"<!DOCTYPE", "a web page, such as a login page"},
+        {"<html", "a web page, such as a login page"},
+        {"<?xml", "XML; read it with pawl.file.read"}};
+
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
+        if (head.size >= strlen(kinds[i][0]) &&
+            strncasecmp((const char *)head.data, kinds[i][0], strlen(kinds[i][0])) == 0)
+            return diag_fail(diag, PAWL_E_INVALID, "it is %s", kinds[i][1]);
+    return PAWL_OK;
+}
+
+enum pawl_error lines_begin(struct lines *lines, struct pawl_diag *diag)
+{
+    static const char *const marks[][2] = {
+        {"\xef\xbb\xbf", ENCODING_UTF8}, {"\xff\xfe", "UTF-16LE"}, {"\xfe\xff", "UTF-16BE"}};
+    const char *encoding = NULL;
+    struct bytes head;
+    assert(lines->next.offset == 0);
+    TRY(window_get(lines, HEAD_BYTES, &head, diag));
+    TRY(kind_check(head, diag));
+
+    if (head.size >= 2 && (head.data[0] == '\0') != (head.data[1] == '\0'))
+        encoding = head.data[1] == '\0' ? "UTF-16LE" : "UTF-16BE";
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++)
+        if (bytes_have_prefix(head, bytes_string(marks[i][0]))) {
+            encoding = marks[i][1];
+            lines->next.offset = strlen(marks[i][0]);
+        }
+
+    if (encoding != NULL)
+        snprintf(lines->encoding, sizeof lines->encoding, "%s", encoding);
+    return PAWL_OK;
+}
+
+/* ---- a line ---- */
+
+/* In every encoding that is read, a line ends with code units that are part of no character. */
+struct units {
+    size_t size;
+    bool is_big_endian;
+};
+
+static unsigned unit_at(struct units units, struct bytes window, size_t at)
+{
+    if (units.size == 1)
+        return window.data[at];
+    return (unsigned)window.data[at + !units.is_big_endian] << 8 |
+           window.data[at + units.is_big_endian];
+}
+
+static enum pawl_error raw_line_take(struct lines *lines, struct bytes *line_out,
+                                     struct pawl_diag *diag)
+{
+    const bool is_big_endian = strcasecmp(lines->encoding, "UTF-16BE") == 0;
+    const bool is_wide = is_big_endian || strcasecmp(lines->encoding, "UTF-16LE") == 0;
+    const struct units units = {is_wide ? 2 : 1, is_big_endian};
+    struct bytes window = {0};
+    size_t size = 0, end_size = 0;
+
+    for (; end_size == 0; size += end_size == 0 ? units.size : 0) {
+        if (size > ROW_BYTES_MAX)
+            return diag_fail(diag, PAWL_E_INVALID, "line %" PRIu64 " is longer than %d KiB",
+                             lines->next.count + 1, ROW_BYTES_MAX >> 10);
+        if (size + 2 * units.size > window.size)
+            TRY(window_get(lines, size + 2 * units.size, &window, diag));
+        if (size + units.size > window.size) {
+            size = window.size;
+            break;
+        }
+
+        const unsigned unit = unit_at(units, window, size);
+        if (unit == '\r' && size + 2 * units.size <= window.size &&
+            unit_at(units, window, size + units.size) == '\n')
+            end_size = 2 * units.size;
+        else if (unit == '\r' || unit == '\n')
+            end_size = units.size;
+    }
+
+    *line_out = bytes_of(size + end_size > 0 ? window.data : NULL, size);
+    lines->next.offset += size + end_size;
+    lines->next.count += size + end_size > 0;
+    return PAWL_OK;
+}
+
+static bool is_ascii(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] >= 0x80)
+            return false;
+    return true;
+}
+
+static enum pawl_error guess_check(const struct lines *lines, struct bytes line,
+                                   struct pawl_diag *diag)
+{
+    if (utf8_is_valid(line))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " is UTF-8, but an earlier line is not; save the whole "
+                         "file as CSV UTF-8",
+                         lines->next.count);
+    if (western_is_plausible(line))
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "line %" PRIu64 " is not UTF-8, and may not be Windows-1252 either; save the "
+                     "file as CSV UTF-8, or set 'encoding', such as windows-1250, windows-1251, "
+                     "windows-1252, cp932 or macintosh",
+                     lines->next.count);
+}
+
+static enum pawl_error line_decode(struct lines *lines, struct bytes *line, struct pawl_diag *diag)
+{
+    const bool is_utf8 = charset_is_utf8(bytes_string(lines->encoding));
+    if (line->size == 0 || ((is_utf8 || lines->is_guessed) && is_ascii(*line)))
+        return PAWL_OK;
+    if (lines->is_guessed)
+        TRY(guess_check(lines, *line, diag));
+
+    buffer_reset(&lines->decoded);
+    lines->is_undecodable =
+        is_utf8 ? !utf8_is_valid(*line)
+                : !charset_decode(*line, bytes_string(lines->encoding), &lines->decoded);
+    if (lines->is_undecodable)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " is not %s%s; save the file as CSV UTF-8",
+                         lines->next.count, lines->encoding,
+                         lines->has_unicode ? ", although earlier lines are" : "");
+
+    lines->has_unicode |= is_utf8;
+    if (!is_utf8)
+        *line = lines->decoded.size > 0 ? buffer_bytes(&lines->decoded) : BYTES_LITERAL("");
+    return lines->decoded.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+enum pawl_error lines_next(struct lines *lines, struct bytes *line_out, struct pawl_diag *diag)
+{
+    TRY(raw_line_take(lines, line_out, diag));
+    TRY(line_decode(lines, line_out, diag));
+
+    if (bytes_equal(*line_out, BYTES_LITERAL("\x1a"))) /* the end-of-file mark of DOS */
+        line_out->size = 0;
+    if (line_out->size > 0 && memchr(line_out->data, '\0', line_out->size) != NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " has a zero byte, so the file is not text in %s",
+                         lines->next.count, lines->encoding);
+    return PAWL_OK;
+}
+
+void lines_done(struct lines *lines)
+{
+    buffer_done(&lines->raw);
+    buffer_done(&lines->decoded);
+}

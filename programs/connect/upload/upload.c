@@ -1,0 +1,203 @@
+#include "programs/connect/upload/upload.h"
+
+#include <sodium.h>
+
+#include "programs/connect/call/values.h"
+#include "programs/connect/upload/csv_write.h"
+#include "proto/base/array.h"
+
+enum { UPLOADS_MAX = 100 };
+
+const char *upload_space(const struct call *call)
+{
+    const char *space = pawl_task_namespace(call->task);
+    return space != NULL && space[0] != '\0' ? space : "default";
+}
+
+enum pawl_error store_check(struct call *call, enum pawl_error error, const struct pawl_diag *diag)
+{
+    const char *text = diag->text[0] != '\0' ? diag->text : pawl_error_text(error);
+
+    if (error == PAWL_OK || error == PAWL_E_CANCELLED)
+        return error;
+    if (error == PAWL_E_UNSUPPORTED)
+        return call_refuse(call, "configuration", "%s", text);
+    if (error == PAWL_E_LIMIT || error == PAWL_E_INVALID || error == PAWL_E_FORBIDDEN ||
+        error == PAWL_E_NOT_FOUND)
+        return call_refuse(call, "validation", "%s", text);
+    if (error == PAWL_E_CORRUPT)
+        return call_refuse(call, "runtime", "%s", text);
+    return call_fail(call, error == PAWL_E_QUOTA ? "runtime" : "communication", "%s", text);
+}
+
+/* ---- content in the arguments ---- */
+
+static bool has(struct bytes map, const char *key)
+{
+    return value_map_part(map, bytes_string(key)).size > 0;
+}
+
+static bool is_key(struct bytes key, struct bytes value, bool has_rows)
+{
+    if (bytes_equal(key, KEY("name")) || bytes_equal(key, KEY("type")))
+        return value_kind_of(value) == VALUE_STRING;
+    if (bytes_equal(key, KEY("columns")) || bytes_equal(key, KEY("delimiter")))
+        return has_rows;
+    return bytes_equal(key, KEY("text")) || bytes_equal(key, KEY("$base64")) ||
+           bytes_equal(key, KEY("rows"));
+}
+
+static enum pawl_error shape_check(struct call *call, struct bytes value, const char *what)
+{
+    struct bytes key, member;
+    if (has(value, "text") + has(value, "$base64") + has(value, "rows") != 1)
+        return call_refuse(call, "configuration",
+                           "%s %s a file: a reference, or a map with one of 'text', '$base64' and "
+                           "'rows'",
+                           what,
+                           value_kind_of(value) == VALUE_NULL ? "is null, and not" : "must be");
+
+    for (struct value_cursor rest = members_of(value); member_next(&rest, &key, &member);)
+        if (!is_key(key, member, has(value, "rows")))
+            return call_refuse(call, "configuration",
+                               "cannot use '%s' in %s; beside its content, a file has the strings "
+                               "'name' and 'type', and rows have 'columns' and 'delimiter'",
+                               call_quote(call, key), what);
+    return PAWL_OK;
+}
+
+static enum pawl_error rows_encode(struct call *call, struct bytes value, const char *what,
+                                   struct bytes *content_out)
+{
+    struct pawl_diag diag = {0};
+    struct buffer text = {0};
+    char delimiter = ',';
+    enum pawl_error error =
+        csv_delimiter_read(value_map_part(value, KEY("delimiter")), &delimiter, &diag);
+    if (error == PAWL_OK)
+        error = csv_rows_write(value_map_part(value, KEY("rows")),
+                               value_map_part(value, KEY("columns")), delimiter, &text, &diag);
+
+    *content_out = arena_take(&call->arena, &text);
+    if (error == PAWL_E_INVALID)
+        return call_refuse(call, "configuration", "in %s, %s", what, diag.text);
+    return content_out->data != NULL ? error : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error base64_decode(struct call *call, struct bytes value, const char *what,
+                                     struct bytes *content_out)
+{
+    struct bytes text = {0};
+    size_t size = 0;
+    const bool is_string = value_string(value, &text);
+    uint8_t *decoded = arena_alloc(&call->arena, text.size + 1);
+    if (decoded == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    if (!is_string || sodium_base642bin(decoded, text.size, (const char *)text.data, text.size,
+                                        "\r\n", &size, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
+        return call_refuse(call, "configuration", "'$base64' in %s is not a base64 string", what);
+    *content_out = bytes_of(decoded, size);
+    return PAWL_OK;
+}
+
+static enum pawl_error content_get(struct call *call, struct bytes value, const char *what,
+                                   struct upload *upload)
+{
+    struct bytes name = KEY("file"), type = {0};
+    TRY(shape_check(call, value, what));
+
+    if (has(value, "rows")) {
+        name = KEY("rows.csv");
+        type = KEY("text/csv; charset=utf-8");
+        TRY(rows_encode(call, value, what, &upload->content));
+    } else if (has(value, "text")) {
+        name = KEY("text.txt");
+        type = KEY("text/plain; charset=utf-8");
+        if (!value_string(value_map_part(value, KEY("text")), &upload->content))
+            return call_refuse(call, "configuration", "'text' in %s must be a string", what);
+    } else {
+        TRY(base64_decode(call, value_map_part(value, KEY("$base64")), what, &upload->content));
+    }
+
+    (void)value_string(value_map_part(value, KEY("name")), &name);
+    (void)value_string(value_map_part(value, KEY("type")), &type);
+    file_reference_label(&upload->file, name, type);
+    upload->file.size = upload->content.size;
+    return PAWL_OK;
+}
+
+/* ---- any file ---- */
+
+static enum pawl_error stored_check(struct call *call, struct bytes value, struct upload *upload)
+{
+    struct pawl_diag diag = {0};
+    struct file_reader *reader = NULL;
+    enum pawl_error error = file_reference_read(value, &upload->file, &diag);
+    if (error == PAWL_OK)
+        error = file_reader_open(call->connector->store, upload_space(call), &upload->file, 0,
+                                 &reader, &diag);
+    if (error == PAWL_OK)
+        upload->file.size = file_reader_size(reader);
+
+    file_reader_close(reader);
+    return store_check(call, error, &diag);
+}
+
+enum pawl_error upload_read(struct call *call, struct bytes value, const char *what,
+                            const struct upload **upload_out)
+{
+    struct upload *upload = ARENA_NEW(&call->arena, struct upload);
+    if (upload == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *upload_out = upload;
+    upload->is_stored = file_reference_is(value);
+    return upload->is_stored ? stored_check(call, value, upload)
+                             : content_get(call, value, what, upload);
+}
+
+enum pawl_error uploads_read(struct call *call, struct bytes value, const char *what,
+                             struct uploads *uploads_out)
+{
+    struct uploads *all = uploads_out;
+    struct value_cursor rest =
+        value_kind_of(value) == VALUE_ARRAY ? elements_of(value) : value_cursor_of(value);
+    *all = (struct uploads){0};
+    if (element_count(value) > UPLOADS_MAX)
+        return call_refuse(call, "configuration", "%s can have at most %d files", what,
+                           UPLOADS_MAX);
+
+    for (struct bytes item; element_next(&rest, &item); all->count++) {
+        if (!ARENA_RESERVE(&call->arena, &all->at, &all->capacity, all->count + 1))
+            return PAWL_E_NO_MEMORY;
+        TRY(upload_read(call, item, what, &all->at[all->count]));
+        all->size += all->at[all->count]->file.size;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error upload_load(struct call *call, const struct upload *upload,
+                            struct bytes *content_out)
+{
+    *content_out = upload->content;
+    if (!upload->is_stored)
+        return PAWL_OK;
+
+    struct pawl_diag diag = {0};
+    struct file_reader *reader = NULL;
+    const size_t capacity = upload->file.size + 1;
+    uint8_t *data = arena_room(&call->arena, capacity);
+    if (data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    size_t size = 0;
+    enum pawl_error error = file_reader_open(call->connector->store, upload_space(call),
+                                             &upload->file, 0, &reader, &diag);
+    for (size_t count = 1; error == PAWL_OK && count > 0 && size < capacity; size += count)
+        error = file_reader_read(reader, data + size, capacity - size, &count, &diag);
+    file_reader_close(reader);
+
+    *content_out = bytes_of(data, size);
+    return store_check(call, error, &diag);
+}

@@ -1,0 +1,9 @@
+/* A connector that predates files would ignore the arguments for them, and send a wrong request.
+ * The compiler therefore adds a secret of this name to such a step. That connector rejects the
+ * name, and quotes it in its error; a later one does not look it up. */
+#ifndef PAWL_PROTO_FILES_GUARD_H
+#define PAWL_PROTO_FILES_GUARD_H
+
+#define FILES_GUARD "this step uses files, so upgrade its connector"
+
+#endif

@@ -1,0 +1,281 @@
+/* Pages of CSV and JSON Lines files, and rows as CSV. */
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/charset.h"
+#include "programs/connect/table/page.h"
+#include "programs/connect/upload/csv_write.h"
+#include "proto/text/json.h"
+#include "tests/programs/texts.h"
+
+#define CLEAN                                                                                      \
+    "[{\"id\":\"1\",\"name\":\"Müller\",\"sum\":\"1,50\"},"                                        \
+    "{\"id\":\"2\",\"name\":\"a\\n\\\"b\\\"\",\"sum\":\"\"}]"
+#define BODY  "1;Müller;1,50\r\n2;\"a\n\"\"b\"\"\";\r\n"
+#define SHEET "id;name;sum\r\n" BODY
+
+struct memory {
+    struct bytes content;
+    size_t chunk_bytes, read_bytes;
+};
+
+static enum pawl_error memory_read(void *user, uint64_t offset, void *data, size_t capacity,
+                                   size_t *size_out, struct pawl_diag *diag)
+{
+    struct memory *memory = user;
+    const size_t left = offset < memory->content.size ? memory->content.size - offset : 0;
+    (void)diag;
+
+    *size_out = left < capacity ? left : capacity;
+    *size_out = *size_out < memory->chunk_bytes ? *size_out : memory->chunk_bytes;
+    if (*size_out > 0)
+        memcpy(data, memory->content.data + offset, *size_out);
+    memory->read_bytes += *size_out;
+    return PAWL_OK;
+}
+
+/* Appends the rows of all pages to `rows`. */
+static enum pawl_error pages_read(struct memory *memory, struct page_request request,
+                                  struct buffer *rows, uint32_t *count_out, struct pawl_diag *diag)
+{
+    struct buffer pages[2] = {0};
+    enum pawl_error error;
+    int64_t total = 0;
+    request.source = (struct byte_source){memory_read, memory};
+    *count_out = 0;
+
+    for (size_t i = 0;; i++) {
+        buffer_reset(&pages[i % 2]);
+        error = page_read(&request, &pages[i % 2], diag);
+        assert_true(error == PAWL_OK || i == 0);
+        if (error != PAWL_OK)
+            break;
+
+        const struct bytes page = buffer_bytes(&pages[i % 2]);
+        const struct value_cursor items = elements_of(value_map_part(page, KEY("rows")));
+        assert_int_equal(value_check(page, NULL, NULL), PAWL_OK);
+        assert_true(value_integer(value_map_part(page, KEY("total")), &total));
+        buffer_append(rows, items.at, (size_t)(items.end - items.at));
+        *count_out += element_count(value_map_part(page, KEY("rows")));
+        request.after = value_map_part(page, KEY("after"));
+        if (value_kind_of(request.after) == VALUE_NULL)
+            break;
+    }
+
+    assert_int_equal(*count_out, total);
+    buffer_done(&pages[0]);
+    buffer_done(&pages[1]);
+    return error;
+}
+
+/* Returns the rows as JSON, or the message. Neither may depend on the size of a page or a read. */
+static const char *outcome_of(const char *text, const char *encoding, struct page_request request)
+{
+    struct buffer content = {0};
+    const char *outcomes[2];
+    if (encoding != NULL)
+        assert_true(charset_encode(bytes_string(text), bytes_string(encoding), &content));
+    else
+        buffer_append(&content, text, strlen(text));
+
+    for (size_t i = 0; i < 2; i++) {
+        struct memory memory = {buffer_bytes(&content), i == 0 ? 1 : SIZE_MAX, 0};
+        struct buffer rows = {0}, list = {0};
+        struct pawl_diag diag = {0};
+        uint32_t count;
+        request.rows_max = i == 0 ? 1 : 1000;
+        const enum pawl_error error = pages_read(&memory, request, &rows, &count, &diag);
+        pack_array(&list, count);
+        buffer_append(&list, rows.data, rows.size);
+        outcomes[i] = error == PAWL_OK ? json_of(buffer_bytes(&list)) : formatted("%s", diag.text);
+        buffer_done(&rows);
+        buffer_done(&list);
+    }
+
+    buffer_done(&content);
+    assert_string_equal(outcomes[0], outcomes[1]);
+    return outcomes[0];
+}
+
+static void rejection_check(const char *text, const char *encoding, struct page_request request,
+                            const char *part)
+{
+    const char *outcome = outcome_of(text, encoding, request);
+    assert_verdict(text, outcome[0] == '[', outcome, part);
+}
+
+static void test_a_sheet_gives_the_same_rows_however_it_is_saved(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {
+        "id,name,sum\n1,Müller,\"1,50\"\n2,\"a\n\"\"b\"\"\",",
+        "id, name, sum \r1, Müller, \"1,50\"\r2, \"a\r\n\"\"b\"\"\",\r\x1a",
+        "id\tname\tsum\n1\tMüller\t1,50\n2\t\"a\n\"\"b\"\"\"\t\n",
+        "sep=:\nid:name:sum\n1:Müller:1,50\n2:\"a\n\"\"b\"\"\":\n",
+        SHEET,
+        "\r\n;;\r\nid;name;sum\r\n;;\r\n\r\n" BODY ";;\r\n",
+        "Sales, March;;\r\n" SHEET,
+        "Sales\r\nIn euros, net\r\n" SHEET,
+        "Account:;17\r\n\r\n" SHEET,
+        ";id;name;sum;;\n;1;Müller;1,50;;\n;2;\"a\n\"\"b\"\"\";;;\n"};
+    static const char *const encodings[][2] = {{"UTF-8", ""},          {"UTF-8", "\ufeff"},
+                                               {"WINDOWS-1252", ""},   {"UTF-16LE", ""},
+                                               {"UTF-16LE", "\ufeff"}, {"UTF-16BE", "\ufeff"}};
+
+    FOR_EACH (text, texts)
+        FOR_EACH (encoding, encodings)
+            assert_string_equal(outcome_of(formatted("%s%s", (*encoding)[1], *text), (*encoding)[0],
+                                           (struct page_request){0}),
+                                CLEAN);
+}
+
+static void test_unusual_tables(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text;
+        int64_t header;
+        const char *rows;
+    } cases[] = {
+        {"a,b", 0, "[]"},
+        {"a\n1\nb, c\n2\n3", 0, "[{\"a\":\"1\"},{\"a\":\"b, c\"},{\"a\":\"2\"},{\"a\":\"3\"}]"},
+        {"a,2024\n5\" disk,\" 007\"", 0, "[{\"a\":\"5\\\" disk\",\"2024\":\" 007\"}]"},
+        {"a, b;c\nd, e;1", 0, "[{\"a, b\":\"d, e\",\"c\":\"1\"}]"},
+        {"a,b\nx;y;z,1\nx;y;z,2", 0,
+         "[{\"a\":\"x;y;z\",\"b\":\"1\"},{\"a\":\"x;y;z\",\"b\":\"2\"}]"},
+        {"\"open\n,1,1\nx,y,z", 2, "[{\"A\":\"x\",\"1\":\"y\",\"C\":\"z\"}]"},
+        {"a\n1,5\n2,5", 1, "[{\"a\":\"1,5\"},{\"a\":\"2,5\"}]"},
+        {"1;\n2;b", HEADER_NONE, "[{\"A\":\"1\",\"B\":\"\"},{\"A\":\"2\",\"B\":\"b\"}]"}};
+
+    FOR_EACH (at, cases)
+        assert_string_equal(
+            outcome_of(at->text, NULL, (struct page_request){.wishes.header = at->header}),
+            at->rows);
+}
+
+static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
+{
+    (void)state;
+    const char *rows = repeated("1,2\n", 150);
+    const char *const cases[][2] = {
+        {"", "it is empty"},
+        {"PK\3\4", "save the sheet as CSV"},
+        {"<!doctype html>", "a web page"},
+        {formatted("a,b\n1\n%s", rows), "line 2 has 1 cell, but the header in line 1 has 2"},
+        {formatted("a,b\n%s1,2,3\n%s", rows, rows), "line 152 has 3 cells"},
+        {formatted("a,b\n%s1", rows), "line 152 has 1 cell"},
+        {"a,b\n1,\"2\n3,4\n", "line 2 has a quote that is not closed"},
+        {"a,b\n1,\"2\" x\n3,\"4\"\n", "line 2 has text after a closing quote"},
+        {"a,a\n1,2", "two columns named \"a\""},
+        {",a,b\n1,2,3", "column 1, which has no name"},
+        {"1,Ann\n2,Bob", "looks like data"},
+        {"ann@example.com\nbob@example.com", "looks like data"},
+        {"name\nSmith, Ann\nJones, Bob", "line 2 may or may not be the header"},
+        {"Report\n\nname\nAnn", "line 1 may or may not be the header"},
+        {formatted("a,b\nü,1\n%s\xfc,2", rows), "line 153 is not UTF-8, although earlier"},
+        {"a,b\nM\xfcller,1\nü,2", "line 3 is UTF-8, but an earlier line is not"}};
+
+    FOR_EACH (at, cases)
+        rejection_check((*at)[0], NULL, (struct page_request){0}, (*at)[1]);
+    rejection_check("a,b", NULL, (struct page_request){.wishes.header = 3},
+                    "line 3, which is empty");
+    rejection_check("a,b", NULL, (struct page_request){.after = value_empty_map}, "not the cursor");
+}
+
+static void test_only_western_text_is_taken_for_windows_1252(void **state)
+{
+    (void)state;
+    static const char *const western[] = {"Größe 5 m² „Süd“",        "São João Conceição Simões",
+                                          "l’été à Besançon… œuvre", "Peña Nuñez ¿qué?",
+                                          "Søren Åse Ærø",           "così più città Niccolò",
+                                          "£5 €7 – 20 °C ½",         "Hämäläinen pää"};
+    static const char *const others[][2] = {
+        {"Иван", "CP1251"},   {"Νίκος", "CP1253"},    {"Michał Wałęsa", "CP1250"},
+        {"Łukasz", "CP1250"}, {"Dvořák", "CP1250"},   {"Němec", "CP1250"},
+        {"Győr", "CP1250"},   {"Horvatić", "CP1250"}, {"Gdańsk", "CP1250"},
+        {"Yılmaz", "CP1254"}, {"שלום", "CP1255"},     {"山田", "CP932"},
+        {"北京", "GBK"},      {"서울", "CP949"},      {"Müller", "MACINTOSH"},
+        {"Müller", "CP850"},  {"Köln", "CP850"}};
+
+    FOR_EACH (at, western)
+        assert_string_equal(outcome_of(formatted("a\n%s", *at), "CP1252", (struct page_request){0}),
+                            formatted("[{\"a\":\"%s\"}]", *at));
+    FOR_EACH (at, others) {
+        const char *text = formatted("a\n%s", (*at)[0]);
+        rejection_check(text, (*at)[1], (struct page_request){0}, "set 'encoding'");
+        assert_string_equal(outcome_of(text, (*at)[1], (struct page_request){.encoding = (*at)[1]}),
+                            formatted("[{\"a\":\"%s\"}]", (*at)[0]));
+    }
+}
+
+static void test_json_lines(void **state)
+{
+    (void)state;
+    const struct page_request request = {.is_json_lines = true};
+
+    assert_string_equal(outcome_of("", NULL, request), "[]");
+    assert_string_equal(
+        outcome_of("{\"a\":0.12345678901234567890}\r\n \r\nnull\n[1]", NULL, request),
+        "[{\"a\":\"0.12345678901234567890\"},null,[1]]");
+    rejection_check("1\n2\n{", NULL, request, "line 3 is not one JSON value");
+}
+
+static void test_all_pages_together_read_the_file_a_few_times(void **state)
+{
+    (void)state;
+    struct buffer content = {0}, rows = {0};
+    struct pawl_diag diag = {0};
+    const char *row = formatted("1,%s\n", repeated("x", 1000));
+    uint32_t count;
+    buffer_append(&content, "a,b\n", 4);
+    for (size_t i = 0; i < 5000; i++)
+        buffer_append(&content, row, strlen(row));
+
+    struct memory memory = {buffer_bytes(&content), SIZE_MAX, 0};
+    assert_int_equal(
+        pages_read(&memory, (struct page_request){.rows_max = 10000}, &rows, &count, &diag),
+        PAWL_OK);
+    assert_int_equal(count, 5000);
+    assert_in_range(memory.read_bytes, content.size, 3 * content.size);
+    buffer_done(&content);
+    buffer_done(&rows);
+}
+
+static void test_rows_are_written_for_a_spreadsheet(void **state)
+{
+    (void)state;
+    static const char *const cases[][3] = {
+        {"[{\"a\":1},{\"b\":[1,2],\"a\":null}]", "null", "\ufeffa,b\r\n1,\r\n,\"[1,2]\"\r\n"},
+        {"[[\"=1+1\",\"+1\",\"@a\",\"\\t=a\",\"-a\",\"-1.50\",-2,\"a;=b\"]]", "[\"=h\"]",
+         "\ufeff'=h\r\n'=1+1,'+1,'@a,\"'\t=a\",'-a,-1.50,-2,\"a;=b\"\r\n"},
+        {"[{\"a\":\"\\\"\",\"b\":2,\"c\":3}]", "[\"b\",\"a\"]", "\ufeffb,a\r\n2,\"\"\"\"\r\n"},
+        {"[]", "[\"a\"]", "\ufeffa\r\n"},
+        {"[{\"a\":1}]", "[\"b\"]", "no row has the column 'b'"},
+        {"[[1],2]", "null", "rows[1] must be a map or a list"},
+        {"null", "null", "'rows' must be a list"}};
+
+    FOR_EACH (at, cases) {
+        struct buffer rows = {0}, columns = {0}, text = {0};
+        struct pawl_diag diag = {0};
+        assert_int_equal(json_read(bytes_string((*at)[0]), NULL, &rows, NULL), PAWL_OK);
+        assert_int_equal(json_read(bytes_string((*at)[1]), NULL, &columns, NULL), PAWL_OK);
+
+        const enum pawl_error error =
+            csv_rows_write(buffer_bytes(&rows), buffer_bytes(&columns), ',', &text, &diag);
+        buffer_append(&text, "", 1);
+        assert_string_equal(error == PAWL_OK ? (const char *)text.data : diag.text, (*at)[2]);
+        buffer_done(&rows);
+        buffer_done(&columns);
+        buffer_done(&text);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {TEST(test_a_sheet_gives_the_same_rows_however_it_is_saved),
+                                       TEST(test_unusual_tables),
+                                       TEST(test_the_first_page_names_what_is_wrong_anywhere),
+                                       TEST(test_only_western_text_is_taken_for_windows_1252),
+                                       TEST(test_json_lines),
+                                       TEST(test_all_pages_together_read_the_file_a_few_times),
+                                       TEST(test_rows_are_written_for_a_spreadsheet)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
