@@ -15,6 +15,7 @@ struct sample {
         struct record_size size;
         struct line_position start;
         bool follows_gap;
+        uint64_t numbers, words; /* a bit for each of the first cells that has one */
     } rows[SAMPLE_ROWS];
     size_t count;
 };
@@ -22,11 +23,36 @@ struct sample {
 struct reading {
     char delimiter;
     struct line_position header;
-    size_t score;     /* the header, and the rows that fit it; 0: this is no reading */
-    bool is_doubtful; /* the header may be a title, or the row above it the header */
+    uint64_t second_header_line; /* 0: none */
+    size_t score;                /* the header, and the rows that fit it; 0: this is no reading */
+    bool is_doubtful;            /* the header may be a title, or the row above it the header */
 };
 
 /* ---- the delimiter and the header's line ---- */
+
+/* Returns true for a number or a date, in any country's spelling. */
+static bool is_numeric(struct bytes text)
+{
+    bool has_digit = false;
+    for (size_t i = 0; i < text.size; i++) {
+        if (strchr("0123456789.,-+/: ", text.data[i]) == NULL)
+            return false;
+        has_digit |= isdigit(text.data[i]) != 0;
+    }
+    return has_digit;
+}
+
+static void cells_classify(const struct record *record, uint64_t *numbers_out, uint64_t *words_out)
+{
+    struct value_cursor cells = value_cursor_of(buffer_bytes(&record->cells));
+    *numbers_out = *words_out = 0;
+
+    for (uint64_t bit = 1; bit != 0 && cells.at != cells.end; bit <<= 1) {
+        const struct bytes cell = cell_next(&cells);
+        if (cell.size > 0)
+            *(is_numeric(cell) ? numbers_out : words_out) |= bit;
+    }
+}
 
 /* Excel takes the delimiter from a first line such as "sep=;". */
 static enum pawl_error declaration_read(struct lines *lines, char *delimiter,
@@ -65,6 +91,8 @@ static enum pawl_error sample_take(struct lines *lines, char delimiter, struct s
         sample->rows[sample->count].size = record.size;
         sample->rows[sample->count].start = record.start;
         sample->rows[sample->count].follows_gap = record.follows_gap;
+        cells_classify(&record, &sample->rows[sample->count].numbers,
+                       &sample->rows[sample->count].words);
     }
 
     buffer_done(&record.cells);
@@ -104,6 +132,18 @@ static bool is_header(const struct sample *sample, size_t at, uint32_t width, in
     return size.count > 1 && 2 * size.filled > width && !stands_apart;
 }
 
+/* Returns true if a row has only words, one of them above a column of numbers: units, or the
+ * names below a row of groups. */
+static bool is_second_header(const struct sample *sample, size_t at)
+{
+    uint64_t numbers = UINT64_MAX;
+    for (size_t i = at + 1; i < sample->count; i++)
+        numbers &= sample->rows[i].numbers;
+
+    return at + 2 < sample->count && sample->rows[at].numbers == 0 &&
+           (sample->rows[at].words & numbers) != 0;
+}
+
 static struct reading reading_of(const struct sample *sample, char delimiter, int64_t wish)
 {
     const uint32_t width = width_of(sample);
@@ -123,6 +163,8 @@ static struct reading reading_of(const struct sample *sample, char delimiter, in
         reading.score = 0;
 
     reading.header = sample->rows[at].start;
+    if (is_second_header(sample, at + 1))
+        reading.second_header_line = sample->rows[at + 1].start.count + 1;
     reading.is_doubtful =
         at > 0 && sample->rows[at - 1].size.count == 1 && !sample->rows[at].follows_gap;
     return reading;
@@ -163,18 +205,11 @@ static enum pawl_error reading_find(struct lines *lines, struct layout_wishes wi
 /* Returns true for a number, a date or a mail address. A year is a common name of a column. */
 static bool is_data(struct bytes text)
 {
-    size_t digit_count = 0, other_count = 0;
-    for (size_t i = 0; i < text.size; i++) {
-        digit_count += isdigit(text.data[i]) != 0;
-        other_count += strchr("0123456789.,-+/: ", text.data[i]) == NULL;
-    }
-
-    const bool is_year = digit_count == 4 && text.size == 4 &&
-                         (bytes_have_prefix(text, BYTES_LITERAL("19")) ||
-                          bytes_have_prefix(text, BYTES_LITERAL("20")));
+    const bool is_year = text.size == 4 && (bytes_have_prefix(text, BYTES_LITERAL("19")) ||
+                                            bytes_have_prefix(text, BYTES_LITERAL("20")));
     const bool is_address = text.size > 1 && memchr(text.data + 1, '@', text.size - 1) != NULL &&
                             memchr(text.data, '.', text.size) != NULL;
-    return (digit_count > 0 && other_count == 0 && !is_year) || is_address;
+    return (is_numeric(text) && !is_year) || is_address;
 }
 
 static bool is_taken(const struct layout *layout, struct bytes name)
@@ -289,6 +324,11 @@ enum pawl_error layout_find(struct lines *lines, struct layout_wishes wishes,
     lines->next = reading.header;
     if (reading.is_doubtful && wishes.header == HEADER_UNKNOWN)
         TRY(doubt_check(lines, &reading, diag));
+    if (reading.second_header_line > 0 && wishes.header == HEADER_UNKNOWN)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " looks like a second header; set 'header' to the line of "
+                         "the columns' names, and all lines below it are rows",
+                         reading.second_header_line);
 
     struct record header = {0};
     const enum pawl_error error = header_read(lines, wishes.header, &header, layout_out, diag);

@@ -7,6 +7,8 @@
 #define JOINERS "\x92\x91\xb4\x96\x97\x85\xb7\xa0\xad"
 /* ‚ ¥ ¯ ¹ ¼ ¾ ¡ ¿ and others, which are letters elsewhere and never follow one here */
 #define NEVER_AFTER_LETTER "\x82\x83\x88\x8f\x98\xa1\xa3\xa5\xaf\xb9\xbc\xbe\xbf"
+/* Quotation marks, dashes, … and the no-break space */
+#define PUNCTUATION "\x84\x85\x91\x92\x93\x94\x96\x97\xa0\xab\xbb"
 /* ì ò ù, which end a word in Italian and French, but are ě ň ů in Czech */
 #define FINAL_LETTERS "\xec\xf2\xf9"
 
@@ -61,9 +63,7 @@ static bool is_foreign_word(struct bytes word)
     for (size_t i = 0; i < word.size; i++) {
         has_ascii |= word.data[i] < 0x80;
         accented_count += is_accented(word.data[i]);
-        run = word.data[i] >= 0x80 && !is_one_of(word.data[i], JOINERS "\x84\x93\x94\xab\xbb")
-                  ? run + 1
-                  : 0;
+        run = word.data[i] >= 0x80 && !is_one_of(word.data[i], PUNCTUATION) ? run + 1 : 0;
         if (run > 3)
             return true;
     }

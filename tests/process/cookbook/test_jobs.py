@@ -51,11 +51,13 @@ class Office:
             AWS_SECRET_ACCESS_KEY=SECRET, BOOKS_URL=self.database.url(),
             CHAT_URL=self.stub.at('/chat/T0/B0/unguessable'))
         [self.machine] = Site(test, namespaces={'office': self.settings()}).start()
+        test.pawl_ok('--connection', self.machine.data / 'pawl.sock', 'def', 'deploy',
+                     *EXAMPLE.glob('workflows/*.yaml'), *JOBS.glob('*.yaml'))
 
     def settings(self):
         at, secret = self.stub.at, {'env': 'CRM_KEY'}
         office = yaml.safe_load((EXAMPLE / 'pawl.yaml').read_text())['namespaces']['office']
-        office['definitions'] = [str(EXAMPLE / 'workflows'), str(JOBS)]
+        del office['definitions']
         resources = office['resources']
         for name, service in resources['api'].items():
             service['url'] = at(f'/{name}')
@@ -100,11 +102,11 @@ def post_a_digest_on_a_schedule(office):
         '/crm/deals': lambda _: (200, {}, [{'name': 'Lamps'}, {'name': 'Desks'}]),
         '/chat/T0/B0/unguessable': lambda _: (200, {}, 'ok')})
     started = office.pawl('schedule', 'trigger', 'post-digest')
-    office.machine.result('office', started['workflow_id'])
+    office.machine.result('office', started['workflowId'])
 
     [posted] = office.stub.of('/chat/T0/B0/unguessable')
     assert json.loads(posted.body) == {'text': '2 open deals: Lamps, Desks'}
-    assert 'unguessable' not in office.history(started['workflow_id'])
+    assert 'unguessable' not in office.history(started['workflowId'])
 
 
 def classify_a_webhook(office):

@@ -67,6 +67,13 @@ def kind_of(error):
     return error['type'].rpartition('/')[2]
 
 
+def effect_of(shop):
+    """Returns that of the latest run's failed attempt."""
+    history = shop.test.pawl_ok('-o', 'json', 'wf', 'history', f'd{shop.count}').json
+    [event] = [event for event in history['events'] if 'effect' in event]
+    return event['effect']
+
+
 def parts_of(asked):
     head = f'Content-Type: {asked.headers["content-type"]}\r\n\r\n'.encode()
     return [(part.get_param('name', header='content-disposition'), part.get_filename(),
@@ -144,7 +151,7 @@ def case_a_response_becomes_a_file(test):
     assert kind_of(shop.error(retried(http('get', stub.at('/large'), output='file')))) == 'validation'
     shop.error(retried(http('get', stub.at('/broken'), output='file')))
     error = shop.error(retried(http('post', stub.at('/endless'), output='file')))
-    assert 'the service accepted the call with status 201' in error['detail']
+    assert ('accepted the call with status 201' in error['detail'], effect_of(shop)) == (True, 'done')
     assert [len(stub.of(path)) for path in ('/large', '/broken', '/endless')] == [1, 3, 1]
     assert 'contains a secret' in shop.error(call('api.crm', method='get', path='/echo',
                                                   output='file'))['detail']
@@ -160,7 +167,7 @@ def case_no_request_is_sent_without_a_store(test):
 
     for task in tasks:
         error = shop.error(only(task))
-        assert (kind_of(error), error['effect']) == ('communication', 'none'), error
+        assert (kind_of(error), effect_of(shop)) == ('communication', 'none'), error
     assert shop.stub.asked == [] and not marker.exists()
 
 
@@ -185,10 +192,10 @@ def case_mail_and_models_take_files(test):
         *((file['name'], store.read(file)) for file in files), ('a.txt', '.\né'.encode()),
         ('rows.csv', '\ufeff1;\r\n'.encode())]
 
-    for given, text in ((store.corrupt(), 'a.bin'), (None, 'is null'),
+    for given, text in ((store.corrupt(), 'do not match'), (None, 'is null'),
                         ([store.plant(BYTES)] * 70, 'can carry 20 MiB')):
         error = shop.error(call('mail.out', **mail, attachments='${ .files }'), {'files': given})
-        assert (text in error['detail'], error['effect']) == (True, 'none'), error
+        assert (text in error['detail'], effect_of(shop)) == (True, 'none'), error
     assert server.take() == []
 
     model.script(model_provider.text('no JSON'), model_provider.text('1'))

@@ -105,7 +105,7 @@ static void rejection_check(const char *text, const char *encoding, struct page_
 static void test_a_sheet_gives_the_same_rows_however_it_is_saved(void **state)
 {
     (void)state;
-    static const char *const texts[] = {
+    static const char *const sheets[] = {
         "id,name,sum\n1,Müller,\"1,50\"\n2,\"a\n\"\"b\"\"\",",
         "id, name, sum \r1, Müller, \"1,50\"\r2, \"a\r\n\"\"b\"\"\",\r\x1a",
         "id\tname\tsum\n1\tMüller\t1,50\n2\t\"a\n\"\"b\"\"\"\t\n",
@@ -120,7 +120,7 @@ static void test_a_sheet_gives_the_same_rows_however_it_is_saved(void **state)
                                                {"WINDOWS-1252", ""},   {"UTF-16LE", ""},
                                                {"UTF-16LE", "\ufeff"}, {"UTF-16BE", "\ufeff"}};
 
-    FOR_EACH (text, texts)
+    FOR_EACH (text, sheets)
         FOR_EACH (encoding, encodings)
             assert_string_equal(outcome_of(formatted("%s%s", (*encoding)[1], *text), (*encoding)[0],
                                            (struct page_request){0}),
@@ -166,6 +166,7 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {"a,b\n1,\"2\" x\n3,\"4\"\n", "line 2 has text after a closing quote"},
         {"a,a\n1,2", "two columns named \"a\""},
         {",a,b\n1,2,3", "column 1, which has no name"},
+        {"item,weight\n,kg\na,1\nb,2", "line 2 looks like a second header"},
         {"1,Ann\n2,Bob", "looks like data"},
         {"ann@example.com\nbob@example.com", "looks like data"},
         {"name\nSmith, Ann\nJones, Bob", "line 2 may or may not be the header"},
