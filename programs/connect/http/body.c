@@ -183,6 +183,39 @@ static enum pawl_error array_join(struct call *call, struct bytes name, struct b
     return value->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static struct bytes unescaped(struct call *call, const char *text, size_t size)
+{
+    struct buffer plain = {0};
+    url_unescape(bytes_of(text, size), &plain);
+    return arena_take(&call->arena, &plain);
+}
+
+/* Adds a part for each pair that the field has in a URL-encoded form, such as a[b]=1. */
+static enum pawl_error deep_parts_add(struct call *call, struct request *request, struct bytes name,
+                                      struct bytes value, struct bytes options)
+{
+    struct buffer form = {0};
+    (void)style_append(IN_QUERY, options, name, value, &form);
+    const char *pair = (const char *)arena_take(&call->arena, &form).data;
+    if (pair == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    while (*pair != '\0') {
+        const size_t size = strcspn(pair, "&"), name_size = strcspn(pair, "=");
+        const struct bytes key = unescaped(call, pair, name_size);
+        const struct bytes text = unescaped(call, pair + name_size + 1, size - name_size - 1);
+        struct buffer packed = {0};
+        pack_string(&packed, text);
+        const struct bytes string = arena_take(&call->arena, &packed);
+        if (key.data == NULL || text.data == NULL || string.data == NULL)
+            return PAWL_E_NO_MEMORY;
+
+        TRY(part_add(call, request, key, string, value_empty_map));
+        pair += size + (pair[size] == '&');
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error multipart_set(struct call *call, struct request *request, struct bytes form,
                                      struct bytes fields)
 {
@@ -191,6 +224,11 @@ static enum pawl_error multipart_set(struct call *call, struct request *request,
     while (member_next(&members, &name, &value)) {
         const struct bytes options = value_map_part(fields, name);
         bool explodes = true;
+        if (is_structured(value) && !binary_is_marked(value) &&
+            bytes_equal(value_map_string(options, KEY("style")), KEY("deepObject"))) {
+            TRY(deep_parts_add(call, request, name, value, options));
+            continue;
+        }
         if (value_kind_of(value) == VALUE_MAP && !binary_is_marked(value) && has_style(options))
             return style_reject(call, name);
         if (value_kind_of(value) == VALUE_ARRAY &&

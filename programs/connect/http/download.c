@@ -129,7 +129,7 @@ enum pawl_error download_finish(struct download *download, const struct answer *
                                 struct buffer *out)
 {
     struct file_reference reference;
-    if (download_write(download, answer, answer->body))
+    if (download->has_begun || download_write(download, answer, answer->body))
         download->error = file_writer_commit(download->writer, name_of(download->call, answer),
                                              answer->type, &reference, &download->diag);
     if (download->error != PAWL_OK)

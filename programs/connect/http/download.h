@@ -22,7 +22,8 @@ MUST_USE enum pawl_error download_prepare(struct download *download);
 /* Returns false if the chunk cannot be stored. download_check then fails the call. */
 bool download_write(struct download *download, const struct answer *answer, struct bytes chunk);
 MUST_USE enum pawl_error download_check(struct download *download);
-/* Adds the answer's own `body`, makes the file durable, and appends its reference. */
+/* Makes the file durable, and appends its reference. If nothing was written, as for a redirect that
+ * is the result, the file is the answer's `body`. */
 MUST_USE enum pawl_error download_finish(struct download *download, const struct answer *answer,
                                          struct buffer *out);
 /* Leaves nothing of a file that is not finished. */

@@ -26,6 +26,7 @@ enum {
     UNINTERRUPTIBLE_MS = 30 * 1000,
     REDIRECTS_MAX = 10,
     HEADERS_BYTES_MAX = 64 << 10,
+    DOWNLOAD_BYTES_KEPT = 256 << 10,
     LOOK_MS = 60 * 1000,
 };
 
@@ -175,9 +176,13 @@ static size_t body_take(char *data, size_t size, size_t count, void *user)
     struct exchange *exchange = user;
     const struct request *request = exchange->request;
     (void)size; /* 1 */
-    if (request->download != NULL && exchange->answer.status / 100 == 2)
-        return download_write(request->download, &exchange->answer, bytes_of(data, count)) ? count
-                                                                                           : 0;
+    if (request->download != NULL && exchange->answer.status / 100 == 2) {
+        /* The start of the body shows whether it is a login page. */
+        buffer_append(&exchange->body, data, exchange->body.size < DOWNLOAD_BYTES_KEPT ? count : 0);
+        const bool is_stored =
+            download_write(request->download, &exchange->answer, bytes_of(data, count));
+        return is_stored ? count : 0;
+    }
 
     buffer_append(&exchange->body, data, count);
     exchange->is_too_large = exchange->body.is_failed;

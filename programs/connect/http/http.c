@@ -71,7 +71,9 @@ static enum pawl_error content_pack(struct call *call, const struct request *req
     if (error == PAWL_OK && !is_exact)
         loss_warn(call, request, answer);
     if (error == PAWL_E_INVALID && !content_is_json(answer->type))
-        return call_refuse(call, "communication", "%s; set 'output: raw' to get its bytes",
+        return call_refuse(call, "communication",
+                           "%s; set 'output: raw' to get its bytes, or 'output: file' to read it "
+                           "with pawl.file.rows",
                            diag.text);
     if (error == PAWL_E_INVALID)
         return call_fail(call, "communication",

@@ -64,6 +64,7 @@ enum pawl_error result_check(struct call *call, const struct buffer *result)
 
     if (result->is_failed || value_check(buffer_bytes(result), NULL, &diag) != PAWL_E_LIMIT)
         return PAWL_OK;
-    return call_refuse(call, "runtime", "the answer cannot be taken: %s; ask for a smaller page",
-                       diag.text);
+    return call_refuse(
+        call, "runtime",
+        "the answer cannot be taken: %s; ask for a smaller page, or set 'output: file'", diag.text);
 }

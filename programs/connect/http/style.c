@@ -169,7 +169,8 @@ static void deep_object_append(struct writer *writer, struct buffer *name, struc
     struct value_cursor items = is_map ? members_of(value) : elements_of(value);
     const size_t size = name->size;
     struct bytes key = {0}, item;
-    if (!is_structured(value)) {
+    /* Stripe clears a list that is sent as an empty string, and would keep one that is omitted. */
+    if (!is_structured(value) || (!is_map && element_count(value) == 0)) {
         item_begin(writer);
         buffer_append(writer->out, name->data, name->size);
         literal_append(writer, "=");

@@ -132,7 +132,12 @@ static enum pawl_error parameter_bind(struct binding *binding, struct bytes para
                              parameter_find(binding, name, NULL).data != parameter.data;
     /* Documents such as Slack's describe the login, which the resource adds, as a parameter. */
     const bool may_be_added =
-        binding->is_for_resource && (is_in(parameter, "header") || is_in(parameter, "query"));
+        binding->is_for_resource && (is_in(parameter, "header") || is_in(parameter, "query") ||
+                                     (is_in(parameter, "form") && bytes_equal(name, KEY("token"))));
+    if (value_kind_of(value) == VALUE_NULL && value_map_is_true(parameter, KEY("takesEmptyMap")) &&
+        !value_map_is_true(parameter, KEY("required")) && binding->member_count == 0 &&
+        !binding->request->has_body)
+        binding->body = value_empty_map;
     if (value_kind_of(value) == VALUE_NULL || is_shadowed) {
         if (!value_map_is_true(parameter, KEY("required")) || may_be_added ||
             (is_body && binding->member_count > 0) || is_attached(binding, parameter))
@@ -313,11 +318,18 @@ enum pawl_error binding_extend(struct call *call, struct bytes operation, struct
                               .body_argument = body};
     struct value_cursor parameters = elements_of(value_map_part(operation, KEY("parameters")));
     struct bytes parameter;
-    bool takes_body = false;
-    while (element_next(&parameters, &parameter))
+    bool takes_body = false, has_form = false;
+    while (element_next(&parameters, &parameter)) {
         takes_body |= is_in(parameter, "body");
+        has_form |= is_in(parameter, "form");
+    }
 
-    if (!takes_body && value_kind_of(body) != VALUE_NULL)
+    /* Version 2.0 describes the fields of a form as parameters. */
+    if (!takes_body && has_form && value_kind_of(body) == VALUE_MAP) {
+        binding.given = map_overlay(&call->arena, given.size > 0 ? given : value_empty_map, body);
+        if (binding.given.data == NULL)
+            return PAWL_E_NO_MEMORY;
+    } else if (!takes_body && value_kind_of(body) != VALUE_NULL)
         return call_refuse(call, "configuration",
                            "the operation has no body; pass its fields in 'parameters'");
     return binding_finish(&binding);

@@ -374,6 +374,17 @@ static enum pawl_error files_add(struct reader *reader, struct api_node schema,
     return PAWL_OK;
 }
 
+/* Returns true if a named service can send {} in place of no body. PayPal rejects a POST that has
+ * no Content-Type, and other servers reject JSON that has no text. */
+static bool takes_empty_map(const struct reader *reader, struct api_node schema)
+{
+    return reader->resolver->server != NULL && bytes_equal(reader->method, KEY("post")) &&
+           content_is_json(reader->media_type) &&
+           reference_resolve(reader->resolver, &schema) == PAWL_OK &&
+           member_is(schema.value, "type", "object") &&
+           element_count(api_member(schema, "required").value) == 0;
+}
+
 static enum pawl_error request_body_add(struct reader *reader)
 {
     struct api_node body = api_member(reader->scopes[OPERATION], "requestBody");
@@ -392,6 +403,7 @@ static enum pawl_error request_body_add(struct reader *reader)
     string_add(&options, "name", KEY("body"));
     string_add(&options, "in", KEY("body"));
     flag_add(&options, "required", value_map_is_true(body.value, KEY("required")));
+    flag_add(&options, "takesEmptyMap", takes_empty_map(reader, api_member(media, "schema")));
     collection_take(&options, VALUE_MAP, &reader->parameters.items);
     reader->parameters.count++;
     const struct bytes encodings = api_member(media, "encoding").value;

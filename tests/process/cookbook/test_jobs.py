@@ -78,7 +78,7 @@ class Office:
     def pawl(self, *words):
         return self.machine.pawl('-n', 'office', *words)
 
-    def run(self, name, **data):
+    def run(self, name, /, **data):
         return self.pawl('wf', 'start', name, '--id', name, '--wait', '-i', json.dumps(data))
 
     def history(self, name):

@@ -236,7 +236,7 @@ def case_an_operation_uses_the_address_and_the_login_of_the_resource(test):
     stub.asked.clear()
     for tasks, cause in ((operation('new', 'coment'), "'comment'"),
                          (operation('new', 'comment', parameters={'number': '..'}), "'..'"),
-                         (operation('old', 'chat', body={}), 'has no body')):
+                         (operation('old', 'chat', body='a'), 'has no body')):
         assert cause in shop.error(tasks)['detail']
     assert not stub.asked
 

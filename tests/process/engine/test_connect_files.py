@@ -157,6 +157,11 @@ def case_a_response_becomes_a_file(test):
                                                   output='file'))['detail']
     assert store.listing() == before
 
+    stub.answers.update({'/pay': lambda _: (303, {'Location': '/start'}, ''),
+                         '/start': raw(b'<input type="password">', 'text/html')})
+    assert kind_of(shop.error(only(http('post', stub.at('/pay'), output='file')))) == (
+        'outcome-unknown')
+
 
 def case_no_request_is_sent_without_a_store(test):
     shop, store = start(test)

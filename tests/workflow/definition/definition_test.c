@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/text/yaml.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/definition/clauses/task.h"
@@ -341,6 +342,23 @@ static void test_what_only_the_schema_refuses_is_refused_with_its_place(void **s
 #define HTTP(with) HEAD "do:\n- a: { call: http, with: { method: get, " with " } }"
 #define SECRET     "use: { secrets: [ key ] }\n"
 
+static void test_files_need_the_current_cluster_version(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {
+        HTTP("endpoint: 'a://b', output: file"), HTTP("endpoint: 'a://b', files: { a: '${ . }' }"),
+        HEAD "do:\n- a: { run: { shell: { command: b }, outputs: [ c ] } }",
+        HEAD "do:\n- a: { call: pawl.file.write, with: { name: b, text: c } }"};
+
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        struct definition *definition = NULL;
+        assert_int_equal(definition_read(bytes_string(texts[i]), task_kinds, &definition, NULL),
+                         PAWL_OK);
+        assert_int_equal(definition->level, LEVEL_EFFECTS);
+        definition_free(definition);
+    }
+}
+
 static void test_what_connectors_do_is_refused_with_its_place_if_wrong(void **state)
 {
     (void)state;
@@ -349,6 +367,13 @@ static void test_what_connectors_do_is_refused_with_its_place_if_wrong(void **st
         {HTTP("endpoint: 'a://{b'"), PAWL_E_INVALID, 3, 51, "a closing '}'"},
         {HTTP("endpoint: 'a://b', headers: { a: 1 }"), PAWL_E_INVALID, 3, 74, "must be a string"},
         {HTTP("endpoint: 'a://b', output: all"), PAWL_E_INVALID, 3, 68, "raw or content"},
+        {HTTP("endpoint: 'a://b', file: a.pdf"), PAWL_E_INVALID, 3, 66, "'file' must be an expr"},
+        {HEAD "do:\n- a: { run: { shell: { command: b }, await: false, outputs: [ c ] } }",
+         PAWL_E_INVALID, 3, 52, "must be awaited"},
+        {HEAD "do:\n- a: { call: pawl.file.rows, with: { file: '${ . }', delimitter: ; } }",
+         PAWL_E_INVALID, 3, 54, "did you mean 'delimiter'?"},
+        {HEAD "do:\n- a: { call: pawl.file.write, with: { name: b } }", PAWL_E_INVALID, 3, 37,
+         "exactly one of rows or text"},
         {HTTP("endpoint: 'a://b', boddy: 1"), PAWL_E_INVALID, 3, 60, "did you mean 'body'?"},
         {HTTP("endpoint: { uri: 'a://b', authentication: { use: c } }"), PAWL_E_INVALID, 3, 90,
          "use.authentications has no 'c'"},
@@ -774,6 +799,7 @@ int main(void)
         cmocka_unit_test(test_fork_that_is_wrong_is_refused_with_its_place),
         cmocka_unit_test(test_schema_that_is_wrong_is_refused_with_its_place),
         cmocka_unit_test(test_what_only_the_schema_refuses_is_refused_with_its_place),
+        cmocka_unit_test(test_files_need_the_current_cluster_version),
         cmocka_unit_test(test_what_connectors_do_is_refused_with_its_place_if_wrong),
         cmocka_unit_test(test_secret_is_refused_where_no_connector_puts_it_in),
         cmocka_unit_test(test_extension_that_is_wrong_is_refused_with_its_place),

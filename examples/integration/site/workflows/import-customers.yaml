@@ -18,7 +18,7 @@ do:
               insert into customers (id, name, city)
               select id, name, city from json_populate_recordset(null::customers, $1)
               on conflict (id) do update set name = excluded.name, city = excluded.city
-            parameters: [ '${ .rows | tojson }' ]
+            parameters: [ '${ .rows }' ]
   - more:
       switch: [ { another: { when: $context.after != null, then: page } } ]
   - done: { set: { imported: '${ $context.total }' } }

@@ -18,4 +18,4 @@ do:
               statements:
                 - sql: insert into articles select * from json_populate_recordset(null::articles, $1)
                   parameters:
-                    - '${ .data | map({ text: $batch[.index], embedding }) | tojson }'
+                    - '${ .data | map({ text: $batch[.index], embedding }) }'

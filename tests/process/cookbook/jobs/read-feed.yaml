@@ -13,4 +13,4 @@ do:
           - sql: >-
               insert into news select * from json_populate_recordset(null::news, $1)
               on conflict do nothing
-            parameters: [ '${ tojson }' ]
+            parameters: [ '${ . }' ]

@@ -3,5 +3,7 @@ document: { dsl: '1.0.3', namespace: office, name: reserve-stock, version: '1.0.
             metadata: { pawl: { defaults: safe } } }
 do:
   - look: { call: api.erp, with: { method: get, path: /stock } }
-  - approval: { listen: { to: { one: { with: { type: approved } } } } }
+  - approval:
+      listen: { to: { one: { with: { type: approved }, correlate: {} } } }
+      timeout: { after: P1D }
   - reserve: { call: api.erp, with: { method: post, path: /reservations, body: { sku: lamp } } }

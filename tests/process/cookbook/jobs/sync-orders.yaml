@@ -12,6 +12,6 @@ do:
       with:
         statements:
           - sql: insert into orders select * from json_populate_recordset(null::orders, $1)
-            parameters: [ '${ .content | tojson }' ]
+            parameters: [ '${ .content }' ]
   - more:
       switch: [ { another: { when: $context.next != null, then: fetch } } ]

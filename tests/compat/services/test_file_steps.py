@@ -1,0 +1,34 @@
+"""A released connector would ignore the arguments for files, so it must fail such a step."""
+
+import json
+from pathlib import Path
+
+import pytest
+from cluster import Test
+from releases import WITH_SERVICES, Programs, Release
+from stub import Stub
+
+
+@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+def test_a_released_connector_sends_nothing(test: Test, today: Programs, release: Release) -> None:
+    stub, marker = Stub({'/': lambda _: (200, {}, {})}), Path(test.path('ran'))
+    test.defer(stub.close)
+    request = {'method': 'post', 'endpoint': stub.at('/')}
+    tasks = [*({'call': 'http', 'with': {**request, **more}}
+               for more in ({'file': {'text': 'a'}}, {'files': {'a': {'text': 'a'}}},
+                            {'output': 'file'}, {'output': 'xml'})),
+             *({'run': {'shell': {'command': f'touch {marker}'}, **more}}
+               for more in ({'inputs': {'a': {'text': 'a'}}}, {'outputs': ['a']}))]
+    test.cluster(1).form()
+    release.programs().use(test)
+    test.spawn('connector', test.words('connect', 'http', 'shell', '--allow', '127.0.0.1'))
+    today.use(test)
+
+    for number, task in enumerate(tasks):
+        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': f'd{number}', 'version': '1.0.0'}
+        text = json.dumps({'document': head, 'do': [{'only': task}]})
+        test.pawl_ok('def', 'deploy', test.write('step.json', text))
+        outcome = test.pawl('-o', 'json', 'wf', 'start', head['name'], '--wait')
+        assert 'so upgrade its connector' in outcome.json['detail'], outcome
+    assert stub.asked == []
+    assert not marker.exists()
