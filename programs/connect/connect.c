@@ -21,7 +21,7 @@
 #include "programs/connect/route/settings.h"
 #include "programs/connect/share.h"
 #include "programs/connect/sql.h"
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/stream.h"
 #include "programs/connect/workspace.h"
 #include "proto/text/callback_token.h"
 #include "runtime/clock.h"

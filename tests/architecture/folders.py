@@ -28,7 +28,7 @@ ORDER = {
     "programs/cli":
         "batch code workflow people definition types process files admin serve lifecycle "
         "starter .",
-    "programs/connect": "call route upload http openapi api mail model mcp table file store .",
+    "programs/connect": "call route stream http openapi api mail model mcp table file store .",
     "programs/kafka": "formats config records registry .",
     "programs/stats": "rows .",
     "programs/sql": "database steps copy outbox .",

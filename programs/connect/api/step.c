@@ -5,7 +5,6 @@
 #include "client/worker/assignment.h"
 #include "programs/connect/api/credentials.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/attach.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
@@ -252,7 +251,7 @@ enum pawl_error api_run(struct call *call, const struct api *api, struct buffer 
 
     struct request request = {.service = &credentials.service};
     TRY(request_headers_read(call, call->arguments, &request));
-    TRY(attach_files(call, &request));
+    TRY(body_attach_files(call, &request));
     TRY(content_type_add(call, &credentials, &request));
     TRY(has_argument(call, "operation") ? operation_request(call, api, &request)
                                         : path_request(call, api, &request));

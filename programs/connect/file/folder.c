@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "programs/connect/call/values.h"
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/stream.h"
 
 enum { CHUNK_BYTES = 64 << 10 };
 

@@ -6,9 +6,9 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/charset.h"
 #include "programs/connect/http/content.h"
+#include "programs/connect/stream/csv_write.h"
+#include "programs/connect/stream/upload.h"
 #include "programs/connect/table/page.h"
-#include "programs/connect/upload/csv_write.h"
-#include "programs/connect/upload/upload.h"
 
 enum { ROWS_DEFAULT = 1000, ROWS_MAX = 10000 };
 

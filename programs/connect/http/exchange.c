@@ -10,11 +10,11 @@
 #include "programs/common/transfer/transfer.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
-#include "programs/connect/http/download.h"
 #include "programs/connect/http/redirect.h"
 #include "programs/connect/http/url.h"
 #include "programs/connect/route/route.h"
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/download.h"
+#include "programs/connect/stream/stream.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
@@ -708,6 +708,49 @@ const char *answer_excerpt(struct call *call, const struct answer *answer)
     buffer_done(&masked);
     const char *kept = (const char *)arena_take(&call->arena, &excerpt).data;
     return kept != NULL ? kept : "";
+}
+
+/* RFC 6266. Returns false if the header names no file. */
+static bool disposition_read(const char *header, struct buffer *name)
+{
+    const char *encoded = strcasestr(header, "filename*=utf-8'");
+    const char *quote = encoded != NULL ? strchr(encoded + strlen("filename*=utf-8'"), '\'') : NULL;
+    if (quote != NULL) {
+        url_unescape(bytes_of(quote + 1, strcspn(quote + 1, "; ")), name);
+        return name->size > 0;
+    }
+
+    const char *at = strcasestr(header, "filename=");
+    if (at == NULL)
+        return false;
+    at += strlen("filename=");
+    const char end = *at == '"' ? *at++ : ';';
+    for (; *at != '\0' && *at != end; at++) {
+        at += at[0] == '\\' && at[1] == '"';
+        buffer_append(name, at, 1);
+    }
+    return name->size > 0;
+}
+
+/* The address can be a secret, so it is masked before it is cut. */
+struct bytes answer_file_name(struct call *call, const struct answer *answer)
+{
+    const char *disposition = answer_header(answer, "Content-Disposition");
+    struct buffer name = {0}, masked = {0};
+
+    if (disposition == NULL || !disposition_read(disposition, &name)) {
+        masks_write(&call->masks, bytes_string(answer->uri), &masked);
+        const char *uri = (const char *)arena_take(&call->arena, &masked).data;
+        const struct bytes path = url_without_query(uri != NULL ? uri : "");
+        const uint8_t *slash = path.size > 0 ? memrchr(path.data, '/', path.size) : NULL;
+        if (slash != NULL)
+            url_unescape(bytes_of(slash + 1, (size_t)(path.data + path.size - slash) - 1), &name);
+    }
+
+    masked = (struct buffer){0};
+    masks_write(&call->masks, buffer_bytes(&name), &masked);
+    buffer_done(&name);
+    return arena_take(&call->arena, &masked);
 }
 
 enum pawl_error exchange_refused(struct call *call, const struct request *request,

@@ -16,6 +16,8 @@
 
 /* Returns the start of the body for an error message, without secrets; "" if it is not text. */
 const char *answer_excerpt(struct call *call, const struct answer *answer);
+/* Returns the name of the body as a file, in the call's arena and without secrets. */
+struct bytes answer_file_name(struct call *call, const struct answer *answer);
 
 /* Once for the process, before there are threads. False: no memory. */
 bool exchange_begin(void);

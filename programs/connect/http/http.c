@@ -1,14 +1,13 @@
 #include "programs/connect/http/http.h"
 
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/attach.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
-#include "programs/connect/http/download.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/result.h"
+#include "programs/connect/stream/download.h"
 #include "runtime/log.h"
 
 /* ---- what comes of an answer ---- */
@@ -99,7 +98,8 @@ static enum pawl_error xml_pack(struct call *call, const struct answer *answer, 
 static enum pawl_error file_pack(struct call *call, const struct request *request,
                                  const struct answer *answer, struct buffer *out)
 {
-    const enum pawl_error error = download_finish(request->download, answer, out);
+    const enum pawl_error error =
+        download_finish(request->download, answer, answer_file_name(call, answer), out);
 
     /* A read can be repeated once the store is back. */
     if (error != PAWL_OK && !request->is_write && !call->problem.is_final)
@@ -224,7 +224,7 @@ enum pawl_error http_run(struct call *call, struct buffer *output)
     struct request request;
     struct bytes authentication;
     TRY(request_read(call, call->arguments, &request, &authentication));
-    TRY(attach_files(call, &request));
+    TRY(body_attach_files(call, &request));
     if (value_kind_of(body) != VALUE_NULL)
         TRY(body_set(call, &request, body, bytes_of(NULL, 0)));
     return http_send(call, &request, authentication, output);

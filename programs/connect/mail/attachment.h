@@ -3,7 +3,7 @@
 #define PAWL_CONNECT_MAIL_ATTACHMENT_H
 
 #include "programs/connect/mail/message.h"
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/stream.h"
 
 /* Returns the text of the message, with the step's argument `attachments`. */
 MUST_USE enum pawl_error message_stream(struct call *call, const struct message *message,

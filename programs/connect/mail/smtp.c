@@ -6,7 +6,7 @@
 
 #include "programs/common/transfer/transfer.h"
 #include "programs/connect/http/kept.h"
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/stream.h"
 #include "proto/base/utf8.h"
 
 enum {

@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_MODEL_ATTACHMENT_H
 #define PAWL_CONNECT_MODEL_ATTACHMENT_H
 
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/stream.h"
 
 /* Adds a part for each file to `messages`. The part of a text file has its text. That of any other
  * has a placeholder for its bytes, which attachments_stream replaces. */

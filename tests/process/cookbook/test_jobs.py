@@ -86,7 +86,8 @@ class Office:
 
     def post(self, path, body, headers):
         url = f'http://{self.machine.host}:{self.machine.site.ports["webhooks"]}{path}'
-        request = urllib.request.Request(url, body, {'Authorization': f'Bearer {SECRET}', **headers})
+        headers = {'Authorization': f'Bearer {SECRET}', **headers}
+        request = urllib.request.Request(url, body, headers)
         with urllib.request.urlopen(request, timeout=DEADLINE_S) as response:
             assert response.status == 200
             return response.read()
@@ -180,8 +181,9 @@ def mail_a_rendered_invoice(office):
 
 def extract_fields_from_a_pdf(office):
     office.model.script(model_provider.text('{"vendor": "Lamps Ltd", "total": 12.5}'))
-    office.post('/receipts', b'--b\r\nContent-Disposition: form-data; name="receipt"; '
-                b'filename="r.pdf"\r\nContent-Type: application/pdf\r\n\r\n' + PDF + b'\r\n--b--\r\n',
+    head = (b'--b\r\nContent-Disposition: form-data; name="receipt"; filename="r.pdf"\r\n'
+            b'Content-Type: application/pdf\r\n\r\n')
+    office.post('/receipts', head + PDF + b'\r\n--b--\r\n',
                 {'Content-Type': 'multipart/form-data; boundary=b'})
 
     assert wait_until('the row', lambda: office.database.query('table receipts')) == [
@@ -217,7 +219,8 @@ def renew_a_login_after_a_wait(office):
 
 def append_to_a_sheet(office):
     def token(asked):
-        content, _, signature = dict(urllib.parse.parse_qsl(asked.body))['assertion'].rpartition('.')
+        assertion = dict(urllib.parse.parse_qsl(asked.body))['assertion']
+        content, _, signature = assertion.rpartition('.')
         office.public_key.verify(base64.urlsafe_b64decode(signature + '=='), content.encode(),
                                  padding.PKCS1v15(), hashes.SHA256())
         return 200, {}, {'access_token': 'google-token-1', 'expires_in': 3600}
@@ -259,7 +262,8 @@ def read_a_feed(office):
     for count in (1, 2):
         office.stub.answers['/crm/feed'] = raw(
             ('<?xml version="1.0" encoding="ISO-8859-2"?><rss version="2.0"><channel>'
-             f'{"".join(items[:count])}</channel></rss>').encode('iso-8859-2'), 'application/rss+xml')
+             f'{"".join(items[:count])}</channel></rss>').encode('iso-8859-2'),
+            'application/rss+xml')
         office.run('read-feed')
 
         assert office.database.query('table news order by link') == [

@@ -16,7 +16,8 @@ def post(name, media_type, required=False, **media):
 
 def case_bodies_are_sent_as_the_vendors_expect_them(test):
     paths = {
-        '/files': post('files', 'multipart/form-data', True, encoding={'link': DEEP, 'expand': DEEP}),
+        '/files': post('files', 'multipart/form-data', True,
+                       encoding={'link': DEEP, 'expand': DEEP}),
         '/customer': post('customer', 'application/x-www-form-urlencoded', encoding={'tags': DEEP}),
         '/asset': post('asset', 'application/octet-stream', True),
         '/capture': post('capture', 'application/json', schema={'$ref': '#/components/schemas/a'}),

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import model_provider
 from connector import Shop, http, only
+from machines import Site
 from mail_server import MailServer
 from named_services import SECRET, serve
 from stub import raw
@@ -147,11 +148,14 @@ def case_a_response_becomes_a_file(test):
         assert (file['name'], file['type'], store.read(file)) == (name, kind, content)
 
     before = store.listing()
-    assert 'nothing is here' in shop.error(only(http('get', stub.at('/no'), output='file')))['detail']
-    assert kind_of(shop.error(retried(http('get', stub.at('/large'), output='file')))) == 'validation'
+    error = shop.error(only(http('get', stub.at('/no'), output='file')))
+    assert 'nothing is here' in error['detail']
+    error = shop.error(retried(http('get', stub.at('/large'), output='file')))
+    assert kind_of(error) == 'validation'
     shop.error(retried(http('get', stub.at('/broken'), output='file')))
     error = shop.error(retried(http('post', stub.at('/endless'), output='file')))
-    assert ('accepted the call with status 201' in error['detail'], effect_of(shop)) == (True, 'done')
+    assert 'accepted the call with status 201' in error['detail']
+    assert effect_of(shop) == 'done'
     assert [len(stub.of(path)) for path in ('/large', '/broken', '/endless')] == [1, 3, 1]
     assert 'contains a secret' in shop.error(call('api.crm', method='get', path='/echo',
                                                   output='file'))['detail']
@@ -181,7 +185,8 @@ def case_mail_and_models_take_files(test):
     test.defer(server.close)
     test.defer(model.stub.close)
     shop, store = start(test, {
-        'mail': {'out': {'url': server.listen('smtp', None), 'from': 'a@example.com', 'tls': False}},
+        'mail': {'out': {'url': server.listen('smtp', None), 'from': 'a@example.com',
+                         'tls': False}},
         'model': {'small': {'url': model.url, 'model': 'scripted'}}})
     mail = {'to': 'b@example.com', 'subject': 'Hi', 'text': 'Hello', 'html': '<p>Hello'}
     sizes = (0, 1, 56, 57, 58, 57 * 512, 57 * 512 + 1)
@@ -227,7 +232,8 @@ def case_a_program_gets_a_folder_of_its_own(test):
     result = shop.result([
         {'join': shell('cat a b > c.pdf; pwd; ls; echo $PAWL_FILES', outputs=['c.pdf'],
                        inputs={'a': '${ . }', 'b': {'text': 'end'}})},
-        {'copy': {'run': {'script': {'language': 'python', 'code': 'import os; os.rename("x", "y")'},
+        {'copy': {'run': {'script': {'language': 'python',
+                                     'code': 'import os; os.rename("x", "y")'},
                           'inputs': {'x': '${ .files["c.pdf"] }'}, 'outputs': ['y'],
                           'return': 'code'},
                   'output': {'as': '{ first: $input, second: . }'}}}], store.plant(BYTES))
@@ -248,6 +254,19 @@ def case_a_program_gets_a_folder_of_its_own(test):
     assert count.read_text() == '\n' * 3
 
 
+def case_confined_scripts_pass_on_20_mb(test):
+    test.environment['PATH'] = '/usr/bin:/bin'
+    [machine] = Site(test, namespaces={'shop': {'scripts': True, 'connect': False}}).start()
+    machine.deploy('shop', 'pass', {'do': [
+        {'make': {'run': {'shell': {'command': 'head -c 20000000 /dev/zero > a'},
+                          'outputs': ['a']}}},
+        {'count': {'run': {'shell': {'command': 'ls; wc -c < b'},
+                           'inputs': {'b': '${ .files.a }'}}}}]})
+
+    assert machine.pawl('-n', 'shop', 'wf', 'start', 'pass', '--wait') == 'b\n20000000\n'
+    assert not list(machine.data.glob('parts/*/.pawl-attempts/*'))
+
+
 def case_files_are_read_and_written(test):
     shop, store = start(test)
     rows = [{'name': 'Müller, "A"', 'total': '-1.50'}, {'name': ' b\nc', 'total': ''}]
@@ -264,7 +283,8 @@ def case_files_are_read_and_written(test):
             (store.plant(b'a\n\xb3'), {'encoding': 'windows-1250'}, [{'a': 'ł'}]),
             (store.plant(b'1;2'), {'header': False}, [{'A': '1', 'B': '2'}]),
             (store.plant(b'{"a":1}\n', 'a.jsonl'), {}, [{'a': 1}])):
-        assert shop.result(call('pawl.file.rows', file='${ . }', **arguments), file)['rows'] == value
+        page = shop.result(call('pawl.file.rows', file='${ . }', **arguments), file)
+        assert page['rows'] == value
     for content, form, value in ((b'\xef\xbb\xbfa', 'text', 'a'), (b'[1]', 'json', [1]),
                                  (b'\n<?xml version="1.0"?><a b="c"/>', 'xml', {'a': {'@b': 'c'}})):
         assert shop.result(call('pawl.file.read', file='${ . }', format=form),
@@ -273,7 +293,7 @@ def case_files_are_read_and_written(test):
     damaged = store.plant(b'a,b\n' + b'1,2\n' * 50_000)
     (store.folder / damaged['$file']).write_bytes(b'a,b\n' + b'1,2\n' * 49_999 + b'1,3\n')
     for step, file, arguments, kind, text in (
-            ('rows', store.plant(b'a,b\n1,2\n3'), {'limit': 1}, 'validation', 'a.bin: line 3 has 1'),
+            ('rows', store.plant(b'a,b\n1,2\n3'), {'limit': 1}, 'validation', 'a.bin: line 3'),
             ('rows', damaged, {}, 'runtime', ''),
             ('rows', written, {'encoding': 'ansi'}, 'configuration', "unknown encoding 'ansi'"),
             ('read', store.plant(b'\xe4'), {}, 'validation', 'not UTF-8'),

@@ -92,6 +92,23 @@ def case_one_command(test):
         test.check('and leaves nothing', not _contexts(test) and not os.listdir(test.path('tmp')))
 
 
+def case_files_need_no_setting_and_take_no_step_type_of_a_user(test):
+    _begin(test)
+    dev = Dev(test).ready()
+    test.pawl_ok('def', 'deploy', test.write('rows.yaml', """
+document: { dsl: '1.0.3', namespace: default, name: rows, version: '1.0.0' }
+do:
+  - write: { call: pawl.file.write, with: { name: a.csv, rows: [ { id: '007' } ] } }
+  - read: { call: pawl.file.rows, with: { file: '${ . }' }, output: { as: '{ rows }' } }
+  - own: { call: file.rows }
+"""))
+    test.spawn('worker', [test.pawl_path, 'run', '--type', 'file.rows', '--', 'cat'])
+
+    assert test.pawl_ok('-o', 'json', 'wf', 'start', 'rows', '--wait').json == {
+        'rows': [{'id': '007'}]}
+    assert dev.end() == 0
+
+
 @pytest.mark.quick
 def case_a_first_call(test):
     """Of a service on this machine."""

@@ -1,8 +1,8 @@
 /* Pages of CSV and JSON Lines files, and rows as CSV. */
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/charset.h"
+#include "programs/connect/stream/csv_write.h"
 #include "programs/connect/table/page.h"
-#include "programs/connect/upload/csv_write.h"
 #include "proto/text/json.h"
 #include "tests/programs/texts.h"
 

@@ -1,9 +1,9 @@
-#include "programs/connect/upload/upload.h"
+#include "programs/connect/stream/upload.h"
 
 #include <sodium.h>
 
 #include "programs/connect/call/values.h"
-#include "programs/connect/upload/csv_write.h"
+#include "programs/connect/stream/csv_write.h"
 #include "proto/base/array.h"
 
 enum { UPLOADS_MAX = 100 };

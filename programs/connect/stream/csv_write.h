@@ -2,8 +2,8 @@
  *
  * It has a byte order mark, without which Excel does not assume UTF-8. A string that a spreadsheet
  * would evaluate as a formula gets an apostrophe in front. */
-#ifndef PAWL_CONNECT_UPLOAD_CSV_WRITE_H
-#define PAWL_CONNECT_UPLOAD_CSV_WRITE_H
+#ifndef PAWL_CONNECT_STREAM_CSV_WRITE_H
+#define PAWL_CONNECT_STREAM_CSV_WRITE_H
 
 #include "proto/value/value.h"
 

@@ -1,6 +1,6 @@
 /* `output: file`: the body of a successful response goes into the file store as it arrives. */
-#ifndef PAWL_CONNECT_HTTP_DOWNLOAD_H
-#define PAWL_CONNECT_HTTP_DOWNLOAD_H
+#ifndef PAWL_CONNECT_STREAM_DOWNLOAD_H
+#define PAWL_CONNECT_STREAM_DOWNLOAD_H
 
 #include "programs/common/files/store.h"
 #include "programs/connect/call/call.h"
@@ -25,7 +25,7 @@ MUST_USE enum pawl_error download_check(struct download *download);
 /* Makes the file durable, and appends its reference. If nothing was written, as for a redirect that
  * is the result, the file is the answer's `body`. */
 MUST_USE enum pawl_error download_finish(struct download *download, const struct answer *answer,
-                                         struct buffer *out);
+                                         struct bytes name, struct buffer *out);
 /* Leaves nothing of a file that is not finished. */
 void download_done(struct download *download);
 

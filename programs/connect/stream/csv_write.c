@@ -1,4 +1,4 @@
-#include "programs/connect/upload/csv_write.h"
+#include "programs/connect/stream/csv_write.h"
 
 #include <csv.h>
 #include <ctype.h>

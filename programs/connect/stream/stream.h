@@ -1,9 +1,9 @@
 /* The body of a request or a mail, made of text and files. A stored file is read while it is sent,
  * so its size does not matter. The last bytes of a corrupt one are never returned. */
-#ifndef PAWL_CONNECT_UPLOAD_STREAM_H
-#define PAWL_CONNECT_UPLOAD_STREAM_H
+#ifndef PAWL_CONNECT_STREAM_STREAM_H
+#define PAWL_CONNECT_STREAM_STREAM_H
 
-#include "programs/connect/upload/upload.h"
+#include "programs/connect/stream/upload.h"
 
 enum stream_coding {
     CODING_NONE,

@@ -3,8 +3,8 @@
  *   { name, type, text }   { name, type, $base64 }   { name, type, rows, columns, delimiter }
  *
  * Only arguments that are meant for files are read this way. Elsewhere a reference is data. */
-#ifndef PAWL_CONNECT_UPLOAD_UPLOAD_H
-#define PAWL_CONNECT_UPLOAD_UPLOAD_H
+#ifndef PAWL_CONNECT_STREAM_UPLOAD_H
+#define PAWL_CONNECT_STREAM_UPLOAD_H
 
 #include "programs/common/files/store.h"
 #include "programs/connect/call/call.h"

@@ -1,4 +1,4 @@
-#include "programs/connect/upload/stream.h"
+#include "programs/connect/stream/stream.h"
 
 #include <assert.h>
 #include <sodium.h>
