@@ -1130,7 +1130,7 @@ $defs:
       await: { description: 'Otherwise the workflow goes on at once.', type: boolean }
       return: { enum: [stdout, stderr, code, all, none] }
       inputs: { description: Files for the program's folder., $ref: '#/$defs/computedMap' }
-      outputs: { description: The files that it writes there., type: array, items: { type: string } }
+      outputs: { description: The files that it writes., type: array, items: { type: string } }
       workflow:
         description: Another workflow; one of another namespace has to agree, by runBy.
         type: object

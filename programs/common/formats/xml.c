@@ -167,7 +167,7 @@ static enum pawl_error reader_fail(const struct reader *reader, struct pawl_diag
 static struct bytes declaration_find(struct bytes text)
 {
     struct bytes rest = text;
-    while (rest.size > 0 && memchr(" \t\r\n", rest.data[0], 4) != NULL)
+    while (rest.size > 0 && rest.data[0] != '\0' && strchr(" \t\r\n", rest.data[0]) != NULL)
         rest = bytes_of(rest.data + 1, rest.size - 1);
     return bytes_have_prefix(rest, BYTES_LITERAL("<?xml ")) ? rest : text;
 }

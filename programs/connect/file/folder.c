@@ -1,15 +1,14 @@
 #include "programs/connect/file/folder.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <strings.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "programs/connect/call/values.h"
 #include "programs/connect/stream/stream.h"
+#include "runtime/file.h"
 
 enum { CHUNK_BYTES = 64 << 10 };
 
@@ -163,21 +162,20 @@ static enum pawl_error descriptor_copy(int fd, struct file_writer *writer, struc
     return PAWL_OK;
 }
 
-static enum pawl_error descriptor_store(struct call *call, int fd, const char *name,
+static enum pawl_error descriptor_store(struct call *call, int fd, uint64_t size, const char *name,
                                         struct buffer *out)
 {
     struct pawl_diag diag = {0};
     struct file_writer *writer = NULL;
     struct file_reference reference;
-    struct stat status;
-    if (fd < 0 || fstat(fd, &status) != 0 || !S_ISREG(status.st_mode))
+    if (fd < 0)
         return call_refuse(call, "runtime",
                            "the program has not written its output '%s' as a regular file in its "
                            "working directory",
                            name);
 
-    enum pawl_error error = file_writer_open(call->connector->store, upload_space(call),
-                                             (uint64_t)status.st_size, &writer, &diag);
+    enum pawl_error error =
+        file_writer_open(call->connector->store, upload_space(call), size, &writer, &diag);
     if (error == PAWL_OK)
         error = descriptor_copy(fd, writer, &diag);
     if (error == PAWL_OK)
@@ -200,9 +198,10 @@ enum pawl_error folder_collect(struct call *call, const char *folder, struct buf
         TRY(path_make(call, folder, name, path));
         pack_string(out, name);
 
-        /* A link could name a file that only the connector can read, and a pipe would block. */
-        const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-        const enum pawl_error error = descriptor_store(call, fd, strrchr(path, '/') + 1, out);
+        /* A link could name a file that only the connector can read. */
+        uint64_t size = 0;
+        const int fd = file_open_no_link(path, &size, &(struct pawl_diag){0});
+        const enum pawl_error error = descriptor_store(call, fd, size, strrchr(path, '/') + 1, out);
         if (fd >= 0)
             close(fd);
         TRY(error);

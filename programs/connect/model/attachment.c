@@ -31,7 +31,7 @@ static void text_part_pack(struct bytes text, struct buffer *out)
 /* Providers accept only PDF documents as files. */
 static bool is_text(const struct file_reference *file)
 {
-    const struct bytes type = bytes_string(file->type);
+    const struct bytes type = bytes_of(file->type, strlen(file->type));
     return strncasecmp(file->type, "text/", strlen("text/")) == 0 || content_is_json(type) ||
            content_is(type, "application/xml");
 }

@@ -32,14 +32,14 @@ static bool is_formula(struct bytes text)
     size_t at = 0;
     while (at < text.size && text.data[at] <= ' ')
         at++;
-    return at < text.size && memchr("=+-@", text.data[at], 4) != NULL && !is_number(text);
+    return at < text.size && strchr("=+-@", text.data[at]) != NULL && !is_number(text);
 }
 
 /* The reader's spreadsheet may divide cells at another character than this file does. */
 static bool needs_quotes(struct bytes text, char delimiter)
 {
     for (size_t i = 0; i < text.size; i++)
-        if (text.data[i] < ' ' || memchr("\",;", text.data[i], 3) != NULL ||
+        if (text.data[i] < ' ' || strchr("\",;", text.data[i]) != NULL ||
             text.data[i] == (uint8_t)delimiter)
             return true;
     return text.size > 0 && (text.data[0] == ' ' || text.data[text.size - 1] == ' ');
@@ -48,6 +48,8 @@ static bool needs_quotes(struct bytes text, char delimiter)
 static void text_write(struct writer *writer, size_t index, struct bytes text)
 {
     buffer_append(writer->out, &writer->delimiter, index > 0);
+    if (text.data == NULL)
+        return;
     if (!needs_quotes(text, writer->delimiter)) {
         buffer_append(writer->out, text.data, text.size);
         return;

@@ -64,6 +64,8 @@ static enum pawl_error record_parse(struct csv_parser *parser, struct lines *lin
                              "the row at line %" PRIu64 " has a quote that is not closed",
                              record->start.count + 1);
 
+        if (line.data == NULL)
+            return PAWL_OK;
         if (line_parse(parser, line, record))
             continue;
         if (csv_error(parser) != CSV_EPARSE)

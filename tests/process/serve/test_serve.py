@@ -114,7 +114,7 @@ def test_reload_changes_only_what_differs(test: Any) -> None:
     machine.wait_replaced(before, 'connect/shop')
     assert dict(machine.pids().items() & before.items()).keys() == {'node', 'gateway', 'hooks'}
     wait_until('the old credentials to go', lambda: sorted(machine.credentials().values()) == [
-        ['join'], ['shop/serve:http'], ['shop/start']])
+        ['join'], ['shop/serve:http', 'shop/serve:pawl.file.*'], ['shop/start']])
     [rule] = machine.pawl('retention', 'ls')['rules']
     assert (rule['keepSeconds'], rule['keepFailedSeconds']) == (86400, 90 * 86400)
     assert machine.pawl('quota', 'ls')['quotas'][0]['openMax'] == 7

@@ -6,7 +6,10 @@ do:
       call: model.vision
       with:
         messages: [ { role: user, content: 'Classify: ${ .text }' } ]
-        schema: { type: object, required: [ team ], properties: { team: { enum: [ sales, billing ] } } }
+        schema:
+          type: object
+          required: [ team ]
+          properties: { team: { enum: [ sales, billing ] } }
   - store:
       call: sql.books
       with:

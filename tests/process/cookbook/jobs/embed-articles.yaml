@@ -16,6 +16,8 @@ do:
             call: sql.books
             with:
               statements:
-                - sql: insert into articles select * from json_populate_recordset(null::articles, $1)
+                - sql: >-
+                    insert into articles
+                    select * from json_populate_recordset(null::articles, $1)
                   parameters:
                     - '${ .data | map({ text: $batch[.index], embedding }) }'
