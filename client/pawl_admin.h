@@ -790,9 +790,11 @@ struct pawl_remote_report {
     const void *output_msgpack;         /* COMPLETED; the step fails if this cannot be stored */
     size_t output_bytes;                /* 0: null */
     const struct pawl_problem *problem; /* FAILED; may be NULL */
+    const void *turn_msgpack; /* COMPLETED: the turn of a function that the report carries */
+    size_t turn_bytes;        /* 0: none */
 };
 /* Sends up to 256 reports, and is safe to repeat. Answer: results[] in the same order, each with
- * fence, code, detail and retryable. */
+ * fence, code, detail and retryable, and with turn if the report had one. */
 enum pawl_error pawl_remote_report(struct pawl *pawl, const char *worker_id,
                                    const struct pawl_remote_report *reports, size_t count,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -810,6 +812,19 @@ struct pawl_remote_checkpoint {
 /* Saves a checkpoint as pawl_task_save_json does, and is safe to repeat. */
 enum pawl_error pawl_remote_save(struct pawl *pawl, const struct pawl_remote_checkpoint *checkpoint,
                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+struct pawl_remote_turns {
+    size_t size;
+    const char *worker_id;
+    const char *run;
+    uint32_t step;
+    uint32_t after; /* the page starts after this turn */
+    struct pawl_fence fence;
+};
+/* Reads recorded turns of the function whose step the worker holds. Answer: count, turns[].
+ * PAWL_E_STALE: it does not hold the step. */
+enum pawl_error pawl_remote_turns(struct pawl *pawl, const struct pawl_remote_turns *turns,
+                                  struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 struct pawl_remote_progress {
     size_t size; /* the same in all elements of an array */

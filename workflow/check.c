@@ -10,6 +10,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/values/patch.h"
+#include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
@@ -239,7 +240,7 @@ static void check_own_timer(struct check *check, const struct token_row *token,
 static void check_listening(struct check *check, const struct task_frame *frame)
 {
     const struct bytes space = check->row.namespace_name;
-    const struct task *task = check->definition->tasks[frame->task];
+    const struct task *task = wf_task_in(check->definition, &check->row, frame, frame->task);
     struct listening listening;
     if (frame->listening.size == 0)
         return;
@@ -348,7 +349,8 @@ static void check_token(struct check *check, const struct token_row *token)
     case TOKEN_STOPPED:
         return;
     case TOKEN_LISTEN:
-        assert(token_row_top(token)->listening.size > 0);
+        assert(token_row_top(token)->listening.size > 0 ||
+               (check->definition->is_code && token->frames.count == 2));
         if (token_row_is_gathering(token, token_row_top(token)))
             check_own_timer(check, token, TIMER_WAIT);
         else
@@ -396,11 +398,42 @@ static void check_apart(const struct check *check, const struct token_row *a,
     assert(check->definition->tasks[left[common - 1].task]->kind->has_branches);
 }
 
+/* Each lane has an operation, and each open operation has a lane. */
+static void check_operations(struct check *check, const struct code_row *code)
+{
+    const struct token_row *tokens = check->row.tokens.elements;
+    const struct code_operation *operations = code->operations.elements;
+    size_t lane_count = 0;
+    assert(has_value(check, code->state) && has_value(check, code->ending_value));
+
+    for (size_t i = 0; i < code->operations.count; i++) {
+        assert(operations[i].id <= code->operation_last);
+        assert(i == 0 || operations[i - 1].id < operations[i].id);
+        assert(has_value(check, operations[i].outcome));
+        assert((operations[i].state == OPERATION_FAILED) == (operations[i].place.count == 1));
+        lane_count += operation_has_lane(&operations[i]);
+    }
+
+    for (size_t i = 1; i < check->row.tokens.count; i++) {
+        const struct code_operation *operation = wf_operation_of(&check->row, &tokens[i]);
+        assert(tokens[i].state == TOKEN_JOINED ||
+               (operation != NULL && operation_has_lane(operation)));
+        lane_count -= tokens[i].state != TOKEN_JOINED;
+    }
+    assert(lane_count == 0 || code->phase == CODE_ENDED);
+}
+
 static void check_tokens(struct check *check)
 {
     const struct token_row *tokens = check->row.tokens.elements;
     bool is_stopped = false;
     assert(check->row.tokens.count > 0 && check->row.tokens.count <= BRANCHES_MAX);
+    const enum pawl_error error =
+        wf_operations_describe(check->definition, &check->row, &check->arena);
+    assert(error == PAWL_OK);
+    if (check->row.code.count > 0)
+        check_operations(check, run_code(&check->row));
+
     for (size_t i = 0; i < check->row.tokens.count; i++) {
         check_token(check, &tokens[i]);
         is_stopped |= token_row_has_incident(&tokens[i]);

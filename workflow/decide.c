@@ -14,6 +14,7 @@
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/shape/migration/run_check.h"
+#include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
 
 struct engine *engine_new(void)
@@ -34,6 +35,7 @@ struct id128 command_subject(const struct command *command)
         return wf_human_id_parse(command->task.id, &run, &number) ? run : none;
     case CMD_FINISH:
         return wf_key_run(command->finish.key);
+    case CMD_TURNS:
     case CMD_STEP_SAVE:
         return command->save.run;
     case CMD_TIMER_FIRE:
@@ -78,7 +80,9 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_START:
         return decide->command->verb == VERB_REQUEST ? wf_submit(decide) : wf_start(decide);
     case CMD_STEP_REPORT:
-        return wf_report(decide);
+        return decide->command->report.turn.size > 0 ? code_report(decide) : wf_report(decide);
+    case CMD_TURNS:
+        return code_turns_read(decide);
     case CMD_TASK:
         return decide->command->verb == VERB_REQUEST && decide->command->task.act == TASK_WITHDRAW
                    ? wf_request_withdraw(decide)

@@ -100,6 +100,13 @@ static enum pawl_error output_reject(const struct pawl_diag *cause, struct arena
     return report_fault_read(&problem, arena, &report->fault, diag);
 }
 
+/* The engine treats a null as an invalid turn, and the other reports still count. */
+static struct bytes turn_of(const struct pawl_remote_report *report)
+{
+    const struct bytes turn = bytes_of(report->turn_msgpack, report->turn_bytes);
+    return value_check(turn, NULL, NULL) == PAWL_OK ? turn : value_null;
+}
+
 static enum pawl_error report_read(const struct pawl_remote_report *given, struct arena *arena,
                                    struct msg_report *report_out, struct pawl_diag *diag)
 {
@@ -115,6 +122,8 @@ static enum pawl_error report_read(const struct pawl_remote_report *given, struc
         return diag_fail(diag, PAWL_E_INVALID, "a report has no valid outcome");
     if (report.outcome == PAWL_STEP_FAILED)
         return report_fault_read(report.problem, arena, &report_out->fault, diag);
+    if (report.outcome == PAWL_STEP_COMPLETED && report.turn_bytes > 0)
+        report_out->turn = turn_of(&report);
     if (report.outcome != PAWL_STEP_COMPLETED || report.output_bytes == 0)
         return PAWL_OK;
     report_out->output = bytes_of(report.output_msgpack, report.output_bytes);
@@ -191,6 +200,26 @@ enum pawl_error pawl_remote_save(struct pawl *pawl, const struct pawl_remote_che
     TRY(value_check(message.value, NULL, diag));
     const struct question question = {
         .kind = REQUEST_SAVE, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error pawl_remote_turns(struct pawl *pawl, const struct pawl_remote_turns *turns,
+                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    struct pawl_remote_turns given = {.size = sizeof given};
+    if (answer_out != NULL)
+        *answer_out = NULL;
+    TRY(options_take(&given, sizeof given, turns, diag));
+
+    struct msg_save message = {
+        .step = given.step, .fence = fence_of(&given.fence), .sequence = given.after};
+    TRY(worker_read(pawl, given.worker_id, &message.worker, diag));
+    if (!id128_parse(bytes_string(given.run), &message.run))
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run ID \"%s\"; expected a UUID",
+                         given.run != NULL ? given.run : "");
+
+    const struct question question = {
+        .kind = REQUEST_TURNS, .message = &message, .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
 }
 

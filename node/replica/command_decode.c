@@ -34,11 +34,12 @@ static enum pawl_error start_decode(const struct msg_request *request, struct ar
     return codec_decode(&schema_start, request->body, arena, &out->start, NULL);
 }
 
-static enum pawl_error save_decode(struct replica *replica, struct bytes body,
+static enum pawl_error save_decode(struct replica *replica, const struct msg_request *request,
                                    const struct client_connection *connection, struct command *out)
 {
-    out->kind = CMD_STEP_SAVE;
-    TRY(codec_decode(&schema_save, body, &replica->turn_arena, &out->save, NULL));
+    out->kind = request->kind == REQUEST_SAVE ? CMD_STEP_SAVE : CMD_TURNS;
+    TRY(codec_decode(request_rule(request->kind)->schema, request->body, &replica->turn_arena,
+                     &out->save, NULL));
     out->session = remote_sender_id(replica, connection, out->save.worker);
     return PAWL_OK;
 }
@@ -106,7 +107,8 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_CALLBACK:
         return finish_decode(replica, request, out);
     case REQUEST_SAVE:
-        return save_decode(replica, request->body, connection, out);
+    case REQUEST_TURNS:
+        return save_decode(replica, request, connection, out);
     case REQUEST_TASK:
     case REQUEST_OPEN_TASK:
     case REQUEST_REQUESTER_ACT:
@@ -210,6 +212,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_DETACHED_STEPS;
     if (command->kind == CMD_STEP_SAVE)
         return LEVEL_CHECKPOINTS;
+    if (command->kind == CMD_TURNS)
+        return LEVEL_CODE;
     if (command->verb == VERB_ISSUE)
         return LEVEL_ISSUED_CREDENTIALS;
     if (command->kind == CMD_SERVE_RECORD ||

@@ -99,6 +99,7 @@
 /* Sessions and connections */
 #define WORKER_TEXT_BYTES_MAX    (NAME_BYTES_MAX + 16) /* host:pid */
 #define SESSION_TYPES_MAX        64
+#define REMOTE_TYPES_MAX         1024 /* of a worker that polls */
 #define TYPES_SERVED_MAX         4096 /* distinct step types of all sessions that a leader knows */
 #define SESSION_CREDIT_MAX       4096
 #define SESSION_HELD_MAX         8192  /* with what was reported, and is not answered yet */

@@ -92,7 +92,7 @@ static const struct field attach_fields[] = {
     FIELD(struct msg_attach, session, 4, FIELD_ID, .is_required = true,
           .meaning = "one life of one client handle"),
     FIELD(struct msg_attach, credit, 5, FIELD_U32, .meaning = "steps it takes at once"),
-    FIELD(struct msg_attach, types, 6, FIELD_STRING, .is_list = true, .max = SESSION_TYPES_MAX,
+    FIELD(struct msg_attach, types, 6, FIELD_STRING, .is_list = true, .max = REMOTE_TYPES_MAX,
           .meaning = "step types it serves"),
     FIELD(struct msg_attach, held, 7, FIELD_MESSAGE, .is_list = true, .max = SESSION_HELD_MAX,
           .schema = &schema_fence, .meaning = "received, report not yet acknowledged"),
@@ -235,6 +235,8 @@ static const struct field report_fields[] = {
           .meaning = "of a completed step"),
     FIELD(struct msg_report, fault, 6, FIELD_MESSAGE, .schema = &schema_fault,
           .meaning = "of a failed step"),
+    FIELD(struct msg_report, turn, 20, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+          .meaning = "of a function, with a completed step"),
 };
 SCHEMA_LOOPS(report)
 const struct schema schema_report = SCHEMA_LOOPED("report", struct msg_report, report);

@@ -221,6 +221,7 @@ struct msg_report {
     uint8_t outcome;     /* enum report_outcome */
     struct bytes output; /* value */
     struct msg_fault fault;
+    struct bytes turn; /* value; empty: none */
 };
 
 /* The outcome of a step, from a client that does not hold its assignment. */
@@ -561,6 +562,8 @@ struct msg_handout {
     bool has_compensation;
     bool is_compensation;
     bool is_in_doubt;        /* an earlier attempt under its key may have had an effect */
+    bool is_of_function;     /* not sent, like the next: only polls answer with them */
+    uint32_t operation;      /* 0: it is a turn step */
     bool has_callback;       /* not sent: the node then sets callback_token */
     struct bytes checkpoint; /* value that an earlier attempt saved; empty: none */
     struct bytes callback_token;

@@ -97,6 +97,7 @@ enum {
     LEVEL_RUN_INDEX = 13,    /* runs are indexed by namespace, definition and phase */
     LEVEL_ENCODED_ROWS = 13, /* store format 6 */
     LEVEL_EFFECTS = 13,      /* a failure states its effect, and whether a retry can help */
+    LEVEL_CODE = 13,         /* the task pawl.code, and the permission call */
     LEVEL_REASONS = 13,      /* the stored warnings of a deployment have reasons */
     LEVEL_BULK_REPAIRS = 13, /* errors of incidents, withdrawals, recovered data, listed batches */
     RELEASE_LEVEL = 13,

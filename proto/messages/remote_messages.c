@@ -19,7 +19,7 @@ static const struct schema schema_worker =
 static const struct field poll_fields[] = {
     WORKER_FIELD(struct msg_poll),
     FIELD(struct msg_poll, sequence, 2, FIELD_U64, .meaning = "increases with every poll"),
-    FIELD(struct msg_poll, types, 3, FIELD_STRING, .is_list = true, .max = SESSION_TYPES_MAX,
+    FIELD(struct msg_poll, types, 3, FIELD_STRING, .is_list = true, .max = REMOTE_TYPES_MAX,
           .meaning = "step types that the worker serves"),
     FIELD(struct msg_poll, slots, 4, FIELD_U32, .meaning = "total concurrency; 0: draining"),
     FIELD(struct msg_poll, held, 5, FIELD_MESSAGE, .is_list = true, .max = SESSION_HELD_MAX,
@@ -70,6 +70,16 @@ static const struct field save_fields[] = {
           .meaning = "the checkpoint"),
 };
 const struct schema schema_save = SCHEMA("save", struct msg_save, save_fields);
+
+static const struct field turns_fields[] = {
+    WORKER_FIELD(struct msg_save),
+    FIELD(struct msg_save, run, 2, FIELD_ID, .is_required = true, .meaning = "the run"),
+    FIELD(struct msg_save, step, 3, FIELD_U32, .meaning = "step number in the run"),
+    FIELD(struct msg_save, fence, 4, FIELD_MESSAGE, .is_required = true, .schema = &schema_fence,
+          .meaning = "of the assignment"),
+    FIELD(struct msg_save, sequence, 5, FIELD_U64, .meaning = "the page starts after this turn"),
+};
+const struct schema schema_turns = SCHEMA("turns", struct msg_save, turns_fields);
 
 static const struct field step_progress_fields[] = {
     FIELD(struct msg_step_progress, fence, 1, FIELD_MESSAGE, .is_required = true,
@@ -132,4 +142,4 @@ struct bytes step_log_tail(struct bytes log, size_t bytes_max)
 
 const struct schema *const remote_schemas[] = {
     &schema_worker, &schema_poll,          &schema_reports,  &schema_leave, &schema_sender,
-    &schema_save,   &schema_step_progress, &schema_progress, NULL};
+    &schema_save,   &schema_step_progress, &schema_progress, &schema_turns, NULL};

@@ -66,7 +66,8 @@ MUST_USE enum pawl_error progress_value_check(struct bytes value, struct pawl_di
 /* Returns the last characters of UTF-8 text that fit into bytes_max. */
 struct bytes step_log_tail(struct bytes log, size_t bytes_max);
 
-extern const struct schema schema_poll, schema_reports, schema_leave, schema_save, schema_progress;
+extern const struct schema schema_poll, schema_reports, schema_leave, schema_save, schema_progress,
+    schema_turns; /* a struct msg_save without a value */
 
 /* Every schema of this file, ending with NULL; for tests. */
 extern const struct schema *const remote_schemas[];

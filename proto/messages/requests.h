@@ -18,6 +18,7 @@
     X(DECIDED, START, 1, &schema_start, TIMED, START)        /* {run, workflowId, existing} */     \
     X(DECIDED, REPORT, 2, &schema_report, RANDOM, SERVE)     /* {} */                              \
     X(DECIDED, SAVE, 120, &schema_save, RANDOM, SERVE)       /* {} */                              \
+    X(DECIDED, TURNS, 240, &schema_turns, RANDOM, SERVE)     /* {count, turns[]} */                \
     X(DECIDED, DEPLOY, 3, &schema_deploy, TIMED, DEPLOY)     /* {namespace, name, version, ..} */  \
     X(DECIDED, CONTROL, 20, &schema_control, TIMED, CONTROL) /* {run, workflowId, status, ..} */   \
     X(DECIDED, UNDEPLOY, 34, &schema_definition, TIMED, DEPLOY)  /* {name, version, latest, ..} */ \

@@ -25,7 +25,8 @@
     X(WORK, 9, "work", NAMESPACE, "see and complete the human tasks for which it is a candidate")  \
     X(ISSUE, 10, "issue", NAMES, "issue expiring credentials whose names have a prefix")           \
     X(CALLBACK, 11, "callback", NAMESPACE, "finish a step by the token of its callback URL")       \
-    X(REQUEST, 12, "request", NAMESPACE, "submit request forms, and follow its own requests")
+    X(REQUEST, 12, "request", NAMESPACE, "submit request forms, and follow its own requests")      \
+    X(CALL, 13, "call", TYPE, "schedule steps of a type from a function that it serves")
 
 #define VERB_NUMBER(name, number, text, where, meaning) VERB_##name = (number),
 enum verb {
@@ -46,7 +47,7 @@ enum { RIGHTS_MAX = 32 };
 struct right {
     uint8_t verb;                /* enum verb */
     struct bytes namespace_name; /* pattern; empty: it holds in the cluster */
-    struct bytes type;           /* pattern, of SERVE; for ISSUE, of credential names */
+    struct bytes type;           /* pattern, of SERVE and CALL; for ISSUE, of credential names */
 };
 extern const struct schema schema_right;
 

@@ -15,7 +15,8 @@ ORDER = {
     "proto": "base value text reasons codec messages",
     "workflow/expression": "data builtins syntax .",
     "workflow/definition": "read clauses calls analysis .",
-    "workflow/rows": ". values derived",
+    "workflow/rows": ". code values derived",
+    "workflow/tasks": "code .",
     "workflow/run":
         "decision storage state eval throttle events recovery execute forms repair control "
         "commands",

@@ -47,7 +47,7 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
         .fetched = bytes_of(definition->value.data + reading->begin, reading->end - reading->begin),
     };
     TRY(compile_document(compile));
-    if (code_is_generated(value))
+    if (definition->is_code || code_is_generated(value))
         return PAWL_OK;
     return reading->check != NULL && reading->findings->error_count == 0 ? reading->check(compile)
                                                                          : PAWL_OK;

@@ -400,9 +400,12 @@ enum pawl_error compile_document(struct compile *compile)
         CHECK(compile, compile_depth_check(compile));
     if (compile_is_new(compile))
         CHECK(compile, mixed_signal_types_reject(compile));
-    if (compile_is_new(compile) && compile->definition->is_safe)
+
+    /* The tasks of a function are placeholders, and no data flows between them. */
+    const bool is_code = compile->definition->is_code;
+    if (compile_is_new(compile) && compile->definition->is_safe && !is_code)
         TRY(repeated_children_reject(compile));
-    if (compile->findings != NULL && compile->findings->error_count == 0 &&
+    if (compile->findings != NULL && compile->findings->error_count == 0 && !is_code &&
         !code_is_generated(compile->document)) {
         TRY(traps_find(compile));
         TRY(dead_code_find(compile));
@@ -410,7 +413,7 @@ enum pawl_error compile_document(struct compile *compile)
         TRY(repeated_writes_find(compile));
         TRY(sql_calls_check(compile));
     }
-    if (compile->findings == NULL || compile->findings->error_count == 0)
+    if (!is_code && (compile->findings == NULL || compile->findings->error_count == 0))
         unread_outputs_find(compile);
     struct definition *definition = compile->definition;
     definition->task_count = compile->task_count;

@@ -394,7 +394,7 @@ static bool types_are_same(const struct dispatch *dispatch, const struct session
 enum pawl_error dispatch_session_put(struct dispatch *dispatch, struct id128 id,
                                      const struct bytes *types, size_t type_count, uint32_t credit)
 {
-    if (type_count > SESSION_TYPES_MAX || credit > SESSION_CREDIT_MAX)
+    if (type_count > REMOTE_TYPES_MAX || credit > SESSION_CREDIT_MAX)
         return PAWL_E_LIMIT;
     for (size_t i = 0; i < type_count; i++)
         if (types[i].size == 0 || types[i].size > STEP_TYPE_NAME_BYTES_MAX)
@@ -608,12 +608,26 @@ static const struct session *freed_member(const struct dispatch *dispatch,
     return nearest;
 }
 
+static const struct session *preferred_member(const struct dispatch *dispatch,
+                                              const struct type_row *type,
+                                              const struct dispatch_draft *draft)
+{
+    const struct session *session = session_find(dispatch, *draft->preferred);
+    return session != NULL && !session->is_last && is_member(type, session) ? session : NULL;
+}
+
 /* NULL: none has credit. */
 static const struct session *member_next(const struct dispatch *dispatch,
                                          const struct type_row *type,
                                          const struct dispatch_draft *draft)
 {
     assert(draft->arena != NULL);
+    if (draft->preferred != NULL) {
+        const struct session *preferred = preferred_member(dispatch, type, draft);
+        if (preferred != NULL && has_credit(preferred, draft))
+            return preferred;
+    }
+
     const struct dispatch_pick_row *pick = draft_pick_of(draft, type);
     const uint64_t turn = pick != NULL ? pick->turn : type->turn;
     const size_t first = member_place(type, turn + 1);
@@ -676,6 +690,36 @@ bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type_name
 {
     struct type_row *type = type_find(dispatch, type_name);
     return type != NULL && type->is_plain && new_pick(dispatch, type, draft, session_out);
+}
+
+static bool has_spare(const struct session *session, const struct dispatch_draft *draft)
+{
+    const int64_t doubled = 2 * (int64_t)session->credit;
+    int64_t taken = session->taken;
+    for (size_t i = 0; i < draft->row_count; i++)
+        taken += id128_equal(draft->rows[i].session, session->id) ? draft->rows[i].taken : 0;
+    return taken < doubled && taken < SESSION_CREDIT_MAX;
+}
+
+bool dispatch_pick_brief(const struct dispatch *dispatch, struct bytes type_name,
+                         struct dispatch_draft *draft, struct id128 *session_out)
+{
+    enum { LOOKS_MAX = 16 };
+    struct type_row *type = type_find(dispatch, type_name);
+    if (type == NULL || !type->is_plain)
+        return false;
+
+    const struct session *session =
+        draft->preferred != NULL ? preferred_member(dispatch, type, draft) : NULL;
+    if (session == NULL || !has_spare(session, draft))
+        session = member_next(dispatch, type, draft);
+
+    const size_t first = member_place(type, type->turn + 1);
+    for (size_t i = 0; session == NULL && i < type->member_count && i < LOOKS_MAX; i++) {
+        const struct session *next = type->members[(first + i) % type->member_count];
+        session = !next->is_last && has_spare(next, draft) ? next : NULL;
+    }
+    return member_pick(type, session, draft, session_out);
 }
 
 void dispatch_adopt(const struct dispatch_draft *draft)

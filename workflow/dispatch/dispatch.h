@@ -78,6 +78,7 @@ struct dispatch_draft {
     } * picks;         /* in the arena */
     size_t pick_count, pick_capacity;
     struct arena *arena;
+    const struct id128 *preferred; /* takes a step out of turn if it has credit; NULL: none */
 };
 
 /* The session that takes the next step of a type, counting the draft in and adding to it. False:
@@ -89,6 +90,10 @@ bool dispatch_pick_new(const struct dispatch *dispatch, struct bytes type,
                        struct dispatch_draft *draft, struct id128 *session_out);
 /* The same of a type that is plain; false as well: it is not. */
 bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type,
+                         struct dispatch_draft *draft, struct id128 *session_out);
+/* The same for a step that takes no time to speak of, and must not wait behind slow ones: a session
+ * takes it up to twice its credit. */
+bool dispatch_pick_brief(const struct dispatch *dispatch, struct bytes type,
                          struct dispatch_draft *draft, struct id128 *session_out);
 /* The draft's session gave one back (its report is being decided). */
 void dispatch_draft_give_back(struct dispatch_draft *draft, struct id128 session);

@@ -18,7 +18,10 @@ static const struct task *task_at(const struct adviser *adviser, const struct to
     const struct definition *definition = adviser->definition;
     const uint32_t task =
         place->task != 0 || place->frames.count == 0 ? place->task : token_row_top(place)->task;
-    return task < definition->task_count ? definition->tasks[task] : NULL;
+    if (task >= definition->task_count)
+        return NULL;
+    return wf_task_in(definition, &adviser->run->row,
+                      place->frames.count > 0 ? token_row_top(place) : NULL, task);
 }
 
 enum pawl_error advice_items_find(const struct adviser *adviser, const struct token_row *token,
@@ -32,7 +35,8 @@ enum pawl_error advice_items_find(const struct adviser *adviser, const struct to
     for (size_t i = 0; i < token->frames.count; i++) {
         if (frames[i].task >= adviser->definition->task_count)
             return PAWL_E_CORRUPT;
-        if (adviser->definition->tasks[frames[i].task]->is_batch)
+        const bool is_turn = adviser->definition->is_code && frames[i].round == 0;
+        if (adviser->definition->tasks[frames[i].task]->is_batch && !is_turn)
             items[wait->items.count++] = frames[i].round;
     }
     return PAWL_OK;

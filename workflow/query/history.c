@@ -42,6 +42,7 @@ static enum pawl_error chain_add(struct query *query, const struct query_run *ru
                                  struct chain *chain, struct told told)
 {
     TRY(query_event_shown(query, run, &told.event));
+    TRY(query_event_turn(query, run, &told.event));
     if (!ARENA_RESERVE(query->arena, &chain->events, &chain->capacity, chain->count + 1))
         return PAWL_E_NO_MEMORY;
     chain->events[chain->count++] = told;

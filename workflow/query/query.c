@@ -8,6 +8,7 @@
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/recovery.h"
 #include "workflow/query/scan/version_uses.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/rows/planted.h"
@@ -184,6 +185,47 @@ static enum pawl_error run_missed(struct query *query, const struct msg_target *
                       (int)space.size, (const char *)space.data);
 }
 
+/* Replaces a run that has continued with the last run of its chain. That is usually the newest one
+ * of the workflow ID, which spares reading those in between. */
+static enum pawl_error chain_follow(struct query *query, struct query_run *run)
+{
+    struct query_run newest;
+    if (!run_has_continued(&run->row))
+        return PAWL_OK;
+
+    const struct code_row *code = run_code(&run->row);
+    enum pawl_error error =
+        find_workflow(&query->rows, run->row.namespace_name, run->row.workflow_id, &newest.id);
+    if (error == PAWL_OK)
+        error = find_run(&query->rows, newest.id, &newest.row);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_OK && newest.row.code.count > 0 &&
+        id128_equal(run_code(&newest.row)->first,
+                    id128_is_none(code->first) ? run->id : code->first))
+        *run = newest;
+
+    while (run_has_continued(&run->row)) {
+        run->id = run_code(&run->row)->next;
+        TRY(find_run(&query->rows, run->id, &run->row));
+    }
+    return PAWL_OK;
+}
+
+/* Of the completed runs, only one that has continued can lack a result. */
+static enum pawl_error outcome_find(struct query *query, enum request_kind kind,
+                                    struct query_run *run, struct ending *ending)
+{
+    if (kind == REQUEST_AWAIT)
+        return chain_follow(query, run);
+    if (kind != REQUEST_RESULT || ending->status != RUN_COMPLETED || ending->result != 0)
+        return PAWL_OK;
+
+    TRY(find_run(&query->rows, run->id, &run->row));
+    TRY(chain_follow(query, run));
+    return find_ending(&query->rows, run->id, ending);
+}
+
 static enum pawl_error target_query(struct query *query, enum request_kind kind, struct bytes body,
                                     struct bytes *answer_out, struct id128 *run_out)
 {
@@ -192,6 +234,8 @@ static enum pawl_error target_query(struct query *query, enum request_kind kind,
     struct ending ending;
     TRY(codec_decode(&schema_target, body, query->arena, &target, query->diag));
     enum pawl_error error = run_find(query, kind, &target, &run, &ending);
+    if (error == PAWL_OK)
+        error = outcome_find(query, kind, &run, &ending);
     if (error == PAWL_E_NOT_FOUND)
         return run_missed(query, &target);
     TRY(error);
@@ -201,8 +245,12 @@ static enum pawl_error target_query(struct query *query, enum request_kind kind,
         return query_result(query, run.id, &ending, target.is_told, answer_out);
     if (kind == REQUEST_AWAIT)
         return query_await(query, &run, target.is_told, answer_out);
-    if (kind == REQUEST_REPLY)
-        return query_reply(query, &run, &target, answer_out);
+    if (kind == REQUEST_REPLY) {
+        error = query_reply(query, &run, &target, answer_out);
+        if (run_out != NULL)
+            *run_out = run.id;
+        return error;
+    }
     if (kind == REQUEST_SHOW)
         return query_show(query, &run, answer_out);
     if (kind == REQUEST_WHY)

@@ -1,6 +1,8 @@
 /* The reply to a signal. */
 #include "proto/reasons/reasons.h"
 #include "workflow/query/scan/answer.h"
+#include "workflow/rows/code/code_row.h"
+#include "workflow/rows/find.h"
 #include "workflow/run/decision/sum.h"
 
 static enum pawl_error state_get(struct query *query, struct id128 run,
@@ -23,15 +25,39 @@ static enum pawl_error state_get(struct query *query, struct id128 run,
     return error;
 }
 
-enum pawl_error query_reply(struct query *query, const struct query_run *run,
+/* A function passes the signals that it has not consumed to its next run. */
+static enum pawl_error holder_find(struct query *query, struct query_run *run,
+                                   const struct msg_target *target, struct bytes *row)
+{
+    while (row->size > 0 && row->data[0] == REPLY_AWAITED && run->row.code.count > 0 &&
+           !id128_is_none(run_code(&run->row)->next)) {
+        struct query_run next = {.id = run_code(&run->row)->next};
+        struct bytes passed;
+        enum pawl_error error = find_run(&query->rows, next.id, &next.row);
+        if (error == PAWL_OK)
+            error = state_get(query, next.id, target, &passed);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        *run = next;
+        *row = passed;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error query_reply(struct query *query, struct query_run *run,
                             const struct msg_target *target, struct bytes *answer_out)
 {
     struct buffer *out = query->scratch;
     struct bytes row;
     TRY(state_get(query, run->id, target, &row));
+    TRY(holder_find(query, run, target, &row));
     if (row.size == 0)
         return query_fail(query, PAWL_E_CONFLICT, REASON(REPLY_NOT_REQUESTED),
                           "the signal with that ID was first sent without asking for a reply");
+    if (row.data[0] == REPLY_REFUSED)
+        return query_fail(query, PAWL_E_CONFLICT, REASON(SIGNAL_REFUSED), "%.*s", (int)row.size - 1,
+                          (const char *)row.data + 1);
+
     const bool has_reply = row.data[0] == REPLY_SENT;
     if (!has_reply && !run_status_is_open(run->row.status))
         return query_fail(query, PAWL_E_CONFLICT,

@@ -8,6 +8,7 @@
 #include "workflow/query/scan/loops.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/topic.h"
+#include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
@@ -253,7 +254,8 @@ static enum pawl_error incidents_pack(struct query *query, const struct query_ru
 }
 
 /* The innermost task there. */
-static enum pawl_error position_pack(struct buffer *out, const struct definition *definition,
+static enum pawl_error position_pack(struct buffer *out, const struct run_row *row,
+                                     const struct definition *definition,
                                      const struct token_row *token)
 {
     uint32_t task = token->task;
@@ -261,8 +263,10 @@ static enum pawl_error position_pack(struct buffer *out, const struct definition
         task = token_row_top(token)->task;
     if (definition != NULL && task >= definition->task_count)
         return PAWL_E_CORRUPT;
+
+    const struct task_frame *top = token->frames.count > 0 ? token_row_top(token) : NULL;
     pack_pair_string(out, "position",
-                     definition != NULL ? definition->tasks[task]->pointer
+                     definition != NULL ? wf_task_in(definition, row, top, task)->pointer
                                         : token->awaited.pointer);
     return PAWL_OK;
 }
@@ -295,10 +299,11 @@ static enum pawl_error positions_pack(struct buffer *out, const struct query_run
     static const struct token_row ended;
     const struct token_row *tokens = run->row.tokens.elements;
     const size_t count = run->row.tokens.count;
-    size_t first = 0;
+    /* The first token of a function is idle between its turns. */
+    size_t first = run->row.code.count > 0 && count > 1 && tokens[0].state == TOKEN_LISTEN;
     while (first + 1 < count && tokens[first].state == TOKEN_JOINED)
         first++;
-    TRY(position_pack(out, definition, count > 0 ? &tokens[first] : &ended));
+    TRY(position_pack(out, &run->row, definition, count > 0 ? &tokens[first] : &ended));
     due_pack(out, count > 0 ? &tokens[first] : &ended);
     if (count <= 1)
         return PAWL_OK;
@@ -308,7 +313,7 @@ static enum pawl_error positions_pack(struct buffer *out, const struct query_run
         if (tokens[i].state == TOKEN_JOINED)
             continue;
         pack_map(out, 2);
-        TRY(position_pack(out, definition, &tokens[i]));
+        TRY(position_pack(out, &run->row, definition, &tokens[i]));
         due_pack(out, &tokens[i]);
     }
     return PAWL_OK;
@@ -384,6 +389,26 @@ static void queue_pack(struct buffer *out, const struct run_row *row)
         pack_pair_id(out, "nextRun", row->behind);
 }
 
+static uint32_t function_pair_count(const struct run_row *row)
+{
+    return row->code.count > 0 ? (uint32_t)run_has_continued(row) + (run_code(row)->state != 0) : 0;
+}
+
+static enum pawl_error function_pack(struct query *query, const struct query_run *run)
+{
+    const struct code_row *code = run_code(&run->row);
+    struct bytes state;
+    if (run_has_continued(&run->row))
+        pack_pair_id(query->scratch, "continuedAs", code->next);
+    if (code == NULL || code->state == 0)
+        return PAWL_OK;
+
+    TRY(query_value(query, run->id, &run->row.values, code->state, &state));
+    pack_text(query->scratch, "state");
+    pack_value(query->scratch, state);
+    return PAWL_OK;
+}
+
 static enum pawl_error show_pack(struct query *query, const struct query_run *run)
 {
     struct bytes input, result, loops, request;
@@ -391,6 +416,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     const struct definition *definition = NULL;
     if (!run->row.is_quarantined) /* compiling the definition may be what fails */
         TRY(wf_definition_get(query->engine, &query->rows, &run->row, &definition, query->diag));
+    TRY(wf_operations_describe(definition, &run->row, query->arena));
     TRY(query_value(query, run->id, &run->row.values, run->row.input, &input));
     TRY(query_value(query, run->id, &run->row.values, run->row.result, &result));
     TRY(query_loops(query, run, definition, &loops));
@@ -406,7 +432,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
                       query_has_attributes(run) + !id128_is_none(run->row.parent.run) +
                       (run->row.context != 0) + (run->row.arrivals.count > 0) + (loops.size > 0) +
                       run_is_queued(&run->row) + !id128_is_none(run->row.behind) +
-                      (request.size > 0));
+                      (request.size > 0) + function_pair_count(&run->row));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);
@@ -424,6 +450,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     pack_text(out, run->row.status == RUN_COMPLETED ? "output" : "fault");
     pack_value(out, result);
     TRY(variables_pack(query, run));
+    TRY(function_pack(query, run));
     TRY(pending_events_pack(query, run));
     TRY(query_unknown_pack(query, run));
     TRY(steps_pack(query, run));

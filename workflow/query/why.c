@@ -9,6 +9,7 @@
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/advice.h"
 #include "workflow/query/repairs.h"
@@ -17,6 +18,7 @@
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/repair/precondition.h"
@@ -62,6 +64,9 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, effect, 70, FIELD_U8),
     FIELD(struct wait, offers_new_key, 71, FIELD_BOOL),
     FIELD(struct wait, repairs, 72, FIELD_BINARY),
+    FIELD(struct wait, source, 80, FIELD_STRING),
+    FIELD(struct wait, operation, 81, FIELD_U32),
+    FIELD(struct wait, is_for_signal, 82, FIELD_BOOL),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -227,7 +232,7 @@ static enum pawl_error time_tell(struct search *search, const struct token_row *
     struct wait *wait = wait_add(search, cause);
     if (task >= definition->task_count)
         return PAWL_E_CORRUPT;
-    wait->task = definition->tasks[task]->pointer;
+    wait->task = wf_task_in(definition, &search->run->row, token_row_top(token), task)->pointer;
     wait->due_us = token->timer != 0 ? token->due_us : 0;
     wait->attempt =
         token->undoing.is_on ? token->undoing.retries + 1 : token_row_top(token)->retries + 1;
@@ -330,7 +335,7 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
         codec_decode(&schema_listening, frame->listening, search->query->arena, &listening, NULL) !=
             PAWL_OK)
         return PAWL_E_CORRUPT;
-    const struct task *task = search->definition->tasks[frame->task];
+    const struct task *task = wf_task_in(search->definition, &search->run->row, frame, frame->task);
     const struct listening_filter *filters = listening.filters.elements;
     const size_t begin = out->size;
     if (listening.filters.count != task->filter_count)
@@ -352,6 +357,39 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
     wait->gathered = task->gathers ? frame->round : 0;
     wait->gather_due_us = token_row_is_gathering(token, frame) ? token->due_us : 0;
     return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* The first token of a function that has no turn step. */
+static enum pawl_error function_tell(struct search *search, const struct code_row *code)
+{
+    struct buffer *out = search->query->scratch;
+    const size_t begin = out->size;
+    struct node_elements types = node_elements_of(code->signals);
+    if (types.left == 0 || code->phase != CODE_RUNNING)
+        return PAWL_OK;
+
+    struct wait *wait = wait_add(search, WAIT_FOR_EVENT);
+    wait->task = search->definition->tasks[CODE_FUNCTION]->pointer;
+    wait->is_for_signal = wait->is_type_first = true;
+    pack_array(out, types.left);
+    for (struct bytes type; node_element_next(&types, &type);) {
+        pack_map(out, 2);
+        pack_text(out, "type");
+        pack_value(out, type);
+        pack_text(out, "expected");
+        pack_array(out, 0);
+    }
+    TRY(query_answer_take(search->query, begin, &wait->events));
+
+    types = node_elements_of(code->signals);
+    for (struct bytes type, text; node_element_next(&types, &type) && value_string(type, &text);) {
+        say(out, out->size > begin ? ", or '" : "'");
+        buffer_append(out, text.data, text.size);
+        say(out, "'");
+    }
+    TRY(query_answer_take(search->query, begin, &wait->detail));
+    wait->detail = utf8_cut(wait->detail, EVENTS_TEXT_MAX);
+    return PAWL_OK;
 }
 
 static enum pawl_error queue_tell(struct search *search)
@@ -436,7 +474,9 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
     case BRANCH_PARKED:
         return time_tell(search, token, WAIT_FOR_TURN);
     case BRANCH_LISTENING:
-        return event_tell(search, token);
+        return search->definition->is_code && token == search->run->row.tokens.elements
+                   ? function_tell(search, run_code(&search->run->row))
+                   : event_tell(search, token);
     case BRANCH_QUEUED:
         return queue_tell(search);
     case BRANCH_FROZEN:
@@ -473,8 +513,15 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
         TRY(repairs_find(&search->adviser, token, &search->waits[search->count - 1]));
     if (search->count > first)
         search->waits[search->count - 1].signals = signals_tell(&search->run->row, token);
-    for (size_t i = first; i < search->count; i++)
+
+    const struct code_operation *operation = wf_operation_of(&search->run->row, token);
+    for (size_t i = first; i < search->count; i++) {
         TRY(advice_items_find(&search->adviser, token, &search->waits[i]));
+        if (operation == NULL)
+            continue;
+        search->waits[i].operation = operation->id;
+        search->waits[i].source = operation->source;
+    }
     return PAWL_OK;
 }
 
@@ -617,6 +664,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
     else
         TRY(wf_definition_get(query->engine, &query->rows, &run->row, &search.definition,
                               query->diag));
+    TRY(wf_operations_describe(search.definition, &run->row, query->arena));
     search.adviser = (struct adviser){.query = query, .run = run, .definition = search.definition};
     if (run->row.is_held)
         (void)wait_add(&search, WAIT_FOR_RESUME);

@@ -55,6 +55,9 @@ struct wait {
     uint8_t cause;          /* enum wait_cause */
     struct bytes task;      /* pointer */
     struct bytes type;      /* of its step */
+    struct bytes source;    /* the line of a function that has started it; may be empty */
+    uint32_t operation;     /* of a function, which is then its only item; 0: none */
+    bool is_for_signal;     /* WAIT_FOR_EVENT: the function itself waits, for a signal */
     uint32_t step, attempt; /* of WAIT_FOR_RETRY: the next one */
     uint32_t incident;      /* its number */
     struct list items;    /* uint32_t: the indices in the batch loops around it, outermost first */

@@ -249,6 +249,12 @@ static void event_tell(struct teller *teller, const struct wait *wait)
     teller->because = REASON_WAIT_EVENT;
     note(teller, named_packed("events", wait->events));
     note(teller, named_number("gathered", wait->gathered));
+    if (wait->is_for_signal) {
+        say(teller, "its function accepts a signal of type ");
+        say_bytes(teller, wait->detail);
+        return;
+    }
+
     say(teller, "it waits for an event of %s", wait->is_type_first ? "type " : "");
     say_bytes(teller, wait->detail);
     say(teller, ", ");
@@ -552,7 +558,9 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
     const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);
     teller->values = value_empty_map;
-    for (size_t i = 0; i < wait->items.count; i++)
+    if (wait->source.size > 0)
+        say(teller, "%.*s: ", (int)wait->source.size, (const char *)wait->source.data);
+    for (size_t i = 0; i < wait->items.count && wait->operation == 0; i++)
         say(teller, "%s%u%s", i == 0 ? "item " : ",", items[i],
             i + 1 < wait->items.count ? "" : ": ");
     if (is_held_by_cluster(teller, wait))
@@ -569,11 +577,9 @@ static uint32_t texts_pack(struct buffer *out, const struct wait *wait)
     const struct {
         const char *key;
         struct bytes text;
-    } texts[] = {{"visit", wait->visit},
-                 {"task", wait->task},
-                 {"type", wait->type},
-                 {"by", wait->by},
-                 {"effect", bytes_string(step_effect_name(wait->effect))},
+    } texts[] = {{"visit", wait->visit},  {"task", wait->task},
+                 {"type", wait->type},    {"source", wait->source},
+                 {"by", wait->by},        {"effect", bytes_string(step_effect_name(wait->effect))},
                  {"detail", wait->detail}};
     uint32_t pairs = 0;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {

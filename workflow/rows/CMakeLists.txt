@@ -1,3 +1,3 @@
 pawl_room(rows
-  FOLDERS . values derived
+  FOLDERS . code values derived
   ROOMS proto)

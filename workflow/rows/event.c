@@ -52,6 +52,8 @@ static const char *const event_names[EV_COUNT] = {
     [EV_REPLY_SENT] = "reply-sent",
     [EV_EVENT_FORWARDED] = "event-forwarded",
     [EV_DRAIN_STARTED] = "drain-started",
+    [EV_TURN_ACCEPTED] = "turn-accepted",
+    [EV_SIGNAL_REFUSED] = "signal-refused",
 };
 
 const char *event_name(uint8_t kind)

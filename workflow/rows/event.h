@@ -56,6 +56,8 @@ enum event_kind {
     EV_HUMAN_TASK_RELEASED,
     EV_DRAIN_STARTED, /* `detail` says what follows it */
     EV_HUMAN_TASK_REASSIGNED,
+    EV_TURN_ACCEPTED, /* `attempt` is its number; its row has the rest (rows/code/code_row.h) */
+    EV_SIGNAL_REFUSED,
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

@@ -255,6 +255,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, starter_subject, 64, FIELD_BINARY),
     FIELD(struct run_row, submission, 65, FIELD_BINARY),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
+    FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);

@@ -390,6 +390,7 @@ struct run_row {
     uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
     uint64_t since_index;  /* the first log entry whose events `since: run` considers; 0: all */
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
+    struct list code;                /* one struct code_row if it follows a function; else empty */
 };
 
 static inline bool run_is_queued(const struct run_row *run)
@@ -649,7 +650,7 @@ extern const struct schema schema_run_row, schema_ending, schema_step_row, schem
     schema_timer_row, schema_workflow_row, schema_definition_row, schema_handout_row,
     schema_request_row, schema_incident_row, schema_journal_record, schema_journal_link,
     schema_retention_row, schema_audit_row, schema_schedule_row, schema_token, schema_undo_scope,
-    schema_run_use, schema_unknown_row;
+    schema_run_use, schema_unknown_row, schema_code_row;
 
 /* Keys, in the arena; no data: no memory. */
 struct bytes key_definition(struct arena *arena, struct bytes namespace_name, struct bytes name,

@@ -80,7 +80,9 @@ static const struct field pending_event_fields[] = {
     FIELD(struct pending_event, number.index, 2, FIELD_U64),
     FIELD(struct pending_event, number.ordinal, 3, FIELD_U32),
     FIELD(struct pending_event, mode, 4, FIELD_U8),
+    FIELD(struct pending_event, at_us, 10, FIELD_U64),
     FIELD(struct pending_event, digest, 11, FIELD_ID),
+    FIELD(struct pending_event, wants_reply, 12, FIELD_BOOL),
 };
 const struct schema schema_pending_event =
     SCHEMA("pending-event", struct pending_event, pending_event_fields);

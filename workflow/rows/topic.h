@@ -109,12 +109,15 @@ struct pending_event {
     struct event_number number;
     uint8_t mode;        /* enum signal_mode */
     struct id128 digest; /* of a signal with start: run/events/signal_ids.h */
+    uint64_t at_us;      /* when it arrived, in the run of a function; else 0 */
+    bool wants_reply;    /* of a signal with start: its sender waits for a reply */
 };
 
 /* The first byte of a SIGNAL_REQUEST's row in TABLE_TAKEN. The row of another event is empty. */
 enum reply_state {
     REPLY_AWAITED = 1, /* the event's ID follows */
     REPLY_SENT = 2,    /* the reply follows */
+    REPLY_REFUSED = 3, /* the text of the refusal follows */
 };
 
 extern const struct schema schema_event_row, schema_events_row, schema_pending_event,

@@ -466,7 +466,7 @@ static struct state body_visit(struct walk *walk, struct scope scope)
         scope.dot = scope_render(walk->flow, scope, task->spec);
         return inlined_visit(walk, task->first, start_of(scope));
     }
-    if (kind == &task_for || task->is_batch)
+    if (kind == &task_for || (task->is_batch && kind->proceed == NULL))
         return for_visit(walk, scope);
     if (kind == &task_fork)
         return fork_visit(walk, scope);

@@ -1,3 +1,4 @@
 # A file for each kind of task.
 pawl_room(tasks
-  ROOMS run definition expression rows proto)
+  FOLDERS code .
+  ROOMS run definition schema expression rows proto)

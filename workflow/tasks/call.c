@@ -15,6 +15,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/state/value.h"
+#include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
 
 static enum pawl_error call_read(struct compile *compile, struct bytes node, struct task *task)
@@ -35,6 +36,10 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
     }
     if (bytes_equal(name, BYTES_LITERAL("pawl.attributes"))) {
         task->kind = &task_attributes;
+        return task->kind->read(compile, node, task);
+    }
+    if (bytes_equal(name, BYTES_LITERAL("pawl.code"))) {
+        task->kind = &task_code;
         return task->kind->read(compile, node, task);
     }
     if (bytes_equal(name, BYTES_LITERAL("pawl.human")))

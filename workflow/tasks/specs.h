@@ -46,13 +46,6 @@ struct emit_spec {
     struct duration keep; /* for whoever comes to listen later */
 };
 
-struct subflow {
-    struct child_name child;
-    const struct template *input; /* NULL: the task's own */
-    bool is_awaited;
-    bool is_output_dropped;
-};
-
 struct subscription {
     struct foreach_spec each;
     const struct expression *filter;    /* NULL: all count */

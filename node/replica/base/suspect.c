@@ -99,6 +99,7 @@ static uint64_t command_fingerprint(const struct command *command)
     case CMD_QUOTA:
         return hash_message(hash, &schema_quota, &command->quota);
     case CMD_STEP_SAVE:
+    case CMD_TURNS:
         return hash_number(hash_bytes(hash, id128_bytes(&command->save.run)), command->save.step);
     case CMD_STEP_REPORT:
         return hash_number(hash_bytes(hash, id128_bytes(&command->report.run)),

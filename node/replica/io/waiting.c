@@ -52,6 +52,7 @@ static bool copy_command(struct arena *arena, struct command *command)
     case CMD_FINISH:
         return codec_own(&schema_finish, arena, &command->finish);
     case CMD_STEP_SAVE:
+    case CMD_TURNS:
         return codec_own(&schema_save, arena, &command->save);
     case CMD_TASK:
         return codec_own(&schema_task_act, arena, &command->task);

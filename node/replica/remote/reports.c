@@ -119,7 +119,9 @@ static void result_pack(const struct report_result *result, struct buffer *out)
     const struct reply_part *part = is_unreleased ? &result->release : &result->report;
     char fence[FENCE_TEXT_BYTES];
     fence_format(&result->fence, fence);
-    pack_map(out, 4);
+    pack_map(out, 4u + (part->turn.size > 0));
+    if (part->turn.size > 0)
+        pack_pair_string(out, "turn", part->turn);
     pack_pair_string(out, "fence", bytes_string(fence));
     pack_text(out, "code");
     pack_text(out, part->error == PAWL_OK ? "OK" : pawl_error_name(part->error));

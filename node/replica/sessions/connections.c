@@ -110,6 +110,9 @@ static void part_store(struct reply_part *part, struct bytes frame)
     struct msg_response response = {.error = PAWL_E_UNKNOWN_OUTCOME};
     if (codec_decode(&schema_response, frame, &part->group->arena, &response, NULL) == PAWL_OK)
         part->detail = arena_copy(&part->group->arena, response.detail);
+    if (response.answer.size > 1) /* most reports are answered with {} */
+        part->turn = arena_copy(&part->group->arena,
+                                value_map_string(response.answer, BYTES_LITERAL("turn")));
     part->error = pawl_error_from_wire(response.error);
     part->group->pending_count--;
 }

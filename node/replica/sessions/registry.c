@@ -150,8 +150,10 @@ static uint32_t places_of(const struct msg_attach *attach)
 static enum pawl_error offer(struct partition *partition, const struct client_session *session,
                              const struct msg_attach *attach, struct arena *arena)
 {
-    struct bytes types[SESSION_TYPES_MAX];
+    struct bytes *types = arena_array(arena, attach->types.count + 1, sizeof *types);
     const uint32_t credit = session->worker.is_drained ? 0 : places_of(attach);
+    if (types == NULL)
+        return PAWL_E_NO_MEMORY;
     TRY(types_name(attach, arena, types));
     TRY(dispatch_session_put_for(partition->dispatch, session->id, types, attach->types.count,
                                  credit, session->share.holder, POOL_TYPES));

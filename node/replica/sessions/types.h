@@ -44,6 +44,7 @@ struct reply_part {
     struct reply_group *group;
     enum pawl_error error;
     struct bytes detail;
+    struct bytes turn; /* of a report that had one: "accepted" or "stale" */
 };
 
 /* Who waits for an answer. */

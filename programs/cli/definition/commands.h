@@ -12,6 +12,7 @@ enum exit_code definition_withdraw(const struct arguments *arguments);
 enum exit_code definition_restore(const struct arguments *arguments);
 enum exit_code definition_stats(const struct arguments *arguments);
 enum exit_code trial_run(const struct arguments *arguments);
+enum exit_code simulate_run(const struct arguments *arguments);
 enum exit_code chart_run(const struct arguments *arguments);
 enum exit_code difference_run(const struct arguments *arguments);
 enum exit_code schema_run(const struct arguments *arguments);

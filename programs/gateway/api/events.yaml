@@ -40,7 +40,7 @@ paths:
           description: The event is stored.
           content: &receipt
             application/json: {schema: {$ref: '#/components/schemas/EventReceipt'}}
-        '202':
+        '202': &unanswered
           description: The signal is stored, and the reply that it asks for has not been sent yet.
           content: *receipt
         default: &problem {$ref: '#/components/responses/Problem'}
@@ -58,11 +58,16 @@ paths:
       x-permission: signal
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
+        - name: reply
+          in: query
+          description: As for a plain signal, but only for a workflow that is a function.
+          schema: {type: boolean}
+        - $ref: '#/components/parameters/Prefer'
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: '#/components/schemas/SignalWithStartRequest'}}
-      responses: {'200': *stored, default: *problem}
+      responses: {'200': *stored, '202': *unanswered, default: *problem}
   /v1/namespaces/{namespace}/runs/{run}/signals:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -190,7 +195,8 @@ components:
              compensation-completed, compensation-step-completed, compensation-step-failed,
              incident-raised, incident-resolved, operator-request, listen-started, event-received,
              event-consumed, event-dropped, event-emitted, start-rejected, definition-deployed,
-             clock-jumped, reply-sent, event-forwarded, drain-started]
+             clock-jumped, reply-sent, event-forwarded, drain-started, turn-accepted,
+             signal-refused]
       x-values:
         step-handed-out: step-dispatched
         undo-completed: compensation-step-completed

@@ -60,6 +60,24 @@ paths:
       responses:
         '204': {description: The checkpoint is committed.}
         default: *problem
+  /v1/namespaces/{namespace}/workers/{workerId}/turns:
+    post:
+      operationId: readTurns
+      tags: [workers]
+      summary: Read the recorded turns of a function
+      description: >-
+        For a worker that serves the function and holds a step of its run. Otherwise the request
+        fails with 403, or with 409 `STALE`. It changes nothing.
+      x-permission: serve
+      parameters: *parameters
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/TurnsRequest'}}}
+      responses:
+        '200':
+          description: One page of turns, oldest first.
+          content: {application/json: {schema: {$ref: '#/components/schemas/TurnsResponse'}}}
+        default: *problem
   /v1/namespaces/{namespace}/workers/{workerId}/progress:
     post:
       operationId: reportProgress
@@ -165,7 +183,7 @@ components:
           description: Increases with every poll and leave request, retries included.
         types:
           type: array
-          maxItems: 64
+          maxItems: 1024
           items: {type: string, minLength: 1, maxLength: 128}
           description: The step types that the worker serves.
         slots:
@@ -226,6 +244,13 @@ components:
         idempotencyKey: {type: string, description: The same in all attempts of the step.}
         input: {description: The arguments of the step.}
         checkpoint: {description: The value that an earlier attempt saved last. Absent if none.}
+        now:
+          type: integer
+          format: int64
+          description: 'For a step of a function: the cluster clock, in milliseconds since 1970.'
+        operation:
+          type: integer
+          description: 'For a step of a function, unless it is a turn step: the ID of its command.'
         deadline:
           type: string
           format: date-time
@@ -265,6 +290,7 @@ components:
             is stopping. Neither spends an attempt. `detached`: the outcome follows later, by the
             step's idempotency key.
         output: {description: 'The result of a completed step (default: null).'}
+        turn: {description: What a function has done with its inputs. Only with `completed`.}
         error: {$ref: '#/components/schemas/StepError'}
     StepError:
       type: object
@@ -314,6 +340,32 @@ components:
         retryable:
           type: boolean
           description: If true, send the report again. If false, remove the fence from `held`.
+        turn:
+          type: string
+          description: '`accepted` or `stale`, if the report had a turn and `code` is `OK`.'
+    TurnsRequest:
+      type: object
+      additionalProperties: false
+      required: [fence, run, step]
+      properties:
+        fence: {type: string, description: As in the step.}
+        run: {type: string, description: As in the step.}
+        step:
+          {type: integer, format: int64, minimum: 0, maximum: 4294967295,
+           description: As in the step.}
+        after:
+          {type: integer, minimum: 0, maximum: 2147483647,
+           description: 'The page starts after this turn (default: 0).'}
+      example: {fence: 0-2-21-0, run: *run, step: 3, after: 0}
+    TurnsResponse:
+      type: object
+      required: [count, turns]
+      properties:
+        count: {type: integer, description: The number of turns in the run.}
+        turns: {type: array, items: {description: A turn with its fence and its complete inputs.}}
+      example:
+        count: 1
+        turns: [{number: 1, fence: 0-2-19-0, events: [{input: cancel, at: 1767150000000}]}]
     CheckpointRequest:
       type: object
       additionalProperties: false

@@ -383,6 +383,8 @@ components:
         parentRun: {type: string, description: The run that started this child., x-from: parent}
         queuedBehind: {type: string, description: 'The run ahead, while this run is queued.'}
         nextRun: {type: string, description: The run that is queued behind this run.}
+        continuedAs: {type: string, description: The run as which a function has continued.}
+        state: {description: What a function exposes.}
         priority: {type: integer}
         position: &position
           type: string
@@ -565,6 +567,7 @@ components:
         step: {type: integer}
         attempt: {type: integer}
         incident: {type: integer, description: The number of the incident in its run.}
+        source: {type: string, description: The line of a function that has started it.}
         items:
           type: array
           items: {type: integer}

@@ -10,21 +10,32 @@ void route_signal_with_start(struct request *request)
                                         .workflow_id = request_text(request, "workflowId"),
                                         .definition = body_text(request, "definition"),
                                         .version = body_text(request, "version"),
-                                        .input_json = body_json(request, "input")};
-    REQUEST_CALL(request, request_relay, pawl_publish, &signal);
+                                        .input_json = body_json(request, "input"),
+                                        .reply = request_flag(request, "reply")};
+    REQUEST_CALL(request, route_event_sent, pawl_publish, &signal);
 }
 
 /* `reply` is empty if there is none yet. */
 static void conclude(struct request *request, struct bytes reply)
 {
-    static const char *const keys[] = {"id", "source", "known", "run", "workflowId"};
+    static const char *const keys[] = {"id",         "source",  "known",      "run",
+                                       "workflowId", "started", "replacedRun"};
     enum { KEY_COUNT = sizeof keys / sizeof *keys };
     const struct bytes *receipt = request->state;
     struct buffer out = {0};
-    pack_map(&out, KEY_COUNT + 1u + (reply.size > 0));
+    struct bytes values[KEY_COUNT];
+    uint32_t count = 0;
     for (size_t i = 0; i < KEY_COUNT; i++) {
+        values[i] = value_map_part(*receipt, bytes_string(keys[i]));
+        count += values[i].size > 0;
+    }
+
+    pack_map(&out, count + 1 + (reply.size > 0));
+    for (size_t i = 0; i < KEY_COUNT; i++) {
+        if (values[i].size == 0)
+            continue;
         pack_text(&out, keys[i]);
-        pack_value(&out, member_of(*receipt, keys[i]));
+        pack_value(&out, values[i]);
     }
     pack_text(&out, "replied");
     pack_bool(&out, reply.size > 0);

@@ -85,6 +85,18 @@ static void output_repair(struct bytes output, size_t report, struct arena *aren
         repairs->body.is_failed = true;
 }
 
+/* The engine treats a null as an invalid turn. */
+static void turn_repair(struct bytes turn, struct buffer *out)
+{
+    struct buffer value = {0};
+    const enum pawl_error error = json_read(turn, NULL, &value, NULL);
+    buffer_done(&value);
+
+    const struct bytes kept = error == PAWL_OK ? turn : BYTES_LITERAL("null");
+    buffer_append(out, kept.data, kept.size);
+    out->is_failed |= error == PAWL_E_NO_MEMORY;
+}
+
 void report_repair(struct bytes body, struct arena *arena, struct report_repairs *repairs)
 {
     struct bytes key = {NULL, 0};
@@ -99,14 +111,17 @@ void report_repair(struct bytes body, struct arena *arena, struct report_repairs
         else if ((byte == '}' || byte == ']') && depth > 0)
             report += depth-- == REPORT_DEPTH;
         const bool is_output = bytes_equal(key, BYTES_LITERAL("\"output\""));
+        const bool is_turn = bytes_equal(key, BYTES_LITERAL("\"turn\""));
         if (byte != ':' || depth != REPORT_DEPTH ||
-            (!is_output && !bytes_equal(key, BYTES_LITERAL("\"error\""))))
+            (!is_output && !is_turn && !bytes_equal(key, BYTES_LITERAL("\"error\""))))
             continue;
         buffer_append(&repairs->body, body.data + copied, next - copied);
         copied = value_end(body, next);
         const struct bytes value = bytes_of(body.data + next, copied - next);
         if (is_output)
             output_repair(value, report, arena, repairs);
+        else if (is_turn)
+            turn_repair(value, &repairs->body);
         else
             error_repair(value, &repairs->body);
         next = copied;

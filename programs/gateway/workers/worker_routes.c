@@ -192,6 +192,9 @@ static enum pawl_error report_read(struct request *request, struct bytes value,
         } else if (bytes_equal(at.key, BYTES_LITERAL("output"))) {
             report->output_msgpack = at.value.data;
             report->output_bytes = at.value.size;
+        } else if (bytes_equal(at.key, BYTES_LITERAL("turn"))) {
+            report->turn_msgpack = at.value.data;
+            report->turn_bytes = at.value.size;
         } else {
             TRY(error_read(request, at.value, report));
         }
@@ -314,6 +317,25 @@ void route_report_progress(struct request *request)
     }
     REQUEST_CALL(request, relay_newer, pawl_remote_progress, request_text(request, "workerId"),
                  steps, count);
+}
+
+/* ---- the turns of a function ---- */
+
+void route_read_turns(struct request *request)
+{
+    const struct bytes body = request->body;
+    struct pawl_remote_turns turns = {.size = sizeof turns,
+                                      .worker_id = request_text(request, "workerId"),
+                                      .run = request_member_text(request, body, "run"),
+                                      .step = (uint32_t)request_member_integer(body, "step", 0),
+                                      .after = (uint32_t)request_member_integer(body, "after", 0)};
+    const enum pawl_error error =
+        fence_read(request, value_map_part(body, BYTES_LITERAL("fence")), &turns.fence);
+    if (error != PAWL_OK) {
+        fail_as_diag(request, error);
+        return;
+    }
+    REQUEST_CALL(request, relay_unchanged, pawl_remote_turns, &turns);
 }
 
 /* ---- leave ---- */

@@ -27,8 +27,7 @@ struct function_use {
     uint32_t with_count;
 };
 
-/* Nothing in it confuses a key, a log line or a shell. */
-static bool is_type_name(struct bytes text)
+bool step_type_is_valid(struct bytes text)
 {
     if (text.size == 0 || text.size > NAME_BYTES_MAX)
         return false;
@@ -94,8 +93,8 @@ static enum pawl_error circle_tell(const struct compile *compile, struct bytes n
 static enum pawl_error built_in_reject(struct compile *compile, struct bytes node,
                                        struct bytes name)
 {
-    static const char *const names[] = {"pawl.attributes", "pawl.compensate", "pawl.commit",
-                                        "pawl.human", "pawl.reply"};
+    static const char *const names[] = {"pawl.attributes", "pawl.code",  "pawl.compensate",
+                                        "pawl.commit",     "pawl.human", "pawl.reply"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         if (bytes_equal(name, bytes_string(names[i])))
             return compile_fail(
@@ -139,7 +138,7 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
             return circle_tell(compile, at);
     }
     TRY(compile_elsewhere(compile, at, &name));
-    if (!is_type_name(name))
+    if (!step_type_is_valid(name))
         return compile_fail(compile, at, PAWL_E_INVALID,
                             FINDING(compile, INVALID_NAME, named_text("name", name)),
                             "'%.*s' is not a valid function name: use up to %d letters, digits and "

@@ -27,5 +27,7 @@ MUST_USE enum pawl_error compile_function_body(struct compile *compile,
  * second. */
 MUST_USE enum pawl_error compile_function_check(struct compile *compile, struct bytes name_node);
 MUST_USE enum pawl_error compile_functions_check(struct compile *compile);
+/* Nothing in a valid type confuses a key, a log line or a shell. */
+bool step_type_is_valid(struct bytes text);
 
 #endif

@@ -10,8 +10,11 @@
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
+struct arena;
+struct code_operation;
 struct compile;
 struct decide;
+struct definition;
 struct listening;
 struct run;
 struct task;
@@ -81,6 +84,11 @@ struct task_kind {
      * NULL: it waits for none. */
     enum pawl_error (*take)(struct decide *decide, struct run *run, struct token *token,
                             struct listening *listening, struct bytes event, bool *is_taken_out);
+    /* Only of pawl.code. The first makes the tasks of an operation's lane. The second is called
+     * whenever all tokens wait, and sets *has_moved_out if it has given one a move. */
+    enum pawl_error (*describe)(const struct definition *definition,
+                                struct code_operation *operation, struct arena *arena);
+    enum pawl_error (*proceed)(struct decide *decide, struct run *run, bool *has_moved_out);
     /* For checkers: assert what is true of the task, between any two decisions, while it has begun
      * and not ended. NULL: nothing of its own. */
     void (*check)(const struct task *task, const struct token_row *token,

@@ -191,7 +191,7 @@ enum pawl_error compile_task(struct compile *compile, const struct task_place *p
     return error;
 }
 
-static bool is_task_name(struct bytes text)
+bool task_name_is_valid(struct bytes text)
 {
     if (text.size == 0 || text.size > NAME_BYTES_MAX)
         return false;
@@ -205,7 +205,7 @@ static bool is_task_name(struct bytes text)
 static enum pawl_error name_check(const struct compile *compile, const struct node_pair *pair,
                                   uint32_t first)
 {
-    if (!is_task_name(pair->key))
+    if (!task_name_is_valid(pair->key))
         return compile_fail(
             compile, pair->key_node, PAWL_E_INVALID,
             FINDING(compile, INVALID_NAME, named_text("name", pair->key)),

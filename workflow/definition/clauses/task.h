@@ -90,6 +90,7 @@ struct task {
     bool is_scope_a_round; /* and only in its current round */
     bool is_commit;
     bool is_human;        /* a call of pawl.human */
+    bool is_operation;    /* a lane of pawl.code runs its own copy (run/decision/operations.h) */
     bool is_batch;        /* a `for` with `concurrency`, `tolerate` or `collect` */
     uint32_t concurrency; /* of a batch; 0: it is sequential */
     uint32_t scope;
@@ -131,6 +132,7 @@ struct definition {
     bool is_safe;           /* it has `defaults: safe` */
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
+    bool is_code;           /* its only task is pawl.code */
     bool has_reply;         /* a task calls pawl.reply */
     bool keeps_record;      /* a finished request keeps $context, which has its fields */
     bool reads_starter;     /* an expression names $workflow.startedBy */
@@ -152,6 +154,7 @@ struct definition {
 
 /* Returns the task's metadata.pawl, which may be empty. */
 struct bytes task_options(const struct task *task);
+bool task_name_is_valid(struct bytes text);
 /* The workflow that a task runs; empty: it runs none. */
 struct bytes workflow_run_by(const struct task *task);
 /* The ways on from a task, one after the other from 0; false: there are no more. */

@@ -68,7 +68,7 @@ MUST_USE enum pawl_error query_answer_take(struct query *query, size_t begin,
 MUST_USE enum pawl_error query_show(struct query *query, const struct query_run *run,
                                     struct bytes *answer_out); /* show.c */
 /* Returns PAWL_E_NOT_READY, and the answer too, while the reply can still come. */
-MUST_USE enum pawl_error query_reply(struct query *query, const struct query_run *run,
+MUST_USE enum pawl_error query_reply(struct query *query, struct query_run *run,
                                      const struct msg_target *target,
                                      struct bytes *answer_out); /* reply.c */
 /* body: of INCIDENTS. */
@@ -123,5 +123,8 @@ MUST_USE enum pawl_error query_credentials(struct query *query, const struct msg
                                            struct bytes *answer_out); /* credentials.c */
 MUST_USE enum pawl_error query_audit(struct query *query, const struct msg_list *list,
                                      struct bytes *answer_out); /* credentials.c */
+/* Gives an event `turn-accepted` its turn as the value. Leaves other events as they are. */
+MUST_USE enum pawl_error query_event_turn(struct query *query, const struct query_run *run,
+                                          struct journal_event *event);
 
 #endif

@@ -1,5 +1,6 @@
 /* An event of the journal as answers tell it. */
 #include "workflow/query/scan/answer.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/time/time.h"
 
 enum pawl_error query_event_value(struct query *query, const struct query_run *run,
@@ -9,6 +10,17 @@ enum pawl_error query_event_value(struct query *query, const struct query_run *r
         return PAWL_OK;
     enum pawl_error error =
         query_value(query, run->id, &run->row.values, event->value_number, &event->value);
+    return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
+}
+
+enum pawl_error query_event_turn(struct query *query, const struct query_run *run,
+                                 struct journal_event *event)
+{
+    if (event->kind != EV_TURN_ACCEPTED)
+        return PAWL_OK;
+    const enum pawl_error error =
+        changes_get(&query->rows, TABLE_TAKEN, key_code_turn(query->arena, run->id, event->attempt),
+                    &event->value);
     return error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error;
 }
 

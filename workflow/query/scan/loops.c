@@ -66,7 +66,7 @@ enum pawl_error query_loops(struct query *query, const struct query_run *run,
     struct loop loops[LOOPS_MAX];
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
-    const uint32_t count = loops_find(&run->row, definition, loops);
+    const uint32_t count = run->row.code.count > 0 ? 0 : loops_find(&run->row, definition, loops);
     *pair_out = bytes_of(NULL, 0);
     if (count == 0)
         return PAWL_OK;

@@ -207,6 +207,7 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
             TRY(query_event_value(search->query, search->run, &events[i]));
         else if (!is_refusal(&events[i]))
             events[i].value = bytes_of(NULL, 0);
+        TRY(query_event_turn(search->query, search->run, &events[i]));
         events[i].value_number = 0;
         search->bytes += 64 + events[i].value.size + events[i].task.size;
     }

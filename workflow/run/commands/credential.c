@@ -113,6 +113,12 @@ static enum pawl_error work_check(struct decide *decide)
                 diag, PAWL_E_VERSION,
                 "the permission request needs cluster version %d; upgrade all nodes first",
                 LEVEL_REQUESTS);
+    for (size_t i = 0; i < credential->rights.count; i++)
+        if (rights[i].verb == VERB_CALL && decide->context->level < LEVEL_CODE)
+            return diag_fail(
+                diag, PAWL_E_VERSION,
+                "the permission call needs cluster version %d; upgrade all nodes first",
+                LEVEL_CODE);
     if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the permission work needs cluster version %d; upgrade all nodes first",

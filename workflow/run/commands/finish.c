@@ -160,12 +160,13 @@ static enum pawl_error retried_compare(struct decide *decide, struct run *run,
     if (step.task == 0 || step.task >= run->definition->task_count)
         return PAWL_OK;
     const struct task *task = run->definition->tasks[step.task];
-    step.pointer = task->pointer;
+    if (!task->is_operation) /* the row of an operation has its own pointer and type */
+        step.pointer = task->pointer;
     TRY(wf_name_get(decide, run, task, &step.name));
     TRY(key_compare(decide, run, &step, is_due_out));
     const bool is_compensation = step.is_undo && task->compensation != NULL;
     const struct bytes type = is_compensation ? task->compensation->type : task->call_type;
-    return *is_due_out ? type_permit(decide, run, type) : PAWL_OK;
+    return *is_due_out ? type_permit(decide, run, task->is_operation ? step.type : type) : PAWL_OK;
 }
 
 /* Finds out whether a retry, by a `try` or by an operator, can still dispatch the step. */

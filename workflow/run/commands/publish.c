@@ -11,6 +11,7 @@
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/publication.h"
 #include "workflow/run/events/reply.h"
+#include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/repair/precondition.h"
 
@@ -19,10 +20,6 @@ static enum pawl_error options_check(const struct msg_publish *publish, struct p
     const bool starts = publish->definition.size > 0;
     if (publish->wants_reply && !publish->is_for_run)
         return diag_fail(diag, PAWL_E_INVALID, "only a signal to one workflow can have a reply");
-    if (starts && publish->wants_reply)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "a signal cannot both start its workflow and wait for a reply, because it "
-                         "may pass to another run; start the workflow first");
     if (starts && (!publish->is_for_run || !id128_is_none(publish->run) || publish->visit.size > 0))
         return diag_fail(diag, PAWL_E_INVALID,
                          "a signal with start needs a workflow id, and takes no run id or visit");
@@ -94,7 +91,20 @@ static enum pawl_error signal_at(struct decide *decide, struct run *run, struct 
         return PAWL_OK;
     TRY(wf_precondition_check(decide, run, decide->command->publish.visit, &token));
     TRY(signal_give(decide, run, event, sent, is_known_out));
-    return wf_event_offer_now(decide, run, token);
+    return run->definition->is_code && token == run->tokens
+               ? PAWL_OK
+               : wf_event_offer_now(decide, run, token);
+}
+
+/* Only the runs of a function record where they pass their signals. */
+static enum pawl_error starting_reply_expect(struct decide *decide, struct run *run,
+                                             struct bytes event)
+{
+    if (run->definition->is_code)
+        return wf_reply_expect(decide, run, event);
+    return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                     "a signal cannot both start its workflow and wait for a reply, because it "
+                     "may pass to another run; start the workflow first");
 }
 
 static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_name,
@@ -108,6 +118,8 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
     bool is_known;
     if (publish->definition.size > 0) {
         TRY(wf_signal_start(decide, namespace_name, event, &sent, &run, &replaced, &is_known));
+        if (!is_known && publish->wants_reply)
+            TRY(starting_reply_expect(decide, &run, event));
     } else {
         TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
         TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)
@@ -116,6 +128,8 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
     if (!is_known) {
         TRY(wf_quota_payload(decide, namespace_name, "the signal", publish->event));
         TRY(wf_signal_settle(decide, &run, event));
+        if (run.row.code.count > 0) /* its function may wait for the signal */
+            TRY(wf_advance(decide, &run));
     }
     TRY(answer_make(decide, event, is_known, &run, replaced));
     /* The request of a start expires after its run has finished. */

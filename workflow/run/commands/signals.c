@@ -8,6 +8,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
+#include "workflow/run/events/reply.h"
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/events/succession.h"
 #include "workflow/run/execute/advance.h"
@@ -39,7 +40,7 @@ static bool may_listen_for(const struct definition *definition, struct bytes typ
             if (task->filters[k].type.size == 0 || bytes_equal(task->filters[k].type, type))
                 return true;
     }
-    return false;
+    return definition->is_code;
 }
 
 enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct bytes event)
@@ -179,7 +180,7 @@ static enum pawl_error open_run_check(struct decide *decide, struct run *run)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(PLAIN_SIGNAL_REQUIRED),
                          "a signal with start cannot go to a child, a scheduled run or a run with "
                          "a generated ID; nothing was changed; send a plain signal");
-    if (run->row.is_cancelling || (ending != NULL && ending->row.undoing.is_for_cancel))
+    if (run_is_being_cancelled(&run->row) || (ending != NULL && ending->row.undoing.is_for_cancel))
         return wf_reject(decide, PAWL_E_BUSY, REASON(RUN_CANCELLING),
                          "the run is being cancelled; nothing was changed; repeat the request");
     if (bytes > STARTING_BYTES_MAX)
@@ -244,6 +245,23 @@ enum pawl_error wf_signal_start(struct decide *decide, struct bytes namespace_na
     return error;
 }
 
+static enum pawl_error signal_pass(struct decide *decide, const struct succession *succession,
+                                   size_t index, struct run *run)
+{
+    const struct pending_event *before = &succession->arrivals[index];
+    TRY(wf_initial_signal_give(decide, run, succession->signals[index], NULL));
+
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    struct pending_event *newest = &arrivals[run->row.arrivals.count - 1];
+    if (succession->continued != NULL) {
+        newest->mode = before->mode;
+        newest->digest = before->digest;
+    }
+    return before->mode == SIGNAL_REQUEST || before->wants_reply
+               ? wf_reply_expect(decide, run, succession->signals[index])
+               : PAWL_OK;
+}
+
 static enum pawl_error successor_start(struct decide *decide)
 {
     const struct succession *succession = decide->successions;
@@ -251,9 +269,9 @@ static enum pawl_error successor_start(struct decide *decide)
     decide->successions = succession->next;
     decide->fault = (struct fault){.step = 0};
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-    TRY(wf_run_succeed(decide, &run));
+    TRY(wf_run_succeed(decide, succession, &run));
     for (size_t i = 0; i < succession->count; i++)
-        TRY(wf_initial_signal_give(decide, &run, succession->signals[i], NULL));
+        TRY(signal_pass(decide, succession, i, &run));
     TRY(wf_advance(decide, &run));
     return wf_run_finish(decide, &run);
 }

@@ -112,7 +112,7 @@ static size_t undoing_count(const struct run *run)
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.undoing.is_for_cancel || token->row.undoing.is_for_fault)
             return run->undo_count;
-    return run->row.is_cancelling ? run->undo_count : 0;
+    return run_is_being_cancelled(&run->row) ? run->undo_count : 0;
 }
 
 /* When the first limit of a task, or of the workflow, ends; 0: there is none. */
@@ -430,6 +430,21 @@ static enum pawl_error queued_check(struct decide *decide, const struct run *run
     return wf_id_queue_reject(decide, run, is_pause || act == &acts[CONTROL_RESUME]);
 }
 
+/* The state of a function is in its code, where the engine can neither see nor change it. */
+static enum pawl_error function_check(struct decide *decide, const struct run *run,
+                                      const struct act *act)
+{
+    const struct msg_control *control = &decide->command->control;
+    const bool is_affected = control->act == CONTROL_MOVE || control->act == CONTROL_MIGRATE ||
+                             control->variables.size > 0;
+    if (!run->definition->is_code || !is_affected)
+        return PAWL_OK;
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(FOLLOWS_FUNCTION),
+                     "cannot %s a run that follows a function; nothing was changed; retry or skip "
+                     "its step, or correct the code",
+                     control->variables.size > 0 ? "set the variables of" : act->name);
+}
+
 enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
@@ -457,6 +472,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         !(has_failed && act->when_failed == FAILED_STAYS))
         return wf_refuse_ended(decide, run);
     TRY(wf_run_define(decide, run));
+    TRY(function_check(decide, run, act));
     TRY(wf_quota_given(decide, run->row.namespace_name));
     const bool had_fault = wf_has_fault(run);
     TRY(given_pack(decide, run, &event.value));

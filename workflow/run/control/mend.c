@@ -32,7 +32,8 @@ static const struct task *task_at(const struct run *run, const struct token_row 
     const struct task *undone = wf_undo_task(run, row->undoing.undo);
     if (undone != NULL)
         return undone;
-    return run->definition->tasks[row->task != 0 || top == NULL ? row->task : top->task];
+    return wf_task_in(run->definition, &run->row, top,
+                      row->task != 0 || top == NULL ? row->task : top->task);
 }
 
 /* The innermost frame; NULL: the workflow itself could not begin. */
@@ -51,7 +52,9 @@ bool wf_is_meant(const struct decide *decide, const struct run *run, const struc
                  const struct task_frame *top)
 {
     const struct bytes wanted = decide->command->control.task;
-    return row->state != TOKEN_JOINED &&
+    const bool is_idle =
+        run->definition->is_code && row->state == TOKEN_LISTEN && top->task == CODE_FUNCTION;
+    return row->state != TOKEN_JOINED && !is_idle &&
            wf_item_is_selected(run, task_at(run, row, top), top, wanted);
 }
 
@@ -393,7 +396,8 @@ static enum pawl_error output_take(struct decide *decide, struct run *run,
 static bool is_kept_back(const struct decide *decide, const struct run *run,
                          const struct token *token)
 {
-    const struct task *task = run->definition->tasks[token->row.task];
+    const struct task *task =
+        wf_task_in(run->definition, &run->row, top_of(token), token->row.task);
     return token->row.state == TOKEN_STOPPED &&
            decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
            (task->compensation != NULL || task->awaits_child);
@@ -494,6 +498,8 @@ enum pawl_error wf_give_up(struct decide *decide, struct run *run)
         token = token->next;
     if (token == NULL)
         return refuse_nothing(decide, REASON(NOT_AT_TASK), "the run has no open incident there");
+    if (run->row.code.count > 0)
+        run_code(&run->row)->is_given_up = true;
     return is_asking(token) || wf_token_state(token).tag == BRANCH_FAILED
                ? wf_fault_let_go(decide, run, token)
                : wf_terminate(decide, run);

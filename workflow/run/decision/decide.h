@@ -74,6 +74,8 @@ struct decide {
     struct zone_uses zones;   /* by the expressions of the decision */
     struct bytes finished_by; /* the credential that finishes a step by its key */
     data_checker check_data;  /* set for the commands that can migrate */
+    bool is_turn_rejected;    /* the report is decided again, without its turn */
+    struct bytes turn_error;  /* why that turn is invalid; empty: it is only stale */
 };
 
 /* Blames the run for a defect from here on. */

@@ -5,8 +5,10 @@
 
 bool wf_frame_is_loop(const struct definition *definition, const struct task_frame *frame)
 {
-    if (frame->items == 0 || definition == NULL) /* a quarantined run has no definition */
+    if (definition == NULL) /* a quarantined run has no definition */
         return false;
+    if (frame->items == 0)
+        return frame->round != 0 && frame->task == CODE_FUNCTION && definition->is_code;
     const struct task_kind *kind = definition->tasks[frame->task]->kind;
     return kind->has_rounds && kind->key != NULL && strcmp(kind->key, "for") == 0;
 }

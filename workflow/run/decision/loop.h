@@ -4,7 +4,8 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Returns true if the frame is a `for` that has computed its items. */
+/* Returns true if the frame is a `for` that has computed its items, or the lane of an
+ * operation of a function, whose ID then counts as the index. */
 bool wf_frame_is_loop(const struct definition *definition, const struct task_frame *frame);
 /* Appends the array of the indices of the loops among the frames, outermost first. */
 void wf_loop_indices_pack(const struct definition *definition, const struct task_frame *frames,

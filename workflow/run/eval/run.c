@@ -139,6 +139,20 @@ enum pawl_error wf_version_enter(struct decide *decide, const struct run *run)
     return context->quarantined != NULL ? version_screen(decide, run) : PAWL_OK;
 }
 
+void wf_run_resume_work(struct decide *decide, const struct run *run)
+{
+    const struct code_row *code = run_code(&run->row);
+    wf_blame(decide, run->id);
+    decide->decision->draft.preferred = code != NULL ? &code->worker : NULL;
+}
+
+enum pawl_error wf_code_begin(struct decide *decide, struct run *run)
+{
+    if (run->row.code.count == 0)
+        run->row.code = (struct list){ARENA_NEW(decide->arena, struct code_row), 1};
+    return run->row.code.elements != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 enum pawl_error wf_run_define(struct decide *decide, struct run *run)
 {
     if (run->row.is_quarantined) { /* no caller handles this error; wf_decide concludes */
@@ -151,7 +165,12 @@ enum pawl_error wf_run_define(struct decide *decide, struct run *run)
         for (uint32_t i = 0; i < token->frame_count; i++)
             if (token->frames[i].task >= run->definition->task_count)
                 return PAWL_E_CORRUPT;
-    return PAWL_OK;
+
+    decide->decision->draft.preferred = NULL;
+    if (run->row.code.count == 0)
+        return PAWL_OK;
+    decide->decision->draft.preferred = &run_code(&run->row)->worker;
+    return wf_operations_describe(run->definition, &run->row, decide->arena);
 }
 
 enum pawl_error wf_run_begin(struct decide *decide, struct run *run)

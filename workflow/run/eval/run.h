@@ -9,6 +9,7 @@
 #define PAWL_WORKFLOW_RUN_RUN_H
 
 #include "workflow/run/decision/decide.h"
+#include "workflow/run/decision/operations.h"
 #include "workflow/run/state/token.h"
 
 /* What a person has changed. */
@@ -56,6 +57,8 @@ struct run {
     struct unknowns *unknowns; /* storage/unknown.h; NULL: not loaded */
     struct reliving *reliving; /* NULL: what happens to it happens now */
     struct observer *observer; /* of that replay (observer.h); NULL: none */
+    struct bytes turn;         /* of the report, until its step has ended; empty: none */
+    size_t operation_capacity;
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
@@ -73,7 +76,7 @@ struct run {
 
 static inline const struct task *wf_run_task(const struct run *run, const struct task_frame *frame)
 {
-    return run->definition->tasks[frame->task];
+    return wf_task_in(run->definition, &run->row, frame, frame->task);
 }
 
 /* PAWL_E_NOT_FOUND, PAWL_E_NOT_LOADED, PAWL_E_CORRUPT. */
@@ -89,6 +92,10 @@ bool wf_version_is_quarantined(const struct decide *decide, const struct run_row
 MUST_USE enum pawl_error wf_version_enter(struct decide *decide, const struct run *run);
 /* The run as it is loaded, with its definition. */
 MUST_USE enum pawl_error wf_run_define(struct decide *decide, struct run *run);
+/* Returns to the run after the decision has worked on another one. */
+void wf_run_resume_work(struct decide *decide, const struct run *run);
+/* Gives a run that follows a function its code_row, unless it has one. */
+MUST_USE enum pawl_error wf_code_begin(struct decide *decide, struct run *run);
 /* Its tokens, from its header. */
 MUST_USE enum pawl_error wf_tokens_open(struct decide *decide, struct run *run);
 /* A new run, with one token that has not begun. */

@@ -433,7 +433,8 @@ static bool may_recur(const struct run *run, const struct pending_undo *pending)
 enum pawl_error wf_undo_key_renew(struct decide *decide, struct run *run, const struct token *token,
                                   const struct pending_undo *pending)
 {
-    if (!is_partial(run, token) || !may_recur(run, pending) || !wf_visit_is_current(run, pending))
+    if (run->definition->is_code || !is_partial(run, token) || !may_recur(run, pending) ||
+        !wf_visit_is_current(run, pending))
         return PAWL_OK;
     return wf_visit_renew(decide, run, pending->task, pending->item);
 }
@@ -444,7 +445,8 @@ enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
 {
     const struct undoing *undoing = &token->row.undoing;
     struct item_buffer buffer;
-    if (undoing->count > 0 || is_partial(run, token))
+    /* A function repeats work only as a new operation, which has a new key. */
+    if (undoing->count > 0 || run->definition->is_code || is_partial(run, token))
         return PAWL_OK;
     if (undoing->has_scope && undoing->scope != 0 && decide->context->level >= LEVEL_FORK)
         return wf_visit_renew(decide, run, undoing->scope,

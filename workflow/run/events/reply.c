@@ -14,7 +14,8 @@ static enum pawl_error state_put(struct decide *decide, struct bytes key, enum r
     if (row == NULL)
         return PAWL_E_NO_MEMORY;
     row[0] = (uint8_t)state;
-    memcpy(row + 1, rest.data, rest.size);
+    if (rest.size > 0)
+        memcpy(row + 1, rest.data, rest.size);
     return changes_put(&decide->changes, TABLE_TAKEN, key, bytes_of(row, 1 + rest.size));
 }
 
@@ -23,7 +24,12 @@ enum pawl_error wf_reply_expect(struct decide *decide, struct run *run, struct b
     struct pending_event *arrivals = run->row.arrivals.elements;
     uint64_t sum[2];
     wf_event_sum(event, sum);
-    arrivals[run->row.arrivals.count - 1].mode = SIGNAL_REQUEST;
+
+    struct pending_event *newest = &arrivals[run->row.arrivals.count - 1];
+    if (newest->mode >= SIGNAL_STARTING)
+        newest->wants_reply = true;
+    else
+        newest->mode = SIGNAL_REQUEST;
     return state_put(decide, key_taken(decide->arena, run->id, sum), REPLY_AWAITED,
                      value_map_string(event, BYTES_LITERAL("id")));
 }
@@ -53,27 +59,62 @@ void wf_reply_join(struct token *token, const struct token *other)
         token->row.request = other->row.request;
 }
 
+/* Finds the event ID of a request that has no answer yet. Its data is NULL if there is none. */
+static enum pawl_error awaited_find(struct decide *decide, struct bytes key, struct bytes *id_out)
+{
+    struct bytes row;
+    *id_out = bytes_of(NULL, 0);
+    const enum pawl_error error = changes_get(&decide->changes, TABLE_TAKEN, key, &row);
+    if (error == PAWL_OK && row.size > 0 && row.data[0] == REPLY_AWAITED)
+        *id_out = bytes_of(row.data + 1, row.size - 1);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+static enum pawl_error answer_put(struct decide *decide, struct run *run, struct bytes key,
+                                  enum reply_state state, struct bytes answer)
+{
+    TRY(state_put(decide, key, state, answer));
+    run->row.stored_bytes += answer.size;
+    return wf_decision_closed(decide, run->id); /* wakes the clients that wait on the run */
+}
+
+enum pawl_error wf_reply_answer(struct decide *decide, struct run *run, const struct token *token,
+                                const uint64_t sum[2], struct bytes reply)
+{
+    const struct bytes key = key_taken(decide->arena, run->id, sum);
+    struct journal_event sent = {.kind = EV_REPLY_SENT,
+                                 .task = wf_run_task(run, wf_token_top(token))->pointer,
+                                 .value = reply};
+    TRY(awaited_find(decide, key, &sent.detail));
+    if (sent.detail.data == NULL)
+        return PAWL_OK;
+
+    TRY(wf_journal_at(decide, run, token, &sent));
+    return answer_put(decide, run, key, REPLY_SENT, reply);
+}
+
+enum pawl_error wf_reply_refuse(struct decide *decide, struct run *run, struct bytes pointer,
+                                const uint64_t sum[2], struct bytes message)
+{
+    const struct bytes key = key_taken(decide->arena, run->id, sum);
+    const struct journal_event refused = {
+        .kind = EV_SIGNAL_REFUSED, .task = pointer, .detail = message};
+    struct bytes id;
+    TRY(awaited_find(decide, key, &id));
+    TRY(wf_journal(decide, run, &refused));
+    return id.data != NULL ? answer_put(decide, run, key, REPLY_REFUSED, message) : PAWL_OK;
+}
+
 enum pawl_error wf_reply_send(struct decide *decide, struct run *run, struct token *token,
                               struct bytes reply)
 {
     const struct bytes request = token->row.request;
-    struct bytes row;
     if (request.size != REQUEST_BYTES)
         return PAWL_OK;
+
     const uint64_t sum[2] = {be64_get(request.data + 8), be64_get(request.data + 16)};
-    const struct bytes key = key_taken(decide->arena, run->id, sum);
-    TRY(changes_get(&decide->changes, TABLE_TAKEN, key, &row));
     for (struct token *each = run->tokens; each != NULL; each = each->next)
         if (bytes_equal(each->row.request, request))
             each->row.request = bytes_of(NULL, 0);
-    if (row.size == 0 || row.data[0] != REPLY_AWAITED)
-        return PAWL_OK;
-    const struct journal_event sent = {.kind = EV_REPLY_SENT,
-                                       .task = wf_run_task(run, wf_token_top(token))->pointer,
-                                       .detail = bytes_of(row.data + 1, row.size - 1),
-                                       .value = reply};
-    TRY(wf_journal_at(decide, run, token, &sent));
-    TRY(state_put(decide, key, REPLY_SENT, reply));
-    run->row.stored_bytes += reply.size;
-    return wf_decision_closed(decide, run->id); /* wakes the clients that wait on the run */
+    return wf_reply_answer(decide, run, token, sum, reply);
 }

@@ -19,5 +19,13 @@ void wf_reply_join(struct token *token, const struct token *other);
 /* Answers the token's request. Does nothing if there is none, or if it has been answered. */
 MUST_USE enum pawl_error wf_reply_send(struct decide *decide, struct run *run, struct token *token,
                                        struct bytes reply);
+/* The same for the request with these sums (wf_event_sum). */
+MUST_USE enum pawl_error wf_reply_answer(struct decide *decide, struct run *run,
+                                         const struct token *token, const uint64_t sum[2],
+                                         struct bytes reply);
+/* Records that the task has refused the signal, and tells its sender if that waits. */
+MUST_USE enum pawl_error wf_reply_refuse(struct decide *decide, struct run *run,
+                                         struct bytes pointer, const uint64_t sum[2],
+                                         struct bytes message);
 
 #endif

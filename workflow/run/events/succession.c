@@ -1,11 +1,44 @@
 #include "workflow/run/events/succession.h"
 
+#include "workflow/definition/read/version.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/state/value.h"
 
-static enum pawl_error succession_add(struct decide *decide, struct run *run, struct bytes *signals,
-                                      size_t count)
+/* Takes the arrivals of at least `mode_min` from the run. */
+static enum pawl_error signals_forward(struct decide *decide, struct run *run,
+                                       enum signal_mode mode_min, struct succession *succession)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    const size_t count = run->row.arrivals.count;
+    size_t kept = 0;
+    succession->signals = arena_array(decide->arena, count + 1, sizeof *succession->signals);
+    succession->arrivals = arena_array(decide->arena, count + 1, sizeof *arrivals);
+    if (succession->signals == NULL || succession->arrivals == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    for (size_t i = 0; i < count; i++) {
+        if (arrivals[i].mode < mode_min) {
+            arrivals[kept++] = arrivals[i];
+            continue;
+        }
+        struct bytes event;
+        TRY(wf_value_get(decide, run, arrivals[i].value, &event));
+        succession->arrivals[succession->count] = arrivals[i];
+        succession->signals[succession->count++] = event;
+
+        const struct journal_event told = {.kind = EV_EVENT_FORWARDED,
+                                           .type = value_map_string(event, BYTES_LITERAL("type")),
+                                           .detail = value_map_string(event, BYTES_LITERAL("id"))};
+        TRY(wf_journal(decide, run, &told));
+    }
+    run->row.arrivals.count = kept;
+    return PAWL_OK;
+}
+
+static enum pawl_error succession_add(struct decide *decide, struct run *run,
+                                      enum signal_mode mode_min, uint32_t input)
 {
     struct succession *succession = ARENA_NEW(decide->arena, struct succession);
     if (succession == NULL)
@@ -15,11 +48,14 @@ static enum pawl_error succession_add(struct decide *decide, struct run *run, st
                                                 .workflow_id = run->row.workflow_id,
                                                 .definition = run->row.definition,
                                                 .version = run->row.version,
-                                                .priority = run->row.priority},
-                                      .signals = signals,
-                                      .count = count};
+                                                .priority = run->row.priority}};
     decide->successions = succession;
-    return wf_value_get(decide, run, run->row.input, &succession->start.input);
+
+    /* Whoever waits for a reply follows the signal. */
+    if (run->row.code.count > 0)
+        run_code(&run->row)->next = succession->run = wf_id_make(decide);
+    TRY(signals_forward(decide, run, mode_min, succession));
+    return wf_value_get(decide, run, input, &succession->start.input);
 }
 
 static bool has_signal(const struct run *run, enum signal_mode mode)
@@ -50,25 +86,34 @@ enum pawl_error wf_successor_plan(struct decide *decide, struct run *run, enum r
 {
     bool is_needed;
     TRY(need_find(decide, run, status, &is_needed));
-    if (!is_needed)
-        return PAWL_OK;
-    struct pending_event *arrivals = run->row.arrivals.elements;
-    struct bytes *signals = arena_array(decide->arena, run->row.arrivals.count, sizeof *signals);
-    size_t count = 0, kept = 0;
-    if (signals == NULL)
+    return is_needed ? succession_add(decide, run, SIGNAL_STARTING, run->row.input) : PAWL_OK;
+}
+
+/* Leaves the version as it is unless the definition has a release. */
+static enum pawl_error latest_choose(struct decide *decide, struct msg_start *start)
+{
+    struct bytes latest;
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_LATEST,
+                    key_name(decide->arena, start->namespace_name, start->definition), &latest);
+    if (error == PAWL_OK && version_is_release(latest))
+        start->version = latest;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+enum pawl_error wf_continuation_plan(struct decide *decide, struct run *run)
+{
+    const struct code_row *code = run_code(&run->row);
+    struct run_row *continued = ARENA_NEW(decide->arena, struct run_row);
+    if (continued == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < run->row.arrivals.count; i++) {
-        if (arrivals[i].mode < SIGNAL_STARTING) {
-            arrivals[kept++] = arrivals[i];
-            continue;
-        }
-        TRY(wf_value_get(decide, run, arrivals[i].value, &signals[count]));
-        const struct bytes event = signals[count++];
-        const struct journal_event told = {.kind = EV_EVENT_FORWARDED,
-                                           .type = value_map_string(event, BYTES_LITERAL("type")),
-                                           .detail = value_map_string(event, BYTES_LITERAL("id"))};
-        TRY(wf_journal(decide, run, &told));
-    }
-    run->row.arrivals.count = kept;
-    return succession_add(decide, run, signals, count);
+    TRY(succession_add(decide, run, SIGNAL_PLAIN, code->ending_value));
+
+    struct succession *succession = decide->successions;
+    *continued = run->row;
+    succession->continued = continued;
+    succession->first = id128_is_none(code->first) ? run->id : code->first;
+    if (code->state != 0)
+        TRY(wf_value_get(decide, run, code->state, &succession->state));
+    return latest_choose(decide, &succession->start);
 }

@@ -4,6 +4,9 @@
  * A run that has consumed none of the signals with start, and received none after its start, has no
  * successor, or the runs would never end. If it fails, it keeps them for a retry, or for the next
  * run of its ID. A queued start prevents both, so then it has a successor after all.
+ *
+ * A function can also ask for a successor, with a new input. That continuation has the latest
+ * version, and takes over all signals, the parent and the exposed state.
  */
 #ifndef PAWL_WORKFLOW_RUN_SUCCESSION_H
 #define PAWL_WORKFLOW_RUN_SUCCESSION_H
@@ -13,12 +16,19 @@
 struct succession {
     struct succession *next;
     struct msg_start start;
-    struct bytes *signals; /* in their order */
+    struct bytes *signals;          /* in their order */
+    struct pending_event *arrivals; /* the same, as the earlier run had them */
     size_t count;
+    struct id128 run;                /* its ID; none: it is drawn later */
+    const struct run_row *continued; /* NULL: it is no continuation */
+    struct id128 first;              /* these two are as in struct code_row */
+    struct bytes state;
 };
 
 /* Moves the signals that the closing run passes on from its arrivals to decide->successions. */
 MUST_USE enum pawl_error wf_successor_plan(struct decide *decide, struct run *run,
                                            enum run_status status);
+/* The same for a continuation, before the run is closed. */
+MUST_USE enum pawl_error wf_continuation_plan(struct decide *decide, struct run *run);
 
 #endif

@@ -149,9 +149,15 @@ static enum pawl_error input_make(struct decide *decide, struct run *run, const 
                : PAWL_OK;
 }
 
-static enum pawl_error task_begin(struct decide *decide, struct run *run, struct token *token)
+static const struct task *entered_task(const struct run *run, const struct token *token)
 {
     const struct task *task = run->definition->tasks[token->move.task];
+    return task->is_operation ? wf_operation_task(&run->row, wf_token_top(token), task) : task;
+}
+
+static enum pawl_error task_begin(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = entered_task(run, token);
     TRY(wf_frame_push(decide, run, token, task->index, token->move.value));
     if (wf_has_corrections(token))
         TRY(wf_correct_input(decide, run, token, CORRECTED_GIVEN));
@@ -351,7 +357,7 @@ static void stop_before(struct token *token)
 
 static enum pawl_error go_on_later(struct decide *decide, struct run *run, struct token *token)
 {
-    const struct task *task = run->definition->tasks[token->move.task];
+    const struct task *task = entered_task(run, token);
     stop_before(token);
     TRY(wf_token_wait_until(decide, run, token, TIMER_CONTINUE, decide->context->now_us));
     return wf_journal_task(decide, run, token, EV_DECISION_CONTINUED, task, bytes_of(NULL, 0));
@@ -379,7 +385,7 @@ static uint64_t sweep_fuel(const struct run *run)
 
 static enum pawl_error task_enter(struct decide *decide, struct run *run, struct token *token)
 {
-    const struct task *task = run->definition->tasks[token->move.task];
+    const struct task *task = entered_task(run, token);
     struct values_bytes bytes = wf_values_sweep(run);
     decide->fuel_spent += sweep_fuel(run);
     if (run->reliving != NULL && decide->fuel_spent > PAST_FUEL)
@@ -397,7 +403,8 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
     if (run->reliving != NULL ? has_yielded_before(run, task)
                               : is_spent(decide, run, bytes.unsaved))
         return go_on_later(decide, run, token);
-    if (bytes.live > INSTANCE_BYTES_MAX) {
+    /* Only a turn can consume the inputs that fill the run of a function. */
+    if (bytes.live > INSTANCE_BYTES_MAX && !(run->definition->is_code && task->is_part)) {
         stop_before(token);
         _Static_assert(INSTANCE_BYTES_MAX == 8 << 20, "the detail names the limit");
         return wf_run_pause(
@@ -465,6 +472,8 @@ enum pawl_error wf_advance(struct decide *decide, struct run *run)
         }
         if (has_drain)
             TRY(wf_drain_step(decide, run, &has_drain));
+        if (!has_drain && run->row.code.count > 0 && run->tokens != NULL)
+            TRY(run->definition->tasks[CODE_FUNCTION]->kind->proceed(decide, run, &has_drain));
     }
     return run->has_resolved || run->is_reopened ? wf_deadlines_restart(decide, run) : PAWL_OK;
 }

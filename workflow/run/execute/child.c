@@ -234,7 +234,7 @@ static bool is_undoing(const struct run_row *child)
     for (size_t i = 0; i < child->tokens.count && run_status_is_open(child->status); i++)
         if (tokens[i].undoing.is_for_cancel || tokens[i].undoing.is_for_fault)
             return true;
-    return child->is_cancelling;
+    return run_is_being_cancelled(child);
 }
 
 static enum pawl_error refuse_child(struct decide *decide, const struct step_row *step,

@@ -9,6 +9,14 @@ struct child_name {
     struct bytes version; /* empty: the newest release there is now */
 };
 
+/* The `spec` of a task that runs a workflow. */
+struct subflow {
+    struct child_name child;
+    const struct template *input; /* NULL: the task's own */
+    bool is_awaited;
+    bool is_output_dropped;
+};
+
 /* What a step of that namespace is called that a run of the definition does: "name:version", or
  * "namespace/name:version". PAWL_E_EXPRESSION: there is no such definition that it may run. */
 MUST_USE enum pawl_error wf_child_type(struct decide *decide, struct bytes asker,

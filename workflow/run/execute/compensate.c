@@ -205,8 +205,8 @@ static bool is_in_use(const struct run *run, const struct pending_undo *pending)
     return false;
 }
 
-enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
-                          const struct task *task)
+enum pawl_error wf_undos_commit(struct decide *decide, struct run *run, struct token *token,
+                                const struct task *task)
 {
     const struct undoing scope = {
         .has_scope = task->has_scope, .scope = task->scope, .mark = mark_of(token, task)};
@@ -217,9 +217,15 @@ enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
     if (run->undo_count < count_before)
         wf_work_lasts(run);
-    wf_token_leave(token, wf_token_top(token)->input, task->flow);
     return wf_journal_task(decide, run, token, EV_TASK_COMPLETED, task,
                            wf_text(decide, "%zu committed", count_before - run->undo_count));
+}
+
+enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
+                          const struct task *task)
+{
+    wf_token_leave(token, wf_token_top(token)->input, task->flow);
+    return wf_undos_commit(decide, run, token, task);
 }
 
 enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, struct token *token,

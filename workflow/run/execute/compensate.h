@@ -20,6 +20,9 @@ MUST_USE enum pawl_error wf_compensate_overdue(struct decide *decide, struct run
 /* Runs `pawl.commit`. It spares the compensations that another branch has started to run. */
 MUST_USE enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
                                    const struct task *task);
+/* The same without leaving the task. */
+MUST_USE enum pawl_error wf_undos_commit(struct decide *decide, struct run *run,
+                                         struct token *token, const struct task *task);
 /* Records that an operator has found out the outcome that the token's compensation asks for. */
 MUST_USE enum pawl_error wf_undo_decide(struct decide *decide, struct run *run, struct token *token,
                                         bool *was_unknown_out);

@@ -106,12 +106,31 @@ static enum pawl_error drain_finish(struct decide *decide, struct run *run, stru
     return token_thaw(decide, run, token);
 }
 
+/* A function that has started may clean up once. Returns whether it does so now. */
+static bool clean_up_begin(const struct decide *decide, struct run *run)
+{
+    struct code_row *code = run_code(&run->row);
+    const bool begins = code->phase == CODE_RUNNING && code->turn_count > 0;
+    code_row_clear(code);
+    code->is_given_up = false;
+    code->phase = begins ? CODE_CLEANING_UP : CODE_ENDED;
+    code->ending = begins ? ENDING_NONE : ENDING_CANCEL;
+    if (!begins)
+        return false;
+
+    code->cancelled_us = decide->context->now_us;
+    wf_token_enter(run->tokens, CODE_FUNCTION, 0);
+    return true;
+}
+
 static enum pawl_error cancel_finish(struct decide *decide, struct run *run)
 {
     assert(run->row.is_cancelling);
 
     TRY(wf_run_unwind(decide, run));
     run->row.is_cancelling = false;
+    if (run->row.code.count > 0 && clean_up_begin(decide, run))
+        return PAWL_OK;
     if (run->undo_count == 0 || WF_MUTANT(CANCEL_FORGETS_TO_UNDO))
         return wf_run_close(decide, run, RUN_CANCELLED, 0);
     return wf_compensate_begin(decide, run, run->tokens, run->definition->tasks[0], RUN_CANCELLED);

@@ -273,7 +273,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
 {
     uint64_t until_us;
     run->is_terminated = status == RUN_TERMINATED;
-    if (run->row.is_cancelling && run->definition != NULL) /* all compensations were due */
+    if (run_is_being_cancelled(&run->row) && run->definition != NULL) /* all were due */
         TRY(wf_effects_abandon(decide, run, run->tokens));
     for (; run->tokens != NULL; run->tokens = run->tokens->next) {
         const enum pawl_error error = token_end(decide, run, run->tokens, 0);
@@ -300,6 +300,8 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
             run->row.context = 0;
         run->row.names = run->row.archive = 0;
         run->row.undo_scopes = (struct list){NULL, 0};
+        if (run->row.code.count > 0)
+            code_row_clear(run_code(&run->row));
     }
     struct journal_event event = {.kind = (uint8_t)closing_event(status), .value_number = result};
     TRY(wf_value_get(decide, run, result, &event.value));

@@ -67,6 +67,10 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0;
     wf_limit_share(run, token, depth);
     TRY(fired(decide, run, token, frame, is_attempt ? "attempt-timeout" : "timeout"));
+    if (run_is_cleaning_up(&run->row) && frame->task == CODE_FUNCTION) {
+        run_code(&run->row)->ending = ENDING_CANCEL;
+        return PAWL_OK;
+    }
     if (is_draining(token, depth, is_attempt || task->catch_spec == NULL)) {
         wf_drain_expire(run, token, depth + 1);
         return wf_steps_revoke(decide, run, token, depth + 1);

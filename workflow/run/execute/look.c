@@ -149,6 +149,8 @@ static enum pawl_error arrival_add(struct decide *decide, struct run *run, uint3
     if (count > 0)
         memcpy(arrivals, run->row.arrivals.elements, count * sizeof *arrivals);
     arrivals[count] = (struct pending_event){.value = value, .number = number};
+    if (run->definition != NULL && run->definition->is_code)
+        arrivals[count].at_us = decide->context->now_us;
     run->row.arrivals = (struct list){arrivals, count + 1};
     return PAWL_OK;
 }
@@ -290,6 +292,20 @@ static enum pawl_error arrival_take(struct decide *decide, struct run *run,
     arrival_remove(run, place);
     TRY(taken_tell(decide, run, listeners, event, arrival.value));
     return mode_apply(decide, run, listeners, event, arrival.mode);
+}
+
+enum pawl_error wf_arrival_consume(struct decide *decide, struct run *run, size_t place,
+                                   struct bytes event)
+{
+    static const struct listeners nobody;
+    const struct pending_event arrival =
+        ((struct pending_event *)run->row.arrivals.elements)[place];
+    struct journal_event told = told_of(EV_EVENT_TAKEN, event, arrival.value);
+    told.task = run->definition->tasks[CODE_FUNCTION]->pointer;
+
+    arrival_remove(run, place);
+    TRY(wf_journal(decide, run, &told));
+    return mode_apply(decide, run, &nobody, event, arrival.mode);
 }
 
 /* ---- looking ---- */

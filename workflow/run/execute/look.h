@@ -28,5 +28,8 @@ MUST_USE enum pawl_error wf_event_offer_now(struct decide *decide, struct run *r
 /* What a history tells of an event that a task has taken, once more. PAWL_E_CONFLICT: none does. */
 MUST_USE enum pawl_error wf_event_take_again(struct decide *decide, struct run *run,
                                              struct bytes event);
+/* A turn of the run's function consumes the arrival at `place`, which is `event`. */
+MUST_USE enum pawl_error wf_arrival_consume(struct decide *decide, struct run *run, size_t place,
+                                            struct bytes event);
 
 #endif

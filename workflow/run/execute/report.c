@@ -84,8 +84,7 @@ static bool is_current(const struct decide *decide, const struct step_row *step)
            id128_equal(step->session, decide->command->session);
 }
 
-/* A reported fault in the terms of the workflow. */
-static void fault_take(struct decide *decide, const struct msg_fault *reported)
+struct problem wf_reported_problem(const struct msg_fault *reported)
 {
     struct problem problem = {
         .type = problem_type_canonical(reported->type),
@@ -102,7 +101,12 @@ static void fault_take(struct decide *decide, const struct msg_fault *reported)
         problem.status = status;
     if (problem.title.size == 0)
         problem.title = title;
-    decide->fault = (struct fault){.problem = problem,
+    return problem;
+}
+
+static void fault_take(struct decide *decide, const struct msg_fault *reported)
+{
+    decide->fault = (struct fault){.problem = wf_reported_problem(reported),
                                    .is_final = reported->is_final,
                                    .retry_after_us = reported->retry_after_ms > UINT32_MAX
                                                          ? (uint64_t)UINT32_MAX * 1000
@@ -283,7 +287,9 @@ const char *wf_detach_obstacle(const struct run *run, const struct step_row *ste
     if (step->is_undo)
         return "a compensation cannot be detached or finished by its key";
     if (run->definition->tasks[step->task]->is_part)
-        return "the step of a subscription cannot be detached or finished by its key";
+        return run->definition->is_code
+                   ? "a turn step cannot be detached or finished by its key"
+                   : "the step of a subscription cannot be detached or finished by its key";
     return NULL;
 }
 
@@ -309,10 +315,48 @@ static enum pawl_error report_detached(struct decide *decide, struct run *run, s
     return error;
 }
 
+/* Another turn step would get the same inputs, and the same answer. */
+static enum pawl_error turn_step_fail(struct decide *decide, struct run *run, struct token *token,
+                                      struct step_row *step, struct bytes why)
+{
+    const struct command *asked = decide->command;
+    struct command instead = *asked;
+    instead.report.outcome = REPORT_FAILED;
+    instead.report.fault = (struct msg_fault){.type = problem_of(PROBLEM_CONFIGURATION).type,
+                                              .title = BYTES_LITERAL("Invalid turn"),
+                                              .detail = why,
+                                              .is_final = true};
+
+    decide->command = &instead;
+    const enum pawl_error error = wf_report_take(decide, run, token, step);
+    decide->command = asked;
+    return error;
+}
+
+/* Returns why the completion of a step of a function cannot count, or nothing. */
+static struct bytes turn_obstacle(const struct decide *decide, const struct run *run,
+                                  const struct step_row *step)
+{
+    const struct code_row *code = run_code(&run->row);
+    if (!step_is_turn(&run->row, step))
+        return bytes_of(NULL, 0);
+    if (report_of(decide)->turn.size == 0 && code->offered_count == code->turn_count)
+        return BYTES_LITERAL("the worker has completed a turn step without a turn");
+    return decide->turn_error;
+}
+
 static enum pawl_error report_admit(struct decide *decide, struct run *run, struct token *token,
                                     struct step_row *step)
 {
     const struct msg_report *report = report_of(decide);
+    if (run->row.code.count > 0 && report->outcome == REPORT_COMPLETED) {
+        const struct bytes obstacle = turn_obstacle(decide, run, step);
+        if (obstacle.size > 0)
+            return turn_step_fail(decide, run, token, step, obstacle);
+        if (!decide->is_turn_rejected)
+            run->turn = report->turn;
+    }
+
     if (report->outcome == REPORT_COMPLETED && !step->is_child) {
         const enum pawl_error error =
             wf_quota_payload(decide, run->row.namespace_name, "the result", report->output);

@@ -35,6 +35,7 @@ static const struct msg_start *start_of(const struct decide *decide)
 struct target {
     struct bytes namespace_name, workflow_id, version;
     struct id128 before;   /* the newest run of the id; none: there is none */
+    struct id128 id;       /* of the new run; none: it is drawn now */
     bool is_queued;        /* the new run waits until that one has finished */
     uint8_t before_status; /* enum run_status */
     bool may_inherit;      /* that one has failed, and still has signals */
@@ -339,7 +340,7 @@ static enum pawl_error before_find(struct decide *decide, struct target *target)
 
 static enum pawl_error run_make(struct decide *decide, const struct target *target, struct run *run)
 {
-    *run = (struct run){.id = wf_id_make(decide)};
+    *run = (struct run){.id = id128_is_none(target->id) ? wf_id_make(decide) : target->id};
     run->row = (struct run_row){
         .status = RUN_RUNNING,
         .namespace_name = target->namespace_name,
@@ -455,23 +456,64 @@ enum pawl_error wf_run_new(struct decide *decide, struct run *run)
     return run_name(decide, &target, run);
 }
 
-enum pawl_error wf_run_succeed(struct decide *decide, struct run *run)
+static enum pawl_error continuation_inherit(struct decide *decide,
+                                            const struct succession *succession, struct run *run)
+{
+    const struct run_row *continued = succession->continued;
+    run->row.parent = continued->parent;
+    run->row.work = continued->work;
+    run->row.started_by = continued->started_by;
+    run->row.starter_subject = continued->starter_subject;
+    if (!run->definition->is_code)
+        return PAWL_OK;
+
+    /* Or a listen would take the published events again that an earlier run has had. */
+    run->row.since_index = decide->context->index;
+    TRY(wf_code_begin(decide, run));
+    struct code_row *code = run_code(&run->row);
+    code->first = succession->first;
+    code->worker = run_code(continued)->worker;
+    wf_run_resume_work(decide, run);
+    return succession->state.size > 0 ? wf_value_add(decide, run, succession->state, &code->state)
+                                      : PAWL_OK;
+}
+
+/* The request of a run with a generated ID names its continuation from now on. */
+static enum pawl_error successor_request_put(struct decide *decide,
+                                             const struct succession *succession, struct run *run)
+{
+    struct request_row request = {.kind = CMD_START, .workflow_id = run->row.workflow_id};
+    if (run->row.is_unnamed) {
+        run->row.request = succession->continued->request;
+        TRY(changes_get_row(&decide->changes, TABLE_REQUEST,
+                            key_run(decide->arena, run->row.request), &schema_request_row,
+                            &request));
+    }
+    request.run = run->id;
+    return changes_put_row(&decide->changes, TABLE_REQUEST,
+                           key_run(decide->arena, run->row.request), &schema_request_row, &request,
+                           !run->row.is_unnamed);
+}
+
+enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *succession,
+                               struct run *run)
 {
     /* No target_find: the generated request ID would be another missing row in each attempt. */
     struct target target = {.namespace_name = start_of(decide)->namespace_name,
-                            .workflow_id = start_of(decide)->workflow_id};
+                            .workflow_id = start_of(decide)->workflow_id,
+                            .id = succession->run};
     TRY(before_find(decide, &target));
+    target.is_unnamed = succession->continued != NULL && succession->continued->is_unnamed;
     target.version = start_of(decide)->version;
     target.is_successor = true;
     target.is_queued = run_status_is_open(target.before_status); /* a queued run has the ID now */
     TRY(run_make(decide, &target, run));
     if (!target.is_queued)
         TRY(run_name(decide, &target, run));
-    TRY(changes_put_row(
-        &decide->changes, TABLE_REQUEST, key_run(decide->arena, run->row.request),
-        &schema_request_row,
-        &(struct request_row){.kind = CMD_START, .run = run->id, .workflow_id = target.workflow_id},
-        true));
+    TRY(successor_request_put(decide, succession, run));
+    if (succession->continued != NULL)
+        TRY(continuation_inherit(decide, succession, run));
+
     const struct bytes input = start_of(decide)->input;
     TRY(wf_value_receive(decide, run, input, &run->row.input));
     run->row.priority = start_of(decide)->priority;

@@ -4,6 +4,7 @@
 #define PAWL_WORKFLOW_RUN_START_H
 
 #include "workflow/run/eval/run.h"
+#include "workflow/run/events/succession.h"
 
 /* A new run, which its workflow id names from now on. PAWL_E_EXISTS. */
 MUST_USE enum pawl_error wf_run_new(struct decide *decide, struct run *run_out);
@@ -11,7 +12,8 @@ MUST_USE enum pawl_error wf_run_new(struct decide *decide, struct run *run_out);
 MUST_USE enum pawl_error wf_run_enter(struct decide *decide, struct run *run);
 /* Creates and enters the run that follows one that has just finished, at the end of the ID's queue
  * if it has one. No quota or policy rejects it. */
-MUST_USE enum pawl_error wf_run_succeed(struct decide *decide, struct run *run);
+MUST_USE enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *succession,
+                                        struct run *run);
 
 /* Gives a signal with start to a run before its first task. The history record must be that of
  * the start, where a replay looks for the signal. `sent` names the sender; it is NULL for a signal

@@ -84,7 +84,7 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     token->ended_visit = step->visit;
     token->row.awaited = (struct step_row){.state = 0};
     /* Else the definition does not say it, or nobody knows which of them it is of. */
-    if (run->row.past_versions.count == 0 && !step->is_child)
+    if ((run->row.past_versions.count | run->row.code.count) == 0 && !step->is_child)
         over.pointer = over.type = bytes_of(NULL, 0);
     over.arguments = over.items = bytes_of(NULL, 0);
     over.arguments_value = 0;
@@ -145,6 +145,10 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
             step->outcome >= OUTCOME_UNKNOWN || step->losses > 0 || step->was_handed_over,
         .has_callback = step->has_callback,
     };
+    if (row->code.count > 0 && !step->is_undo) {
+        handout.is_of_function = true;
+        handout.operation = event_operation(step->items);
+    }
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
     if (!text_copy(arena, step->type, &handout.type) ||
         !text_copy(arena, step->arguments, &handout.input) ||
@@ -371,6 +375,9 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     const bool is_late = step->deadline_us != 0 && step->deadline_us <= step->ready_us;
     const bool can_go = !is_late && decide->decision->handout_count < HANDOUTS_MAX;
     struct dispatch_draft *draft = &decide->decision->draft;
+    if (step_is_turn(&run->row, step) && can_go &&
+        dispatch_pick_brief(decide->context->dispatch, type, draft, &session))
+        return wf_step_hand_out(decide, run, token, step, session);
     if (!can_go || step_priority(&run->row, step) != PRIORITY_USUAL ||
         !dispatch_pick_plain(decide->context->dispatch, type, draft, &session))
         return offer_slowly(decide, run, token, type, can_go, step);

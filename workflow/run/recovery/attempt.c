@@ -121,7 +121,8 @@ static struct failed_attempt attempt_read(const struct decide *decide, const str
         attempt.is_retryable = false;
 
     /* A code step only chooses the next operation. */
-    if (code_is_scaffolding(step->pointer) && code_is_generated(definition_value(run->definition)))
+    if (step_is_turn(&run->row, step) || (code_is_scaffolding(step->pointer) &&
+                                          code_is_generated(definition_value(run->definition))))
         attempt.outcome = outcome_of(EFFECT_NONE, attempt.is_inferred);
     return attempt;
 }

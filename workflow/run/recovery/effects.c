@@ -191,7 +191,7 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
                                 const struct step_row *step)
 {
     struct bytes key;
-    if (step->is_child || step->is_human || step->is_undo)
+    if (step->is_child || step->is_human || step->is_undo || step_is_turn(&run->row, step))
         return PAWL_OK;
     const uint32_t call = wf_compensated_frames(run, token);
     for (const struct token *other = run->tokens;
@@ -256,8 +256,9 @@ enum pawl_error wf_effects_abandon(struct decide *decide, struct run *run,
         const struct task *task = run->definition->tasks[each->task];
         struct undo_row undo = {
             .task = task->index, .pointer = task->pointer, .visit = each->visit};
-        TRY(wf_name_get(decide, run, task, &undo.name));
-        TRY(interrupted_add(decide, run, &undo, task->call_type));
+        TRY(task->is_operation ? wf_undo_get(decide, run, each->number, &undo)
+                               : wf_name_get(decide, run, task, &undo.name));
+        TRY(interrupted_add(decide, run, &undo, task->is_operation ? undo.type : task->call_type));
     }
     return PAWL_OK;
 }

@@ -216,6 +216,19 @@ static void token_mark(const struct run *run, const struct token_row *row, struc
     }
 }
 
+static void code_mark(const struct run *run, const struct code_row *code)
+{
+    const struct code_operation *operations = code->operations.elements;
+    value_mark(run, code->state, 0);
+    value_mark(run, code->ending_value, 0);
+    for (size_t i = 0; i < code->operations.count; i++) {
+        const struct token_row *place = operations[i].place.elements;
+        value_mark(run, operations[i].outcome, 0);
+        if (operations[i].place.count > 0)
+            token_mark(run, place, place->frames, (struct list){NULL, 0});
+    }
+}
+
 /* Sets `is_named` in every slot. */
 static void values_mark(const struct run *run)
 {
@@ -228,6 +241,8 @@ static void values_mark(const struct run *run)
                                  number == row->result || number == row->names;
     }
     value_mark(run, row->archive, 0);
+    if (row->code.count > 0)
+        code_mark(run, run_code(row));
     const struct pending_event *arrivals = row->arrivals.elements;
     for (size_t i = 0; i < row->arrivals.count; i++)
         value_mark(run, arrivals[i].value, 0);

@@ -1,0 +1,233 @@
+#include "workflow/tasks/code/code.h"
+
+#include <assert.h>
+
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/attributes.h"
+#include "workflow/run/events/succession.h"
+#include "workflow/run/execute/drain.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/state/value.h"
+#include "workflow/tasks/code/inputs.h"
+#include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/tasks.h"
+#include "workflow/tasks/code/turn.h"
+
+static bool is_turn_lane(const struct token *token)
+{
+    return token->frame_count > 1 && token->frames[1].round == 0;
+}
+
+/* The run enters the task when it starts, and again when it cleans up after a cancel. */
+static enum pawl_error code_run(struct decide *decide, struct run *run, struct token *token,
+                                const struct task *task)
+{
+    const struct code_spec *spec = task->spec;
+    struct task_frame *frame = wf_token_top(token);
+    TRY(wf_code_begin(decide, run));
+    wf_token_wait(token, TOKEN_LISTEN);
+    if (run_code(&run->row)->phase != CODE_CLEANING_UP)
+        return PAWL_OK;
+
+    frame->timeout_us = decide->context->now_us + spec->clean_up_us;
+    return wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer);
+}
+
+/* ---- outcomes ---- */
+
+/* A listen gives an array with its event, unless an operator has skipped it. */
+static enum pawl_error event_unwrap(struct decide *decide, struct run *run, uint32_t *value)
+{
+    struct bytes output, event;
+    TRY(wf_value_get(decide, run, *value, &output));
+
+    struct node_elements events = node_elements_of(output);
+    if (value_kind_of(output) != VALUE_ARRAY || events.left != 1 ||
+        !node_element_next(&events, &event))
+        return PAWL_OK;
+    return wf_value_add(decide, run, event, value);
+}
+
+/* The last history event names the child that was just started. */
+static enum pawl_error detached_name(struct decide *decide, struct run *run, uint32_t *value)
+{
+    const size_t begin = decide->scratch->size;
+    struct bytes result;
+    if (run->event_count == 0 || run->events[run->event_count - 1].kind != EV_TASK_COMPLETED)
+        return PAWL_OK; /* an operator has skipped it */
+
+    pack_map(decide->scratch, 1);
+    pack_pair_id(decide->scratch, "workflowId", run->events[run->event_count - 1].session);
+    TRY(wf_scratch_take(decide, begin, &result));
+    return wf_value_add(decide, run, result, value);
+}
+
+/* A retry of the failed run comes here again. */
+static enum pawl_error failure_raise(struct decide *decide, struct run *run)
+{
+    struct bytes error;
+    TRY(wf_value_get(decide, run, run_code(&run->row)->ending_value, &error));
+
+    decide->fault = (struct fault){.is_deliberate = true};
+    problem_unpack(error, &decide->fault.problem);
+    return PAWL_E_EXPRESSION;
+}
+
+static enum pawl_error code_resume(struct decide *decide, struct run *run, struct token *token,
+                                   uint32_t value)
+{
+    const struct code_row *code = run_code(&run->row);
+    if (is_turn_lane(token)) {
+        if (code->ending == ENDING_FAIL)
+            return failure_raise(decide, run);
+        wf_token_wait(token, TOKEN_LISTEN);
+        return PAWL_OK;
+    }
+
+    const struct code_operation *operation = operation_find(code, token->frames[1].round);
+    if (operation != NULL && operation->task == CODE_LISTEN)
+        TRY(event_unwrap(decide, run, &value));
+    if (operation != NULL && operation->is_detached)
+        TRY(detached_name(decide, run, &value));
+    return code_lane_finish(decide, run, token, OPERATION_COMPLETED, value);
+}
+
+/* The error of a turn step is an incident, but must not hold up a cancel. */
+static bool is_caught(const struct run *run, const struct token *token)
+{
+    const struct code_row *code = run_code(&run->row);
+    return is_turn_lane(token) ? code->phase == CODE_CLEANING_UP : !code->is_given_up;
+}
+
+static enum pawl_error code_would_catch(struct decide *decide, struct run *run, struct token *token,
+                                        enum catch_verdict *verdict_out)
+{
+    (void)decide;
+    *verdict_out = is_caught(run, token) ? CATCH_HANDLES : CATCH_PASSES;
+    return PAWL_OK;
+}
+
+static enum pawl_error code_catch(struct decide *decide, struct run *run, struct token *token,
+                                  bool *is_caught_out)
+{
+    uint32_t error;
+    *is_caught_out = is_caught(run, token);
+    if (!*is_caught_out)
+        return PAWL_OK;
+
+    if (is_turn_lane(token)) {
+        run_code(&run->row)->ending = ENDING_CANCEL;
+        wf_token_wait(token, TOKEN_LISTEN);
+        return PAWL_OK;
+    }
+    TRY(wf_value_add(decide, run, decide->fault.value, &error));
+    return code_lane_finish(decide, run, token, OPERATION_FAILED, error);
+}
+
+/* ---- the end ---- */
+
+/* The next run takes over the parent, and a workflow ID that is the ID of the start's request. */
+static enum pawl_error run_continue(struct decide *decide, struct run *run)
+{
+    TRY(wf_continuation_plan(decide, run));
+    run->row.parent.step = 0;
+    run_code(&run->row)->ending_value = 0;
+    TRY(wf_run_close(decide, run, RUN_COMPLETED, 0));
+    if (!run->row.is_unnamed)
+        return PAWL_OK;
+
+    run->row.is_unnamed = false;
+    return wf_search_id_add(decide, run->id, run->row.namespace_name, run->row.workflow_id);
+}
+
+static enum pawl_error function_end(struct decide *decide, struct run *run)
+{
+    struct code_row *code = run_code(&run->row);
+    struct token *token = run->tokens;
+    code->phase = CODE_ENDED;
+    if (code->ending == ENDING_CANCEL)
+        return wf_drain_and_cancel(decide, run);
+    if (code->ending == ENDING_CONTINUE)
+        return run_continue(decide, run);
+
+    /* As with `then: end` and `raise`, the other lanes drain or are interrupted. */
+    TRY(code_lane_interrupt(decide, run, token));
+    wf_token_resume(token, code->ending_value);
+    if (code->ending == ENDING_RETURN) {
+        token->move.flow.kind = FLOW_END;
+        code->ending_value = 0;
+    }
+    return PAWL_OK;
+}
+
+/* ---- when all tokens wait ---- */
+
+static enum pawl_error turn_dispatch(struct decide *decide, struct run *run, bool *has_moved_out)
+{
+    struct code_row *code = run_code(&run->row);
+    struct bytes offer;
+    uint32_t input;
+    if (wf_token_state(run->tokens).tag != BRANCH_LISTENING)
+        return PAWL_OK;
+
+    TRY(code_inputs_offer(decide, run, &offer));
+    if (offer.size == 0)
+        return PAWL_OK;
+
+    TRY(wf_value_add(decide, run, offer, &input));
+    code->offered_count = code->turn_count;
+    wf_token_enter(run->tokens, CODE_TURN, input);
+    *has_moved_out = true;
+    return PAWL_OK;
+}
+
+static enum pawl_error code_proceed(struct decide *decide, struct run *run, bool *has_moved_out)
+{
+    const struct code_row *code = run_code(&run->row);
+    const struct token *first = run->tokens;
+    const struct bytes turn = run->turn;
+    run->turn = bytes_of(NULL, 0);
+    *has_moved_out = false;
+    if (first == NULL || !is_turn_lane(first) || first->row.halt.frozen != 0 ||
+        code->phase == CODE_ENDED)
+        return PAWL_OK;
+
+    TRY(code_lanes_sweep(decide, run));
+    if (code->ending != ENDING_NONE) {
+        *has_moved_out = true;
+        return function_end(decide, run);
+    }
+
+    /* A paused function neither replies nor ends, and takes the turn again when it is resumed. */
+    if (turn.size > 0 && !run->row.is_held && !token_row_has_incident(&first->row)) {
+        *has_moved_out = true;
+        return code_turn_accept(decide, run, turn);
+    }
+
+    TRY(code_lanes_fill(decide, run, has_moved_out));
+    return *has_moved_out ? PAWL_OK : turn_dispatch(decide, run, has_moved_out);
+}
+
+static void code_check(const struct task *task, const struct token_row *token,
+                       const struct task_frame *frame)
+{
+    (void)task;
+    assert(frame->round == frame->item_offset);
+    assert(token->state != TOKEN_JOINED);
+    assert(token_row_top(token) != frame || token->state != TOKEN_LISTEN || frame->round == 0);
+}
+
+const struct task_kind task_code = {
+    .key = "call",
+    .has_rounds = true,
+    .read = code_read,
+    .run = code_run,
+    .resume = code_resume,
+    .catch = code_catch,
+    .would_catch = code_would_catch,
+    .describe = code_describe,
+    .proceed = code_proceed,
+    .check = code_check,
+};

@@ -1,0 +1,462 @@
+#include "workflow/tasks/code/turn.h"
+
+#include "proto/messages/fence_text.h"
+#include "workflow/definition/read/attribute.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/permit.h"
+#include "workflow/run/eval/attributes.h"
+#include "workflow/run/events/reply.h"
+#include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/report.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/state/value.h"
+#include "workflow/tasks/code/code.h"
+#include "workflow/tasks/code/inputs.h"
+#include "workflow/tasks/code/lanes.h"
+
+enum {
+    TURN_COMMANDS_MAX = 512,
+    TURN_ROW_BYTES_MAX = 3 << 20, /* with the values of its inputs */
+    SIGNAL_TYPES_MAX = 64,
+    STATE_BYTES_MAX = 16 << 10,
+    FORWARDED_BYTES_MAX = 2 << 20, /* of the signals that a continuation passes on */
+    PAGE_TURNS_MAX = 256,
+    PAGE_BYTES_MAX = 1 << 20,
+};
+
+/* A member that is absent is empty. */
+struct turn {
+    struct bytes number, previous, events, signals, state, more, uncaught, memo;
+};
+
+static enum pawl_error turn_read(struct decide *decide, const struct run *run, struct bytes value,
+                                 struct turn *turn)
+{
+    const struct {
+        struct bytes key;
+        enum value_kind kind; /* VALUE_NULL: any */
+        struct bytes *member;
+    } rules[] = {{BYTES_LITERAL("number"), VALUE_INTEGER, &turn->number},
+                 {BYTES_LITERAL("previous"), VALUE_STRING, &turn->previous},
+                 {BYTES_LITERAL("events"), VALUE_ARRAY, &turn->events},
+                 {BYTES_LITERAL("signals"), VALUE_ARRAY, &turn->signals},
+                 {BYTES_LITERAL("state"), VALUE_NULL, &turn->state},
+                 {BYTES_LITERAL("memo"), VALUE_NULL, &turn->memo},
+                 {BYTES_LITERAL("more"), VALUE_BOOL, &turn->more},
+                 {BYTES_LITERAL("uncaught"), VALUE_INTEGER, &turn->uncaught}};
+    const size_t count = sizeof rules / sizeof *rules;
+    struct node_pair pair;
+    if (value_kind_of(value) != VALUE_MAP) /* the gateway replaces one that it cannot pass on */
+        return code_turn_reject(decide, "a turn must be an object of at most 1 MiB, within the "
+                                        "limits of a value");
+
+    for (struct node_pairs at = node_pairs_of(value); node_pair_next(&at, &pair);) {
+        size_t i = 0;
+        while (i < count && !bytes_equal(rules[i].key, pair.key))
+            i++;
+        if (i == count && run->reliving != NULL) /* a recorded turn has its own fence */
+            continue;
+        if (i == count ||
+            (rules[i].kind != VALUE_NULL && rules[i].kind != value_kind_of(pair.value)))
+            return code_turn_reject(decide, "the member '%.*s' is unknown or has the wrong type",
+                                    TEXT_OF(pair.key));
+        *rules[i].member = pair.value;
+    }
+
+    if (turn->number.size == 0 || turn->events.size == 0)
+        return code_turn_reject(decide, "a turn needs 'number' and 'events'");
+    return PAWL_OK;
+}
+
+static bool starts_with(const struct turn *turn, const char *input)
+{
+    struct node_elements events = node_elements_of(turn->events);
+    struct bytes first;
+    return node_element_next(&events, &first) &&
+           bytes_equal(value_map_string(first, BYTES_LITERAL("input")), bytes_string(input));
+}
+
+static bool is_next(const struct run *run, const struct turn *turn)
+{
+    const struct code_row *code = run_code(&run->row);
+    struct bytes previous = {NULL, 0};
+    struct msg_fence fence;
+    int64_t number = 0;
+    (void)value_integer(turn->number, &number);
+    (void)value_string(turn->previous, &previous);
+
+    if (number != (int64_t)code->turn_count + 1)
+        return false;
+    if (code->cancelled_us != 0 && !starts_with(turn, "cancel"))
+        return false;
+    if (run->reliving != NULL || code->turn_count == 0)
+        return true;
+    return fence_parse(previous, &fence) && fence_equal(&fence, &code->fence);
+}
+
+/* ---- commands ---- */
+
+static enum pawl_error attributes_change(struct decide *decide, struct run *run,
+                                         struct bytes values)
+{
+    const struct journal_event event = {.kind = EV_TASK_COMPLETED,
+                                        .task = run->definition->tasks[CODE_FUNCTION]->pointer,
+                                        .detail = BYTES_LITERAL("pawl.attributes"),
+                                        .value = values};
+    struct node_pair pair;
+    for (struct node_pairs at = node_pairs_of(values); node_pair_next(&at, &pair);)
+        if (!attribute_name_is_valid(pair.key))
+            return code_turn_reject(decide, "'%.*s' cannot be the name of an attribute",
+                                    TEXT_OF(pair.key));
+
+    const enum pawl_error error = wf_attributes_change(decide, run, values);
+    if (error == PAWL_E_EXPRESSION)
+        return code_turn_reject(decide, "%.*s", (int)decide->fault.problem.detail.size,
+                                (const char *)decide->fault.problem.detail.data);
+    TRY(error);
+    return wf_journal(decide, run, &event);
+}
+
+/* Completes the error as the engine completes one that a worker reports. */
+static enum pawl_error error_make(struct decide *decide, struct bytes given,
+                                  struct bytes *error_out)
+{
+    const size_t begin = decide->scratch->size;
+    struct problem problem;
+    problem_unpack(given, &problem);
+
+    const struct msg_fault fault = {
+        .type = utf8_cut(problem.type, FAULT_TEXT_BYTES_MAX),
+        .status = problem.status > 0 && problem.status <= INT32_MAX ? (uint32_t)problem.status : 0,
+        .title = utf8_cut(problem.title, FAULT_TEXT_BYTES_MAX),
+        .detail = utf8_cut(problem.detail, FAULT_TEXT_BYTES_MAX)};
+    problem = wf_reported_problem(&fault);
+    problem_pack(&problem, decide->scratch);
+    return wf_scratch_take(decide, begin, error_out);
+}
+
+static enum pawl_error continuation_check(struct decide *decide, const struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    size_t bytes = 0;
+    if (run->undo_count > 0 || code_lanes_may_capture(run_code(&run->row), UINT32_MAX))
+        return code_turn_reject(decide, "a run cannot continue as a new one while it has "
+                                        "compensations; await its steps, and commit first");
+    if (run->row.is_unnamed && !id128_is_none(run->row.behind))
+        return code_turn_reject(decide, "a run with a generated ID cannot continue as a new one "
+                                        "while other runs are queued for that ID");
+
+    for (size_t i = 0; i < run->row.arrivals.count; i++)
+        for (size_t k = 0; k < run->slot_count; k++)
+            bytes += run->slots[k].number == arrivals[i].value ? run->slots[k].value.size : 0;
+    if (bytes > FORWARDED_BYTES_MAX)
+        return code_turn_reject(decide,
+                                "the unconsumed signals have %zu bytes, and a new run can receive "
+                                "%d; consume them before you continue",
+                                bytes, FORWARDED_BYTES_MAX);
+    return PAWL_OK;
+}
+
+static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum code_ending ending,
+                                  struct bytes value)
+{
+    struct code_row *code = run_code(&run->row);
+    if (code->phase == CODE_CLEANING_UP) {
+        code->ending = ENDING_CANCEL;
+        return PAWL_OK;
+    }
+
+    if (ending == ENDING_CONTINUE)
+        TRY(continuation_check(decide, run));
+    if (ending == ENDING_FAIL)
+        TRY(error_make(decide, value, &value));
+    code->ending = (uint8_t)ending;
+    return ending == ENDING_RETURN ? wf_value_receive(decide, run, value, &code->ending_value)
+                                   : wf_value_add(decide, run, value, &code->ending_value);
+}
+
+static enum pawl_error command_apply(struct decide *decide, struct run *run, struct bytes event,
+                                     size_t offset)
+{
+    const struct task *function = run->definition->tasks[CODE_FUNCTION];
+    struct code_command command;
+    TRY(code_command_read(decide, run, event, &command));
+    if (run->reliving == NULL)
+        TRY(code_command_permit(decide, run, &command));
+
+    switch (command.kind) {
+    case COMMAND_STEP:
+    case COMMAND_SLEEP:
+    case COMMAND_LISTEN:
+    case COMMAND_HUMAN:
+    case COMMAND_CHILD:
+    case COMMAND_SIGNAL:
+    case COMMAND_COMPENSATE:
+        return code_operation_add(decide, run, &command, offset);
+    case COMMAND_CANCEL:
+        return code_operation_cancel(decide, run, command.operation.id);
+    case COMMAND_COMMIT:
+        return wf_undos_commit(decide, run, run->tokens, function);
+    case COMMAND_ATTRIBUTES:
+        return attributes_change(decide, run, command.value);
+    case COMMAND_REPLY:
+        return wf_reply_answer(decide, run, run->tokens, command.signal, command.value);
+    case COMMAND_REFUSE:
+        return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value);
+    case COMMAND_RETURN:
+        return ending_ask(decide, run, ENDING_RETURN, command.value);
+    case COMMAND_FAIL:
+        return ending_ask(decide, run, ENDING_FAIL, command.value);
+    case COMMAND_CONTINUE:
+        return ending_ask(decide, run, ENDING_CONTINUE, command.value);
+    }
+    return PAWL_E_INTERNAL;
+}
+
+/* ---- the turn ---- */
+
+/* Appends the events to the turn's row, which starts at `begin` in decide->scratch. */
+static enum pawl_error events_apply(struct decide *decide, struct run *run, const struct turn *turn,
+                                    size_t begin)
+{
+    const struct code_row *code = run_code(&run->row);
+    struct node_elements events = node_elements_of(turn->events);
+    uint32_t command_count = 0;
+    bool is_first = code->turn_count == 1;
+    pack_text(decide->scratch, "events");
+    pack_array(decide->scratch, events.left);
+
+    for (struct bytes event; node_element_next(&events, &event); is_first = false) {
+        const size_t offset = decide->scratch->size - begin;
+        const struct bytes input = value_map_string(event, BYTES_LITERAL("input"));
+        if (code->ending != ENDING_NONE)
+            return code_turn_reject(decide, "nothing can follow the end of the function");
+        if (is_first != bytes_equal(input, BYTES_LITERAL("start")))
+            return code_turn_reject(decide, "the start must be the first event of the first turn");
+        if (offset > TURN_ROW_BYTES_MAX)
+            return code_turn_reject(decide, "the turn consumes more inputs than were offered");
+
+        if (input.size > 0) {
+            TRY(code_input_consume(decide, run, event));
+            continue;
+        }
+        if (++command_count > TURN_COMMANDS_MAX)
+            return code_turn_reject(decide, "a turn can have at most %d commands",
+                                    TURN_COMMANDS_MAX);
+        TRY(command_apply(decide, run, event, offset));
+        pack_value(decide->scratch, event);
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error signals_set(struct decide *decide, struct code_row *code, struct bytes types)
+{
+    struct node_elements elements = node_elements_of(types);
+    bool is_valid = elements.left <= SIGNAL_TYPES_MAX;
+    code->signals = elements.left > 0 ? types : bytes_of(NULL, 0);
+
+    for (struct bytes each, text; is_valid && node_element_next(&elements, &each);)
+        is_valid = value_string(each, &text) && text.size <= EVENT_TYPE_BYTES_MAX;
+    if (is_valid)
+        return PAWL_OK;
+    return code_turn_reject(decide, "'signals' must list at most %d types of at most %d bytes",
+                            SIGNAL_TYPES_MAX, EVENT_TYPE_BYTES_MAX);
+}
+
+static enum pawl_error uncaught_halt(struct decide *decide, struct run *run, struct bytes member)
+{
+    int64_t id = 0;
+    (void)value_integer(member, &id);
+
+    struct code_operation *operation =
+        id > 0 && id <= INT32_MAX ? operation_find(run_code(&run->row), (uint32_t)id) : NULL;
+    if (operation == NULL || operation->state != OPERATION_FAILED)
+        return code_turn_outdate(decide);
+    return code_lane_halt(decide, run, operation);
+}
+
+static enum pawl_error rest_apply(struct decide *decide, struct run *run, const struct turn *turn)
+{
+    struct code_row *code = run_code(&run->row);
+    if (turn->signals.size > 0)
+        TRY(signals_set(decide, code, turn->signals));
+    if (turn->state.size > STATE_BYTES_MAX)
+        return code_turn_reject(decide, "the exposed state has %zu bytes; the limit is %d",
+                                turn->state.size, STATE_BYTES_MAX);
+    if (turn->state.size > 0)
+        TRY(wf_value_add(decide, run, turn->state, &code->state));
+    return turn->uncaught.size > 0 ? uncaught_halt(decide, run, turn->uncaught) : PAWL_OK;
+}
+
+static void member_pack(struct buffer *out, const char *key, struct bytes value)
+{
+    if (value.size == 0)
+        return;
+    pack_text(out, key);
+    pack_value(out, value);
+}
+
+static void head_pack(const struct code_row *code, const struct turn *turn, struct buffer *out)
+{
+    char fence[FENCE_TEXT_BYTES];
+    fence_format(&code->fence, fence);
+
+    pack_map(out, 3u + code->has_more + (turn->uncaught.size > 0) + (turn->signals.size > 0) +
+                      (turn->state.size > 0) + (turn->memo.size > 0));
+    pack_pair_unsigned(out, "number", code->turn_count);
+    pack_pair_string(out, "fence", bytes_string(fence));
+    if (code->has_more)
+        member_pack(out, "more", turn->more);
+    member_pack(out, "uncaught", turn->uncaught);
+    member_pack(out, "signals", turn->signals);
+    member_pack(out, "state", turn->state);
+    member_pack(out, "memo", turn->memo);
+}
+
+enum pawl_error code_turn_accept(struct decide *decide, struct run *run, struct bytes value)
+{
+    struct code_row *code = run_code(&run->row);
+    struct turn turn = {.number = {NULL, 0}};
+    struct bytes row;
+    TRY(turn_read(decide, run, value, &turn));
+    if (!is_next(run, &turn))
+        return PAWL_OK;
+
+    /* A worker that serves only one of the function's steps must not steer it. */
+    if (run->reliving == NULL && code_serve_permit(decide, run) != PAWL_OK)
+        return code_turn_reject(decide, "%s", decide->decision->diag.text);
+    if (node_elements_of(turn.events).left == 0 && turn.uncaught.size == 0)
+        return code_turn_reject(decide, "a turn needs at least one event");
+
+    code->turn_count++;
+    code->fence = decide->command->report.fence;
+    code->worker = decide->command->session;
+    code->has_more = false;
+    (void)value_boolean(turn.more, &code->has_more);
+    wf_run_resume_work(decide, run);
+
+    const struct journal_event event = {.kind = EV_TURN_ACCEPTED,
+                                        .task = run->definition->tasks[CODE_FUNCTION]->pointer,
+                                        .attempt = code->turn_count};
+    TRY(wf_journal(decide, run, &event));
+
+    const size_t begin = decide->scratch->size;
+    head_pack(code, &turn, decide->scratch);
+    TRY(events_apply(decide, run, &turn, begin));
+    TRY(wf_scratch_take(decide, begin, &row));
+    run->row.stored_bytes += row.size;
+    TRY(changes_put_new(&decide->changes, TABLE_TAKEN,
+                        key_code_turn(decide->arena, run->id, code->turn_count), row));
+
+    return rest_apply(decide, run, &turn);
+}
+
+/* ---- the report ---- */
+
+/* The row also answers a repeated report. */
+static enum pawl_error acceptance_find(struct decide *decide, bool *is_accepted_out)
+{
+    const struct msg_report *report = &decide->command->report;
+    struct msg_fence fence;
+    struct bytes row;
+    int64_t number;
+    *is_accepted_out = false;
+    if (!value_integer(value_map_part(report->turn, BYTES_LITERAL("number")), &number) ||
+        number < 1 || number > UINT32_MAX)
+        return PAWL_OK;
+
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_TAKEN,
+                    key_code_turn(decide->arena, report->run, (uint32_t)number), &row);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    *is_accepted_out = fence_parse(value_map_string(row, BYTES_LITERAL("fence")), &fence) &&
+                       fence_equal(&fence, &report->fence);
+    return PAWL_OK;
+}
+
+enum pawl_error code_report(struct decide *decide)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    bool is_accepted;
+
+    enum pawl_error error = wf_report(decide);
+    if (decide->is_turn_rejected && error != PAWL_E_NO_MEMORY) {
+        out->size = begin;
+        wf_decision_forget(decide);
+        decide->decision->diag = (struct pawl_diag){.text = ""};
+        decide->decision->reason = NO_REASON;
+        error = wf_report(decide);
+    }
+    TRY(error);
+    if (decide->decision->rejection != PAWL_OK)
+        return PAWL_OK;
+
+    TRY(acceptance_find(decide, &is_accepted));
+    pack_map(out, 1);
+    pack_pair_string(out, "turn", bytes_string(is_accepted ? "accepted" : "stale"));
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}
+
+/* ---- reading ---- */
+
+/* Asks for all rows of the page before it reports one as missing, so that they load together. */
+static enum pawl_error page_find(struct decide *decide, const struct run *run, uint64_t after,
+                                 struct bytes *rows, uint32_t *count_out)
+{
+    const uint32_t total = run_code(&run->row)->turn_count;
+    const uint64_t average = total > 0 ? run->row.stored_bytes / total : 0;
+    enum pawl_error result = PAWL_OK;
+    uint64_t bytes = 0;
+
+    for (*count_out = 0; after < total && *count_out < PAGE_TURNS_MAX && bytes < PAGE_BYTES_MAX;
+         ++*count_out) {
+        struct bytes *row = &rows[*count_out];
+        const enum pawl_error error =
+            changes_get(&decide->changes, TABLE_TAKEN,
+                        key_code_turn(decide->arena, run->id, (uint32_t)++after), row);
+        if (error != PAWL_E_NOT_LOADED)
+            TRY(error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error);
+        result = error != PAWL_OK ? error : result;
+        bytes += error == PAWL_OK ? row->size : average;
+    }
+    return result;
+}
+
+enum pawl_error code_turns_read(struct decide *decide)
+{
+    const struct msg_save *asked = &decide->command->save;
+    struct buffer *out = decide->scratch;
+    struct bytes rows[PAGE_TURNS_MAX];
+    struct run run;
+    uint32_t count;
+    TRY(wf_permit(decide, asked->worker.namespace_name));
+    TRY(wf_run_load(decide, asked->run, &run));
+    TRY(wf_permit(decide, run.row.namespace_name));
+
+    const struct step_row *step = awaited_step(&run.row, asked->step);
+    if (step == NULL || step->state != STEP_OUT || !fence_equal(&step->fence, &asked->fence) ||
+        !id128_equal(step->session, decide->command->session))
+        return diag_fail(&decide->decision->diag, PAWL_E_STALE,
+                         "this worker no longer holds the step");
+    if (run_code(&run.row) == NULL)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "the run has no turns");
+
+    /* A worker that serves only one of the function's steps must not see the others. */
+    TRY(wf_run_define(decide, &run));
+    TRY(code_serve_permit(decide, &run));
+    TRY(page_find(decide, &run, asked->sequence, rows, &count));
+
+    const size_t begin = out->size;
+    pack_map(out, 2);
+    pack_pair_unsigned(out, "count", run_code(&run.row)->turn_count);
+    pack_text(out, "turns");
+    pack_array(out, count);
+    for (uint32_t i = 0; i < count; i++)
+        pack_value(out, rows[i]);
+    return wf_scratch_take(decide, begin, &decide->decision->answer);
+}

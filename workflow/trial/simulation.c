@@ -1,0 +1,376 @@
+#include "workflow/trial/simulation.h"
+
+#include <stdlib.h>
+
+#include "proto/base/utf8.h"
+#include "proto/messages/fence_text.h"
+#include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
+#include "proto/reasons/reasons.h"
+#include "proto/text/json.h"
+#include "workflow/query/query.h"
+#include "workflow/query/why.h"
+#include "workflow/run/control/control.h"
+#include "workflow/trial/stage.h"
+
+struct simulation {
+    struct stage stage;
+    struct bytes namespace_name; /* in stage.names */
+
+    /* Of the current request: */
+    struct arena arena;
+    struct bytes request, answer;
+    struct pawl_diag diag;
+    struct reason reason;
+};
+
+struct simulation *simulation_new(const struct zones *zones)
+{
+    struct simulation *simulation = calloc(1, sizeof *simulation);
+    if (simulation == NULL || stage_init(&simulation->stage, zones) == PAWL_OK)
+        return simulation;
+    simulation_free(simulation);
+    return NULL;
+}
+
+void simulation_free(struct simulation *simulation)
+{
+    if (simulation == NULL)
+        return;
+    stage_done(&simulation->stage);
+    arena_done(&simulation->arena);
+    free(simulation);
+}
+
+/* ---- members ---- */
+
+static struct bytes part_of(struct bytes map, const char *key)
+{
+    return value_map_part(map, bytes_string(key));
+}
+
+static struct bytes text_of(struct bytes map, const char *key)
+{
+    return value_map_string(map, bytes_string(key));
+}
+
+/* Returns 0 unless the member is a positive integer. */
+static uint64_t number_of(struct bytes map, const char *key)
+{
+    int64_t number;
+    return value_integer(part_of(map, key), &number) && number > 0 ? (uint64_t)number : 0;
+}
+
+static enum pawl_error member_reject(struct simulation *simulation, const char *key)
+{
+    return diag_fail(&simulation->diag, PAWL_E_INVALID, "'%s' is missing or invalid", key);
+}
+
+static enum pawl_error assignment_read(struct simulation *simulation, struct bytes map,
+                                       struct msg_save *held_out)
+{
+    *held_out = (struct msg_save){.worker.namespace_name = simulation->namespace_name,
+                                  .step = (uint32_t)number_of(map, "step")};
+    if (!fence_parse(text_of(map, "fence"), &held_out->fence))
+        return member_reject(simulation, "fence");
+    return id128_parse(text_of(map, "run"), &held_out->run) ? PAWL_OK
+                                                            : member_reject(simulation, "run");
+}
+
+/* As the gateway reads it. */
+static struct msg_fault fault_of(struct bytes error)
+{
+    bool is_retryable = true;
+    const bool is_stated = value_boolean(part_of(error, "retryable"), &is_retryable);
+    const enum step_effect effect = step_effect_parse(text_of(error, "effect"));
+
+    return (struct msg_fault){.type = text_of(error, "type"),
+                              .status = (uint32_t)number_of(error, "status"),
+                              .title = utf8_cut(text_of(error, "title"), FAULT_TEXT_BYTES_MAX),
+                              .detail = utf8_cut(text_of(error, "detail"), FAULT_TEXT_BYTES_MAX),
+                              .is_final = !is_retryable,
+                              .retry_after_ms = number_of(error, "retryAfterMs"),
+                              .effect = (uint8_t)effect,
+                              .is_retryable =
+                                  is_stated && is_retryable && effect != EFFECT_UNSTATED};
+}
+
+/* ---- commands ---- */
+
+static enum pawl_error decide(struct simulation *simulation, struct command command)
+{
+    const struct decision *decision = &simulation->stage.decision;
+    TRY(stage_decide(&simulation->stage, &command));
+
+    simulation->answer = arena_copy(&simulation->arena, decision->answer);
+    simulation->diag = decision->diag;
+    simulation->reason.name = arena_copy(&simulation->arena, decision->reason.name);
+    return decision->rejection;
+}
+
+static enum pawl_error deploy(struct simulation *simulation)
+{
+    const struct bytes definition = part_of(simulation->request, "definition");
+    struct buffer text = {0};
+    struct bytes source;
+    if (definition.size == 0)
+        return member_reject(simulation, "definition");
+    if (!value_string(definition, &source)) {
+        json_write(definition, JSON_COMPACT, &text);
+        source = buffer_bytes(&text);
+    }
+
+    const enum pawl_error error =
+        decide(simulation, (struct command){.kind = CMD_DEPLOY, .deploy.source = source});
+    buffer_done(&text);
+    if (error == PAWL_OK && simulation->namespace_name.size == 0)
+        simulation->namespace_name =
+            arena_copy(&simulation->stage.names, text_of(simulation->answer, "namespace"));
+    return error;
+}
+
+static enum pawl_error start(struct simulation *simulation)
+{
+    const struct bytes request = simulation->request;
+    const struct msg_start message = {.namespace_name = simulation->namespace_name,
+                                      .definition = text_of(request, "definition"),
+                                      .version = text_of(request, "version"),
+                                      .workflow_id = text_of(request, "workflowId"),
+                                      .input = part_of(request, "input")};
+    return decide(simulation, (struct command){.kind = CMD_START, .start = message});
+}
+
+static enum pawl_error report(struct simulation *simulation)
+{
+    static const char *const outcomes[] = {[REPORT_COMPLETED] = "completed",
+                                           [REPORT_FAILED] = "failed",
+                                           [REPORT_RETURNED] = "returned",
+                                           [REPORT_HANDED_OVER] = "handed-over",
+                                           [REPORT_DETACHED] = "detached"};
+    const struct bytes given = part_of(simulation->request, "report");
+    struct msg_save held;
+    TRY(assignment_read(simulation, given, &held));
+
+    struct msg_report message = {.run = held.run,
+                                 .step = held.step,
+                                 .fence = held.fence,
+                                 .outcome = REPORT_DETACHED,
+                                 .output = part_of(given, "output"),
+                                 .fault = fault_of(part_of(given, "error")),
+                                 .turn = part_of(given, "turn")};
+    while (message.outcome > 0 &&
+           !bytes_equal(bytes_string(outcomes[message.outcome]), text_of(given, "outcome")))
+        message.outcome--;
+
+    /* As in the client library. */
+    if (message.turn.size > 0 && value_check(message.turn, NULL, NULL) != PAWL_OK)
+        message.turn = value_null;
+    if (message.output.size > 0 && value_check(message.output, NULL, NULL) != PAWL_OK) {
+        message.outcome = REPORT_FAILED;
+        message.output = bytes_of(NULL, 0);
+        message.fault = (struct msg_fault){
+            .title = BYTES_LITERAL(REPORT_UNDELIVERABLE),
+            .detail = BYTES_LITERAL(REPORT_OUTPUT_REJECTED "it exceeds the limits of a value"),
+            .is_final = true,
+            .effect = EFFECT_DONE};
+    }
+    return decide(simulation, (struct command){.kind = CMD_STEP_REPORT,
+                                               .session = simulation->stage.session,
+                                               .report = message});
+}
+
+static enum pawl_error turns(struct simulation *simulation)
+{
+    struct command command = {.kind = CMD_TURNS, .session = simulation->stage.session};
+    TRY(assignment_read(simulation, simulation->request, &command.save));
+    command.save.sequence = number_of(simulation->request, "after");
+    return decide(simulation, command);
+}
+
+static enum pawl_error lose(struct simulation *simulation)
+{
+    struct command command = {.kind = CMD_LEASE_LOST, .lease.session = simulation->stage.session};
+    if (!fence_parse(text_of(simulation->request, "fence"), &command.lease.fence))
+        return member_reject(simulation, "fence");
+    return decide(simulation, command);
+}
+
+/* A signal has a workflow ID, and a published event has none. */
+static enum pawl_error event_send(struct simulation *simulation)
+{
+    const struct bytes request = simulation->request;
+    const struct msg_publish message = {
+        .namespace_name = simulation->namespace_name,
+        .event = part_of(request, "event"),
+        .is_for_run = bytes_equal(text_of(request, "request"), BYTES_LITERAL("signal")),
+        .workflow_id = text_of(request, "workflowId"),
+        .wants_reply = value_map_is_true(request, BYTES_LITERAL("reply")),
+        .definition = text_of(request, "definition"),
+        .version = text_of(request, "version"),
+        .input = part_of(request, "input")};
+    if (message.event.size == 0)
+        return member_reject(simulation, "event");
+    return decide(simulation, (struct command){.kind = CMD_PUBLISH, .publish = message});
+}
+
+static enum pawl_error control(struct simulation *simulation)
+{
+    const struct bytes request = simulation->request;
+    const struct msg_control message = {.namespace_name = simulation->namespace_name,
+                                        .workflow_id = text_of(request, "workflowId"),
+                                        .act = wf_control_named(text_of(request, "action")),
+                                        .task = text_of(request, "task"),
+                                        .output = part_of(request, "output")};
+    return decide(simulation, (struct command){.kind = CMD_CONTROL, .control = message});
+}
+
+static enum pawl_error finish(struct simulation *simulation)
+{
+    const struct bytes error = part_of(simulation->request, "error");
+    const struct msg_finish message = {.key = text_of(simulation->request, "key"),
+                                       .outcome = error.size > 0 ? REPORT_FAILED : REPORT_COMPLETED,
+                                       .output = part_of(simulation->request, "output"),
+                                       .fault = fault_of(error)};
+    return decide(simulation, (struct command){.kind = CMD_FINISH, .finish = message});
+}
+
+static enum pawl_error task_complete(struct simulation *simulation)
+{
+    const struct msg_task_act message = {.namespace_name = simulation->namespace_name,
+                                         .id = text_of(simulation->request, "task"),
+                                         .act = TASK_COMPLETE,
+                                         .data = part_of(simulation->request, "output")};
+    return decide(simulation, (struct command){.kind = CMD_TASK, .task = message});
+}
+
+static enum pawl_error advance(struct simulation *simulation)
+{
+    const uint64_t until_ms = number_of(simulation->request, "until");
+    struct buffer answer = {0};
+    bool is_idle;
+    TRY(stage_advance(&simulation->stage,
+                      until_ms > 0 && until_ms < UINT64_MAX / 1000 ? until_ms * 1000 : UINT64_MAX,
+                      &is_idle));
+
+    pack_map(&answer, 1);
+    pack_text(&answer, "idle");
+    pack_bool(&answer, is_idle);
+    simulation->answer = arena_copy(&simulation->arena, buffer_bytes(&answer));
+    buffer_done(&answer);
+    return PAWL_OK;
+}
+
+/* ---- reads ---- */
+
+static enum pawl_error target_read(struct simulation *simulation, enum request_kind kind)
+{
+    static const struct workers_seen nobody;
+    const struct bytes request = simulation->request;
+    const struct view view = shelf_view(&simulation->stage.rows);
+    struct msg_target target = {.namespace_name = simulation->namespace_name,
+                                .workflow_id = text_of(request, "workflowId"),
+                                .before = text_of(request, "before"),
+                                .event_id = text_of(request, "id"),
+                                .event_source = text_of(request, "source")};
+    if (part_of(request, "run").size > 0 && !id128_parse(text_of(request, "run"), &target.run))
+        return member_reject(simulation, "run");
+
+    const enum pawl_error error = wf_query_with_reason(
+        simulation->stage.engine, &view, RELEASE_LEVEL, kind,
+        codec_encode_in(&simulation->arena, &schema_target, &target), &simulation->arena,
+        &simulation->answer, NULL, &simulation->reason, &simulation->diag);
+    if (error != PAWL_OK || kind != REQUEST_WHY)
+        return error == PAWL_E_NOT_READY ? PAWL_OK : error;
+    return wf_why_tell(simulation->answer, &nobody, simulation->stage.now_us, &simulation->arena,
+                       &simulation->answer);
+}
+
+/* ---- requests ---- */
+
+static enum pawl_error request_take(struct simulation *simulation)
+{
+    static const struct {
+        const char *name;
+        enum pawl_error (*take)(struct simulation *simulation); /* NULL: it is a read */
+        enum request_kind read;
+    } kinds[] = {
+        {"deploy", .take = deploy},
+        {"start", .take = start},
+        {"report", .take = report},
+        {"turns", .take = turns},
+        {"lose", .take = lose},
+        {"signal", .take = event_send},
+        {"publish", .take = event_send},
+        {"control", .take = control},
+        {"finish", .take = finish},
+        {"decide", .take = task_complete},
+        {"advance", .take = advance},
+        {"reply", .read = REQUEST_REPLY},
+        {"result", .read = REQUEST_AWAIT},
+        {"show", .read = REQUEST_SHOW},
+        {"why", .read = REQUEST_WHY},
+        {"history", .read = REQUEST_HISTORY},
+    };
+
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+        if (bytes_equal(bytes_string(kinds[i].name), text_of(simulation->request, "request")))
+            return kinds[i].take != NULL ? kinds[i].take(simulation)
+                                         : target_read(simulation, kinds[i].read);
+    return member_reject(simulation, "request");
+}
+
+static void error_pack(const struct simulation *simulation, enum pawl_error error,
+                       struct buffer *out)
+{
+    const char *detail = simulation->diag.text;
+    pack_map(out, 2u + (simulation->reason.name.size > 0));
+    pack_pair_string(out, "code", bytes_string(pawl_error_name(error)));
+    pack_pair_string(out, "detail",
+                     bytes_string(detail[0] != '\0' ? detail : pawl_error_text(error)));
+    if (simulation->reason.name.size > 0)
+        pack_pair_string(out, "reason", simulation->reason.name);
+}
+
+static void news_pack(const char *key, struct news *news, struct buffer *out)
+{
+    pack_text(out, key);
+    pack_array(out, news->count);
+    buffer_append(out, news->elements.data, news->elements.size);
+    out->is_failed |= news->elements.is_failed;
+
+    buffer_reset(&news->elements);
+    news->count = 0;
+}
+
+void simulation_ask(struct simulation *simulation, struct bytes text, struct buffer *response)
+{
+    /* A report has an output and a turn, each of which may be too large. */
+    static const struct value_limits limits = {.bytes_max = 8 * VALUE_BYTES_MAX,
+                                               .depth_max = 2 * VALUE_DEPTH_MAX,
+                                               .nodes_max = 8 * VALUE_NODES_MAX};
+    struct stage *stage = &simulation->stage;
+    struct buffer request = {0};
+    arena_reset(&simulation->arena);
+    simulation->diag = (struct pawl_diag){.text = ""};
+    simulation->reason = NO_REASON;
+
+    enum pawl_error error = json_read(text, &limits, &request, &simulation->diag);
+    simulation->request = buffer_bytes(&request);
+    if (error == PAWL_OK)
+        error = request_take(simulation);
+    const enum pawl_error settled = stage_settle(stage);
+    error = error != PAWL_OK ? error : settled;
+
+    pack_map(response, 5);
+    pack_text(response, error == PAWL_OK ? "answer" : "error");
+    if (error == PAWL_OK)
+        pack_value(response, simulation->answer.size > 0 ? simulation->answer : value_null);
+    else
+        error_pack(simulation, error, response);
+
+    pack_pair_unsigned(response, "now", stage->now_us / 1000);
+    news_pack("steps", &stage->steps, response);
+    news_pack("revoked", &stage->revoked, response);
+    news_pack("tasks", &stage->tasks, response);
+    buffer_done(&request);
+}
