@@ -138,8 +138,8 @@ static enum pawl_error right_check(const struct right *right, struct pawl_diag *
     if (rule->scope != IN_CLUSTER && !is_pattern(right->namespace_name))
         return refuse_pattern(right->namespace_name, diag);
     if (rule->scope != IN_TYPE && right->type.size > 0)
-        return diag_fail(diag, PAWL_E_INVALID, "%s does not take a step type; only serve does",
-                         rule->text);
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "%s does not take a step type; only serve and call do", rule->text);
     if (rule->scope == IN_TYPE && right->type.size == 0)
         return diag_fail(diag, PAWL_E_INVALID,
                          "%s needs step types: %s:payment.charge, %s:payment.* or %s:*", rule->text,

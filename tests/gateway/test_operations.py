@@ -413,6 +413,32 @@ do:
     assert api.signalWorkflow({'type': 'other'}, status=409, **late)['outcome'] == 'accepted'
 
 
+def run_a_function(api):
+    api.deploy('''document: { dsl: '1.0.3', namespace: shop, name: tally, version: '1.0.0',
+            metadata: { pawl: { defaults: safe } } }
+do: [ { function: { call: pawl.code } } ]
+''')
+    worker = Worker(api, 'tally:1.0.0')
+    run = api.startWorkflow({'definition': 'tally', 'workflowId': 'tally'}, status=201)['run']
+    first = worker.take()
+    events = [{'input': 'start'}, {'command': 'step', 'id': 1, 'source': 'tally.py:3'}]
+    turn = {'number': 1, 'events': events, 'state': PAYLOAD}
+    assert worker.report_all([(first, {'turn': turn})])[0]['turn'] == 'accepted'
+
+    step = worker.take()
+    held = {key: step[key] for key in ('fence', 'run', 'step')}
+    assert api.readTurns(held, workerId=worker.id)['count'] == step['operation'] == 1
+    assert api.explainWorkflow(workflowId='tally')['waits'][0]['source'] == 'tally.py:3'
+    events = [{'input': 'result', 'id': 1}, {'command': 'continue'}]
+    worker.report(step, turn={'number': 2, 'previous': first['fence'], 'events': events})
+
+    shown = api.getRun(run=run)
+    assert shown['state'] == PAYLOAD
+    assert shown['continuedAs'] == api.getWorkflow(workflowId='tally')['run']
+    api.terminateWorkflow({}, workflowId='tally')
+    worker.leave()
+
+
 def read_the_feed(api):
     api.startWorkflow({'definition': 'hear', 'workflowId': 'traced', 'attributes': {'a': 1}},
                       headers={'traceparent': TRACEPARENT}, status=201)
@@ -671,6 +697,7 @@ def test_every_operation(test):
     api.getDefinitionStatistics(name='trip', attribute='customer')
     explain_a_batch_loop(api)
     signal_with_start_and_reply(api)
+    run_a_function(api)
     replace_and_delete_a_failed_trip(api)
     change_schedules(api)
     limit_and_drain(api)

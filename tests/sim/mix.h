@@ -22,6 +22,7 @@ enum workload_need {
     X(has_eraser, "erasure", NEEDS_ONE_LOG)                                                        \
     X(has_event_budgets, "event-budgets", NEEDS_MENDER)                                            \
     X(has_families, "families", NEEDS_MENDER | NEEDS_ONE_LOG)                                      \
+    X(has_functions, "functions", NEEDS_MENDER | NEEDS_ONE_LOG)                                    \
     X(has_gateways, "gateways", NEEDS_NEW_NODES)                                                   \
     X(has_gatherings, "gathering", NEEDS_MENDER)                                                   \
     X(has_human_tasks, "human-tasks", NEEDS_ONE_LOG)                                               \

@@ -129,7 +129,9 @@ enum pawl_error human_arguments_check(struct decide *decide, struct run *run, st
     if (error == PAWL_OK)
         error = wf_task_choices_check(arguments, &diag);
     if (error == PAWL_OK)
-        return wf_human_names_check(decide, run, token, task->strict_names, arguments);
+        return task->strict_names != NULL /* a function gives values, and no expressions */
+                   ? wf_human_names_check(decide, run, token, task->strict_names, arguments)
+                   : PAWL_OK;
     if (error != PAWL_E_INVALID)
         return error;
     return wf_fault(decide, PROBLEM_VALIDATION, "cannot open the human task: %s", diag.text);

@@ -1,5 +1,6 @@
 #include "programs/cli/code/view.h"
 
+#include "programs/cli/code/turns.h"
 #include "proto/reasons/legacy.h"
 #include "workflow/definition/read/node.h"
 
@@ -105,11 +106,11 @@ void code_history_pack(struct code_position *position, struct bytes events, stru
         const struct bytes value = value_map_part(event, BYTES_LITERAL("value"));
         if (code_position_follow(position, name, task, value))
             output = value;
-        if (position->is_code && is_hidden(name, task))
+        if (position->is_code ? is_hidden(name, task) : turns_is_routine(event))
             continue;
         count++;
         if (!position->is_code || task.size == 0)
-            pack_value(&kept, event);
+            turns_event_pack(event, &kept);
         else if (!is_start(name, event))
             labelled_pack(event, "", none, &kept);
         else
@@ -288,8 +289,9 @@ bool code_show_pack(const struct session *session, struct buffer *out)
 {
     struct view view = {.answer = session_value(session)};
     view.position = position_of(view.answer);
-    if (view.position.is_code)
-        step_positions_fetch(session, &view);
+    if (!view.position.is_code)
+        return turns_show_pack(view.answer, out);
+    step_positions_fetch(session, &view);
     return view_pack(&view, out);
 }
 

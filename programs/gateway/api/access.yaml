@@ -209,9 +209,9 @@ components:
           minItems: 1
           maxItems: 32
           description: >-
-            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `work`, `request`,
-            `callback` or `admin`, optionally after `<namespace>/`. Namespaces and step types can
-            end in `*`. Also `issue:PREFIX:*`.
+            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `call:TYPE`, `work`,
+            `request`, `callback` or `admin`, optionally after `<namespace>/`. Namespaces and step
+            types can end in `*`. Also `issue:PREFIX:*`.
           items: {type: string, minLength: 1}
         groups:
           type: array

@@ -196,6 +196,8 @@ static union body cluster_body_of(enum request_kind kind, struct id128 run)
         return (union body){.reports = {.worker.id = {{2}}}};
     if (kind == REQUEST_SAVE)
         return (union body){.save = {.run = run, .step = 1, .sequence = 1, .value = value_null}};
+    if (kind == REQUEST_TURNS)
+        return (union body){.save = {.worker.id = {{4}}, .run = run, .step = 1}};
     if (kind == REQUEST_LEAVE)
         return (union body){.leave = {.worker.id = {{3}}}};
     return (union body){.backup = {.place = {NULL, 0}}};
@@ -374,7 +376,7 @@ static void rights_without(uint8_t missing, bool is_elsewhere, char *text_out)
             strcat(text_out, ",");
         strcat(text_out, is_missing ? "lab/" : "");
         strcat(text_out, verb_rule(verb)->text);
-        strcat(text_out, verb == VERB_SERVE ? ":*" : "");
+        strcat(text_out, verb_rule(verb)->scope == IN_TYPE ? ":*" : "");
     }
 }
 

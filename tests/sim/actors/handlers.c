@@ -1,6 +1,7 @@
 /* What the handler of a step does, attempt by attempt. */
 #include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/workload.h"
+#include "tests/sim/functions/functions.h"
 #include "tests/workflow/support/effects.h"
 
 static uint32_t duration_us(struct random *random, struct bytes type)
@@ -68,7 +69,8 @@ bool step_draw_detached(struct random *random, const struct plan *plan, struct b
 {
     return plan->has_detached_steps && random_chance(random, 400000) &&
            !bytes_have_prefix(type, BYTES_LITERAL("undo.")) &&
-           !bytes_equal(type, BYTES_LITERAL("asyncapi"));
+           !bytes_equal(type, BYTES_LITERAL("asyncapi")) &&
+           !bytes_equal(type, BYTES_LITERAL(SIM_FUNCTION_TYPE));
 }
 
 /* A later attempt sends an outcome of its own, so one that came between attempts is dropped. */

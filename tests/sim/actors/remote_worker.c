@@ -7,6 +7,7 @@
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/actors/gateway.h"
+#include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "tests/workflow/support/effects.h"
@@ -131,8 +132,11 @@ static struct msg_report report_of(const struct remote_task *task, enum report_o
                                    struct arena *arena)
 {
     struct buffer output = {0};
-    struct msg_report report = {
-        .run = task->run, .step = task->step, .fence = task->fence, .outcome = (uint8_t)outcome};
+    struct msg_report report = {.run = task->run,
+                                .step = task->step,
+                                .fence = task->fence,
+                                .outcome = (uint8_t)outcome,
+                                .turn = task->script.turn};
     if (task->effect[0] != '\0')
         effect_result_pack(&output, bytes_string(task->effect));
     else
@@ -357,7 +361,8 @@ static void step_take(struct polling_worker *worker, struct bytes step)
         sim_fail(sim, "P4", "host %u receives a malformed step", (unsigned)host->index);
     /* A new leader that first sees a delayed poll cannot know of every revoked step that runs. */
     if (sim->plan.is_calm && !sim->plan.has_mover && !sim->plan.is_enabled[FAULT_WORKER_STOP] &&
-        count(worker, TASK_WAITS) + count(worker, TASK_RUNS) >= worker->slots)
+        count(worker, TASK_WAITS) + count(worker, TASK_RUNS) >=
+            worker->slots * (functions_is_turn(&handout) ? 2 : 1))
         sim_fail(sim, "credit", "host %u has no free slot, and receives a step",
                  (unsigned)host->index);
     ledger_handout(sim, host->index,
@@ -376,6 +381,8 @@ static void step_take(struct polling_worker *worker, struct bytes step)
                                  .step = handout.step,
                                  .script = step_script_of(&sim->root, &sim->plan, &handout),
                                  .exchange = NONE};
+    if (sim->plan.has_functions)
+        functions_script(sim, &handout, &task->script);
     if (effect_is_result_of(&handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout.idempotency_key.size,
                  (const char *)handout.idempotency_key.data);
@@ -560,6 +567,8 @@ struct actor remote_worker_new(struct host *host, bool serves_all)
     for (size_t i = 0; i < sim_step_type_count; i++)
         if (serves_all || random_chance(&random, 600000))
             worker->types[worker->type_count++] = bytes_string(sim_step_types[i]);
+    if (host->sim->plan.has_functions)
+        worker->types[worker->type_count++] = BYTES_LITERAL(SIM_FUNCTION_TYPE);
     return (struct actor){
         .self = worker, .begin = begin, .timer = timer, .leave = leave, .free = worker_free};
 }

@@ -52,13 +52,15 @@ void workload_signal_encode(const struct intent *intent, struct buffer *out)
     pack_pair_string(&event, "id", bytes_string(id));
     pack_pair_string(&event, "type", BYTES_LITERAL(SIM_SIGNALLED));
     pack_pair_string(&event, "data", bytes_string(id));
-    const struct msg_publish signal = {
-        .namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
-        .event = buffer_bytes(&event),
-        .is_for_run = true,
-        .workflow_id = bytes_string(intent->workflow_id),
-        .wants_reply = intent->wants_reply,
-        .definition = bytes_string(intent->wants_reply ? NULL : SIM_SIGNALLED)};
+    const struct msg_publish signal = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
+                                       .event = buffer_bytes(&event),
+                                       .is_for_run = true,
+                                       .workflow_id = bytes_string(intent->workflow_id),
+                                       .wants_reply = intent->wants_reply,
+                                       .definition =
+                                           bytes_string(intent->own != NULL   ? intent->own->name
+                                                        : intent->wants_reply ? NULL
+                                                                              : SIM_SIGNALLED)};
     codec_encode(&schema_publish, &signal, out);
     buffer_done(&event);
 }

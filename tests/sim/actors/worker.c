@@ -5,6 +5,7 @@
 #include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "tests/workflow/support/effects.h"
@@ -103,8 +104,11 @@ static void report(struct worker *worker, uint64_t number)
         effect_result_pack(&output, bytes_string(task->effect));
     else
         workload_value(&output, "step", task->step, task->run);
-    struct msg_report message = {
-        .run = task->run, .step = task->step, .fence = task->fence, .outcome = outcome};
+    struct msg_report message = {.run = task->run,
+                                 .step = task->step,
+                                 .fence = task->fence,
+                                 .outcome = outcome,
+                                 .turn = task->script.turn};
     if (outcome == REPORT_COMPLETED)
         message.output = buffer_bytes(&output);
     else if (outcome == REPORT_FAILED)
@@ -246,7 +250,7 @@ static void handout(void *self, const struct client_output *output)
                  (unsigned)host->index, (int)worker->namespace_name.size,
                  (const char *)worker->namespace_name.data, (int)handout->namespace_name.size,
                  (const char *)handout->namespace_name.data);
-    if (open >= worker->credit)
+    if (open >= worker->credit * (functions_is_turn(handout) ? 2 : 1))
         sim_fail(sim, "credit", "host %u has %u steps at once, and is handed another one",
                  (unsigned)host->index, (unsigned)open);
     if (happens(host, FAULT_HANDOUT_DROP, 20000)) {
@@ -264,6 +268,8 @@ static void handout(void *self, const struct client_output *output)
                                .step = handout->step,
                                .late_at_ms = output->late_at_ms,
                                .script = step_script_of(&sim->root, &sim->plan, handout)};
+    if (sim->plan.has_functions)
+        functions_script(sim, handout, &task->script);
     task->outcome = (uint8_t)task->script.outcome;
     if (effect_is_result_of(handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout->idempotency_key.size,
@@ -398,6 +404,8 @@ struct actor worker_new(struct host *host, struct bytes namespace_name, bool ser
     for (size_t i = 0; i < sim_step_type_count; i++)
         if (serves_all || random_chance(&random, 600000))
             worker->types[worker->type_count++] = bytes_string(sim_step_types[i]);
+    if (host->sim->plan.has_functions)
+        worker->types[worker->type_count++] = BYTES_LITERAL(SIM_FUNCTION_TYPE);
     return (struct actor){.self = worker,
                           .begin = begin,
                           .timer = timer,

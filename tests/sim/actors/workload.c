@@ -10,6 +10,7 @@
 #include "tests/sim/must.h"
 #include "tests/workflow/support/sizes.h"
 #include "workflow/rows/state.h"
+#include "tests/sim/functions/functions.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
 
@@ -389,6 +390,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     workload_add_batch_loops(workload, root, plan);
     workload_add_signals(workload, root, plan);
     workload_add_families(workload, root, plan);
+    workload_add_functions(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)

@@ -38,7 +38,7 @@ struct intent {
     struct id128 alias;       /* of a start that is also sent under another request ID */
     bool is_by_run;           /* of a control: it names the run of the start before it ... */
     struct id128 run;         /* ... once that is known */
-    bool wants_reply;         /* of a REQUEST_SIGNAL, which otherwise has a start */
+    bool wants_reply;         /* of a REQUEST_SIGNAL, which then has a start only with `own` */
     uint32_t consumed_count, reply_count; /* of that signal, in committed entries */
     struct id128 event_id; /* of that signal; a redelivery has that of an earlier intent */
     uint64_t first_received_us, last_received_us;
@@ -109,6 +109,7 @@ struct step_script { /* what becomes of one attempt */
     bool performs_early;   /* it takes effect when it starts, even if it then fails or is lost */
     bool is_undeliverable; /* it takes effect, and fails because of its result */
     uint8_t effect;        /* enum step_effect, that a failure states */
+    struct bytes turn;     /* of a function, which a completion carries; may be empty */
 };
 
 /* Depends on the seed, the step's idempotency key and the attempt, so every worker would do the

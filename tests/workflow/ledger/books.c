@@ -4,6 +4,7 @@
 #include "proto/base/random.h"
 #include "proto/messages/remote_messages.h"
 #include "tests/workflow/ledger/entries.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/state/fault.h"
@@ -116,6 +117,8 @@ static void failure_check(const struct book_page *page)
         &error);
     const struct task *task = book_task_find(definition, error.instance);
     if (task == NULL) /* only `raise` can give another instance */
+        return;
+    if (definition->is_code && task->index == CODE_FUNCTION) /* the command `fail` */
         return;
     const bool is_step =
         task->call_type.size > 0 && task->first == 0 && !task->is_human && !task->awaits_child;

@@ -232,7 +232,9 @@ void book_scope_follow(const struct book_page *page, const struct journal_event 
         return;
     else if (event->kind == EV_COMPENSATION_STARTED)
         start_follow(page, task);
-    else if (event->kind == EV_TASK_COMPLETED && task->is_commit)
+    else if (event->kind == EV_TASK_COMPLETED &&
+             (task->is_commit ||
+              (page->definition->is_code && contains(event->detail, "committed"))))
         commit_follow(page, task);
     else if (event->kind == EV_TIMER_FIRED && task->catch_spec != NULL &&
              bytes_equal(event->detail, BYTES_LITERAL("retry")))

@@ -121,6 +121,9 @@ static void child_assign(const struct book_page *page, const struct journal_even
 
 static void dispatch_follow(const struct book_page *page, const struct journal_event *event)
 {
+    if (page->definition->is_code && event->items.size == 0)
+        return; /* a turn step has no effect */
+
     struct book_assignment *assignment = ARENA_NEW(&page->books->arena, struct book_assignment);
     assert(assignment != NULL);
     *assignment = (struct book_assignment){.next = page->run->assignments,

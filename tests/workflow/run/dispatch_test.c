@@ -156,19 +156,19 @@ static void test_session_past_its_limits_is_refused(void **state)
 {
     (void)state;
     struct dispatch *dispatch = dispatch_new();
-    struct bytes types[SESSION_TYPES_MAX + 1];
+    struct bytes types[REMOTE_TYPES_MAX + 1];
     static const uint8_t name[STEP_TYPE_NAME_BYTES_MAX + 1] = {'x'};
     const struct bytes empty = {NULL, 0}, longer = {name, sizeof name};
-    for (size_t i = 0; i <= SESSION_TYPES_MAX; i++)
+    for (size_t i = 0; i <= REMOTE_TYPES_MAX; i++)
         types[i] = type_a;
-    assert_int_equal(dispatch_session_put(dispatch, id(1), types, SESSION_TYPES_MAX + 1, 1),
+    assert_int_equal(dispatch_session_put(dispatch, id(1), types, REMOTE_TYPES_MAX + 1, 1),
                      PAWL_E_LIMIT);
     assert_int_equal(dispatch_session_put(dispatch, id(1), &type_a, 1, SESSION_CREDIT_MAX + 1),
                      PAWL_E_LIMIT);
     assert_int_equal(dispatch_session_put(dispatch, id(1), &empty, 1, 1), PAWL_E_INVALID);
     assert_int_equal(dispatch_session_put(dispatch, id(1), &longer, 1, 1), PAWL_E_INVALID);
     assert_false(dispatch_session_has(dispatch, id(1)));
-    assert_int_equal(dispatch_session_put(dispatch, id(1), types, SESSION_TYPES_MAX, 1), PAWL_OK);
+    assert_int_equal(dispatch_session_put(dispatch, id(1), types, REMOTE_TYPES_MAX, 1), PAWL_OK);
     assert_int_equal(pick(dispatch, type_a), 1);
     dispatch_free(dispatch);
 }

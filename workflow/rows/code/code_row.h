@@ -1,5 +1,5 @@
 /* The state of a run whose definition is the task `pawl.code`, and the keys of its turns.
- * docs/internals/code.md describes the mechanism. */
+ * docs/internals/functions.md describes the mechanism. */
 #ifndef PAWL_WORKFLOW_ROWS_CODE_ROW_H
 #define PAWL_WORKFLOW_ROWS_CODE_ROW_H
 

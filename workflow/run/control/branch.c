@@ -86,6 +86,16 @@ uint32_t wf_task_at(const struct run *run, struct bytes pointer)
     return task;
 }
 
+bool wf_is_before(const struct run *run, const struct token *token, struct bytes pointer)
+{
+    if (token->row.state != TOKEN_ENTER || token->row.task == 0)
+        return false;
+    const struct task *task =
+        wf_task_in(run->definition, &run->row, wf_token_top(token), token->row.task);
+    return task->is_operation ? bytes_equal(task->pointer, pointer)
+                              : task->index == wf_task_at(run, pointer);
+}
+
 static enum pawl_error version_take(struct decide *decide, struct run *run,
                                     const struct branch *branch)
 {
@@ -133,11 +143,10 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
 enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct branch *branch,
                           struct journal_event *event)
 {
-    const uint32_t task = wf_task_at(run, event->task);
     struct token *token = run->tokens;
-    while (token != NULL && (token->row.state != TOKEN_ENTER || token->row.task != task))
+    while (token != NULL && !wf_is_before(run, token, event->task))
         token = token->next;
-    if (token == NULL || task == 0)
+    if (token == NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(HISTORY_NOT_REPLAYABLE),
                          "replaying the history does not reach '%.*s', because an earlier release "
                          "of pawl behaved differently; choose an earlier step",

@@ -29,5 +29,7 @@ MUST_USE enum pawl_error wf_branch(struct decide *decide, struct run *run,
 void wf_branch_read(struct bytes value, struct branch *branch_out);
 /* Returns the run in which the last part of a past happened. `old` is the header of past->run. */
 struct branch_source wf_branch_origin(const struct past *past, const struct run_row *old);
+/* Returns whether the token has stopped before the task with this path. */
+bool wf_is_before(const struct run *run, const struct token *token, struct bytes pointer);
 
 #endif

@@ -435,8 +435,7 @@ static enum pawl_error function_check(struct decide *decide, const struct run *r
                                       const struct act *act)
 {
     const struct msg_control *control = &decide->command->control;
-    const bool is_affected = control->act == CONTROL_MOVE || control->act == CONTROL_MIGRATE ||
-                             control->variables.size > 0;
+    const bool is_affected = control->act == CONTROL_MOVE || control->variables.size > 0;
     if (!run->definition->is_code || !is_affected)
         return PAWL_OK;
     return wf_reject(decide, PAWL_E_CONFLICT, REASON(FOLLOWS_FUNCTION),

@@ -669,13 +669,26 @@ static enum pawl_error compensations_carry(struct migration *migration)
     return PAWL_OK;
 }
 
+static enum pawl_error function_reject(struct decide *decide, const struct definition *definition)
+{
+    if (!definition->is_code)
+        return PAWL_OK;
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(FOLLOWS_FUNCTION),
+                     "version %.*s is a function, and no run can migrate from or to one; nothing "
+                     "was changed; keep a worker for the run's version until it finishes or "
+                     "continues",
+                     TEXT_OF(definition->version));
+}
+
 enum pawl_error wf_migrate(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
     struct migration migration = {.decide = decide, .run = run};
     if (control->renews_compensations && bytes_equal(control->version, run->row.version))
         return wf_migration_renew(decide, run);
+    TRY(function_reject(decide, run->definition));
     TRY(tasks_find(&migration));
+    TRY(function_reject(decide, migration.tasks.to));
     TRY(wf_items_migration_check(decide, run, &migration.tasks));
     if (!run->definition->reads_starter)
         TRY(wf_starter_require(decide, &run->row, migration.tasks.to));

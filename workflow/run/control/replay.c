@@ -165,6 +165,10 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
                                        .report = report};
     step->is_finished_by_key = event->fence.index == 0 && !step->is_child;
     replay->decide->finished_by = event->by;
+    for (const struct journal_event *next = event + 1; next < lived->record_end; next++)
+        if (next->kind == EV_TURN_ACCEPTED)
+            replay->run->turn = next->value;
+
     const enum pawl_error error = wf_report_take(replay->decide, replay->run, token, step);
     replay->decide->finished_by = bytes_of(NULL, 0);
     return error;
@@ -205,16 +209,25 @@ static enum pawl_error step_again(struct replay *replay, const struct lived *liv
 
 /* ---- timers ---- */
 
+/* The operations of a function can have the same path, so their events also have their IDs. */
+static bool is_of_lane(const struct run *run, const struct token *token,
+                       const struct journal_event *event)
+{
+    return !run->definition->is_code || token->frame_count < 2 ||
+           token->frames[1].round == event_operation(event->items);
+}
+
 static enum pawl_error limit_again(struct replay *replay, const struct journal_event *event,
                                    bool is_attempt)
 {
-    const uint32_t task = wf_task_at(replay->run, event->task);
+    const struct bytes task = event->task;
     for (struct token *token = replay->run->tokens; token != NULL; token = token->next)
         for (uint32_t i = 0; i < token->frame_count; i++) {
             const struct task_frame *frame = &token->frames[i];
             uint64_t due_us = is_attempt ? frame->attempt_us : frame->timeout_us;
             uint32_t number = is_attempt ? frame->attempt_timer : frame->timeout_timer;
-            if (frame->task != task || number == 0)
+            if (number == 0 || !bytes_equal(wf_run_task(replay->run, frame)->pointer, task) ||
+                !is_of_lane(replay->run, token, event))
                 continue;
             TRY(wf_timer_clear(replay->decide, replay->run, &due_us, &number));
             return wf_limit_fire(replay->decide, replay->run, token, i, is_attempt);
@@ -225,18 +238,20 @@ static enum pawl_error limit_again(struct replay *replay, const struct journal_e
 static enum pawl_error breaker_again(struct replay *replay, const struct journal_event *event)
 {
     for (struct token *token = replay->run->tokens; token != NULL; token = token->next)
-        if (step_is_awaited(&token->row.awaited) &&
+        if (step_is_awaited(&token->row.awaited) && is_of_lane(replay->run, token, event) &&
             bytes_equal(token->row.awaited.pointer, event->task))
             return wf_breaker_fire(replay->decide, replay->run, token);
     return otherwise(replay, event);
 }
 
 /* The token that waits for a moment in that task; NULL: none does. */
-static struct token *waiting_in(const struct run *run, struct bytes task)
+static struct token *waiting_in(const struct run *run, const struct journal_event *event)
 {
     struct token *token = run->tokens;
-    while (token != NULL && (!(token_row_is_waiting(&token->row) || wf_token_is_gathering(token)) ||
-                             !bytes_equal(wf_run_task(run, wf_token_top(token))->pointer, task)))
+    while (token != NULL &&
+           (!(token_row_is_waiting(&token->row) || wf_token_is_gathering(token)) ||
+            !bytes_equal(wf_run_task(run, wf_token_top(token))->pointer, event->task) ||
+            !is_of_lane(run, token, event)))
         token = token->next;
     return token;
 }
@@ -251,8 +266,7 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
         return limit_again(replay, event, true);
     if (bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
         return breaker_again(replay, event);
-    struct token *token =
-        event->step != 0 ? waiting_for(replay, event) : waiting_in(run, event->task);
+    struct token *token = event->step != 0 ? waiting_for(replay, event) : waiting_in(run, event);
     if (token == NULL)
         return otherwise(replay, event);
     if (event->step != 0)
@@ -295,9 +309,11 @@ static enum pawl_error continuation_again(struct replay *replay)
 static enum pawl_error event_again(struct replay *replay, const struct journal_event *event)
 {
     bool is_known;
-    if (event->kind == EV_EVENT_RECEIVED)
-        return wf_event_receive_unbounded(replay->decide, replay->run, event->value, event,
-                                          &is_known);
+    if (event->kind == EV_EVENT_RECEIVED) {
+        TRY(wf_event_receive_unbounded(replay->decide, replay->run, event->value, event,
+                                       &is_known));
+        return replay->run->row.code.count > 0 ? wf_advance(replay->decide, replay->run) : PAWL_OK;
+    }
     const enum pawl_error error = wf_event_take_again(replay->decide, replay->run, event->value);
     TRY(error == PAWL_E_CONFLICT ? otherwise(replay, event) : error);
     return wf_advance(replay->decide, replay->run);
@@ -317,8 +333,7 @@ static enum pawl_error branch_again(struct replay *replay, const struct journal_
 static enum pawl_error resume_prepare(struct replay *replay, const struct lived *lived)
 {
     for (const struct journal_event *next = lived->event + 1; next < lived->record_end; next++) {
-        struct token *token =
-            next->kind == EV_TIMER_FIRED ? waiting_in(replay->run, next->task) : NULL;
+        struct token *token = next->kind == EV_TIMER_FIRED ? waiting_in(replay->run, next) : NULL;
         if (token != NULL)
             TRY(wf_timer_clear(replay->decide, replay->run, &token->row.due_us, &token->row.timer));
         while (next->kind != EV_WORKFLOW_RESUMED && (token = yielded_find(replay->run)) != NULL)
@@ -517,9 +532,8 @@ static void self_find(struct replay *replay, size_t at, const struct past *past,
 /* A token has stopped where the past ends, and no other branch has ended it there. */
 static bool has_arrived(const struct replay *replay)
 {
-    const uint32_t task = wf_task_at(replay->run, replay->reliving.last_task);
     for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
-        if (token->row.state == TOKEN_ENTER && token->row.task == task && token->row.timer == 0)
+        if (wf_is_before(replay->run, token, replay->reliving.last_task) && token->row.timer == 0)
             return true;
     return false;
 }

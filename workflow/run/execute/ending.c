@@ -292,6 +292,8 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     }
     run->row.status = (uint8_t)status;
     run->row.is_held = run->row.is_cancelling = false;
+    if (run->row.code.count > 0) /* after a retry, the function catches errors again */
+        run_code(&run->row)->is_given_up = false;
     run->row.ended_us = decide->context->now_us;
     run->row.result = result;
     if (run->failed.count == 0) {

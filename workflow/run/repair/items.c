@@ -210,6 +210,9 @@ static bool was_continued(const struct past *past)
 enum pawl_error wf_items_fork_check(struct decide *decide, const struct run *run,
                                     const struct past *past, bool is_replayed)
 {
+    if (run->definition->is_code) /* its history says what each lane did */
+        return PAWL_OK;
+
     for (const struct token *token = run->tokens; is_replayed && token != NULL;
          token = token->next) {
         const uint32_t loop = wf_item_depth(run, token);

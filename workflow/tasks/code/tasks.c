@@ -50,7 +50,8 @@ static const struct {
     {"retry", "{\"try\": [{\"step\": {\"call\": \"x\", \"metadata\": {\"pawl\": {\"compensate\":"
               " {\"call\": \"x\", \"with\": {\"input\": \"${ $input }\","
               " \"output\": \"${ $output }\"}}}}}}], \"catch\": {\"retry\": {\"when\":"
-              " \".status == 408 or .status == 429 or .status >= 500\", \"delay\": \"PT1S\"}}}"},
+              " \".status == 408 or .status == 429 or .status >= 500\", \"delay\": \"PT1S\","
+              " \"limit\": {\"attempt\": {\"count\": 1}}}}}"},
 };
 
 static struct bytes joined(struct arena *arena, struct bytes left, char between, struct bytes right)

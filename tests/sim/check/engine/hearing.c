@@ -184,6 +184,13 @@ static void taken(const struct page *page, struct id128 run, const struct journa
 
 /* ---- the end of a run ---- */
 
+/* Tasks side by side take an event together, but a turn takes several in a row. */
+static bool is_another(const struct journal_event *events, size_t at)
+{
+    return at == 0 || events[at - 1].kind != EV_EVENT_TAKEN ||
+           !bytes_equal(events[at - 1].detail, events[at].detail);
+}
+
 static void ended(const struct page *page, const struct journal_record *record)
 {
     const struct journal_event *events = record->events.elements;
@@ -193,9 +200,8 @@ static void ended(const struct page *page, const struct journal_record *record)
         return;
     left = row.arrivals.count;
     for (size_t i = 0; i < record->events.count; i++) {
-        const bool is_another = i == 0 || events[i - 1].kind != EV_EVENT_TAKEN;
         left += events[i].kind == EV_EVENT_RECEIVED;
-        left -= events[i].kind == EV_EVENT_TAKEN && is_another &&
+        left -= events[i].kind == EV_EVENT_TAKEN && is_another(events, i) &&
                 was_waiting(page, record->run, &row, value_of(page, record->run, &events[i]));
         told += events[i].kind == EV_EVENT_DROPPED || events[i].kind == EV_EVENT_FORWARDED;
     }
@@ -213,8 +219,7 @@ static void record_read(const struct page *page, const struct row_write *write)
     const struct journal_event *events = record.events.elements;
     for (size_t i = 0; i < record.events.count; i++) {
         const uint8_t kind = events[i].kind;
-        const bool is_first = i == 0 || events[i - 1].kind != EV_EVENT_TAKEN;
-        if (kind == EV_EVENT_TAKEN && is_first) /* tasks side by side take it together */
+        if (kind == EV_EVENT_TAKEN && is_another(events, i))
             taken(page, record.run, &events[i]);
         if (kind == EV_WORKFLOW_COMPLETED || kind == EV_WORKFLOW_FAULTED ||
             kind == EV_WORKFLOW_TERMINATED || kind == EV_WORKFLOW_CANCELLED)

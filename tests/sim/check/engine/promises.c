@@ -6,6 +6,7 @@
 
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/check/engine/id_queues.h"
+#include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "workflow/rows/state.h"
@@ -133,17 +134,19 @@ static void run_started(const struct page *page, struct id128 run)
         promises->stories =
             must_resize(promises->stories, promises->story_capacity * sizeof *promises->stories);
     }
-    struct story story = {.run = run,
-                          .request = row.request,
-                          .has_parent = !id128_is_none(row.parent.run),
-                          .is_queued = run_is_queued(&row),
-                          .is_scheduled = row.is_scheduled,
-                          .is_in_ledger =
-                              bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
-                          .has_items = bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)) ||
-                                       bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_FAMILY)),
-                          .is_doubted = bytes_equal(row.definition, BYTES_LITERAL(SIM_DOUBTED)),
-                          .is_awaited = row.parent.step != 0};
+    const bool is_function = bytes_equal(row.definition, BYTES_LITERAL(SIM_FUNCTION));
+    struct story story = {
+        .run = run,
+        .request = row.request,
+        .has_parent = !id128_is_none(row.parent.run),
+        .is_queued = run_is_queued(&row),
+        .is_scheduled = row.is_scheduled,
+        .is_in_ledger = bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
+        .is_function = is_function,
+        .has_items = is_function || bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)) ||
+                     bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_FAMILY)),
+        .is_doubted = bytes_equal(row.definition, BYTES_LITERAL(SIM_DOUBTED)),
+        .is_awaited = row.parent.step != 0};
     snprintf(story.workflow_id, sizeof story.workflow_id, "%.*s", (int)row.workflow_id.size,
              (const char *)row.workflow_id.data);
     for (size_t i = 0; i < promises->story_count; i++) {
@@ -300,6 +303,14 @@ static void unwanted_check(const struct page *page, const struct story *story,
                  (ull)page->index, story->workflow_id);
 }
 
+/* A cancelled function gets turns, and may run the steps that it starts in them. */
+static bool is_clean_up(const struct story *story, const struct journal_event *event)
+{
+    const struct bytes name = sim_task_name(event->task);
+    return story->is_function &&
+           (bytes_equal(name, BYTES_LITERAL("turn")) || bytes_equal(name, BYTES_LITERAL("tidy")));
+}
+
 static void step_handed_out(const struct page *page, struct story *story,
                             const struct journal_event *event)
 {
@@ -318,9 +329,10 @@ static void step_handed_out(const struct page *page, struct story *story,
         child->unwanted_us = 0;
         child->is_unwanted_in_pause = false;
     }
-    unwanted_check(page, story, step);
+    if (!is_clean_up(story, event))
+        unwanted_check(page, story, step);
     step->is_at_most_once = row.is_at_most_once;
-    if (story->is_paused || (story->is_cancelled && !step->is_undo))
+    if (story->is_paused || (story->is_cancelled && !step->is_undo && !is_clean_up(story, event)))
         sim_fail(page->sim, "P9", "entry %llu hands out step %u of %s, which is %s",
                  (ull)page->index, (unsigned)step->number, story->workflow_id,
                  story->is_paused ? "paused" : "cancelled");
@@ -585,7 +597,7 @@ static void undo_captured(struct story *story, const struct journal_event *event
 {
     const struct bytes task = sim_task_name(event->task);
     const bool is_child = event->type.size > 0 && memchr(event->type.data, ':', event->type.size);
-    if (story->is_in_ledger)
+    if (story->is_in_ledger || story->is_function)
         return;
     if (!is_child) /* what is done again has one effect, but another run has its own */
         undo_forget(story, task, story->inherited_count);
@@ -601,7 +613,7 @@ static void undo_completed(const struct page *page, struct story *story,
                            const struct journal_event *event)
 {
     totals_count(&page->sim->totals, TOTAL_UNDONE);
-    if (story->is_in_ledger)
+    if (story->is_in_ledger || story->is_function)
         return;
     if (story->undo_count == 0 ||
         !bytes_equal(bytes_string(story->undos[story->undo_count - 1]), sim_task_name(event->task)))

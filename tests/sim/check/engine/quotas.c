@@ -143,7 +143,9 @@ static bool is_successor(const struct page *page, const struct entry *entry,
                          const struct run_row *new_run)
 {
     struct run_row run;
-    for (size_t i = 0; i < entry->write_count && page->sim->plan.has_signals; i++)
+    for (size_t i = 0;
+         i < entry->write_count && (page->sim->plan.has_signals || page->sim->plan.has_functions);
+         i++)
         if (entry->writes[i].table == TABLE_INSTANCE && !entry->writes[i].is_deleted &&
             !entry->writes[i].is_new &&
             run_row_read(entry->writes[i].value, page->arena, &run) == PAWL_OK &&

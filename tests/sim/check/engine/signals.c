@@ -42,7 +42,8 @@ static void event_check(struct sim *sim, unsigned long long index, uint64_t time
 void signals_entry(struct sim *sim, uint64_t index, const struct entry *entry)
 {
     struct arena arena = {.limit = 0};
-    for (size_t i = 0; i < entry->write_count && sim->plan.has_signals; i++) {
+    for (size_t i = 0; i < entry->write_count && (sim->plan.has_signals || sim->plan.has_functions);
+         i++) {
         const struct row_write *write = &entry->writes[i];
         struct journal_record record;
         if (write->table != TABLE_JOURNAL || write->is_deleted ||
@@ -74,7 +75,7 @@ void signals_end(struct sim *sim)
         char id[37];
         id128_format(intent->event_id, id);
         intent = sender_of(sim, bytes_string(id));
-        if (!intent->wants_reply && intent->consumed_count == 0)
+        if ((!intent->wants_reply || intent->own != NULL) && intent->consumed_count == 0)
             sim_fail(sim, "P7", "no run of %s has consumed an acknowledged signal with start",
                      intent->workflow_id);
         if (intent->wants_reply && intent->reply_count != intent->consumed_count)

@@ -1,0 +1,27 @@
+/* The workload `functions`: runs of the task pawl.code. */
+#ifndef PAWL_SIM_FUNCTIONS_H
+#define PAWL_SIM_FUNCTIONS_H
+
+#include "tests/sim/actors/workload.h"
+
+#define SIM_FUNCTION      "function"
+#define SIM_FUNCTION_TYPE SIM_FUNCTION ":1.0.0"
+/* Prefixes of workflow IDs. The runs of other IDs are children. */
+#define SIM_SAGA   "function-"
+#define SIM_ENTITY "signalled-function-"
+
+struct sim;
+
+void workload_add_functions(struct workload *workload, const struct random *root,
+                            const struct plan *plan);
+
+static inline bool functions_is_turn(const struct msg_handout *handout)
+{
+    return bytes_equal(handout->type, BYTES_LITERAL(SIM_FUNCTION_TYPE));
+}
+
+/* Adds the turn that the report of this assignment carries, if there is one. */
+void functions_script(struct sim *sim, const struct msg_handout *handout,
+                      struct step_script *script);
+
+#endif

@@ -1,0 +1,83 @@
+/* Starts sagas, which an operator disturbs, and signals entities, which nobody does. So the checker
+ * of signals can demand that each signal is consumed once, whatever the continuations. */
+#include <stdio.h>
+
+#include "tests/sim/actors/definitions.h"
+#include "tests/sim/functions/functions.h"
+
+enum { SAGA_COUNT = 6, SIGNAL_COUNT = 16, ENTITY_COUNT = 2, PAUSE_US_MAX = 1500000 };
+
+/* The effect ledger looks steps up by their paths. So a step with options of its own has the name
+ * of a call that tells the ledger what to expect. */
+static const char source[] =
+    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_FUNCTION ",\n"
+    "            version: '1.0.0', metadata: { pawl: { defaults: safe } } }\n"
+    "do:\n"
+    "- function:\n"
+    "    call: pawl.code\n"
+    "    with:\n"
+    "      cleanUpMs: 4000\n"
+    "      calls:\n"
+    "        plain: { call: a.one }\n"
+    "        tidy: { call: a.two }\n"
+    "        book: { call: d.book, metadata: { pawl: { compensate: { call: undo.cancel } } } }\n"
+    "        special:\n"
+    "          call: d.charge\n"
+    "          metadata: { pawl: { atMostOnce: true, compensate: { call: undo.refund } } }\n";
+
+static const struct sim_definition definition = {SIM_FUNCTION, source, source, false};
+
+/* Appends an intent, and prepares the one that follows it. */
+static void intent_chain(struct workload *workload, struct random *random, struct intent *intent)
+{
+    intent->event_id = intent->request = random_id(random);
+    *intent_add(workload) = *intent;
+    intent->after = workload->intent_count;
+}
+
+static void commands_add(struct workload *workload, struct random *random, struct intent intent)
+{
+    static const enum control_act acts[] = {CONTROL_CANCEL, CONTROL_CANCEL,    CONTROL_CANCEL,
+                                            CONTROL_PAUSE,  CONTROL_RETRY,     CONTROL_SKIP,
+                                            CONTROL_FORK,   CONTROL_TERMINATE, CONTROL_FORK};
+    intent.kind = REQUEST_CONTROL;
+    for (uint64_t left = random_below(random, 4); left > 0; left--) {
+        intent.at_us += random_below(random, PAUSE_US_MAX);
+        intent.act = acts[random_below(random, sizeof acts / sizeof acts[0])];
+        intent.step = (uint32_t)random_between(random, 1, 12);
+        intent_chain(workload, random, &intent);
+        if (intent.act != CONTROL_PAUSE)
+            continue;
+
+        intent.act = CONTROL_RESUME;
+        intent.at_us += random_below(random, PAUSE_US_MAX);
+        intent_chain(workload, random, &intent);
+    }
+}
+
+void workload_add_functions(struct workload *workload, const struct random *root,
+                            const struct plan *plan)
+{
+    struct random random = random_fork(root, 172);
+    struct intent deploy = {.kind = REQUEST_DEPLOY, .own = &definition};
+    if (!plan->has_functions)
+        return;
+    intent_chain(workload, &random, &deploy);
+
+    for (uint32_t i = 0; i < SAGA_COUNT + SIGNAL_COUNT; i++) {
+        const bool is_saga = i < SAGA_COUNT;
+        struct intent intent = deploy;
+        intent.kind = is_saga ? REQUEST_START : REQUEST_SIGNAL;
+        intent.starter = i % plan->starter_count;
+        intent.wants_reply = !is_saga && random_chance(&random, 500000);
+        intent.at_us = random_between(
+            &random, plan->start_from_us,
+            is_saga ? plan->start_until_us : (3 * plan->start_from_us + plan->start_until_us) / 4);
+        (void)snprintf(intent.workflow_id, sizeof intent.workflow_id, "%s%u",
+                       is_saga ? SIM_SAGA : SIM_ENTITY, is_saga ? i : i % ENTITY_COUNT);
+
+        intent_chain(workload, &random, &intent);
+        if (is_saga)
+            commands_add(workload, &random, intent);
+    }
+}

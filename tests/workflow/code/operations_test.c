@@ -1,0 +1,345 @@
+/* The operations of a function have the retries, compensations and repairs of other tasks. */
+#include "tests/workflow/code/function.h"
+
+static const struct msg_fault outage = {.status = 503, .effect = EFFECT_NONE};
+static const struct msg_fault declined = {
+    .status = 402, .detail = BYTES_INITIAL("declined"), .is_final = true, .effect = EFFECT_NONE};
+
+static const char *status_of(const char *id)
+{
+    return driver_show(id, ".status");
+}
+
+static const char *sleep_for(uint32_t id, uint64_t ms)
+{
+    return text("{'command': 'sleep', 'id': %u, 'until': %llu},", id,
+                (unsigned long long)(driven.now_us / 1000 + ms));
+}
+
+static const char *newest_type(void)
+{
+    return arena_string(&driven.lasting, driven.handouts[driven.handout_count - 1].handout.type);
+}
+
+/* ---- steps ---- */
+
+static void each_step_has_its_own_retry_policy(void **state)
+{
+    (void)state;
+    turn("w",
+         START WORK(1, ", 'retry': {'retries': 2, 'delayMs': 1000, 'factor': 3}")
+             WORK(2, ", 'retry': {'retries': 0}"),
+         "");
+    const struct bytes key = assigned("w", 1).handout.idempotency_key;
+    assert_false(bytes_equal(key, assigned("w", 2).handout.idempotency_key));
+
+    fail_step("w", 2, outage);
+    turn("w", ERROR(2), "");
+    for (uint32_t attempt = 1, delay_ms = 1000; attempt < 3; attempt++, delay_ms *= 3) {
+        fail_step("w", 1, outage);
+        driver_advance_ms(delay_ms - 1);
+        assert_string_equal(running("w"), "");
+        driver_advance_ms(1);
+        assert_int_equal(assigned("w", 1).handout.attempt, attempt + 1);
+        assert_true(bytes_equal(assigned("w", 1).handout.idempotency_key, key));
+    }
+    fail_step("w", 1, outage);
+    assert_string_equal(offered("w"), "error 1");
+}
+
+static void a_step_without_a_policy_has_the_safe_default(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, ", 'atMostOnce': true") WORK(3, ", 'timeoutMs': 500"), "");
+    fail_step("w", 1, outage);
+    fail_step("w", 2, (struct msg_fault){.status = 503, .effect = EFFECT_UNKNOWN});
+    turn("w", ERROR(2), "");
+
+    driver_advance_ms(5000);
+    assert_int_equal(assigned("w", 1).handout.attempt, 2);
+    assert_string_equal(offered("w"), "error 3");
+    assert_json(driver_show("w", "[.unknownSteps[].items]"), "[[2],[3]]");
+}
+
+static void a_call_of_the_definition_renders_its_arguments(void **state)
+{
+    (void)state;
+    driver_deploy(FUNCTION("2.0.0", "calls: { twice: { call: work, with: { n: '${ . * 2 }' } } }"));
+    driver_start("fn", "v", "null");
+    turn("v", START COMMAND("'step', 'id': 1, 'call': 'twice', 'arguments': 4, 'retry': {}"), "");
+    assert_true(bytes_equal(assigned("v", 1).handout.input, json("{'n': 8}")));
+}
+
+static void an_uncaught_error_is_an_incident_at_its_step(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ", 'source': 'orders.py:41'") WORK(2, ", 'retry': {}"), "");
+    fail_step("w", 1, declined);
+    turn("w", "", ", 'uncaught': 1");
+    assert_incident("w", "declined");
+    assert_json(driver_why("w", "[.waits[] | select(.incident) | [.task, .source, .items]]"),
+                "[['/do/0/function/w','orders.py:41',[1]]]");
+
+    control("w", CONTROL_RETRY);
+    assert_int_equal(assigned("w", 1).handout.attempt, 2);
+    carry("w", 1, RESULT(1));
+
+    fail_step("w", 2, declined);
+    turn("w", "", ", 'uncaught': 2");
+    const struct msg_control skip = {
+        .act = CONTROL_SKIP, .task = BYTES_INITIAL("w[2]"), .output = json("9")};
+    assert_int_equal(driver_control("w", skip), PAWL_OK);
+    assert_string_equal(driver_show("w", ".steps[-1].input.inputs[0].value"), "9");
+}
+
+static void giving_up_fails_the_run_and_a_retry_continues_it(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), "");
+    fail_step("w", 1, declined);
+    turn("w", "", ", 'uncaught': 1");
+    control("w", CONTROL_GIVE_UP);
+    assert_json(driver_show("w", "[.status, .fault.detail]"), "['faulted','declined']");
+    assert_json(driver_why("w", "[.waits[].because]"), "['failed']");
+
+    control("w", CONTROL_RETRY);
+    fail_step("w", 1, declined);
+    turn("w", ERROR(1) RETURN(1), "");
+    assert_json(status_of("w"), "'completed'");
+}
+
+/* ---- ends ---- */
+
+static void a_return_drains_steps_that_have_a_compensation(void **state)
+{
+    (void)state;
+    turn("w", text(START WORK(1, "") WORK(2, UNDOABLE) WORK(3, "") "%s", sleep_for(4, 9000)), "");
+    carry("w", 1, RESULT(1) RETURN(5));
+    assert_json(status_of("w"), "'running'");
+    assert_string_equal(running("w"), "work");
+
+    complete("w", 2);
+    assert_json(driver_show("w", "[.status, .output]"), "['completed',5]");
+}
+
+static void a_failure_keeps_its_compensations_for_a_cancel(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE), "");
+    carry("w", 1, RESULT(1) COMMAND("'fail', 'error': {'status': 422, 'detail': 'no stock'}"));
+    assert_json(driver_show("w", "[.status, .fault.status, .fault.detail]"),
+                "['faulted',422,'no stock']");
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_RETRY}),
+                     PAWL_E_CONFLICT);
+
+    control("w", CONTROL_CANCEL);
+    assert_string_equal(running("w"), "undo");
+    driver_complete();
+    assert_json(status_of("w"), "'cancelled'");
+}
+
+static void a_cancelled_operation_gives_no_input(void **state)
+{
+    (void)state;
+    turn("w", text(START WORK(1, "") WORK(2, UNDOABLE) WORK(3, "") "%s", sleep_for(4, 10)), "");
+    carry("w", 1,
+          RESULT(1) COMMAND("'cancel', 'id': 2") COMMAND("'cancel', 'id': 3")
+              COMMAND("'cancel', 'id': 4") COMMAND("'compensate', 'id': 5"));
+    driver_advance_ms(20);
+    assert_string_equal(running("w"), "work");
+
+    /* The compensation has waited for the cancelled step. */
+    complete("w", 2);
+    assert_true(bytes_equal(driven.handouts[driven.handout_count - 1].handout.input,
+                            json("{'input': 2, 'output': 2}")));
+    driver_complete();
+    assert_string_equal(offered("w"), "result 5");
+}
+
+static void a_commit_discards_compensations(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE), "");
+    carry("w", 1,
+          RESULT(1) COMMAND("'commit'") WORK(2, UNDOABLE)
+              COMMAND("'attributes', 'values': {'stage': 'paid'}"));
+    complete("w", 2);
+    assert_json(driver_show("w", "[.attributes, [.compensations[].input.input]]"),
+                "[{'stage':'paid'},[2]]");
+}
+
+static void a_cancel_drains_then_cleans_up_then_compensates(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, ""), "");
+    control("w", CONTROL_CANCEL);
+    assert_string_equal(running("w"), "work");
+
+    const struct msg_report outcome = {.turn = next_turn("w", RESULT(1) RETURN(1), "")};
+    assert_string_equal(report(assigned("w", 1), outcome), "stale");
+    assert_string_equal(offered("w"), "cancel");
+    turn("w", CANCELLED WORK(3, ""), "");
+    control("w", CONTROL_CANCEL);
+
+    carry("w", 3, RESULT(3) RETURN(1));
+    assert_string_equal(running("w"), "undo");
+    driver_complete();
+    assert_json(status_of("w"), "'cancelled'");
+}
+
+static void nothing_holds_up_a_cancel_for_long(void **state)
+{
+    (void)state;
+    control("w", CONTROL_CANCEL);
+    assert_json(status_of("w"), "'cancelled'");
+
+    for (int i = 0; i < 3; i++) {
+        const char *id = text("w%d", i);
+        driver_start("fn", id, "null");
+        turn(id, START WORK(1, UNDOABLE), "");
+        carry(id, 1, RESULT(1));
+        control(id, CONTROL_CANCEL);
+
+        if (i == 0)
+            fail_step(id, 0, declined);
+        if (i == 1)
+            turn(id, text(CANCELLED "%s", sleep_for(2, 90000)), "");
+        driver_advance_ms(i > 0 ? 60000 : 0);
+        assert_string_equal(newest_type(), "undo");
+        driver_complete();
+        assert_json(status_of(id), "'cancelled'");
+    }
+}
+
+/* ---- waits ---- */
+
+static void waits_do_not_queue_behind_steps(void **state)
+{
+    (void)state;
+    const char *events = START;
+    for (uint32_t id = 1; id <= 70; id++)
+        events = text("%s{'command': 'step', 'id': %u, 'type': 'work'},", events, id);
+    turn("w", text("%s%s" COMMAND("'cancel', 'id': 65"), events, sleep_for(71, 10)), "");
+    driver_advance_ms(10);
+    assert_string_equal(offered("w"), "result 71");
+
+    complete("w", 1);
+    assert_int_equal(driven.handouts[driven.handout_count - 1].handout.operation, 66);
+
+    events = RESULT(71);
+    for (uint32_t id = 72; id < 72 + 191; id++)
+        events = text("%s%s", events, sleep_for(id, 1000));
+    (void)report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", events, "")});
+    assert_incident("w", "at most 190 open operations");
+}
+
+static void a_listen_takes_the_published_event_that_correlates(void **state)
+{
+    (void)state;
+    turn("w", START COMMAND("'listen', 'id': 1, 'type': 'paid', 'correlate': {'data.id': 7}"), "");
+    assert_json(driver_why("w", "[.waits[].values.events]"),
+                "[[{'type':'paid','expected':[{'from':'.data.id','value':7}]}]]");
+
+    for (int id = 6; id <= 7; id++) {
+        assert_string_equal(offered("w"), "none");
+        const struct msg_publish event = {
+            .namespace_name = BYTES_INITIAL("test"),
+            .event = json(text("{'type': 'paid', 'data': {'id': %d}}", id))};
+        assert_int_equal(driver_decide((struct command){.kind = CMD_PUBLISH, .publish = event}),
+                         PAWL_OK);
+    }
+    assert_json(driver_show("w", ".steps[-1].input.inputs[0].value | [.type, .data.id]"),
+                "['paid',7]");
+}
+
+static void a_child_is_compensated_with_its_parent(void **state)
+{
+    (void)state;
+    turn("w",
+         START COMMAND("'child', 'id': 1, 'workflow': 'fn', 'arguments': 3")
+             COMMAND("'child', 'id': 2, 'workflow': 'nobody'"),
+         "");
+    const char *child = arena_string(&driven.lasting,
+                                     driven.handouts[driven.handout_count - 1].handout.workflow_id);
+    turn("w", ERROR(2), "");
+    turn(child, START WORK(1, UNDOABLE), "");
+    carry(child, 1, RESULT(1) RETURN(8));
+
+    assert_string_equal(driver_show("w", ".steps[-1].input.inputs[0].value"), "8");
+    turn("w", RESULT(1) COMMAND("'compensate', 'id': 3"), "");
+    assert_string_equal(running(child), "undo");
+    driver_complete();
+    assert_string_equal(offered("w"), "result 3");
+}
+
+/* ---- operators ---- */
+
+static void only_the_code_decides_where_the_run_goes(void **state)
+{
+    (void)state;
+    const struct msg_control commands[] = {
+        {.act = CONTROL_MOVE, .task = BYTES_INITIAL("function")},
+        {.act = CONTROL_SET, .variables = json("{'a': 1}")},
+        {.act = CONTROL_MIGRATE, .version = BYTES_INITIAL("2.0.0")},
+        {.act = CONTROL_FORK,
+         .task = BYTES_INITIAL("2"),
+         .version = BYTES_INITIAL("2.0.0"),
+         .new_id = BYTES_INITIAL("copy")},
+    };
+    driver_deploy(FUNCTION("2.0.0", ""));
+    turn("w", START WORK(1, ""), "");
+
+    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+        assert_int_equal(driver_control("w", commands[i]), PAWL_E_CONFLICT);
+        assert_true(bytes_equal(driven.decision.reason.name, BYTES_LITERAL("follows-function")));
+    }
+}
+
+static void a_fork_replays_the_recorded_turns(void **state)
+{
+    (void)state;
+    turn("w", text(START WORK(1, UNDOABLE) "%s%s", sleep_for(2, 900), sleep_for(3, 100)),
+         ", 'signals': ['go']");
+    carry("w", 1, RESULT(1));
+    driver_advance_ms(100);
+    turn("w", RESULT(3), "");
+    driver_signal("w", "{\"type\": \"go\"}");
+    turn("w",
+         text("{'input': 'signal', 'signal': '%s'}," WORK(4, ", 'retry': {}"), signal_name("w", 0)),
+         "");
+    carry("w", 4, RESULT(4) COMMAND("'fail'"));
+
+    const struct msg_control fork = {
+        .act = CONTROL_FORK, .task = BYTES_INITIAL("5"), .new_id = BYTES_INITIAL("copy")};
+    if (driver_control("w", fork) != PAWL_OK)
+        fail_msg("%s", driven.decision.diag.text);
+    const char *const turns = "[.events[] | select(.event == \"turn-accepted\").value][:4]";
+    assert_string_equal(driver_history("copy", turns), driver_history("w", turns));
+
+    carry("copy", 4, RESULT(4));
+    driver_advance_ms(800);
+    turn("copy", RESULT(2) RETURN(1), "");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        FUNCTION_TEST(each_step_has_its_own_retry_policy),
+        FUNCTION_TEST(a_step_without_a_policy_has_the_safe_default),
+        FUNCTION_TEST(a_call_of_the_definition_renders_its_arguments),
+        FUNCTION_TEST(an_uncaught_error_is_an_incident_at_its_step),
+        FUNCTION_TEST(giving_up_fails_the_run_and_a_retry_continues_it),
+        FUNCTION_TEST(a_return_drains_steps_that_have_a_compensation),
+        FUNCTION_TEST(a_failure_keeps_its_compensations_for_a_cancel),
+        FUNCTION_TEST(a_cancelled_operation_gives_no_input),
+        FUNCTION_TEST(a_commit_discards_compensations),
+        FUNCTION_TEST(a_cancel_drains_then_cleans_up_then_compensates),
+        FUNCTION_TEST(nothing_holds_up_a_cancel_for_long),
+        FUNCTION_TEST(waits_do_not_queue_behind_steps),
+        FUNCTION_TEST(a_listen_takes_the_published_event_that_correlates),
+        FUNCTION_TEST(a_child_is_compensated_with_its_parent),
+        FUNCTION_TEST(only_the_code_decides_where_the_run_goes),
+        FUNCTION_TEST(a_fork_replays_the_recorded_turns),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
