@@ -2,11 +2,12 @@
 
 import concurrent.futures
 import json
+import uuid
 
 from cluster import wait_until
 from gateway import Gateway
-from test_remote_workers import SHOP, Worker, report_of
 
+SHOP = '/v1/namespaces/shop'
 DEFINITION = {'document': {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'cart', 'version': '1.0.0',
                            'metadata': {'pawl': {'defaults': 'safe'}}},
               'do': [{'function': {'call': 'pawl.code'}}]}
@@ -14,11 +15,15 @@ START = {'input': 'start'}
 WAIT = {'Prefer': 'wait=30'}
 
 
+def held(step):
+    return {key: step[key] for key in ('fence', 'run', 'step')}
+
+
 class Carts:
     def __init__(self, test):
         test.cluster(1, worker_lease='10m').form()
         self.gateway = Gateway(test).start()
-        self.worker = Worker([self.gateway], 'cart:1.0.0')
+        self.worker, self.sequence = uuid.uuid4(), 0
         test.pawl_ok('def', 'deploy', '-', stdin=json.dumps(DEFINITION))
 
     def request(self, method, path, **named):
@@ -31,13 +36,23 @@ class Carts:
     def take(self):
         """Lists more types than a worker of libpawl can."""
         types = ['cart:1.0.0', *(f'other:{n}' for n in range(200))]
-        return self.worker.take(types=types)[0]
+
+        def poll():
+            self.sequence += 1
+            return self.post('poll', sequence=self.sequence, types=types, slots=1)['steps']
+
+        return wait_until('a step', poll)[0]
+
+    def post(self, action, **body):
+        response = self.request('POST', f'workers/{self.worker}/{action}', json=body)
+        assert response.status == 200, response.json
+        return response.json
 
     def turn(self, step, *events, **members):
         turn = {'number': step['input']['turn'] + 1, 'previous': step['input']['fence'],
                 'events': events, **members}
-        response = self.worker.post('reports', json={'reports': [report_of(step, turn=turn)]})
-        return response.json['results'][0]['turn']
+        report = {**held(step), 'outcome': 'completed', 'turn': turn}
+        return self.post('reports', reports=[report])['results'][0]['turn']
 
     def answer(self, *following, **command):
         step = self.take()
@@ -56,7 +71,6 @@ def check_clients_follow_a_continuation(carts, pool):
                         json=body, headers=WAIT)
     first = carts.take()
     result = pool.submit(carts.request, 'GET', f'runs/{first["run"]}/result', headers=WAIT)
-    wait_until('the run', lambda: carts.request('GET', 'workflows/a').status == 200)
 
     assert carts.turn(first, START, {'command': 'continue'}) == 'accepted'
     assert carts.turn(carts.take(), START, signals=['add']) == 'accepted'
@@ -82,9 +96,8 @@ def check_the_deepest_signal_can_be_refused(carts, pool):
     assert (refusal.status, refusal.json['reason']) == (409, 'signal-refused')
     assert 'no amount' in refusal.json['detail']
 
-    step = carts.take()
-    turns = carts.worker.post('turns', json={key: step[key] for key in ('fence', 'run', 'step')})
-    assert turns.json['turns'][1]['events'][0]['value'] == event['data']
+    turns = carts.post('turns', **held(carts.take()))
+    assert turns['turns'][1]['events'][0]['value'] == event['data']
     assert carts.request('GET', 'workflows/b/history').status == 200
     assert carts.request('POST', 'workflows/b/terminate', json={}).status == 200
 

@@ -387,8 +387,8 @@ struct run_row {
     bool is_cancelling;         /* it drains, and is cancelled afterwards */
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
     struct list checkpoints;    /* struct checkpoint, oldest first */
-    uint64_t stored_bytes; /* of its rows in TABLE_JOURNAL and TABLE_VALUE, without their keys */
-    uint64_t since_index;  /* the first log entry whose events `since: run` considers; 0: all */
+    uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
+    uint64_t since_index; /* the first log entry whose events `since: run` considers; 0: all */
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
     struct list code;                /* one struct code_row if it follows a function; else empty */
 };

@@ -1,4 +1,4 @@
-/* Shortens the answers about a run of the task pawl.code, whose turn steps say nothing to people. */
+/* Shortens the answers about a run of the task pawl.code by leaving out its turn steps. */
 #ifndef PAWL_CLI_CODE_TURNS_H
 #define PAWL_CLI_CODE_TURNS_H
 
@@ -6,7 +6,7 @@
 
 /* Returns whether the step of `show`, or the history event, is about a turn step that went well. */
 bool turns_is_routine(struct bytes step_or_event);
-/* Appends a history event. A turn becomes a line such as "result 1; step 2 ship (orders.py:41)". */
+/* Appends a history event. A turn becomes a line such as "result 1; step 2 ship (FILE:41)". */
 void turns_event_pack(struct bytes event, struct buffer *out);
 /* Appends an answer of `show` without its routine steps. Returns false if it has none. */
 bool turns_show_pack(struct bytes answer, struct buffer *out);

@@ -1,4 +1,4 @@
-/* Plays the worker of the function `fn` in the driver's world. JSON texts may have single quotes. */
+/* Plays the worker of the function `fn` in the driver's world. JSON may have single quotes. */
 #ifndef PAWL_TESTS_WORKFLOW_CODE_FUNCTION_H
 #define PAWL_TESTS_WORKFLOW_CODE_FUNCTION_H
 
@@ -40,7 +40,7 @@ struct bytes json(const char *source);
 struct world_handout assigned(const char *id, uint32_t operation);
 /* Returns "accepted", "stale", "" for a report without a turn, or the name of an error. */
 const char *report(struct world_handout step, struct msg_report outcome);
-/* Returns the turn that follows the last accepted one. `members` is empty or starts with a comma. */
+/* Returns the turn after the last accepted one. `members` is empty or starts with a comma. */
 struct bytes next_turn(const char *id, const char *events, const char *members);
 
 /* These assert that the turn is accepted. The second one completes a step with its arguments. */

@@ -47,6 +47,8 @@ static void start_follow(const struct book_page *page, const struct task *task)
         is_in_loop |= has_key(around, "for");
         page->run->compensates_widely |= has_key(around, "fork") && around->index >= scope->index;
     }
+    /* Like a fork, a function has steps that complete while it compensates. */
+    page->run->compensates_widely |= page->definition->is_code && task->index != 0;
     page->run->owes_all |= task->index == 0;
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
         if (!book_is_inside(entry->task, pointer))

@@ -138,6 +138,7 @@ class Wait(TypedDict):
     step: NotRequired[int]
     attempt: NotRequired[int]
     incident: NotRequired[int]
+    source: NotRequired[str]
     items: NotRequired[list[int]]
     since: NotRequired[str]
     dueAt: NotRequired[str]
@@ -197,6 +198,7 @@ HistoryEventType = Literal[
     "incident-resolved", "operator-request", "listen-started", "event-received",
     "event-consumed", "event-dropped", "event-emitted", "start-rejected",
     "definition-deployed", "clock-jumped", "reply-sent", "event-forwarded", "drain-started",
+    "turn-accepted", "signal-refused",
 ]
 
 
@@ -399,6 +401,8 @@ class Workflow(TypedDict):
     parentRun: NotRequired[str]
     queuedBehind: NotRequired[str]
     nextRun: NotRequired[str]
+    continuedAs: NotRequired[str]
+    state: NotRequired[Any]
     priority: NotRequired[int]
     position: str
     dueAt: str | None

@@ -5,7 +5,9 @@
 #include "proto/text/json.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/sim.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/quota.h"
+#include "workflow/rows/topic.h"
 
 typedef unsigned long long ull;
 
@@ -58,6 +60,20 @@ static bool quota_get(const struct sim *sim, uint64_t index, struct quota_row *r
 
 /* ---- counted ---- */
 
+/* Returns the bytes that count of a row in TABLE_TAKEN: those of a turn, or of a reply. */
+static size_t taken_size(const struct page *page, struct id128 run, const struct row *row)
+{
+    const struct bytes value = row->value, turn = key_code_turn(page->arena, run, 0);
+    if (bytes_have_prefix(row->key, bytes_of(turn.data, turn.size - sizeof(uint64_t))))
+        return value.size;
+
+    /* A detached step leaves a sum of 8 bytes and an outcome. No reply here looks like that. */
+    const bool is_sum = value.size == 8 || (value.size > 8 && value.data[8] < ' ');
+    const bool is_answer =
+        value.size > 0 && (value.data[0] == REPLY_SENT || value.data[0] == REPLY_REFUSED);
+    return is_answer && !is_sum ? value.size - 1 : 0;
+}
+
 static void row_count(const struct page *page, enum row_table table, const struct row *row,
                       struct quota_use *use)
 {
@@ -75,7 +91,8 @@ static void row_count(const struct page *page, enum row_table table, const struc
         run.status == RUN_FORGOTTEN || !bytes_equal(run.namespace_name, space))
         return;
     use->open_count += table == TABLE_INSTANCE && run_status_is_open(run.status);
-    use->stored_bytes += (int64_t)row->value.size;
+    use->stored_bytes +=
+        (int64_t)(table == TABLE_TAKEN ? taken_size(page, link.run, row) : row->value.size);
 }
 
 static void table_count(const struct page *page, enum row_table table, struct quota_use *use)
@@ -103,6 +120,7 @@ static void count_check(const struct page *page)
     table_count(page, TABLE_INSTANCE, &use);
     table_count(page, TABLE_VALUE, &use);
     table_count(page, TABLE_JOURNAL, &use);
+    table_count(page, TABLE_TAKEN, &use);
     const bool is_more = said->open_count > use.open_count || said->stored_bytes > use.stored_bytes;
     const bool is_less = said->open_count < use.open_count || said->stored_bytes < use.stored_bytes;
     if (is_more || (is_less && quota_is_counted(&page->after)))

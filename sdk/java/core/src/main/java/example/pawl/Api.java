@@ -152,9 +152,6 @@ public final class Api {
   public record FeedPage(List<FeedEvent> events, String next, boolean hasMore,
       @Nullable String missingUpToIndex, @Nullable String restoredToIndex) {}
 
-  /** The schema FileReference. */
-  public record FileReference(String $file, String name, String type, long size, String sha256) {}
-
   /** The schema FinishedStep. */
   public record FinishedStep(String run, String workflowId, boolean repeated) {}
 
@@ -195,20 +192,12 @@ public final class Api {
   /** The schema HumanTask. */
   public record HumanTask(String id, String namespace, String title, Instant openedAt,
       @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
-      @Nullable Object form, @Nullable List<String> requiredToReject,
-      @Nullable RequestDetails request) {
+      @Nullable Object form, @Nullable List<String> requiredToReject) {
     /** Sets the components of later releases to null or false. */
     public HumanTask(String id, String namespace, String title, Instant openedAt,
         @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
         @Nullable Object form) {
-      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null, null);
-    }
-
-    /** Sets the components of later releases to null or false. */
-    public HumanTask(String id, String namespace, String title, Instant openedAt,
-        @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
-        @Nullable Object form, @Nullable List<String> requiredToReject) {
-      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, null);
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null);
     }
   }
 
@@ -275,16 +264,6 @@ public final class Api {
   public record Repair(String operation, String when, @Nullable String needs,
       @Nullable Object request) {}
 
-  /** The schema RequestDecision. */
-  public record RequestDecision(String title, String actor, Instant decidedAt, long round,
-      @Nullable Object answer, @Nullable String label, @Nullable String reason) {}
-
-  /** The schema RequestDetails. */
-  public record RequestDetails(String id, String namespace, String definition, String title,
-      String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
-      @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
-      @Nullable List<RequestDecision> decisions, boolean truncated) {}
-
   /** The schema SetWarning. */
   public record SetWarning(String reason, String message) {}
 
@@ -324,8 +303,8 @@ public final class Api {
       @Nullable List<Long> items, @Nullable Instant since, @Nullable Instant dueAt,
       @Nullable String actor, @Nullable String detail, @Nullable Object progress,
       @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers,
-      @Nullable Map<String, Object> values, @Nullable String effect, @Nullable List<String> keys,
-      @Nullable List<Repair> repairs) {
+      @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
+      @Nullable List<String> keys, @Nullable List<Repair> repairs) {
     /** Sets the components of later releases to null or false. */
     public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
         @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
@@ -333,7 +312,7 @@ public final class Api {
         @Nullable String actor, @Nullable String detail, @Nullable Object progress,
         @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
-          detail, progress, log, pendingCompensations, workers, null, null, null, null);
+          detail, progress, log, pendingCompensations, workers, null, null, null, null, null);
     }
   }
 
@@ -354,7 +333,7 @@ public final class Api {
       List<Compensation> compensations, List<WorkflowIncident> incidents,
       @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
-      @Nullable RequestDetails request) {
+      @Nullable String continuedAs, @Nullable Object state) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -369,7 +348,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null);
+          incidents, omitted, null, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -387,7 +366,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, loops, unknownOutcomes, unknownSteps, null);
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null);
     }
   }
 
@@ -422,15 +401,14 @@ public final class Api {
   public record WorkflowSummary(String namespace, String workflowId, String run, String definition,
       String version, String status, Instant startedAt, @Nullable Instant finishedAt,
       @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
-      @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
-      @Nullable List<String> unknownKeys) {
+      @Nullable String errorMessage, @Nullable List<String> unknownKeys) {
     /** Sets the components of later releases to null or false. */
     public WorkflowSummary(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
         @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
         @Nullable String errorMessage) {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
-          attributes, tasks, errorMessage, null, null, null);
+          attributes, tasks, errorMessage, null);
     }
   }
 }
