@@ -335,7 +335,7 @@ def test_the_exception_of_a_mock_states_what_a_cluster_does():
 
 
 @pytest.mark.parametrize(("declare", "message"), [
-    (lambda: pawl.step("sleep"), "cannot be named"),
+    (lambda: pawl.workflow("w", "1.0.0", uses=[pawl.step("sleep")])(adding), "cannot be named"),
     (lambda: pawl.step(adding), "name the step"),
     (lambda: pawl.workflow("w", "1.0.0", uses=[a, pawl.signal("a")])(adding), "two items"),
     (lambda: pawl.workflow("w", "1.0.0", uses=[declared(adding)])(adding), "which is no step"),

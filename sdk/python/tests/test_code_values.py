@@ -13,7 +13,7 @@ import pydantic
 import pytest
 
 import pawl
-from pawl._code.delivery import Warnings
+from pawl._declared.delivery import Warnings
 from pawl._code.execution import Execution
 from pawl._values import conversion, convert, to_json
 from pawl.testing import run

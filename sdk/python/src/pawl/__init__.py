@@ -5,23 +5,36 @@ from typing import TYPE_CHECKING
 
 from pawl._async_client import AsyncClient, AsyncEventFeed, AsyncWorkflow
 from pawl._client import Client, EventFeed, Workflow
-from pawl._code.context import Context
-from pawl._code.declarations import (
+from pawl._code.workflow import WorkflowFunction, workflow
+from pawl._declared.declarations import (
     Decision,
     DeclaredChild,
+    DeclaredEvent,
     DeclaredHuman,
     DeclaredSignal,
     DeclaredStep,
-    WorkflowFunction,
+    DeclaredUpdate,
+    Retry,
     child,
+    event,
     human,
     signal,
     step,
-    workflow,
+    update,
 )
-from pawl._code.operations import Operation, StepFailed, WorkflowCodeError
-from pawl._errors import Effect, FeedGap, PawlError, StepCancelled, StepError, WorkflowFailed
+from pawl._declared.operations import Operation, StepFailed, WorkflowCodeError
+from pawl._errors import (
+    Effect,
+    FeedGap,
+    PawlError,
+    Rejected,
+    StepCancelled,
+    StepError,
+    WorkflowFailed,
+)
 from pawl._files import FileReference
+from pawl._function.context import Context
+from pawl._function.declaration import Function, Schedule, function
 from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
 from pawl._shapes import register_shapes
@@ -39,16 +52,22 @@ __all__ = [
     "Context",
     "Decision",
     "DeclaredChild",
+    "DeclaredEvent",
     "DeclaredHuman",
     "DeclaredSignal",
     "DeclaredStep",
+    "DeclaredUpdate",
     "Definition",
     "Effect",
     "EventFeed",
     "FeedGap",
     "FileReference",
+    "Function",
     "Operation",
     "PawlError",
+    "Rejected",
+    "Retry",
+    "Schedule",
     "Step",
     "StepCancelled",
     "StepError",
@@ -61,11 +80,14 @@ __all__ = [
     "WorkflowFunction",
     "add_log_fields",
     "child",
+    "event",
+    "function",
     "human",
     "log_fields",
     "register_shapes",
     "signal",
     "step",
+    "update",
     "workflow",
 ]
 

@@ -12,12 +12,24 @@ import time
 import urllib.parse
 import uuid
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Generic, Literal, Self, TypedDict, TypeVar, Unpack, overload
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    Generic,
+    Literal,
+    Self,
+    TypedDict,
+    TypeVar,
+    Unpack,
+    cast,
+    overload,
+)
 
 import httpx
 
 from pawl import types as api
 from pawl._combiner import AsyncCombiner
+from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, signal_of
 from pawl._errors import FeedGap, PawlError, StepError
 from pawl._files import FileReference, download_request, upload_request
 from pawl._gateways import Gateways, Request, Settings, segment
@@ -83,6 +95,13 @@ class _ControlOptions(TypedDict, total=False):
 
 def _given(**members: Any) -> dict[str, Any]:
     return {name: value for name, value in members.items() if value is not None}
+
+
+def _with_start(
+    event: dict[str, Any], definition: str | Definition[Any, Any], version: str | None, input: Any
+) -> dict[str, Any]:
+    input = to_json(input, types_of(definition)[0])
+    return _given(definition=name_of(definition), version=version, input=input, event=event)
 
 
 def _deadline(timeout: float | None) -> float:
@@ -553,7 +572,7 @@ class AsyncWorkflow(Generic[_Output]):
 
     async def signal(
         self,
-        type: str,
+        type: str | DeclaredSignal[Any],
         data: Any = None,
         *,
         id: str | None = None,
@@ -563,16 +582,16 @@ class AsyncWorkflow(Generic[_Output]):
         """Send an event to this workflow, which keeps it until it listens for it."""
         answer: api.EventReceipt = await self._client._request(
             "signal", "POST", f"{self._path}/signals",
-            _given(type=type, data=data, id=id, source=source), idempotency_key=idempotency_key,
+            signal_of(type, data) | _given(id=id, source=source), idempotency_key=idempotency_key,
         )
         return answer
 
     async def signal_with_start(
         self,
-        type: str,
+        type: str | DeclaredSignal[Any],
         data: Any = None,
         *,
-        definition: str,
+        definition: str | Definition[Any, Any],
         input: Any = None,
         version: str | None = None,
         id: str | None = None,
@@ -583,11 +602,10 @@ class AsyncWorkflow(Generic[_Output]):
 
         A run that completes or fails before it consumes the event passes it to a new run.
         """
-        event = _given(type=type, data=data, id=id, source=source)
+        event = signal_of(type, data) | _given(id=id, source=source)
         answer: api.EventReceipt = await self._client._request(
             "signal-with-start", "POST", f"workflows/{segment(self.id)}/signal-with-start",
-            _given(definition=definition, version=version, input=input, event=event),
-            idempotency_key=idempotency_key,
+            _with_start(event, definition, version, input), idempotency_key=idempotency_key,
         )
         return answer
 
@@ -606,12 +624,51 @@ class AsyncWorkflow(Generic[_Output]):
         Raises PawlError with the code `CONFLICT` if the run finishes first, and with `TIMEOUT`
         after about `timeout` seconds. A call with the error's `idempotency_key` waits again.
         """
-        key, deadline, pacer = idempotency_key or str(uuid.uuid4()), _deadline(timeout), Pacer()
         event = _given(type=type, data=data, id=id, source=source)
+        return await self._ask(f"{self._path}/signals", event, timeout, idempotency_key)
+
+    async def update(
+        self, update: DeclaredUpdate[Input, _T], data: Input, *, timeout: float | None = None,
+        idempotency_key: str | None = None,
+    ) -> _T:
+        """Send an update to this function, and return the reply of its handler.
+
+        Raises Rejected if the handler rejects the update, and otherwise as `signal_and_wait` does.
+        """
+        path, event = f"{self._path}/signals", signal_of(update, data)
+        reply = await self._ask(path, event, timeout, idempotency_key)
+        return cast(_T, convert(reply, update._reply_type, "reply"))
+
+    async def update_with_start(
+        self, update: DeclaredUpdate[Input, _T], data: Input, *,
+        definition: str | Definition[Any, Any], input: Any = None, version: str | None = None,
+        timeout: float | None = None, idempotency_key: str | None = None,
+    ) -> _T:
+        """Like `update`, but start `definition` first if this ID has no open run."""
+        path = f"workflows/{segment(self.id)}/signal-with-start"
+        body = _with_start(signal_of(update, data), definition, version, input)
+        reply = await self._ask(path, body, timeout, idempotency_key)
+        return cast(_T, convert(reply, update._reply_type, "reply"))
+
+    @overload
+    async def state(self) -> Any: ...
+
+    @overload
+    async def state(self, type: type[_T]) -> _T | None: ...
+
+    async def state(self, type: Any = Any) -> Any:
+        """Return what the function exposes, or None before it has. This needs no worker."""
+        state = (await self._client._request("state", "GET", self._path)).get("state")
+        return None if state is None else convert(state, type, "state")
+
+    async def _ask(
+        self, path: str, body: Any, timeout: float | None, idempotency_key: str | None
+    ) -> Any:
+        key, deadline, pacer = idempotency_key or str(uuid.uuid4()), _deadline(timeout), Pacer()
         while True:
             remaining = deadline - time.monotonic()
             answer = await self._client._request(
-                "signal-and-wait", "POST", f"{self._path}/signals", event, query={"reply": True},
+                "signal-and-wait", "POST", path, body, query={"reply": True},
                 wait=_WAIT, idempotency_key=key, until=deadline,
             )
             if answer["replied"]:

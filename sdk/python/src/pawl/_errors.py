@@ -59,6 +59,10 @@ class WorkflowFailed(PawlError):
         return self.response.get("error") or {}
 
 
+class Rejected(PawlError):
+    """Raise this in the handler of an update to reject it. Its sender gets the same exception."""
+
+
 class FeedGap(PawlError):
     """The event feed is not continuous at the cursor. Iterate again to continue after the gap.
 

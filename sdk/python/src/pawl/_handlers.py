@@ -72,7 +72,7 @@ def invalid_result(job: Job, reason: str) -> bytes:
     return job.encode_report("failed", error=problem(error))
 
 
-def _completed(job: Job, handler: Handler, output: Any) -> bytes:
+def completed(job: Job, handler: Handler, output: Any) -> bytes:
     job.has_succeeded = True
     if job.step.detached:
         return job.encode_report("detached")
@@ -86,7 +86,7 @@ def _completed(job: Job, handler: Handler, output: Any) -> bytes:
     return report
 
 
-def _failed(job: Job, error: BaseException) -> bytes | None:
+def failed(job: Job, error: BaseException) -> bytes | None:
     step = job.step
     if step.cancelled:
         return None
@@ -99,10 +99,17 @@ def _failed(job: Job, error: BaseException) -> bytes | None:
         return invalid_result(job, f"is a malformed {type(error).__name__}: {cause}")
 
 
+def _finish(job: Job, report: bytes | None) -> None:
+    if job.on_result and report and job.has_succeeded:
+        job.on_result(job, report)
+    else:
+        job.held.finish(job, report)
+
+
 def _fail_cancelled(job: Job, error: BaseException) -> None:
     """Fail a step whose task was cancelled, unless the worker is stopping and hands it over."""
     if not job.held.is_draining and job.held.reclaim(job):
-        job.held.finish(job, _failed(job, error))
+        job.held.finish(job, failed(job, error))
 
 
 class Executor:
@@ -133,7 +140,7 @@ class Executor:
     def submit(self, jobs: list[Job]) -> None:
         coroutines = []
         for job in jobs:
-            if self._handlers[job.step.type].is_async:
+            if (job.handler or self._handlers[job.step.type]).is_async:
                 coroutines.append(job)
             else:
                 self._queue.put(job)
@@ -168,14 +175,14 @@ class Executor:
     def _run_function(self, job: Job) -> None:
         if job.held.begin(job):
             current_step.set(job.step)
-            handler = self._handlers[job.step.type]
+            handler = job.handler or self._handlers[job.step.type]
             middleware = self._middleware if handler.has_middleware else ()
             report: bytes | None
             try:
-                report = _completed(job, handler, around(middleware, job.step, handler.call))
+                report = completed(job, handler, around(middleware, job.step, handler.call))
             except BaseException as error:
-                report = _failed(job, error)
-            job.held.finish(job, report)
+                report = failed(job, error)
+            _finish(job, report)
 
     def _create_tasks(self, jobs: list[Job]) -> None:
         for job in jobs:
@@ -194,7 +201,7 @@ class Executor:
                 report: bytes | None
                 try:
                     output = await around_async(self._middleware, job.step, handler.call)
-                    report = _completed(job, handler, output)
+                    report = completed(job, handler, output)
                 except BaseException as error:
                     is_external = task.cancelling() and not job.step.cancelled
                     if is_external and job.held.is_draining:
@@ -204,5 +211,5 @@ class Executor:
                         job.held.finish(job, None)
                         task.get_loop().call_later(_STOP_DELAY_MAX, _fail_cancelled, job, error)
                         return
-                    report = _failed(job, error)
-                job.held.finish(job, report)
+                    report = failed(job, error)
+                _finish(job, report)

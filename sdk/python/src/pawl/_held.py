@@ -28,8 +28,9 @@ class Job:
     """A step with the worker's bookkeeping."""
 
     __slots__ = (
-        "batch_max", "has_succeeded", "held", "interrupt", "is_rejected", "is_revoked", "number",
-        "report", "state", "step",
+        "answer", "batch_max", "handler", "has_succeeded", "held", "interrupt", "is_rejected",
+        "is_revoked", "now", "number", "on_release", "on_result", "operation", "received_at",
+        "report", "report_alone", "state", "step",
     )
 
     def __init__(self, held: "HeldSteps", step: dict[str, Any]) -> None:
@@ -50,6 +51,16 @@ class Job:
         self.is_revoked = False
         self.is_rejected = False  # the gateway has rejected a report of this step
         self.interrupt: Callable[[], object] | None = None  # cancels a coroutine
+        self.answer: dict[str, Any] = {}  # to the report
+
+        # These concern only the steps of a function.
+        self.operation: int | None = step.get("operation")
+        self.now: int = step.get("now", 0)  # the cluster's milliseconds at `received_at`
+        self.received_at = time.monotonic()
+        self.handler: Any = None  # replaces the handler of the step type
+        self.report_alone = b""  # `report` without its turn
+        self.on_result: Callable[[Job, bytes], None] | None = None  # must call `finish`
+        self.on_release: list[Callable[[], None]] = []  # must not call HeldSteps
 
     def encode_report(self, outcome: str, **members: Any) -> bytes:
         step = self.step
@@ -69,6 +80,7 @@ class HeldSteps:
         """`on_idle` is called when a draining worker may have nothing left to wait for."""
         self._on_idle = on_idle
         self.save: Callable[[Step[Any], int, Any], None] | None = None  # set by the session
+        self.read_turns: Callable[[Step[Any], int], Any] | None = None  # likewise
         self._lock = threading.Lock()
         self._has_reports = threading.Condition(self._lock)
         self._jobs: dict[str, Job] = {}
@@ -133,11 +145,20 @@ class HeldSteps:
             job.state = State.RUNNING
             return True
 
+    def watch(self, job: Job, on_release: Callable[[], None]) -> None:
+        """Call `on_release` once the worker no longer holds the step, which may be now."""
+        with self._lock:
+            job.on_release.append(on_release)
+            if self.is_closed or self._jobs.get(job.step.fence) is not job:
+                self._notify_release(job)
+
     def finish(self, job: Job, report: bytes | None) -> None:
         """Record that the handler has returned. `report` is None if it was cancelled."""
         with self._lock:
             job.interrupt = None
-            if job.is_revoked:
+            if self.is_closed:
+                self._notify_release(job)
+            elif job.is_revoked:
                 self._release(job)
             elif report is None:
                 job.state = State.ABANDONED
@@ -199,6 +220,8 @@ class HeldSteps:
             self.is_closed = True
             self._closing.set()
             self._has_reports.notify_all()
+            for job in self._jobs.values():
+                self._notify_release(job)
             started = [
                 fence for fence, job in self._jobs.items() if job.state is not State.RETURNING
             ]
@@ -209,8 +232,14 @@ class HeldSteps:
         self._reports.append(job)
         self._has_reports.notify()
 
+    @staticmethod
+    def _notify_release(job: Job) -> None:
+        while job.on_release:
+            job.on_release.pop()()
+
     def _release(self, job: Job) -> None:
         del self._jobs[job.step.fence]
         self._released.add(job.step.fence)
+        self._notify_release(job)
         if self.is_draining:
             self._on_idle()

@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from pawl._errors import PawlError, WorkflowFailed
+from pawl._errors import PawlError, Rejected, WorkflowFailed
 
 Form = Callable[[dict[str, Any]], bool]
 """Recognises the answer to a request."""
@@ -59,6 +59,12 @@ def _is_problem(value: Any) -> bool:
     return isinstance(value, dict) and all(isinstance(value.get(k), kinds[k]) for k in kinds)
 
 
+def error_class(problem: dict[str, Any]) -> type[PawlError]:
+    if problem.get("reason") == "signal-refused":
+        return Rejected
+    return WorkflowFailed if problem["code"] == "WORKFLOW_FAILED" else PawlError
+
+
 def decode(
     url: str, form: Form | None, status: int, headers: Mapping[str, str], body: bytes | bytearray
 ) -> Any:
@@ -77,7 +83,7 @@ def decode(
             raise PawlError(f"{url} answered with {kind}, and request() returns only JSON",
                             code="NETWORK", outcome="unknown", status=status)
     if status >= 400 and _is_problem(value):
-        raise (WorkflowFailed if value["code"] == "WORKFLOW_FAILED" else PawlError)(
+        raise error_class(value)(
             value.get("detail") or value.get("title", ""),
             code=value["code"],
             outcome=value["outcome"] if value["outcome"] in ("none", "accepted") else "unknown",

@@ -15,18 +15,18 @@ from typing import Any
 
 from pawl._errors import PawlError
 from pawl._gateways import Attempt, Gateways, Request, segment
-from pawl._handlers import Executor, invalid_result
+from pawl._handlers import invalid_result
 from pawl._held import HeldSteps, Job
 from pawl._logs import log
 from pawl._progress import SEND_INTERVAL, STEPS_MAX
-from pawl._responses import Form
+from pawl._responses import Form, having
 from pawl._retries import Backoff, Retries
 from pawl._step import Step
 from pawl._transport import Transport
 from pawl._values import encode
 
 _DEFAULT_LEASE = 10.0
-_SAVE_TIMEOUT = 30.0
+_REQUEST_TIMEOUT = 30.0
 _STEP_MEMBERS = frozenset(
     ("fence", "run", "step", "type", "attempt", "idempotencyKey", "namespace", "workflowId")
 )
@@ -67,7 +67,7 @@ class Session:
         gateways: Gateways,
         token: str,
         held: HeldSteps,
-        executor: Executor,
+        submit: Callable[[list[Job]], None],
         description: dict[str, Any],
         on_failure: Callable[[Exception], object],
     ) -> None:
@@ -79,12 +79,12 @@ class Session:
         self.error: PawlError | None = None  # of the last poll, if it failed on every gateway
         self._gateways = gateways
         self._transport = Transport(gateways)
-        self._executor = executor
+        self._submit = submit
         self._description = description | {"host": socket.gethostname(), "pid": os.getpid()}
         self._on_failure = on_failure
         self._path = f"/v1/namespaces/{segment(gateways.namespace)}/workers/{uuid.uuid4()}"
         self._lease = _DEFAULT_LEASE
-        held.save = self._save
+        held.save, held.read_turns = self._save, self._read_turns
 
     def start(self) -> None:
         for name, loop in (("pawl-poll", self._poll), ("pawl-report", self._report),
@@ -116,13 +116,19 @@ class Session:
     def _save(self, step: Step[Any], sequence: int, value: Any) -> None:
         body = encode({"fence": step.fence, "run": step.run, "step": step._number,
                        "sequence": sequence, "value": value})
-        request = Request("POST", f"{self._path}/checkpoint", body)
-        retries = Retries(self._gateways, request, self.token, _SAVE_TIMEOUT)
+        self._request("checkpoint", body)
+
+    def _read_turns(self, step: Step[Any], after: int) -> Any:
+        body = encode({"fence": step.fence, "run": step.run, "step": step._number, "after": after})
+        return self._request("turns", body, having("turns", "count"))
+
+    def _request(self, route: str, body: bytes, form: Form | None = None) -> Any:
+        request = Request("POST", f"{self._path}/{route}", body, form=form)
+        retries = Retries(self._gateways, request, self.token, _REQUEST_TIMEOUT)
         while True:
             attempt = retries.attempt()
             try:
-                self._transport.send(request, attempt)
-                return
+                return self._transport.send(request, attempt)
             except PawlError as error:
                 if _is_rejection(error) or self.held.is_closed:
                     raise
@@ -195,7 +201,7 @@ class Session:
             backoff.reset()
             self.has_served, self.is_rejected, self.error, may_wait = True, False, None, True
             self._lease = answer["leaseMs"] / 1000
-            self._executor.submit(self.held.polled(answer, sent_at))
+            self._submit(self.held.polled(answer, sent_at))
 
     def _poll_failed(self, error: PawlError, backoff: Backoff) -> None:
         if self.held.is_closed:
@@ -245,6 +251,7 @@ class Session:
         acknowledged: list[Job] = []
         again: list[Job] = []
         for job, result in zip(batch, results, strict=True):
+            job.answer = result
             (again if result.get("retryable") else acknowledged).append(job)
             if result["code"] not in ("OK", "STALE") and not result.get("retryable"):
                 log.error("the report of step %s of workflow %r was rejected: %s", job.step.type,
@@ -260,6 +267,10 @@ class Session:
             first, second = self._send_reports(batch[:half]), self._send_reports(batch[half:])
             return first[0] + second[0], first[1] + second[1]
         job = batch[0]
+        if job.report_alone:  # The turn may be at fault, and the result must count in any case.
+            job.report, job.report_alone = job.report_alone, b""
+            return self._send_reports(batch)
+
         if not job.has_succeeded or job.is_rejected:
             report = json.loads(job.report)
             if report.get("error", {}).pop("effect", None):  # Gateways before 0.5.0 reject it.

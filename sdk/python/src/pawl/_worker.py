@@ -16,9 +16,13 @@ from typing import Any, Literal, Self, TypeVar, overload
 import httpx
 
 from pawl._client import Client
-from pawl._code.declarations import WorkflowFunction
 from pawl._code.host import Host
+from pawl._code.workflow import WorkflowFunction
+from pawl._declared.declarations import DeclaredStep
 from pawl._errors import PawlError
+from pawl._function.declaration import Function as _Function
+from pawl._function.host import Host as FunctionHost
+from pawl._function.registry import Registry
 from pawl._gateways import Gateways, Settings
 from pawl._handlers import Executor, Handler
 from pawl._held import HeldSteps
@@ -60,7 +64,8 @@ class _Run:
         # Unlike a lock, a SimpleQueue may be used by a signal handler.
         self._changes: queue.SimpleQueue[None] = queue.SimpleQueue()
         self._own_loop = None
-        if loop is None and any(handler.is_async for handler in handlers.values()):
+        registry = worker._registry
+        if loop is None and (registry.functions or any(h.is_async for h in handlers.values())):
             loop = self._own_loop = asyncio.new_event_loop()
             threading.Thread(target=self._run_loop, name="pawl-loop", daemon=True).start()
         self._sessions: list[Session] = []
@@ -69,11 +74,13 @@ class _Run:
             handlers, tuple(worker._middleware), lambda: sum(len(s.held) for s in self._sessions),
             worker._concurrency, loop,
         )
+        self._functions = FunctionHost(registry, worker._cache_size, self._executor.submit, loop)
+        types = [*handlers, *registry.functions]
         self._description = {
-            "types": list(handlers), "slots": worker._concurrency, "program": worker._name,
+            "types": types, "slots": worker._concurrency, "program": worker._name,
             "version": worker._version,
         }
-        log.info("serving %s in namespace %s", ", ".join(handlers), gateways.namespace)
+        log.info("serving %s in namespace %s", ", ".join(types), gateways.namespace)
         self._open_session(token)
         threading.Thread(target=self._supervise, name="pawl-worker", daemon=True).start()
 
@@ -99,7 +106,7 @@ class _Run:
 
     def _open_session(self, token: str) -> None:
         held = HeldSteps(on_idle=lambda: self._changes.put(None))
-        session = Session(self._gateways, token, held, self._executor, self._description,
+        session = Session(self._gateways, token, held, self._functions.submit, self._description,
                           lambda error: self._fail(held, error))
         for previous in self._sessions[-1:]:
             session.has_served, session.error = previous.has_served, previous.error
@@ -164,6 +171,7 @@ class _Run:
             for session in self._sessions:
                 session.leave(_LEAVE_TIMEOUT)
             self._executor.close()
+            self._functions.close()
             self._host.close()
             if self._own_loop:
                 self._own_loop.call_soon_threadsafe(self._own_loop.stop)
@@ -207,8 +215,9 @@ class Worker:
     When it stops, handlers have `drain_timeout` seconds to finish. `name` and `version` appear in
     `pawl worker ls`.
 
-    The worker deploys and serves `workflows`, with the handlers of their steps, and keeps up to
-    `cache_size` suspended functions. Its start then waits until the cluster is reachable.
+    The worker deploys and serves `workflows`, and keeps up to `cache_size` suspended functions. Its
+    start then waits until the cluster is reachable. It serves the declared `steps` and those in any
+    `uses`, with their compensations.
 
     As a context manager, the worker runs in the background and drains at the end of the block.
     It installs no signal handlers then. With `async with`, coroutines run on the current loop.
@@ -227,7 +236,8 @@ class Worker:
         version: str = "",
         headers: Mapping[str, str] | None = None,
         http_client: httpx.Client | None = None,
-        workflows: Sequence[WorkflowFunction[Any, Any]] = (),
+        workflows: Sequence[WorkflowFunction[Any, Any] | _Function[Any, Any]] = (),
+        steps: Sequence[DeclaredStep[Any, Any]] = (),
         cache_size: int = 2000,
     ) -> None:
         if not 1 <= concurrency <= _CONCURRENCY_MAX:
@@ -245,15 +255,21 @@ class Worker:
         self._is_stop_pending = False
         self._early_signals = 0
         self._is_deploying = False
-        self._host = Host(workflows, cache_size, lambda: Client(
+        self._cache_size = cache_size
+        self._connect = lambda: Client(
             url, token=token, namespace=namespace, tls=tls, headers=headers, http_client=http_client
-        ))
+        )
+        with_uses = [each for each in workflows if not isinstance(each, _Function)]
+        self._host = Host(with_uses, cache_size, self._connect)
         for type, handler in self._host.handlers():
             self.step(type)(handler)
         for type in self._host.code_types:
             self._handlers[type].has_middleware = False
         for type, deliver in self._host.deliveries():
             self._handlers[type].deliver = deliver
+
+        functions = [each for each in workflows if isinstance(each, _Function)]
+        self._registry = Registry(functions, steps, self._handlers)
 
     @property
     def state(self) -> State:
@@ -381,7 +397,8 @@ class Worker:
         try:
             while self._is_deploying and not (self._is_stop_pending or self._early_signals):
                 try:
-                    return self._host.deploy()
+                    self._host.deploy()
+                    return self._registry.deploy(self._connect)
                 except Exception as error:
                     self._start_error = error
                     if not (isinstance(error, PawlError) and is_transient(error)):
@@ -392,7 +409,7 @@ class Worker:
             self._is_deploying = False
 
     async def _deploy_async(self) -> None:
-        if self._host.workflows:
+        if self._host.workflows or self._registry.functions:
             try:
                 await asyncio.to_thread(self._deploy)
             finally:
@@ -402,7 +419,7 @@ class Worker:
         if self._is_running():
             raise RuntimeError("the worker is already running")
         try:
-            if not self._handlers:
+            if not (self._handlers or self._registry.functions):
                 raise ValueError("the worker has no handlers; register one with @worker.step(TYPE)")
             self._run = _Run(self, loop)
         except Exception as error:

@@ -19,10 +19,11 @@ from typing import Any, TypeVar
 from pawl import types as api
 from pawl._client import Client
 from pawl._code.testing import FinishedRun, replay, run
+from pawl._function.testing import Sandbox, SandboxWorkflow, replay_open_runs
 from pawl._step import Step
 
 __all__ = ["DevCluster", "Namespace", "Reported", "dev_cluster", "make_step", "reported"]
-__all__ += ["FinishedRun", "replay", "run"]
+__all__ += ["FinishedRun", "Sandbox", "SandboxWorkflow", "replay", "replay_open_runs", "run"]
 
 _Input = TypeVar("_Input")
 # Enough of YAML, and thus of JSON, to find `namespace` in the mapping that is the value of a key.

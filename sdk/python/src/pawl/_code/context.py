@@ -1,20 +1,13 @@
-"""The first argument of a workflow function."""
+"""The methods of `Context` that only a workflow with `uses` has."""
 
-import datetime
-import hashlib
 from collections.abc import Sequence
 from typing import Any, Literal, TypeVar, overload
 
-from pawl._code.definition import Json
-from pawl._code.operations import Duration, Operation, milliseconds
+from pawl._declared.operations import Json, Operation
 
 A = TypeVar("A")
 B = TypeVar("B")
 C = TypeVar("C")
-
-
-def _nothing(_value: Any) -> None:
-    return None
 
 
 def _described(name: str, parts: Sequence[Operation[Any]]) -> list[Json]:
@@ -25,39 +18,7 @@ def _described(name: str, parts: Sequence[Operation[Any]]) -> list[Json]:
     return [{"operation": part.name, "arguments": part.arguments} for part in parts]
 
 
-class Context:
-    """Gives a function timers, concurrency and values that are the same in every replay."""
-
-    def __init__(self, version: str, workflow_id: str, seed: str) -> None:
-        self.version = version
-        self.workflow_id = workflow_id
-        self._seed = seed
-        self._count = 0
-        self._time = 0.0
-
-    @property
-    def now(self) -> datetime.datetime:
-        """When the last operation finished, or the run started, by the cluster clock."""
-        return datetime.datetime.fromtimestamp(self._time, datetime.UTC)
-
-    def random(self) -> float:
-        """Return a number from 0 to less than 1. It is not secret."""
-        self._count += 1
-        digest = hashlib.sha256(f"{self._seed}:{self._count}".encode()).digest()
-        return int.from_bytes(digest[:6]) / (1 << 48)
-
-    def sleep(self, duration: Duration) -> Operation[None]:
-        """Wait for a number of seconds or a timedelta."""
-        return Operation("sleep", milliseconds(duration), _nothing)
-
-    def compensate(self) -> Operation[None]:
-        """Run the pending compensations, in reverse order of completion."""
-        return Operation("compensate", None, _nothing)
-
-    def commit(self) -> Operation[None]:
-        """Discard the pending compensations."""
-        return Operation("commit", None, _nothing)
-
+class Combinators:
     @overload
     def all(self, a: Operation[A], b: Operation[B], /) -> Operation[tuple[A, B]]: ...
 

@@ -1,9 +1,8 @@
 """Generates the definition of a function. The TypeScript SDK generates the same one."""
 
 from collections.abc import Sequence
-from typing import Any
 
-Json = dict[str, Any]
+from pawl._declared.operations import Json, given
 
 PROTOCOL = 1
 PREFIX = "pawl-"
@@ -16,11 +15,7 @@ _OUTCOME = "{completed: $context.completed, error: $context.error, value: .}"
 _PAUSE = {"pawl": {"onFault": "pause"}}
 
 
-def given(**members: Any) -> Json:
-    return {name: value for name, value in members.items() if value is not None}
-
-
-def _call(use: Json) -> Json:
+def call_task(use: Json) -> Json:
     task = {"call": use["type"]}
     if "arguments" in use:
         task["with"] = use["arguments"]
@@ -74,7 +69,7 @@ def _fallible(use: Json, namespace: str, code: str, is_nested: bool) -> Json:
         if "retries" in use:
             transient = ".status == 408 or .status == 429 or .status >= 500"
             catch["retry"] = {"when": transient} | _retry(use["retries"])
-        task = {"try": [{name: _call(use)}], "catch": catch, "metadata": _PAUSE}
+        task = {"try": [{name: call_task(use)}], "catch": catch, "metadata": _PAUSE}
     completed = f'$context + {{completed: "{name}"}}'
     return task | {
         "export": {"as": f"if $context.caught then $context | {_POSITION} else {completed} end"}

@@ -10,21 +10,22 @@ import weakref
 from collections.abc import Coroutine, Iterable, Mapping, Sequence
 from typing import Any
 
-from pawl._code.context import Context
-from pawl._code.declarations import WorkflowFunction
-from pawl._code.definition import Json, given
-from pawl._code.delivery import Warnings, delivered
-from pawl._code.guards import FOREIGN, guarded, is_library
-from pawl._code.operations import (
+from pawl._code.guards import FOREIGN, guarded
+from pawl._code.timers import shortened
+from pawl._code.workflow import WorkflowFunction
+from pawl._declared.delivery import Warnings, delivered
+from pawl._declared.guards import is_library, source_line
+from pawl._declared.operations import (
+    Json,
     Operation,
     StepFailed,
     WorkflowCodeError,
     converter,
     created,
-    source_line,
+    given,
 )
-from pawl._code.timers import shortened
 from pawl._errors import StepError
+from pawl._function.context import Context
 from pawl._values import convert, to_json
 from pawl._values.comparison import changes, is_compatible
 from pawl._values.defaults import Defaults

@@ -11,19 +11,15 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from pawl._client import Client
-from pawl._code.declarations import Declaration, DeclaredStep, WorkflowFunction
-from pawl._code.definition import Json
-from pawl._code.delivery import (
-    COLLECTED_BYTES_MAX,
-    Warnings,
-    check_collected,
-    check_types,
-    delivered,
-)
+from pawl._code.delivery import COLLECTED_BYTES_MAX, check_collected, check_types
 from pawl._code.execution import Execution, journal
-from pawl._code.operations import Operation, StepFailed, WorkflowCodeError
 from pawl._code.timers import durations, shortened
 from pawl._code.versions import Versions
+from pawl._code.workflow import WorkflowFunction
+from pawl._declared.declarations import Declaration, DeclaredStep
+from pawl._declared.delivery import Warnings, delivered
+from pawl._declared.operations import Json, Operation, StepFailed, WorkflowCodeError
+from pawl._declared.versions import check_latest
 from pawl._errors import PawlError, StepError
 from pawl._logs import log
 from pawl._problems import unexpected
@@ -51,7 +47,7 @@ class Host:
         self._client = connect()
         self._cache: collections.OrderedDict[str, Execution] = collections.OrderedDict()
         self._lock = threading.Lock()
-        self._versions = Versions(self.code_types)
+        self._versions = Versions()
         self._warnings = Warnings(functools.partial(log.warning, "%s"))
         # Each failed part of an `all` needs the same journal.
         self._last_read: tuple[object, list[Json], str | None] = (None, [], None)
@@ -83,7 +79,7 @@ class Host:
             check_types(workflow, self._warnings)
             self._versions.deploy(self._client, workflow)
         for workflow in {workflow.name: workflow for workflow in self.workflows}.values():
-            self._versions.check_latest(self._client, workflow)
+            check_latest(self._client, workflow.name, workflow.version, self.code_types)
 
     def close(self) -> None:
         self._evict(0)

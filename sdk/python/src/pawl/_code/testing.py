@@ -9,11 +9,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic
 
-from pawl._code.declarations import Declaration, DeclaredChild, WorkflowFunction
-from pawl._code.definition import Json
-from pawl._code.delivery import Warnings, check_collected, check_types, delivered
+from pawl._code.delivery import check_collected, check_types
 from pawl._code.execution import Execution, journal, problem_of
-from pawl._code.operations import Operation, StepFailed, WorkflowCodeError
+from pawl._code.workflow import WorkflowFunction
+from pawl._declared.declarations import Declaration, DeclaredChild
+from pawl._declared.delivery import Warnings, delivered
+from pawl._declared.operations import Json, Operation, StepFailed, WorkflowCodeError
 from pawl._errors import StepError
 from pawl._typed import Input, Output, types_of
 from pawl._values import convert, encode, to_json

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from pawl._code.operations import Operation
+from pawl._declared.operations import Operation
 
 
 def _duration(operation: Operation[Any]) -> int | None:

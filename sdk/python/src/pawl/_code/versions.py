@@ -4,25 +4,13 @@ import json
 from typing import Any
 
 from pawl._client import Client
-from pawl._code.declarations import WorkflowFunction
-from pawl._code.definition import Json
-from pawl._code.operations import Operation, WorkflowCodeError
+from pawl._code.workflow import WorkflowFunction
+from pawl._declared.operations import Json, Operation, WorkflowCodeError
+from pawl._declared.versions import fetch
 from pawl._errors import PawlError
-from pawl._gateways import segment
 from pawl._logs import log
 
 _Function = WorkflowFunction[Any, Any]
-
-
-def _fetch(client: Client, name: str, version: str | None = None) -> Json | None:
-    path = f"definitions/{segment(name)}" + (f"/versions/{segment(version)}" if version else "")
-    try:
-        deployed: Json = client.request("GET", path)
-    except PawlError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        return None
-    return deployed
 
 
 def _marker(definition: Json) -> Any:
@@ -30,15 +18,14 @@ def _marker(definition: Json) -> Any:
 
 
 class Versions:
-    def __init__(self, served_types: set[str]) -> None:
-        self._served_types = served_types
+    def __init__(self) -> None:
         self._kinds: dict[tuple[str, str], dict[str, str]] = {}
 
     def deploy(self, client: Client, workflow: _Function) -> None:
         """Deploy a missing version, or check that it has the same `uses`."""
         name, version = workflow.name, workflow.version
         text = workflow.definition(client.namespace)
-        deployed = _fetch(client, name, version)
+        deployed = fetch(client, name, version)
         if deployed is None:
             client.deploy(text)
         elif _marker(deployed["definition"]) != _marker(json.loads(text)):
@@ -52,22 +39,6 @@ class Versions:
                     "%s %s also serves %s, whose runs cannot await %s; branch on ctx.version, or "
                     "migrate those runs", name, version, older, ", ".join(added),
                 )
-
-    def check_latest(self, client: Client, workflow: _Function) -> None:
-        """Warn if a start by name gets a version that this worker does not serve."""
-        name, version = workflow.name, workflow.version
-        if "-" in version:  # A prerelease never becomes the latest version.
-            return
-        latest = _fetch(client, name)
-        if latest is None or f"{name}:{latest['version']}" in self._served_types:
-            return
-
-        if (_fetch(client, name, version) or {}).get("withdrawn"):
-            remedy = f"to release {version} again, run `pawl def restore {name}@{version}`"
-        else:
-            remedy = f"after a rollback, run `pawl def withdraw {name}@{latest['version']}`"
-        log.warning("new starts of %s use version %s, which this worker does not serve; %s",
-                    name, latest["version"], remedy)
 
     def check_operation(
         self, client: Client, workflow: _Function, version: str, operation: Operation[Any]
@@ -91,7 +62,7 @@ class Versions:
         """Return the names in `uses` that an older version lacks, if that version is deployed."""
         key = (workflow.name, older)
         if key not in self._kinds:
-            deployed = _fetch(client, workflow.name, older)
+            deployed = fetch(client, workflow.name, older)
             marker = deployed and _marker(deployed["definition"])
             if not marker:
                 return []

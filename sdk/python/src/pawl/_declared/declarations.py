@@ -1,29 +1,27 @@
-"""Declarations of workflow functions, and of the steps, signals and children that they use."""
+"""Declarations of the steps, signals and children that functions use."""
 
 import contextlib
 import functools
 import inspect
-import json
 import re
 import types
 import typing
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, Protocol, TypeVar, overload
+from typing import Any, Generic, TypeVar, overload
 
-from pawl._code.context import Context
-from pawl._code.definition import PREFIX, RESERVED, Json, generate, given
-from pawl._code.operations import Duration, Operation, converter, milliseconds, source_line
+from pawl._declared.operations import Duration, Json, Operation, converter, given, milliseconds
 from pawl._handlers import input_type_of
 from pawl._step import Step
 from pawl._typed import Definition, Input, Output, StepType, name_of, types_of
 from pawl._values import to_json
+from pawl._values.conversion import unsupported
 
 A = TypeVar("A")
 B = TypeVar("B")
 
 
-def _hint(function: Callable[..., Any], annotation: Any) -> Any:
+def hint(function: Callable[..., Any], annotation: Any) -> Any:
     if isinstance(annotation, str):
         annotation = eval(annotation, getattr(inspect.unwrap(function), "__globals__", {}))
     if annotation is inspect.Signature.empty:
@@ -32,12 +30,12 @@ def _hint(function: Callable[..., Any], annotation: Any) -> Any:
 
 
 class Declaration:
-    """An item of `uses`."""
+    """Something that a function can await."""
 
     def __init__(self, kind: str, name: str, result_type: Any, **options: Any) -> None:
         if not isinstance(name, str):
             raise TypeError(f'name the {kind}, as in pawl.{kind}("NAME")')
-        if name in RESERVED or name.startswith(PREFIX) or not re.fullmatch(r"(?a)[\w.:-]+", name):
+        if not re.fullmatch(r"(?a)[\w.:-]+", name):
             raise ValueError(f"a {kind} cannot be named {name!r}; pass another name as name=")
         self.name = name
         self._use: Json = to_json(given(kind=kind, name=name, **options))
@@ -67,12 +65,13 @@ class DeclaredStep(Declaration, Generic[Input, Output]):
 
     def __call__(self, arguments: Input, /) -> Operation[Output]:
         if not callable(arguments):
-            return Operation(self.name, arguments, self._read, self._use, target=self._input_type)
+            return Operation(self.name, arguments, self._read, self._use, (), self._input_type,
+                             self)
         if self.handler:
             raise ValueError(f"the step {self.name!r} already has a handler")
         self.handler = arguments
         if self._result_type is Any:
-            self._result_type = _hint(arguments, inspect.signature(arguments).return_annotation)
+            self._result_type = hint(arguments, inspect.signature(arguments).return_annotation)
         return typing.cast(Operation[Output], self)  # `_UntypedStep` has the true type.
 
 
@@ -97,13 +96,46 @@ if typing.TYPE_CHECKING:
         def __call__(self, arguments: Any, /) -> Any: ...
 
 
-class _StepOptions(typing.TypedDict, total=False):
-    name: str | None
+@dataclass(frozen=True, kw_only=True)
+class Retry:
+    """A retry policy. The delay grows by `factor`, up to `max_delay`, and gains up to `jitter`.
+
+    The retries end after `retries` of them, or after the time `total`. By default they never end.
+    """
+
+    retries: int | None = None
+    delay: Duration = 0.5
+    factor: float = 2
+    max_delay: Duration | None = None
+    """By default one minute, or `delay` if that is longer."""
+    jitter: Duration = 0
+    total: Duration | None = None
+
+    def __post_init__(self) -> None:
+        if (self.retries or 0) < 0 or self.factor < 1:
+            raise ValueError(f"retries must be at least 0 and factor at least 1, in {self}")
+
+    def _policy(self) -> Json:
+        delay_ms = milliseconds(self.delay)
+        longest = max(delay_ms, 60_000) if self.max_delay is None else milliseconds(self.max_delay)
+        return given(
+            retries=self.retries, delayMs=delay_ms, factor=self.factor, maxDelayMs=longest,
+            jitterMs=milliseconds(self.jitter),
+            totalMs=None if self.total is None else milliseconds(self.total),
+        )
+
+
+class InlineOptions(typing.TypedDict, total=False):
     retries: int | None
+    retry: Retry | None
     timeout: Duration | None
     compensate: str | DeclaredStep[Any, Any] | None
     compensate_unknown: bool
     at_most_once: bool
+
+
+class _StepOptions(InlineOptions, total=False):
+    name: str | None
     arguments: Mapping[str, Any] | None
 
 
@@ -119,7 +151,7 @@ def step(
     type: str | StepType[Any, Any], *, name: str | None = None, retries: int | None = None,
     timeout: Duration | None = None, compensate: str | DeclaredStep[Any, Any] | None = None,
     at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
-    compensate_unknown: bool = False,
+    compensate_unknown: bool = False, retry: Retry | None = None,
 ) -> DeclaredStep[Any, Any]:
     """Declare a step. Any worker can serve one that has no handler.
 
@@ -127,16 +159,18 @@ def step(
     task, in whose expressions `.` is the value that the function passes. With
     `compensate_unknown`, a step that may have taken effect is compensated too, with output None.
     """
+    if retry and retries is not None:
+        raise ValueError(f"the step {name_of(type)!r} has both retry and retries; keep one")
     if compensate_unknown and not compensate:
         raise ValueError(f"the step {name_of(type)!r} has compensate_unknown, but no compensate")
     other = step(compensate) if isinstance(compensate, str) else compensate
-    if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate"}:
+    if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry"}:
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
     declared: DeclaredStep[Any, Any] = DeclaredStep(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
         **_timeout(timeout), arguments=arguments,
         compensate=other and other._use, atMostOnce=at_most_once or None,
-        compensateUnknown=compensate_unknown or None,
+        compensateUnknown=compensate_unknown or None, retry=retry and retry._policy(),
     )
     declared._type, declared._compensation = type, other
     return declared
@@ -155,7 +189,7 @@ class DeclaredSignal(Declaration, Generic[Output]):
 
     def __call__(self, *, timeout: Duration | None = None) -> Operation[Any]:
         """Wait for the signal. Return its data, True if it has none, or None after the timeout."""
-        return Operation(self.name, _timeout(timeout), self._read, self._use)
+        return Operation(self.name, _timeout(timeout), self._read, self._use, declaration=self)
 
     def _read(self, value: Any) -> Any:
         if value is None:
@@ -176,6 +210,83 @@ def signal(type: str, data: type[A], *, name: str | None = None) -> DeclaredSign
 def signal(type: str, data: Any = Any, *, name: str | None = None) -> DeclaredSignal[Any]:
     """Declare a signal, and the type to which its data is converted."""
     return DeclaredSignal("signal", name or type, data, type=type)
+
+
+def check_supported(target: Any, subject: str) -> None:
+    if name := unsupported(target):
+        raise TypeError(f"{subject} has the type {name}, to which JSON cannot be converted; use a "
+                        "dataclass or a Pydantic model")
+
+
+class DeclaredUpdate(Declaration, Generic[Input, Output]):
+    """A signal whose sender waits for the reply of a handler. See `Context.on`."""
+
+    _reply_type: Any
+
+
+@overload
+def update(type: str) -> DeclaredUpdate[Any, Any]: ...
+
+
+@overload
+def update(type: str, data: type[A]) -> DeclaredUpdate[A, Any]: ...
+
+
+@overload
+def update(type: str, data: type[A], reply: type[B]) -> DeclaredUpdate[A, B]: ...
+
+
+def update(type: str, data: Any = Any, reply: Any = Any) -> DeclaredUpdate[Any, Any]:
+    """Declare an update, and the types of its data and its reply."""
+    declared: DeclaredUpdate[Any, Any] = DeclaredUpdate("update", type, data, type=type)
+    check_supported(data, f"the data of {type}")
+    check_supported(reply, f"the reply to {type}")
+    declared._reply_type = reply
+    return declared
+
+
+class DeclaredEvent(Declaration, Generic[Output]):
+    @overload
+    def __call__(self, correlation: Mapping[str, str | float], /) -> Operation[Output]: ...
+
+    @overload
+    def __call__(
+        self, correlation: Mapping[str, str | float], /, *, timeout: Duration
+    ) -> Operation[Output | None]: ...
+
+    def __call__(
+        self, correlation: Mapping[str, str | float], /, *, timeout: Duration | None = None
+    ) -> Operation[Any]:
+        """Wait for an event that has these values, such as `{"data.order": 17}`.
+
+        Return its data, True if it has none, or None after the timeout. `{}` matches every event.
+        """
+        arguments = {"correlate": dict(correlation)} | _timeout(timeout)
+        return Operation(self.name, arguments, self._read, self._use, declaration=self)
+
+    def _read(self, value: Any) -> Any:
+        return super()._read(True if value.get("data") is None else value["data"])
+
+
+@overload
+def event(type: str) -> DeclaredEvent[Any]: ...
+
+
+@overload
+def event(type: str, data: type[A]) -> DeclaredEvent[A]: ...
+
+
+def event(type: str, data: Any = Any) -> DeclaredEvent[Any]:
+    """Declare a published event, and the type to which its data is converted."""
+    check_supported(data, f"the data of {type}")
+    return DeclaredEvent("event", type, data, type=type)
+
+
+def signal_of(signal: "str | DeclaredSignal[Any] | DeclaredUpdate[Any, Any]", data: Any) -> Json:
+    """Return the `type` and the `data` of a signal that is to be sent."""
+    if isinstance(signal, str):
+        return given(type=signal, data=data)
+    return given(type=signal._use["type"], data=to_json(data, signal._result_type))
 
 
 @dataclass(frozen=True)
@@ -213,7 +324,8 @@ class DeclaredHuman(Declaration, Generic[Output]):
         arguments = {
             "title": title, "users": users, "groups": groups, "except": except_users, "show": show,
         }
-        return Operation(self.name, arguments | _timeout(timeout), self._read, self._use)
+        arguments |= _timeout(timeout)
+        return Operation(self.name, arguments, self._read, self._use, declaration=self)
 
     def _read(self, value: Any) -> Any:
         if value is None:
@@ -246,7 +358,7 @@ class DeclaredChild(Declaration, Generic[Input, Output]):
 
     def __call__(self, input: Input, /) -> Operation[Output]:
         target = types_of(self._workflow)[0]
-        return Operation(self.name, input, self._read, self._use, target=target)
+        return Operation(self.name, input, self._read, self._use, (), target, self)
 
 
 @overload
@@ -273,54 +385,3 @@ def child(
     )
     declared._workflow = workflow
     return declared
-
-
-class WorkflowFunction(Definition[Input, Output]):
-    """A workflow that is written as code. Pass it to `Worker`, `Client.start` or `child`."""
-
-    def __init__(
-        self, name: str, version: str, uses: Sequence[Declaration], also: Sequence[str],
-        secrets: Sequence[str], function: Callable[[Context, Input], Coroutine[Any, Any, Output]],
-    ) -> None:
-        super().__init__(name)
-        signature, inner = inspect.signature(function), inspect.unwrap(function)
-        if not inspect.iscoroutinefunction(inner) or len(signature.parameters) != 2:
-            raise TypeError(f"the workflow {name!r} must be an `async def` of (ctx, input)")
-        self.version = self._start_version = version
-        self.function = function
-        self._versions = (version, *also)
-        self._secrets = secrets
-        self._source = source_line(inner.__code__.co_filename, inner.__code__.co_firstlineno)
-        self._input_type = _hint(function, list(signature.parameters.values())[1].annotation)
-        self._output_type = _hint(function, signature.return_annotation)
-        self.__orig_class__ = types.GenericAlias(Definition, (self._input_type, self._output_type))
-        self._uses: dict[str, Declaration] = {}
-        for use in uses:
-            if not isinstance(use, Declaration):
-                raise TypeError(f"uses has {use!r}, which is no step, signal, human or child")
-            if self._uses.setdefault(use.name, use) is not use:
-                raise ValueError(f"uses has two items named {use.name!r}; pass name= to one")
-
-    def definition(self, namespace: str = "default") -> str:
-        """Return the generated definition as JSON, for `Client.deploy` or `pawl def deploy`."""
-        uses = [use._use for use in self._uses.values()]
-        document = generate(namespace, self.name, self.version, uses, self._secrets)
-        return json.dumps(document, separators=(",", ":"))
-
-
-class _Decorator(Protocol):
-    def __call__(
-        self, function: Callable[[Context, A], Coroutine[Any, Any, B]], /
-    ) -> WorkflowFunction[A, B]: ...
-
-
-def workflow(
-    name: str, version: str, *, uses: Sequence[Declaration] = (), also: Sequence[str] = (),
-    secrets: Sequence[str] = (),
-) -> _Decorator:
-    """Declare an `async def` function as a workflow that can await the items of `uses`.
-
-    The function also serves the runs of the older versions in `also`. `secrets` names the secrets
-    in the `arguments` of its steps.
-    """
-    return functools.partial(WorkflowFunction, name, version, uses, also, secrets)

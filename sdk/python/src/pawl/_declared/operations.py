@@ -3,15 +3,15 @@
 import contextvars
 import datetime
 import math
-import os
 import re
 import sys
-from collections.abc import Callable, Generator, Sequence
-from typing import Any, Generic, TypeVar
+from collections.abc import Callable, Coroutine, Generator, Sequence
+from typing import Any, Generic, Protocol, TypeVar
 
-from pawl._code.definition import Json
+from pawl._declared.guards import source_line
 from pawl._values import to_json
 
+Json = dict[str, Any]
 Result = TypeVar("Result", covariant=True)
 Duration = float | datetime.timedelta
 
@@ -47,24 +47,39 @@ class WorkflowCodeError(Exception):
     """A function has a defect, or does not match its history. A worker raises an incident."""
 
 
+def given(**members: Any) -> Json:
+    return {name: value for name, value in members.items() if value is not None}
+
+
 def milliseconds(duration: Duration) -> int:
     seconds = duration.total_seconds() if isinstance(duration, datetime.timedelta) else duration
     return max(math.ceil(round(seconds * 1000, 3)), 0)
 
 
-def source_line(path: str, line: int) -> str:
-    return f"{path.rpartition(os.sep)[2]}:{line}"
+class Performer(Protocol):
+    """Runs the operations of a `pawl.function`."""
+
+    async def perform(self, operation: "Operation[Any]") -> Any: ...
+
+    def report_unawaited(self, operation: "Operation[Any]") -> None: ...
 
 
-class Operation(Generic[Result]):
-    """A step, a wait or a child workflow. It starts when the function awaits it."""
+performer: contextvars.ContextVar[Performer] = contextvars.ContextVar("pawl.performer")
 
-    __slots__ = ("arguments", "name", "parts", "read", "source", "target", "use", "value")
+
+class Operation(Coroutine[Any, Any, Result], Generic[Result]):
+    """A step, a wait or a child workflow. It starts when it is awaited, or when its task starts."""
+
+    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "name", "parts", "read",
+                 "source", "target", "use", "value")
 
     def __init__(
         self, name: str, arguments: Any, read: Callable[[Any], Result],
         use: Json | None = None, parts: Sequence["Operation[Any]"] = (), target: Any = Any,
+        declaration: Any = None,
     ) -> None:
+        self._performer: Performer | None = None
+        self._coroutine: Coroutine[Any, Any, Result] | None = None
         caller = sys._getframe(2)
         self.name = name
         self.arguments = to_json(arguments, target)
@@ -73,12 +88,37 @@ class Operation(Generic[Result]):
         self.read = read
         self.use = use
         self.parts = parts
+        self.declaration = declaration
         self.source = source_line(caller.f_code.co_filename, caller.f_lineno)
         if (operations := created.get(None)) is not None:
             operations.append(self)
+        elif found := performer.get(None):
+            self._performer = found
         elif not sys.is_finalizing():
             raise RuntimeError(f"{name} can be called only by a workflow function")
 
     def __await__(self) -> Generator[Any, Any, Result]:
+        if self._performer:
+            return (yield from self._started().__await__())
         result: Result = yield self
         return result
+
+    def send(self, value: Any, /) -> Any:
+        return self._started().send(value)
+
+    def throw(self, *error: Any) -> Any:
+        return self._started().throw(*error)
+
+    def close(self) -> None:
+        if self._performer:
+            self._started().close()
+
+    def __del__(self) -> None:
+        if self._performer and not self._coroutine:
+            self._performer.report_unawaited(self)
+
+    def _started(self) -> Coroutine[Any, Any, Result]:
+        if not self._performer:
+            raise TypeError(f"{self.name} can run as a task only in a @pawl.function")
+        self._coroutine = self._coroutine or self._performer.perform(self)
+        return self._coroutine

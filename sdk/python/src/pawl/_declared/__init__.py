@@ -1,0 +1,1 @@
+"""What both kinds of function share: declarations, operations and checks of values."""

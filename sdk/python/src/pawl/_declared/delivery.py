@@ -1,0 +1,45 @@
+"""Tells the user if a value would not arrive as it was sent."""
+
+import threading
+from collections.abc import Callable
+from typing import Any
+
+from pawl._values import convert, to_json
+from pawl._values.comparison import changes
+
+
+class Warnings:
+    """Reports each subject once, so that a busy worker does not fill its log."""
+
+    def __init__(self, report: Callable[[str], object]) -> None:
+        self._report = report
+        self._subjects: set[str] = set()
+        self._lock = threading.Lock()
+
+    def add(self, subject: str, message: str) -> None:
+        with self._lock:
+            if subject in self._subjects:
+                return
+            self._subjects.add(subject)
+        self._report(f"{subject}: {message}")
+
+
+def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
+    """Return a value as JSON for a receiver that declares `target`, and warn if it changes.
+
+    Raises ValueError if JSON cannot hold it, or if it would arrive as another class of a union.
+    """
+    data = to_json(value, target)
+    try:
+        arrived = convert(data if target is Any else to_json(data), target, "value")
+        found = list(changes(value, arrived, "value"))
+    except Exception:
+        return data  # The receiver reports a value that it cannot convert.
+
+    for change in found:
+        if change.is_swap(target):
+            raise ValueError(f"cannot be delivered: {change}; give each class of the union a field "
+                             "of its own Literal type")
+    if found:
+        warnings.add(subject, f"{found[0]}; declare a type that restores it, or send JSON data")
+    return data

@@ -1,0 +1,69 @@
+"""Finds the user's source lines, and coroutines that a function forgets to await."""
+
+import asyncio
+import contextlib
+import functools
+import os
+import sys
+import sysconfig
+import warnings
+from collections.abc import Iterator
+from types import FrameType
+from typing import Any
+
+_STDLIB = sysconfig.get_path("stdlib")
+_PACKAGE = os.path.dirname(os.path.dirname(__file__)) + os.sep
+
+
+class Guarded:
+    """Stands for the event loop while a function runs, and collects its defects."""
+
+    defects: list[str]
+
+
+def source_line(path: str, line: int) -> str:
+    return f"{path.rpartition(os.sep)[2]}:{line}"
+
+
+def is_library(path: str) -> bool:
+    return path.startswith(_PACKAGE) or (path.startswith(_STDLIB) and "-packages" not in path)
+
+
+def caller() -> str:
+    """Return the innermost line of the stack that is outside pawl and the standard library."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame and is_library(frame.f_code.co_filename):
+        frame = frame.f_back
+    return source_line(frame.f_code.co_filename, frame.f_lineno) if frame else "unknown:0"
+
+
+@functools.cache
+def _watch_coroutines() -> None:
+    """Wrap CPython's hook for "never awaited". Filters can hide the warning itself."""
+    name = "_warn_unawaited_coroutine"
+    warn: Any = getattr(warnings, name, None)
+
+    def discarded(coroutine: Any) -> None:
+        loop: object = asyncio._get_running_loop()
+        if isinstance(loop, Guarded) and coroutine.cr_origin:
+            frame, (path, line, _) = sys._getframe(1), coroutine.cr_origin[0]
+            # On any other line, the collector may have found the coroutine of another run.
+            if (frame.f_code.co_filename, frame.f_lineno) == (path, line):
+                message = f"{coroutine.__name__} is not awaited; add await"
+                loop.defects.append(f"{source_line(path, line)}: {message}")
+                return
+        warn(coroutine)
+
+    if warn:
+        setattr(warnings, name, discarded)
+
+
+@contextlib.contextmanager
+def watching_coroutines() -> Iterator[None]:
+    _watch_coroutines()
+    depth = sys.get_coroutine_origin_tracking_depth()
+    sys.set_coroutine_origin_tracking_depth(1)
+    try:
+        yield
+    finally:
+        sys.set_coroutine_origin_tracking_depth(depth)

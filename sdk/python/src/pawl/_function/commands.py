@@ -1,0 +1,89 @@
+"""Turns operations into the commands of a turn, and compares commands with recorded ones."""
+
+import json
+import os
+from collections.abc import Container
+from dataclasses import dataclass
+from typing import Any
+
+from pawl._declared.operations import Json, Operation, given
+from pawl._values.comparison import is_compatible
+
+# Options, durations, messages and source lines can change while a run is open.
+_IDENTIFYING = ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal")
+_DATA = ("arguments", "value", "values", "correlate")
+_SHOWN_CHARACTERS_MAX = 200
+
+
+@dataclass(slots=True)
+class Command:
+    members: Json
+    passed: Any = None
+    """Its data as the function passed it."""
+
+    def repeats(self, recorded: Json) -> bool:
+        now = self.members
+        return all(now.get(key) == recorded.get(key) for key in _IDENTIFYING) and all(
+            is_compatible(now.get(key), recorded.get(key), self.passed) for key in _DATA
+        )
+
+
+def _data(command: Json) -> str:
+    return "".join(json.dumps(command[key], sort_keys=True) for key in _DATA if key in command)
+
+
+def shown(command: Json, other: Json | None = None) -> str:
+    """Return a command as a call, with the part of its data that differs from `other`."""
+    data = _data(command)
+    start = max(len(os.path.commonprefix([data, _data(other or {})])) - 100, 0)
+    end = start + _SHOWN_CHARACTERS_MAX
+    name = command.get("name", command["command"])
+    return f"{name}({'...' * (start > 0)}{data[start:end]}{'...' * (len(data) > end)})"
+
+
+def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
+    retry = use.get("retry") or (given(retries=use.get("retries")) or None)
+    command = given(command="step", timeoutMs=use.get("timeoutMs"), retry=retry)
+    is_declared = use["kind"] == "step"
+    if is_declared and operation.name in calls:
+        return command | {"call": operation.name, "arguments": operation.arguments}
+
+    compensation = use.get("compensate", {})
+    if "arguments" in use or compensation.keys() & {"arguments", "retries"}:
+        raise ValueError(f"{operation.name} has arguments, or a compensation with options; declare "
+                         "it with pawl.step, and list it in calls= of a new version")
+    if is_declared:
+        command |= {"type": use["type"], "arguments": operation.arguments}
+    return command | given(atMostOnce=use.get("atMostOnce"), compensate=compensation.get("type"),
+                           compensateUnknown=use.get("compensateUnknown"))
+
+
+def describe(operation: Operation[Any], calls: Container[str], started_by: str) -> Json:
+    """Return the members of an operation's command, without `id`. Raises ValueError."""
+    use, arguments = operation.use or {}, operation.arguments
+    command: Json
+    match use.get("kind"), operation.name:
+        case "step" | "inline", _:
+            command = _step(operation, use, calls)
+        case "child", _:
+            version = None if use["version"] == "latest" else use["version"]
+            command = {"command": "child", "workflow": use["workflow"], "arguments": arguments}
+            command |= given(version=version, detach=not use["wait"] or None)
+        case "event", _:
+            command = {"command": "listen", "type": use["type"],
+                       "correlate": arguments["correlate"]}
+        case "human", _:
+            task = given(**arguments, form=use.get("form"))
+            task.pop("timeoutMs", None)
+            if use.get("exceptStarter") and started_by:
+                task["except"] = [*task["except"], started_by]
+            command = {"command": "human", "arguments": task}
+        case None, "signal":
+            command = {"command": "signal", "workflowId": arguments["workflowId"],
+                       "type": arguments["type"], "arguments": arguments.get("data")}
+        case None, "compensate":
+            command = {"command": "compensate"}
+        case _:
+            raise ValueError(f"ctx.{operation.name} is only for @pawl.workflow; use asyncio.gather "
+                             "or asyncio.wait")
+    return command | {"name": operation.name, "source": operation.source}

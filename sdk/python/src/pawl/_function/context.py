@@ -1,0 +1,151 @@
+"""The first argument of a function."""
+
+import asyncio
+import datetime
+import hashlib
+import typing
+import uuid
+from collections.abc import Awaitable, Callable, Mapping
+from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, Unpack, overload
+
+from pawl._code.context import Combinators
+from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, InlineOptions, signal_of
+from pawl._declared.operations import Duration, Operation, milliseconds
+from pawl._function.inline import Inline
+from pawl._step import Step
+
+if TYPE_CHECKING:
+    from pawl._function.program import Program
+
+A = TypeVar("A")
+B = TypeVar("B")
+
+
+def _nothing(_value: Any) -> None:
+    return None
+
+
+class Context(Combinators):
+    """Gives a function steps, timers, handlers and values that are the same in every replay.
+
+    `all` and `race` are only for `pawl.workflow`, which in turn lacks the methods from `step` on.
+    """
+
+    _program: "Program | None" = None
+
+    def __init__(self, version: str, workflow_id: str, seed: str) -> None:
+        self.version = version
+        self.workflow_id = workflow_id
+        self._seed = seed
+        self._count = 0
+        self._time = 0.0
+
+    @property
+    def now(self) -> datetime.datetime:
+        """When the last operation finished, or the run started, by the cluster clock."""
+        return datetime.datetime.fromtimestamp(self._time, datetime.UTC)
+
+    def random(self) -> float:
+        """Return a number from 0 to less than 1. It is not secret."""
+        return int.from_bytes(self._random_bytes("random")[:6]) / (1 << 48)
+
+    def uuid(self) -> uuid.UUID:
+        """Return a new UUID. It is not secret."""
+        return uuid.UUID(bytes=self._random_bytes("uuid")[:16], version=4)
+
+    def sleep(self, duration: Duration) -> Operation[None]:
+        """Wait for a number of seconds or a timedelta."""
+        return Operation("sleep", milliseconds(duration), _nothing)
+
+    def compensate(self) -> Operation[None]:
+        """Run the pending compensations, in reverse order of completion."""
+        return Operation("compensate", None, _nothing)
+
+    def commit(self) -> Operation[None]:
+        """Discard the pending compensations."""
+        return Operation("commit", None, _nothing)
+
+    @overload
+    def step(
+        self, name: str, closure: Callable[[], Awaitable[A]] | Callable[[Step[None]], Awaitable[A]],
+        *, returns: Any = ..., **options: Unpack[InlineOptions],
+    ) -> Operation[A]: ...
+
+    @overload
+    def step(
+        self, name: str, closure: Callable[[], A] | Callable[[Step[None]], A], *,
+        returns: Any = ..., **options: Unpack[InlineOptions],
+    ) -> Operation[A]: ...
+
+    def step(
+        self, name: str, closure: Callable[..., Any], *, returns: Any = Any,
+        **options: Unpack[InlineOptions],
+    ) -> Operation[Any]:
+        """Run a closure as a step. It takes no argument, or the `Step`.
+
+        The result is converted to `returns`, or else to the closure's return annotation. A replay
+        skips the closure, so it must not change the function's variables.
+        """
+        self._running("step")
+        inline = Inline(name, closure, returns, options)
+        return Operation(name, None, inline._read, inline._use, declaration=inline)
+
+    async def until(self, condition: Callable[[], object], timeout: Duration | None = None) -> bool:
+        """Wait until a handler or another task makes the condition true. False means a timeout."""
+        timeout_ms = None if timeout is None else milliseconds(timeout)
+        return await self._running("until").until(condition, timeout_ms)
+
+    @overload
+    def on(self, message: DeclaredSignal[A], handler: Callable[[A], object]) -> None: ...
+
+    @overload
+    def on(
+        self, message: DeclaredUpdate[A, B], handler: Callable[[A], B | Awaitable[B]]
+    ) -> None: ...
+
+    def on(self, message: Any, handler: Callable[[Any], Any]) -> None:
+        """Call a handler, in a task of its own, with the data of each such signal or update.
+
+        The handler of an update returns the reply, or raises Rejected. The run does not finish
+        while a handler is running.
+        """
+        if not isinstance(message, DeclaredSignal | DeclaredUpdate):
+            raise TypeError(f"ctx.on takes a pawl.signal or a pawl.update, not {message!r}")
+        self._running("on").add_handler(message, handler)
+
+    def expose(self, state: Callable[[], object]) -> None:
+        """Store the result of `state`, up to 16 KiB, whenever the function waits or finishes."""
+        if not callable(state):
+            raise TypeError("ctx.expose takes a function, as in ctx.expose(lambda: total)")
+        self._running("expose").exposed = state
+
+    def set_attributes(self, attributes: Mapping[str, str | float | bool | None]) -> None:
+        """Change the attributes by which searches find the run. None removes one."""
+        self._running("set_attributes").set_attributes(attributes)
+
+    def signal(
+        self, workflow_id: str, signal: str | DeclaredSignal[Any], data: Any = None
+    ) -> Operation[None]:
+        """Send a signal to another workflow. Raises StepFailed if that is missing or finished."""
+        self._running("signal")
+        return Operation("signal", signal_of(signal, data) | {"workflowId": workflow_id}, _nothing)
+
+    def continue_with(self, input: Any) -> NoReturn:
+        """Finish this run, and start the latest version with the same ID and the unread signals.
+
+        `input` can be a function, which is called after the running handlers have finished.
+        """
+        self._running("continue_with").continue_with(input)
+
+    def _random_bytes(self, method: str) -> bytes:
+        if self._program:
+            self._running(method)
+        self._count += 1
+        return hashlib.sha256(f"{self._seed}:{self._count}".encode()).digest()
+
+    def _running(self, method: str) -> "Program":
+        if self._program is None:
+            raise RuntimeError(f"ctx.{method} works only with @pawl.function")
+        if typing.cast(object, asyncio._get_running_loop()) is not self._program.loop:
+            raise RuntimeError(f"a step cannot call ctx.{method}; call it in the function")
+        return self._program

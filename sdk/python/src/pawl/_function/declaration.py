@@ -1,0 +1,130 @@
+"""The declaration of a function, and the definition that stands for it in the cluster."""
+
+import functools
+import inspect
+import json
+import types
+from collections.abc import Callable, Coroutine, Sequence
+from dataclasses import dataclass
+from typing import Any, Literal, Protocol, TypeVar
+
+from pawl._code.definition import call_task
+from pawl._declared.declarations import DeclaredStep, check_supported, hint
+from pawl._declared.guards import source_line
+from pawl._declared.operations import Duration, Json, given, milliseconds
+from pawl._function.context import Context
+from pawl._typed import Definition, Input, Output
+from pawl._values import to_json
+
+A = TypeVar("A")
+B = TypeVar("B")
+
+
+def _duration(duration: Duration | None) -> Json | None:
+    return None if duration is None else {"milliseconds": milliseconds(duration)}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Schedule:
+    """Starts a function with `input`, at the times of `cron` or at the interval `every`.
+
+    A start that is later than `catch_up`, one minute by default, is omitted.
+    """
+
+    cron: str | None = None
+    every: Duration | None = None
+    time_zone: str | None = None
+    overlap: Literal["allow", "skip"] | None = None
+    catch_up: Duration | None = None
+    input: Any = None
+
+    def __post_init__(self) -> None:
+        if (self.cron is None) == (self.every is None):
+            raise ValueError("a schedule needs either cron or every")
+
+
+class Function(Definition[Input, Output]):
+    """A workflow that is written as code. Pass it to `Worker`, `Client.start` or `child`."""
+
+    def __init__(
+        self, function: Callable[[Context, Input], Coroutine[Any, Any, Output]], *, name: str,
+        version: str, also: Sequence[str], schedule: Schedule | None,
+        fail_on: Sequence[type[Exception]], calls: Sequence[DeclaredStep[Any, Any]],
+        secrets: Sequence[str], clean_up: Duration | None,
+    ) -> None:
+        super().__init__(name)
+        signature, inner = inspect.signature(function), inspect.unwrap(function)
+        if not inspect.iscoroutinefunction(inner) or len(signature.parameters) != 2:
+            raise TypeError(f"the function {name!r} must be an `async def` of (ctx, input)")
+        if isinstance(also, str) or isinstance(secrets, str):
+            raise TypeError(f"also and secrets of the function {name!r} must be lists")
+
+        self.version = self._start_version = version
+        self.function = function
+        self._versions = (version, *also)
+        self._schedule = schedule
+        self._fail_on = tuple(fail_on)
+        self._calls = {step.name: step for step in calls}
+        self._secrets = sorted(secrets)
+        self._clean_up = clean_up
+        self._source = source_line(inner.__code__.co_filename, inner.__code__.co_firstlineno)
+        if len(self._calls) < len(calls):
+            raise ValueError(f"two calls of {name!r} have the same name; pass name= to one")
+
+        self._input_type = hint(function, list(signature.parameters.values())[1].annotation)
+        self._output_type = hint(function, signature.return_annotation)
+        self.__orig_class__ = types.GenericAlias(Definition, (self._input_type, self._output_type))
+        check_supported(self._input_type, f"the input of {name}")
+        check_supported(self._output_type, f"the output of {name}")
+
+    def definition(self, namespace: str = "default") -> str:
+        """Return the definition as JSON, for `Client.deploy` or `pawl def deploy`."""
+        calls = {name: call_task(step._use) for name, step in sorted(self._calls.items())}
+        for call in calls.values():
+            call.pop("timeout", None)  # Each command has its own.
+        clean_up_ms = None if self._clean_up is None else milliseconds(self._clean_up)
+        arguments = given(calls=calls or None, cleanUpMs=clean_up_ms)
+
+        settings: Json = {"defaults": "safe"}
+        timing = None
+        if schedule := self._schedule:
+            timing = given(cron=schedule.cron, every=_duration(schedule.every))
+            settings["schedule"] = given(
+                timeZone=schedule.time_zone, overlap=schedule.overlap,
+                catchUp=_duration(schedule.catch_up),
+                input=to_json(schedule.input, self._input_type),
+            )
+
+        document = given(
+            document={"dsl": "1.0.3", "namespace": namespace, "name": self.name,
+                      "version": self.version, "metadata": {"pawl": settings}},
+            use={"secrets": self._secrets} if self._secrets else None,
+            schedule=timing,
+            do=[{"function": {"call": "pawl.code"} | ({"with": arguments} if arguments else {})}],
+        )
+        return json.dumps(document, separators=(",", ":"))
+
+
+class _Decorator(Protocol):
+    def __call__(
+        self, function: Callable[[Context, A], Coroutine[Any, Any, B]], /
+    ) -> Function[A, B]: ...
+
+
+def function(
+    name: str, version: str, *, also: Sequence[str] = (), schedule: Schedule | None = None,
+    fail_on: Sequence[type[Exception]] = (), calls: Sequence[DeclaredStep[Any, Any]] = (),
+    secrets: Sequence[str] = (), clean_up: Duration | None = None,
+) -> _Decorator:
+    """Declare an `async def` function as a workflow.
+
+    The function also serves the runs of the older versions in `also`. The exceptions in `fail_on`
+    fail the run, as StepError does; any other pauses it with an incident. `calls` lists the steps
+    that the deployed definition must describe, such as those of connectors, and `secrets` names the
+    secrets in their `arguments`. After a cancel, the function can run for the time `clean_up`, five
+    minutes by default.
+    """
+    return functools.partial(
+        Function, name=name, version=version, also=also, schedule=schedule, fail_on=fail_on,
+        calls=calls, secrets=secrets, clean_up=clean_up,
+    )

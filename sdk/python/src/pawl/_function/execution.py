@@ -1,0 +1,213 @@
+"""Takes the turns of one run, and replays those that the cluster has recorded."""
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from pawl._declared.delivery import Warnings
+from pawl._declared.operations import Json, WorkflowCodeError
+from pawl._function.commands import shown
+from pawl._function.declaration import Function
+from pawl._function.errors import Uncaught, defect
+from pawl._function.inline import Inline
+from pawl._function.program import Program
+from pawl._values import encode, to_json
+
+_COMMANDS_MAX = 512
+_TURN_BYTES_MAX = 900_000
+_STATE_BYTES_MAX = 16384
+_NAMES_OF_INPUT = ("input", "id", "signal", "at")
+_REMEDY = "restore the code or make it deterministic, and retry"
+
+
+class Execution:
+    """A function after `number` turns. Close it after any error, and once `is_usable` is false."""
+
+    def __init__(
+        self, function: Function[Any, Any], version: str, warnings: Warnings,
+        check_served: Callable[[Any], None] = lambda _step: None,
+    ) -> None:
+        self.number = 0
+        self.fence = ""
+        self.is_usable = True
+        self._source = function._source
+        self._program = Program(function, version, warnings, check_served)
+        self._operations = self._program.operations
+        self._recorded: dict[str, bytes] = {}  # `signals` and `state`, as it has sent them
+        self._gained_at = 0  # the last turn after which the function wanted another signal
+
+    @property
+    def is_finished(self) -> bool:
+        return self._program.is_finished and not self._operations.outbox
+
+    @property
+    def last_id(self) -> int:
+        return self._operations.last_id
+
+    def close(self) -> None:
+        self._program.close()
+
+    def can_carry(self, id: int) -> bool:
+        """Whether the report of this operation can carry a turn."""
+        return not self._operations.outbox and self._program.accepts({"input": "result", "id": id})
+
+    def inline(self, id: int) -> Inline | None:
+        """Return an inline step, unless the function has cancelled it."""
+        entry = self._operations.open.get(id)
+        declaration = entry and entry.operation and entry.operation.declaration
+        return declaration if isinstance(declaration, Inline) else None
+
+    def take_turn(self, offered_at: int, inputs: Sequence[Json], fence: str) -> Json | None:
+        """Deliver the inputs that were pending after turn `offered_at`. None means that none is.
+
+        Raises WorkflowCodeError.
+        """
+        if self._gained_at > offered_at:
+            return None  # An older signal may now have to come first.
+        turn = _Turn(self.number + 1, self.fence)
+        members = None
+        if not any(input["input"] == "cancel" for input in inputs):
+            self._add_commands(turn)
+
+        for input in inputs:
+            if turn.is_full and input["input"] != "cancel":
+                break
+            if not self._program.accepts(input):
+                continue
+            before = self._members() if input["input"] == "error" else {}
+            try:
+                has_gained = self._deliver(input, turn.number)
+            except Uncaught as uncaught:
+                self.is_usable, members = False, before | {"uncaught": uncaught.id}
+                break
+            turn.events.append({key: input[key] for key in _NAMES_OF_INPUT if key in input})
+            self._add_commands(turn)
+            if has_gained:
+                break
+
+        if not (turn.events or members):
+            return None
+        return self._close_turn(turn, members, fence)
+
+    def _close_turn(self, turn: "_Turn", members: Json | None, fence: str) -> Json:
+        if members is None:
+            members = self._members() | ({"more": True} if self._operations.outbox else {})
+        if defaults := self._program.defaults.take_unrecorded():
+            members["memo"] = {"defaults": defaults}
+        for key in members.keys() & {"signals", "state"}:
+            text = encode(members[key])
+            if self._recorded.get(key) == text:
+                del members[key]
+            self._recorded[key] = text
+
+        self.number, self.fence = turn.number, fence
+        return {"number": turn.number, "previous": turn.previous, "events": turn.events} | members
+
+    def _deliver(self, input: Json, number: int) -> bool:
+        """Return whether the function now wants another type of signal."""
+        wanted = self._program.wanted_signals()
+        self._program.deliver(input)
+        has_gained = not self._program.wanted_signals() <= wanted
+        if has_gained:
+            self._gained_at = number
+        return has_gained
+
+    def _add_commands(self, turn: "_Turn") -> None:
+        outbox = self._operations.outbox
+        while outbox and turn.add(outbox[0].members):
+            outbox.popleft()
+
+    def _members(self) -> Json:
+        members: Json = {"signals": sorted(self._program.wanted_signals())}
+        if self._program.exposed is None:
+            return members
+
+        try:
+            members["state"] = to_json(self._program.exposed(), object)
+        except Exception as error:
+            raise defect(error, self._source, " (in ctx.expose)") from error
+        if (size := len(encode(members["state"]))) > _STATE_BYTES_MAX:
+            raise WorkflowCodeError(f"{self._source}: the exposed state has {size} bytes, and the "
+                                    f"limit is {_STATE_BYTES_MAX}; expose less, and retry")
+        return members
+
+    def replay(self, turns: Sequence[Json]) -> None:
+        """Repeat recorded turns. Raises WorkflowCodeError if the function does something else."""
+        for turn in turns:  # A turn can have the defaults of an earlier input.
+            self._program.defaults.load((turn.get("memo") or {}).get("defaults", {}))
+
+        self._program.is_replaying = True
+        for turn in turns:
+            if turn["number"] != self.number + 1:
+                raise WorkflowCodeError(f"{self._source}: the history lacks turn {self.number + 1}")
+            self.number, self.fence = turn["number"], turn["fence"]
+            for event in turn["events"]:
+                if "command" in event:
+                    self._repeat_command(event)
+                else:
+                    self._repeat_input(event)
+            if not turn.get("more"):
+                self._check_sent()
+            self._recorded = {}
+        self._program.is_replaying = False
+
+    def _repeat_input(self, input: Json) -> None:
+        if input["input"] != "cancel":
+            self._check_sent()
+        if not self._program.accepts(input):
+            subject = input.get("type") or f"operation {input.get('id')}"
+            raise self._mismatch(None, f"no longer waits for {subject}")
+        try:
+            self._deliver(input, self.number)
+        except Uncaught as uncaught:
+            message = f"no longer catches the error of operation {uncaught.id}"
+            raise self._mismatch(None, message) from None
+
+    def _repeat_command(self, recorded: Json) -> None:
+        issued = self._operations.outbox.popleft() if self._operations.outbox else None
+        if issued and issued.repeats(recorded):
+            return
+        now = issued.members if issued else None
+        origin = f" from {recorded['source']}" if "source" in recorded else ""
+        action = f"issues {shown(now, recorded)}" if now else "waits"
+        before = shown(recorded, now)
+        raise self._mismatch(now, f"now {action}, but the history has {before}{origin}")
+
+    def _check_sent(self) -> None:
+        if self._operations.outbox:
+            now = self._operations.outbox[0].members
+            raise self._mismatch(now, f"now issues {shown(now)}, which the history lacks")
+
+    def _mismatch(self, command: Json | None, message: str) -> WorkflowCodeError:
+        source = (command or {}).get("source", self._source)
+        return WorkflowCodeError(f"{source}: in turn {self.number}, the function {message}; "
+                                 f"{_REMEDY}")
+
+
+class _Turn:
+    def __init__(self, number: int, previous: str) -> None:
+        self.number = number
+        self.previous = previous
+        self.events: list[Json] = []
+        self.is_full = False
+        self._commands = 0
+        self._size = 0
+
+    def add(self, command: Json) -> bool:
+        """Return whether the command fits. The cluster rejects one that is too large by itself."""
+        self._size += len(encode(command))
+        self._commands += 1
+        is_too_large = self._size > _TURN_BYTES_MAX and self._commands > 1
+        self.is_full = is_too_large or self._commands > _COMMANDS_MAX
+        if not self.is_full:
+            self.events.append(command)
+        return not self.is_full
+
+
+def read_turns(read_page: Callable[[int], Any], after: int) -> list[Json]:
+    """Return all recorded turns after the given number."""
+    turns: list[Json] = []
+    while True:
+        page = read_page(after + len(turns))
+        turns += page["turns"]
+        if not page["turns"] or after + len(turns) >= page["count"]:
+            return turns

@@ -1,0 +1,338 @@
+"""Serves functions in a worker: their cache, their turns, and the turns that reports carry."""
+
+import asyncio
+import collections
+import functools
+import json
+import queue
+import threading
+import time
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from pawl._declared.operations import Json, WorkflowCodeError
+from pawl._errors import PawlError, StepCancelled, StepError
+from pawl._function.errors import CODE_ERROR_TYPE, defect, incident
+from pawl._function.execution import Execution, read_turns
+from pawl._function.registry import Registry
+from pawl._handlers import failed
+from pawl._held import REPORT_BYTES_MAX, Job
+from pawl._logs import current_step, log
+from pawl._values import encode
+
+_THREADS = 4  # More than one, because a thread waits while it reads the turns of a run.
+_CARRY_SECONDS_MAX = 0.05
+_LONG_RUN_TURNS = 10_000
+
+
+class _Run:
+    """The work on one run happens one piece at a time. Only that piece may use `execution`."""
+
+    __slots__ = ("confirmed_id", "execution", "id", "is_busy", "waiting")
+
+    def __init__(self, id: str) -> None:
+        self.id = id
+        self.execution: _Shared | None = None
+        self.is_busy = False  # also while the report with a turn has no answer
+        self.waiting: list[Callable[[], None]] = []
+        self.confirmed_id = 0  # the last operation before the turn in flight
+
+
+class _Shared:
+    """An execution with its users: the cache, and the inline steps that read its variables."""
+
+    __slots__ = ("execution", "users")
+
+    def __init__(self, execution: Execution) -> None:
+        self.execution = execution
+        self.users = 1
+
+
+class _Result:
+    """The report of a completed step. It is sent once, with a turn or alone."""
+
+    def __init__(self, job: Job, report: bytes) -> None:
+        self.job = job
+        self.report = report
+        self.deadline = time.monotonic() + _CARRY_SECONDS_MAX
+        self._claim = threading.Lock()
+
+    @property
+    def is_claimed(self) -> bool:
+        return self._claim.locked()
+
+    def claim(self) -> bool:
+        return self._claim.acquire(blocking=False)
+
+    def send_alone(self) -> None:
+        if self.claim():
+            self.job.held.finish(self.job, self.report)
+
+
+def _turn_report(report: bytes, turn: Json) -> bytes:
+    return b'%b,"turn":%b}' % (report[:-1], encode(turn))
+
+
+class Host:
+    """Turns run on threads of their own, so that slow handlers do not delay them.
+
+    HeldSteps calls back under its lock, so no method of it is called under the lock of the host.
+    """
+
+    def __init__(
+        self, registry: Registry, cache_size: int, run_handlers: Callable[[list[Job]], None],
+        loop: asyncio.AbstractEventLoop | None,
+    ) -> None:
+        self._registry = registry
+        self._cache_size = cache_size
+        self._run_handlers = run_handlers
+        self._loop = loop
+        self._lock = threading.Lock()
+        self._is_closed = False
+        self._runs: dict[str, _Run] = {}
+        self._idle: collections.OrderedDict[str, _Run] = collections.OrderedDict()
+        self._work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        self._results: queue.SimpleQueue[_Result | None] = queue.SimpleQueue()
+        if registry.functions:
+            for target in (*[self._do_work] * _THREADS, self._send_overdue):
+                threading.Thread(target=target, name="pawl-turn", daemon=True).start()
+
+    def submit(self, jobs: list[Job]) -> None:
+        """Serve the steps of a poll."""
+        others = []
+        for job in jobs:
+            if job.operation is not None and self._registry.functions:
+                job.on_result = self._offer_result
+            if job.step.type not in self._registry.functions:
+                others.append(job)
+                continue
+            serve = self._serve_turn if job.operation is None else self._prepare_inline
+            with self._lock:
+                run = self._runs.get(job.step.run) or _Run(job.step.run)
+                self._runs[run.id] = run
+                self._enqueue(run, functools.partial(serve, run, job))
+        self._run_handlers(others)
+
+    def close(self) -> None:
+        with self._lock:
+            self._cache_size = 0
+            self._evict()
+            self._is_closed = True
+        self._results.put(None)
+        self._work.put(None)
+
+    def _post(self, work: Callable[[], None]) -> None:
+        if self._is_closed:  # A function that is left to the collector could unwind in another one.
+            threading.Thread(target=work, name="pawl-turn", daemon=True).start()
+        else:
+            self._work.put(work)
+
+    def _do_work(self) -> None:
+        while work := self._work.get():
+            try:
+                work()
+            except Exception:
+                log.exception("cannot serve a function")
+            work = None  # An idle thread must not keep an execution alive.
+        self._work.put(None)
+
+    def _send_overdue(self) -> None:
+        while result := self._results.get():
+            if not result.is_claimed:
+                time.sleep(max(result.deadline - time.monotonic(), 0))
+                result.send_alone()
+            result = None
+
+    # The order of work, and the cache
+
+    def _enqueue(self, run: _Run, work: Callable[[], None]) -> None:
+        """The work must lead to one call of `_release`. The caller has the lock."""
+        if run.is_busy:
+            run.waiting.append(work)
+        else:
+            run.is_busy = True
+            self._idle.pop(run.id, None)
+            self._post(work)
+
+    def _release(self, run: _Run, *, keep: bool) -> None:
+        with self._lock:
+            execution = run.execution and run.execution.execution
+            if execution and not (keep and execution.is_usable and not execution.is_finished):
+                self._discard(run)
+            run.confirmed_id = execution.last_id if execution else 0
+            if run.waiting:
+                if not self._cache_size:
+                    self._discard(run)
+                self._post(run.waiting.pop(0))
+                return
+
+            run.is_busy = False
+            if run.execution:
+                self._idle[run.id] = run
+                self._evict()
+            else:
+                del self._runs[run.id]
+
+    def _evict(self) -> None:
+        while len(self._idle) > self._cache_size:
+            _, run = self._idle.popitem(last=False)
+            del self._runs[run.id]
+            self._discard(run)
+
+    def _discard(self, run: _Run) -> None:
+        if run.execution:
+            self._drop(run.execution)
+            run.execution = None
+
+    def _drop(self, shared: _Shared) -> None:
+        shared.users -= 1
+        if not shared.users:
+            self._post(shared.execution.close)
+
+    def _drop_user(self, shared: _Shared) -> None:
+        with self._lock:
+            self._drop(shared)
+
+    def _catch_up(self, run: _Run, job: Job, number: int, fence: str | None) -> _Shared:
+        """Return the function after at least `number` turns. `fence` is that of the last one."""
+        assert job.held.read_turns
+        read = functools.partial(read_turns, functools.partial(job.held.read_turns, job.step))
+        if shared := run.execution:
+            cached = shared.execution
+            is_current = cached.number == number and fence in (None, cached.fence)
+            if is_current or cached.number > number:
+                return shared
+            turns = read(max(cached.number - 1, 0))
+            if turns and (turns[0]["number"], turns[0]["fence"]) == (cached.number, cached.fence):
+                cached.replay(turns[1:])
+                return shared
+            with self._lock:
+                self._discard(run)
+
+        run.execution = shared = _Shared(self._registry.execution(job.step.type))
+        shared.execution.replay(read(0) if number else [])
+        return shared
+
+    # Steps of the type NAME:VERSION
+
+    def _serve_turn(self, run: _Run, job: Job) -> None:
+        if not job.held.begin(job):
+            return self._release(run, keep=True)
+        current_step.set(job.step)
+        try:
+            offer = job.step.input
+            execution = self._catch_up(run, job, offer["turn"], offer["fence"]).execution
+            turn = execution.take_turn(offer["turn"], offer["inputs"], job.step.fence)
+            report = job.encode_report("completed", **({"turn": turn} if turn else {}))
+            if len(report) > REPORT_BYTES_MAX:
+                raise WorkflowCodeError(f"the function has sent {len(report)} bytes at once; pass "
+                                        "large data by reference, and retry")
+        except BaseException as error:
+            self._release(run, keep=False)
+            return job.held.finish(job, self._failure(job, error))
+
+        if turn:
+            self._await_answer(run, job, turn)
+        else:
+            self._release(run, keep=True)
+        job.held.finish(job, report)
+
+    def _prepare_inline(self, run: _Run, job: Job) -> None:
+        current_step.set(job.step)
+        try:
+            shared = self._catch_up(run, job, job.step.input["turn"], None)
+            inline = shared.execution.inline(job.step.input["inline"])
+        except BaseException as error:
+            self._release(run, keep=False)
+            if job.held.begin(job):
+                job.held.finish(job, self._failure(job, error))
+            return
+
+        if inline is None:
+            self._release(run, keep=True)
+            if job.held.begin(job):
+                ended = StepError("the function has ended the step", retryable=False, effect="none")
+                job.held.finish(job, failed(job, ended))
+            return
+
+        with self._lock:
+            shared.users += 1
+        job.held.watch(job, functools.partial(self._drop_user, shared))
+        job.step.input = None
+        job.handler = inline.handler(functools.partial(self._wait, job), self._registry.warnings)
+        self._release(run, keep=True)
+        self._run_handlers([job])
+
+    @staticmethod
+    def _failure(job: Job, error: BaseException) -> bytes | None:
+        if isinstance(error, PawlError):
+            if error.code == "STALE":
+                return job.encode_report("returned")
+            return failed(job, StepError(f"cannot read the turns: {error}", type=CODE_ERROR_TYPE,
+                                         status=503, effect="none", temporary=True))
+        if not isinstance(error, WorkflowCodeError):
+            error = defect(error, job.step.type)
+        described = incident(error)
+        described.__cause__ = error.__cause__
+        return failed(job, described)
+
+    def _wait(self, job: Job, awaitable: Awaitable[Any]) -> Any:
+        """Run the coroutine of an inline step on the worker's loop."""
+        async def wait() -> Any:
+            task = asyncio.current_task()
+            assert task
+            job.interrupt = lambda: task.get_loop().call_soon_threadsafe(task.cancel)
+            if job.step.cancelled:
+                task.cancel()
+            try:
+                return await awaitable
+            except asyncio.CancelledError:
+                raise StepCancelled from None
+
+        assert self._loop
+        return asyncio.run_coroutine_threadsafe(wait(), self._loop).result()
+
+    # Turns in the reports of steps
+
+    def _offer_result(self, job: Job, report: bytes) -> None:
+        assert job.operation is not None
+        result = _Result(job, report)
+        with self._lock:
+            run = self._runs.get(job.step.run)
+            # A step can finish before the answer to the turn that issued it has arrived.
+            if run and (not run.is_busy or (job.operation > run.confirmed_id and not run.waiting)):
+                self._enqueue(run, functools.partial(self._carry, run, result))
+                return self._results.put(result)
+        result.send_alone()
+
+    def _carry(self, run: _Run, result: _Result) -> None:
+        job, execution = result.job, run.execution and run.execution.execution
+        assert job.operation is not None
+        current_step.set(job.step)
+        members = json.loads(result.report)
+        if not (execution and execution.can_carry(job.operation)
+                and members["outcome"] == "completed" and not result.is_claimed):
+            result.send_alone()
+            return self._release(run, keep=True)
+
+        at = job.now + int((time.monotonic() - job.received_at) * 1000)
+        input = {"input": "result", "id": job.operation, "at": at, "value": members["output"]}
+        try:
+            turn = execution.take_turn(execution.number, [input], job.step.fence)
+            assert turn
+            report = _turn_report(result.report, turn)
+        except BaseException:  # The turn step that follows reports the error.
+            turn, report = None, b""
+
+        if not turn or len(report) > REPORT_BYTES_MAX or not result.claim():
+            result.send_alone()
+            return self._release(run, keep=False)
+        job.report_alone = result.report
+        self._await_answer(run, job, turn)
+        job.held.finish(job, report)
+
+    def _await_answer(self, run: _Run, job: Job, turn: Json) -> None:
+        if turn["number"] == _LONG_RUN_TURNS:
+            log.warning("workflow %r has taken %d turns, which slows its replay; call "
+                        "ctx.continue_with", job.step.workflow_id, _LONG_RUN_TURNS)
+        job.held.watch(job, lambda: self._release(run, keep=job.answer.get("turn") == "accepted"))

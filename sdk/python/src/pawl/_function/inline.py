@@ -1,0 +1,70 @@
+"""Steps whose handler is a closure of the function."""
+
+import functools
+import inspect
+import re
+import types
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from pawl._declared.declarations import Declaration, InlineOptions, hint, step
+from pawl._declared.delivery import Warnings, delivered
+from pawl._handlers import Handler
+from pawl._step import Step
+from pawl._values import to_json
+from pawl._values.comparison import changes
+
+_NAME = re.compile(r"[^/~\x00-\x1f\x7f]+")
+_NAME_BYTES_MAX = 128
+
+
+def _annotated_result(closure: Callable[..., Any]) -> Any:
+    while isinstance(closure, functools.partial):
+        closure = closure.func
+    annotations = getattr(closure, "__annotations__", {})
+    return hint(closure, annotations.get("return", Any))
+
+
+def _takes_step(closure: Callable[..., Any]) -> bool:
+    try:
+        inspect.signature(closure).bind()
+    except ValueError:  # Some builtins, such as `time.time`, have no signature.
+        return False
+    except TypeError:
+        return True
+    return False
+
+
+class Inline(Declaration):
+    def __init__(
+        self, name: str, closure: Callable[..., Any], returns: Any, options: InlineOptions
+    ) -> None:
+        if not _NAME.fullmatch(name) or len(name.encode()) > _NAME_BYTES_MAX:
+            raise ValueError(f"a step cannot be named {name!r}; use 1 to {_NAME_BYTES_MAX} bytes "
+                             "without / and ~")
+        if not callable(closure):
+            raise TypeError(f"the step {name!r} needs a function, not a {type(closure).__name__}; "
+                            "put `lambda:` before the call")
+        self.name = name
+        self._closure = closure
+        self._use = (step("inline", **options)._use if options else {}) | {"kind": "inline"}
+        self._result_type = _annotated_result(closure) if returns is Any else hint(closure, returns)
+
+    def handler(self, wait: Callable[[Awaitable[Any]], Any], warnings: Warnings) -> Handler:
+        """`wait` runs an awaitable. Only its result shows that a lambda is asynchronous."""
+        def call(step: Step[Any]) -> Any:
+            result = self._closure(step) if _takes_step(self._closure) else self._closure()
+            return wait(result) if inspect.isawaitable(result) else result
+
+        handler = Handler(call)
+        handler.deliver = lambda _step, result: self._delivered(result, warnings)
+        return handler
+
+    def _delivered(self, result: Any, warnings: Warnings) -> Any:
+        if self._result_type is types.NoneType:
+            return None
+        if self._result_type is Any:
+            for change in changes(result, to_json(result), "value"):
+                if change.sent is not tuple:
+                    raise ValueError(f"cannot be delivered: {change}; pass its type as returns=")
+        return delivered(result, self._result_type, f"the result of {self.name}", warnings)

@@ -1,0 +1,441 @@
+"""One call of a function: it receives an input, runs until it is idle, and issues commands."""
+
+import asyncio
+import collections
+import contextvars
+import functools
+import hashlib
+import inspect
+import weakref
+from collections.abc import Callable, Mapping
+from typing import Any, NoReturn
+
+from pawl._declared.declarations import Declaration, DeclaredUpdate, check_supported
+from pawl._declared.delivery import Warnings, delivered
+from pawl._declared.guards import caller
+from pawl._declared.operations import (
+    Json,
+    Operation,
+    StepFailed,
+    WorkflowCodeError,
+    converter,
+    performer,
+)
+from pawl._errors import Rejected, StepError
+from pawl._function.commands import describe
+from pawl._function.context import Context
+from pawl._function.declaration import Function
+from pawl._function.errors import CODE_ERROR_TYPE, Uncaught, defect, leaves, problem_of
+from pawl._function.loop import Loop
+from pawl._function.operations import Open, Operations
+from pawl._logs import log
+from pawl._values import convert, to_json
+from pawl._values.defaults import Defaults
+
+_CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
+_MESSAGE_CHARACTERS_MAX = 256
+_MALFORMED = object()
+_Waiter = tuple["asyncio.Future[Any]", Operation[Any]]
+
+
+class _Continuation(BaseException):
+    def __init__(self, input: Any) -> None:
+        self.input = input
+
+
+def _resolve(future: "asyncio.Future[Any]", value: Any = None) -> None:
+    if not future.done():
+        future.set_result(value)
+
+
+@functools.lru_cache(maxsize=4096)
+def _check_result(target: Any, name: str) -> None:
+    check_supported(target, f"the result of {name}")
+
+
+class Program:
+    """Close it after any error. `check_served` receives each declared step that it calls."""
+
+    def __init__(
+        self, function: Function[Any, Any], version: str, warnings: Warnings,
+        check_served: Callable[[Any], None],
+    ) -> None:
+        self.operations = Operations()
+        self.defaults = Defaults()
+        self.exposed: Callable[[], object] | None = None
+        self.is_replaying = False
+        self.is_finished = False
+        self.loop = Loop(self._start_timer)  # type: ignore[abstract]
+        self._function = function
+        self._version = version
+        self._warnings = warnings
+        self._check_served = check_served
+        self._context = Context(version, "", "")
+        self._started_by = ""
+        self._place = ""  # identifies the current input, for its generated defaults
+
+        self._root: asyncio.Task[Any] | None = None
+        self._handlers: dict[str, tuple[Declaration, Callable[[Any], Any]]] = {}
+        self._running_handlers: dict[asyncio.Task[Any], None] = {}
+        self._waiters: dict[str, collections.deque[_Waiter]] = {}
+        self._conditions: dict[asyncio.Future[Any], Callable[[], object]] = {}
+
+        self._is_cancelled = False
+        self._handler_error: BaseException | None = None
+        self._delivered_error: tuple[StepFailed, int] | None = None  # by the current input
+        self._uncompensated: weakref.WeakSet[StepFailed] = weakref.WeakSet()
+
+        self._variables = contextvars.Context()
+        self._variables.run(performer.set, self)
+        self._variables.run(converter.set, self._convert)
+
+    def close(self) -> None:
+        self.loop.evict()
+
+    # Inputs
+
+    def wanted_signals(self) -> set[str]:
+        if self._is_cancelled or self.is_finished:
+            return set()
+        is_open = self._root and not self._root.done() and not self._handler_error
+        return self._waiters.keys() | (self._handlers.keys() if is_open else ())
+
+    def accepts(self, input: Json) -> bool:
+        match input["input"]:
+            case "start":
+                return self._root is None
+            case "cancel":
+                return not self._is_cancelled
+            case "signal":
+                return input["type"] in self.wanted_signals()
+        return input["id"] in self.operations.open and not self.is_finished
+
+    def deliver(self, input: Json) -> None:
+        """Raises Uncaught or WorkflowCodeError if the function cannot continue."""
+        self.loop.now_ms = max(self.loop.now_ms, input["at"])
+        self._place = str(input.get("id") or input.get("signal") or "")
+        self._delivered_error = None
+        if input["input"] == "start":
+            self._context = Context(self._version, input["workflowId"], input["run"])
+        self._context._time = self.loop.time()
+
+        with self.loop.running():
+            match input["input"]:
+                case "start":
+                    self._start(input)
+                case "cancel":
+                    self._cancel()
+                case "signal":
+                    self._receive(input)
+                case _:
+                    self.operations.open.pop(input["id"]).finish(input)
+            self._run_until_idle()
+            self._finish_if_done()
+        if self.loop.defects:
+            raise WorkflowCodeError(self.loop.defects[0])
+        if not self.is_finished:
+            self.operations.arm_timers()
+
+    def _start(self, input: Json) -> None:
+        self._context._program = self
+        self._started_by = input.get("startedBy", "")
+        self.loop.seed(int.from_bytes(hashlib.sha256(input["run"].encode()).digest()[:4]))
+        target = self._function._input_type
+        try:
+            # A schedule and the command line send {} for a missing input.
+            value = None if target is type(None) else self._convert(input.get("value"), target)
+        except _CONVERSION_ERRORS as error:
+            raise WorkflowCodeError(
+                f"{self._function._source}: the input is invalid: {error}; correct the function's "
+                "type and retry, or cancel the run"
+            ) from None
+        coroutine = self._function.function(self._context, value)
+        self._root = self.loop.create_task(coroutine, context=self._variables.copy())
+
+    def _cancel(self) -> None:
+        assert self._root
+        self._is_cancelled, self.is_finished = True, False
+        ended = self.operations.forget_all()
+        waiters = [future for queue in self._waiters.values() for future, _ in queue]
+
+        # A task that got the error twice, here and from its parent, could not clean up.
+        for task in (self._root, *self._running_handlers):
+            task.cancel()
+        self._run_until_idle()
+        for entry in ended:
+            entry.finish({"input": "cancel"})
+        for future in waiters:
+            future.cancel()
+
+    def _receive(self, input: Json) -> None:
+        queue = self._waiters.get(input["type"])
+        declaration = queue[0][1].declaration if queue else self._handlers[input["type"]][0]
+        is_update = isinstance(declaration, DeclaredUpdate)
+        try:
+            value = input.get("value")
+            data = self._variables.run(declaration._read, value if is_update else [value])
+        except _CONVERSION_ERRORS as error:
+            self._refuse(input, f"the data of {input['type']} is invalid: {error}")
+            if not self.is_replaying:
+                log.warning("workflow %r has dropped a signal %s: %s", self._context.workflow_id,
+                            input["type"], error)
+            return
+
+        if queue:
+            queue[0][0].set_result(data)
+            return
+        task = self.loop.create_task(self._handle(input, data), context=self._variables.copy())
+        self._running_handlers[task] = None
+        task.add_done_callback(self._running_handlers.pop)
+
+    async def _handle(self, input: Json, data: Any) -> None:
+        declaration, handler = self._handlers[input["type"]]
+        try:
+            reply = handler(data)
+            reply = await reply if inspect.isawaitable(reply) else reply
+            if isinstance(declaration, DeclaredUpdate):
+                value = self._sent(reply, declaration._reply_type, f"the reply to {input['type']}")
+                command = {"command": "reply", "signal": input["signal"], "value": value}
+                self.operations.send(command, reply)
+        except asyncio.CancelledError:
+            self._refuse(input, "the handler was cancelled")
+        except Exception as error:
+            if isinstance(rejection := leaves(error)[0], Rejected) and len(leaves(error)) == 1:
+                self._refuse(input, rejection.detail)
+            else:
+                self._handler_error = self._handler_error or error
+
+    def _refuse(self, input: Json, message: str) -> None:
+        self.operations.send({"command": "refuse", "signal": input["signal"],
+                              "message": str(message)[:_MESSAGE_CHARACTERS_MAX] or "rejected"})
+
+    def _run_until_idle(self) -> None:
+        """Wake one condition at a time, so that it is still true when its task resumes."""
+        self.loop.run_until_idle()
+        while not self.loop.defects and any(map(self._wake_if_true, list(self._conditions))):
+            self.loop.run_until_idle()
+
+    def _wake_if_true(self, future: "asyncio.Future[Any]") -> bool:
+        try:
+            if self._conditions[future]():
+                future.set_result(True)
+        except Exception as error:
+            future.set_exception(error)
+        return future.done()
+
+    # The end
+
+    def _finish_if_done(self) -> None:
+        assert self._root
+        root = self._root
+        if not (root.done() or self._handler_error) or self.is_finished:
+            return
+        error = self._handler_error or (None if root.cancelled() else root.exception())
+        if error and not isinstance(error, _Continuation):
+            self._check_failure(error)
+        elif root.cancelled() and not self._is_cancelled:
+            raise WorkflowCodeError(f"{self._function._source}: the function has raised "
+                                    "CancelledError, but its run is not cancelled")
+
+        # As in asyncio.run, the remaining tasks may clean up.
+        if self._is_cancelled or not root.done():
+            for task in self.loop.tasks():
+                if not task.cancelling() and task not in self._running_handlers:
+                    task.cancel()
+            self._run_until_idle()
+        if self._running_handlers or any(task.cancelling() for task in self.loop.tasks()):
+            return
+
+        self.is_finished = True
+        try:
+            self._send_end(error)
+        except Exception as cause:
+            raise defect(cause, self._function._source) from cause
+
+    def _send_end(self, error: BaseException | None) -> None:
+        assert self._root
+        function = self._function
+        if self._is_cancelled:
+            self.operations.send({"command": "return", "value": None})
+        elif isinstance(error, _Continuation):
+            input = error.input() if callable(error.input) else error.input
+            value = self._sent(input, function._input_type, f"the next input of {function.name}")
+            self.operations.send({"command": "continue", "value": value}, input)
+        elif error:
+            self.operations.send({"command": "fail", "error": problem_of(leaves(error)[0])})
+        else:
+            output = self._root.result()
+            value = self._sent(output, function._output_type, f"the output of {function.name}")
+            self.operations.send({"command": "return", "value": value}, output)
+
+    def _check_failure(self, group: BaseException) -> None:
+        """Raise an error unless the function means to fail its run."""
+        for error in leaves(group):
+            if isinstance(error, (StepError, *self._function._fail_on)):
+                continue
+            if not isinstance(error, StepFailed):
+                raise defect(error, self._function._source)
+            if self._delivered_error and self._delivered_error[0] is error:
+                raise Uncaught(self._delivered_error[1])
+            if error in self._uncompensated:
+                raise defect(error, self._function._source, "; retry does not repeat the step, "
+                             "because other operations followed it: fork or cancel the run")
+
+    # Operations
+
+    async def perform(self, operation: Operation[Any]) -> Any:
+        use = operation.use or {}
+        if self.loop.is_evicted:
+            await self.loop.create_future()
+        if use.get("kind") == "signal":
+            return await self._wait_for_signal(operation)
+        if not use and operation.name == "sleep":
+            return await self._wait(self.loop.create_future(), operation.arguments,
+                                    operation.source)
+        if not use and operation.name == "commit":
+            return self.operations.send({"command": "commit"})
+        if not use and operation.name == "compensate":
+            self._uncompensated.clear()
+
+        command, deadline = self._checked_command(operation), None
+        if use.get("kind") in ("event", "human") and "timeoutMs" in operation.arguments:
+            deadline = self.loop.now_ms + operation.arguments["timeoutMs"]
+        while True:
+            future = self.loop.create_future()
+            id = self.operations.start(
+                command, Open(functools.partial(self._complete, operation, future), operation)
+            )
+            try:
+                timeout_ms = deadline and deadline - self.loop.now_ms
+                result = await self._wait(future, timeout_ms, operation.source)
+            finally:
+                self.operations.cancel(id)
+            if result is not _MALFORMED:
+                return result
+
+    def _checked_command(self, operation: Operation[Any]) -> Json:
+        try:
+            command = describe(operation, self._function._calls, self._started_by)
+            if operation.declaration and not self.is_replaying:
+                _check_result(operation.declaration._result_type, operation.name)
+                if operation.target is not Any:
+                    self._sent(operation.value, operation.target, f"the input of {operation.name}")
+                self._check_served(operation.declaration)
+        except (ValueError, TypeError) as error:
+            self.loop.defects.append(f"{operation.source}: {error}")
+            raise
+        return command
+
+    def _complete(
+        self, operation: Operation[Any], future: "asyncio.Future[Any]", input: Json
+    ) -> None:
+        if input["input"] == "cancel":
+            future.cancel()
+        elif input["input"] == "error":
+            if input["error"].get("type") == CODE_ERROR_TYPE:
+                raise Uncaught(input["id"])
+            error = StepFailed(operation.name, input["error"])
+            self._delivered_error = error, input["id"]
+            self._uncompensated.add(error)
+            future.set_exception(error)
+        else:
+            future.set_result(self._read(operation, input.get("value")))
+
+    def _read(self, operation: Operation[Any], value: Any) -> Any:
+        try:
+            return self._variables.run(operation.read, value)
+        except _CONVERSION_ERRORS as error:
+            if (operation.use or {}).get("kind") != "event":
+                raise WorkflowCodeError(
+                    f"{operation.source}: the result of {operation.name} is invalid: {error}; "
+                    "correct its declared type and retry, or fork the run"
+                ) from None
+            if not self.is_replaying:
+                log.warning("workflow %r has ignored an event %s: %s", self._context.workflow_id,
+                            operation.name, error)
+            return _MALFORMED
+
+    async def _wait_for_signal(self, operation: Operation[Any]) -> Any:
+        type = operation.declaration._use["type"]
+        if type in self._handlers:
+            self.loop.reject(f"{type} has a handler, so the function cannot also await it")
+        waiter = self.loop.create_future(), operation
+        queue = self._waiters.setdefault(type, collections.deque())
+        queue.append(waiter)
+        try:
+            return await self._wait(waiter[0], operation.arguments.get("timeoutMs"),
+                                    operation.source)
+        finally:
+            queue.remove(waiter)
+            if not queue:
+                del self._waiters[type]
+
+    async def _wait(
+        self, future: "asyncio.Future[Any]", timeout_ms: int | None, source: str | None = None
+    ) -> Any:
+        """Return the result of the future, or None after the timeout."""
+        if timeout_ms is None:
+            return await future
+        stop = self._start_timer(timeout_ms, functools.partial(_resolve, future), source)
+        try:
+            return await future
+        finally:
+            stop()
+
+    def _start_timer(
+        self, duration_ms: int, action: Callable[[], None], source: str | None = None
+    ) -> Callable[[], None]:
+        until_ms = self.loop.now_ms + max(duration_ms, 0)
+        return self.operations.start_timer(until_ms, action, source or caller())
+
+    def report_unawaited(self, operation: Operation[Any]) -> None:
+        self.loop.defects.append(f"{operation.source}: {operation.name} is not awaited; add await, "
+                                 "or pass it to asyncio.create_task")
+
+    # The other methods of Context
+
+    async def until(self, condition: Callable[[], object], timeout_ms: int | None) -> bool:
+        if condition():
+            return True
+        future = self.loop.create_future()
+        self._conditions[future] = condition
+        try:
+            return bool(await self._wait(future, timeout_ms))
+        finally:
+            del self._conditions[future]
+
+    def add_handler(self, message: Declaration, handler: Callable[[Any], Any]) -> None:
+        type = message._use["type"]
+        if type in self._waiters:
+            self.loop.reject(f"the function awaits {type}, so it cannot also have a handler for it")
+        check_supported(message._result_type, f"the data of {type}")
+        self._handlers[type] = message, handler
+
+    def set_attributes(self, attributes: Mapping[str, Any]) -> None:
+        self.operations.send({"command": "attributes", "values": to_json(dict(attributes))})
+
+    def continue_with(self, input: Any) -> NoReturn:
+        if asyncio.current_task() is not self._root:
+            self.loop.reject("only the function itself can call ctx.continue_with, not a handler "
+                             "or another task")
+        can_wait = any(inspect.iscoroutinefunction(each) for _, each in self._handlers.values())
+        if (can_wait or self._running_handlers) and not callable(input):
+            self.loop.reject("a handler could still change the state; pass ctx.continue_with a "
+                             "function, as in ctx.continue_with(lambda: state)")
+        raise _Continuation(input)
+
+    # Values
+
+    def _convert(self, value: Any, target: Any) -> Any:
+        if target is Any:
+            return to_json(value)
+        read = functools.partial(convert, target=target, path="value")
+        return self.defaults.read(value, read, self._place)
+
+    def _sent(self, value: Any, target: Any, subject: str) -> Any:
+        try:
+            if self.is_replaying or target is Any:
+                return to_json(value, target)
+            return delivered(value, target, subject, self._warnings)
+        except ValueError as error:
+            raise ValueError(f"{subject} {error}") from None

@@ -1,0 +1,385 @@
+"""Runs functions on the real engine in virtual time, and replays the runs of a cluster."""
+
+import asyncio
+import collections
+import contextlib
+import datetime
+import functools
+import inspect
+import json
+import shutil
+import subprocess
+import warnings
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from typing import Any, Generic, Self, TypeVar
+
+from pawl._client import Client
+from pawl._declared.declarations import (
+    DeclaredEvent,
+    DeclaredSignal,
+    DeclaredStep,
+    DeclaredUpdate,
+    signal_of,
+)
+from pawl._declared.delivery import Warnings
+from pawl._declared.operations import Duration, Json, WorkflowCodeError, given, milliseconds
+from pawl._errors import PawlError, StepError, WorkflowFailed
+from pawl._function.declaration import Function
+from pawl._function.execution import Execution, read_turns
+from pawl._function.registry import Registry
+from pawl._handlers import Handler, completed, failed
+from pawl._held import HeldSteps, Job
+from pawl._problems import problem
+from pawl._responses import error_class
+from pawl._step import Step
+from pawl._typed import Definition, Input, Output, name_of, types_of
+from pawl._values import convert, encode, to_json
+
+_T = TypeVar("_T")
+_STEPS_MAX = 100_000  # for one call, after which the run counts as endless
+_ALWAYS_REPLAYED_TURNS = 100
+_OPEN_RUNS = "definition = {} and status in (running, waiting, paused)"
+_FINISHED = ("completed", "faulted", "cancelled", "terminated")
+
+
+def _warnings() -> Warnings:
+    return Warnings(lambda message: warnings.warn(message, RuntimeWarning, stacklevel=1))
+
+
+def _wait(awaitable: Awaitable[Any]) -> Any:
+    async def wait() -> Any:
+        return await awaitable
+
+    return asyncio.run(wait())
+
+
+class Sandbox:
+    """Runs `workflows` on the engine of the `pawl` program, without a cluster and without waiting.
+
+    A workflow is a function, or the text of a definition in the namespace `default`. `mocks` maps
+    steps, or their names, to functions that receive the step's input. The declared `steps` run
+    their real handlers, as do inline steps without a mock. A compensation needs neither.
+
+    Time passes only in `skip`, and while a call waits for a result or a reply. A defect in a
+    function raises WorkflowCodeError. `calls` has the name and input of each attempt of a step.
+    """
+
+    def __init__(
+        self, *workflows: Function[Any, Any] | str, steps: Sequence[DeclaredStep[Any, Any]] = (),
+        mocks: Mapping[Any, Callable[[Any], Any]] | None = None, program: str = "pawl",
+    ) -> None:
+        self.calls: list[tuple[str, Any]] = []
+        self._mocks = dict(mocks or {})
+        self._handlers: dict[str, Handler] = {}
+        functions = [each for each in workflows if isinstance(each, Function)]
+        self._registry = Registry(functions, steps, self._handlers, _warnings())
+        self._held = HeldSteps(lambda: None)
+        self._assignments: collections.deque[Json] = collections.deque()
+        self._tasks: list[Json] = []
+        self._commands: dict[tuple[str, int], Json] = {}
+        self._compensations: set[str] = set()
+        self._executions: dict[str, Execution] = {}
+        self._count = self._steps_left = self._now = 0
+
+        path = shutil.which(program)
+        if path is None:
+            raise FileNotFoundError(f"cannot find {program!r}; install pawl or add it to PATH")
+        self._engine = subprocess.Popen([path, "def", "simulate"], stdin=subprocess.PIPE,
+                                        stdout=subprocess.PIPE)
+        try:
+            for workflow in workflows:
+                self._deploy(workflow)
+        except BaseException:
+            self.close()
+            raise
+        self._started_at = self._now
+
+    def _deploy(self, workflow: Function[Any, Any] | str) -> None:
+        if isinstance(workflow, str):
+            self._ask("deploy", definition=workflow)
+            return
+        for step in workflow._calls.values():
+            if step._compensation:
+                self._compensations.add(step._compensation._use["type"])
+        for version in reversed(workflow._versions):
+            definition = json.loads(workflow.definition())
+            definition["document"]["version"] = version
+            self._ask("deploy", definition=definition)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_exception: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        while self._executions:
+            self._executions.popitem()[1].close()
+        self._engine.communicate()
+
+    @property
+    def elapsed(self) -> datetime.timedelta:
+        return datetime.timedelta(milliseconds=self._now - self._started_at)
+
+    def start(
+        self, workflow: Definition[Input, Output] | str, input: Input | None = None, *,
+        id: str | None = None, version: str | None = None,
+    ) -> "SandboxWorkflow[Output]":
+        """Start a workflow, and run it until it waits."""
+        self._count += 1
+        id = id or f"test-{self._count}"
+        input_type, output_type = types_of(workflow)
+        self._do("start", definition=name_of(workflow), workflowId=id,
+                 input=to_json(input, input_type),
+                 **given(version=version or getattr(workflow, "version", None)))
+        return SandboxWorkflow(self, id, output_type)
+
+    def workflow(self, id: str) -> "SandboxWorkflow[Any]":
+        return SandboxWorkflow(self, id, Any)
+
+    def skip(self, duration: Duration) -> None:
+        """Let time pass, and run everything that becomes due."""
+        until = self._now + milliseconds(duration)
+        self._steps_left = _STEPS_MAX
+        while self._now < until:
+            self._ask("advance", until=until)
+            self._serve_all()
+
+    def publish(
+        self, event: DeclaredEvent[Any] | str, data: Any = None, *, subject: str | None = None
+    ) -> None:
+        type = event if isinstance(event, str) else event._use["type"]
+        self._do("publish", event=given(type=type, data=to_json(data, object), subject=subject))
+
+    def decide(self, value: Any) -> None:
+        """Complete the human task that has opened last."""
+        if not self._tasks:
+            raise PawlError("no human task has opened", code="NOT_FOUND")
+        self._do("decide", task=self._tasks.pop()["id"], output=to_json(value, object))
+
+    def complete_step(self, key: str, output: Any = None) -> None:
+        """Complete the detached step whose `Step.idempotency_key` is `key`."""
+        self._do("finish", key=key, output=to_json(output, object))
+
+    def fail_step(self, key: str, error: StepError) -> None:
+        self._do("finish", key=key, error=problem(error))
+
+    def _ask(self, request: str, **members: Any) -> Any:
+        assert self._engine.stdin and self._engine.stdout
+        self._engine.stdin.write(encode({"request": request, **members}) + b"\n")
+        self._engine.stdin.flush()
+        if not (line := self._engine.stdout.readline()):
+            raise RuntimeError("`pawl def simulate` has exited; it needs pawl 0.5.0 or later")
+
+        response = json.loads(line)
+        self._now = response["now"]
+        self._tasks += response["tasks"]
+        self._assignments += response["steps"]
+        if revoked := response["revoked"]:
+            self._assignments = collections.deque(
+                step for step in self._assignments if step["fence"] not in revoked
+            )
+        if error := response.get("error"):
+            raise error_class(error)(error.get("detail", ""), code=error["code"], response=error)
+        return response.get("answer")
+
+    def _do(self, request: str, **members: Any) -> Any:
+        answer = self._ask(request, **members)
+        self._steps_left = _STEPS_MAX
+        self._serve_all()
+        return answer
+
+    def _wait_for(self, look: Callable[[], Json | None], id: str) -> Json:
+        """Skip time until `look` finds something."""
+        self._steps_left = _STEPS_MAX
+        while (found := look()) is None:
+            if self._ask("result", workflowId=id)["status"] == "paused":
+                why = self._ask("why", workflowId=id)
+                raise PawlError(f"workflow {id!r} is paused: {json.dumps(why)}",
+                                code="INCIDENT_OPEN", response=why)
+            before = self._now
+            is_idle = self._ask("advance")["idle"] and not self._assignments and before == self._now
+            self._serve_all()
+            if is_idle and look() is None:
+                why = self._ask("why", workflowId=id)
+                raise PawlError(f"workflow {id!r} would wait forever: {json.dumps(why)}",
+                                code="TIMEOUT", response=why)
+        return found
+
+    def _serve_all(self) -> None:
+        while self._assignments:
+            self._steps_left -= 1
+            job = Job(self._held, self._assignments.popleft())
+            if self._steps_left < 0:
+                raise PawlError(f"workflow {job.step.workflow_id!r} is still running after "
+                                f"{_STEPS_MAX} steps", code="TIMEOUT")
+            is_turn = job.step.type in self._registry.functions and job.operation is None
+            report = self._take_turn(job) if is_turn else self._run_step(job)
+            assert report
+            self._ask("report", report=json.loads(report))
+
+    def _replayed(self, job: Job) -> Execution:
+        """Replay from the start, to expose nondeterminism. A long run does so only at times."""
+        step, number = job.step, job.step.input["turn"]
+        execution = self._executions.pop(step.run, None)
+        is_due = number <= _ALWAYS_REPLAYED_TURNS or number.bit_count() == 1
+        if execution and (is_due or not execution.is_usable or execution.number < number):
+            execution.close()
+            execution = None
+
+        function, version = self._registry.functions[step.type]
+        replayed = execution or Execution(function, version, self._registry.warnings)
+        self._executions[step.run] = replayed
+        if not execution:
+            read = functools.partial(self._ask, "turns", fence=step.fence, run=step.run,
+                                     step=job.number)
+            replayed.replay(read_turns(lambda after: read(after=after), 0))
+        return replayed
+
+    def _take_turn(self, job: Job) -> bytes:
+        offer = job.step.input
+        turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence)
+        for event in turn["events"] if turn else ():
+            if event.get("command") == "step":
+                self._commands[job.step.run, event["id"]] = event
+                self._compensations.add(event.get("compensate", ""))
+        return job.encode_report("completed", **given(turn=turn))
+
+    def _run_step(self, job: Job) -> bytes | None:
+        step = job.step
+        name = self._commands.get((step.run, job.operation or 0), {}).get("name", step.type)
+        handler = self._mock(name) or self._mock(step.type) or self._handlers.get(step.type)
+        if step.type in self._registry.functions:
+            if not handler and (inline := self._replayed(job).inline(step.input["inline"])):
+                handler = inline.handler(_wait, self._registry.warnings)
+            step.input = None
+        elif not handler and job.operation is None and step.type in self._compensations:
+            handler = Handler(lambda _step: None)
+        if not handler:
+            raise LookupError(f"the step {name!r} has no mock; add it to mocks= or steps=")
+
+        self.calls.append((name, to_json(step.input)))
+        try:
+            output = handler.call(step)
+            return completed(job, handler, _wait(output) if inspect.isawaitable(output) else output)
+        except AssertionError:
+            raise
+        except Exception as error:
+            return failed(job, error)
+
+    def _mock(self, name: str) -> Handler | None:
+        for key, mock in self._mocks.items():
+            if getattr(key, "name", key) == name:
+                return _mock_handler(mock, getattr(key, "_input_type", Any))
+        return None
+
+
+def _mock_handler(mock: Callable[[Any], Any], input_type: Any) -> Handler:
+    def call(step: Step[Any]) -> Any:
+        return mock(step.input)
+
+    handler = Handler(call, input_type)
+    handler.deliver = lambda _step, result: to_json(result, object)
+    return handler
+
+
+class SandboxWorkflow(Generic[Output]):
+    """A workflow in a Sandbox. Each method runs it until it waits again."""
+
+    def __init__(self, sandbox: Sandbox, id: str, output_type: Any) -> None:
+        self.id = id
+        self._sandbox = sandbox
+        self._output_type = output_type
+
+    @property
+    def status(self) -> str:
+        return str(self._sandbox._ask("result", workflowId=self.id)["status"])
+
+    def result(self) -> Output:
+        """Skip time until the workflow finishes, and return its output.
+
+        Raises WorkflowFailed if it failed or was stopped. Raises PawlError with the code
+        `INCIDENT_OPEN` if it is paused, and with `TIMEOUT` if it would never finish.
+        """
+        def look() -> Json | None:
+            answer: Json = self._sandbox._ask("result", workflowId=self.id)
+            return answer if answer["status"] in _FINISHED else None
+
+        answer = self._sandbox._wait_for(look, self.id)
+        if answer["status"] != "completed":
+            error = answer.get("fault") or {}
+            reason = error.get("detail") or error.get("title")
+            raise WorkflowFailed(
+                f"workflow {self.id!r} is {answer['status']}" + (f": {reason}" if reason else ""),
+                code="WORKFLOW_FAILED", response={"error": error},
+            )
+        output: Output = convert(answer.get("output"), self._output_type, "output")
+        return output
+
+    def state(self, type: Any = Any) -> Any:
+        state = self._sandbox._ask("show", workflowId=self.id).get("state")
+        return None if state is None else convert(state, type, "state")
+
+    def signal(self, signal: DeclaredSignal[Any] | str, data: Any = None) -> None:
+        self._sandbox._do("signal", workflowId=self.id, event=signal_of(signal, data))
+
+    def update(self, update: DeclaredUpdate[Input, _T], data: Input) -> _T:
+        """Skip time until the handler replies. Raises Rejected if it rejects the update."""
+        sent = self._sandbox._do("signal", workflowId=self.id, event=signal_of(update, data),
+                                 reply=True)
+
+        def look() -> Json | None:
+            answer: Json = self._sandbox._ask("reply", run=sent["run"], id=sent["id"],
+                                              source=sent["source"])
+            return answer if answer["replied"] else None
+
+        answer = self._sandbox._wait_for(look, self.id)
+        reply: _T = convert(answer.get("reply"), update._reply_type, "reply")
+        return reply
+
+    def cancel(self) -> None:
+        self._sandbox._do("control", workflowId=self.id, action="cancel")
+
+    def retry(self) -> None:
+        """Resolve an incident as `pawl wf retry` does."""
+        self._sandbox._do("control", workflowId=self.id, action="retry")
+
+    def skip(self, output: Any = None) -> None:
+        """Resolve an incident as `pawl wf skip` does."""
+        self._sandbox._do("control", workflowId=self.id, action="skip",
+                          output=to_json(output, object))
+
+
+def replay_turns(
+    function: Function[Any, Any], version: str, history: Iterable[Mapping[str, Any]]
+) -> None:
+    turns = [event["value"] for event in history if event["event"] == "turn-accepted"]
+    with contextlib.closing(Execution(function, version, _warnings())) as execution:
+        execution.replay(turns)
+
+
+def replay_open_runs(client: Client, *functions: Function[Any, Any]) -> int:
+    """Replay every open run of these functions, and return their number. Changes nothing.
+
+    Raises WorkflowCodeError if the code does not repeat a history, or if none of the functions
+    serves the version of a run.
+    """
+    served = {(each.name, version): each for each in functions for version in each._versions}
+    count, problems = 0, []
+    for name in dict.fromkeys(each.name for each in functions):
+        for found in client.search(_OPEN_RUNS.format(json.dumps(name))):
+            count += 1
+            id, version = found["workflowId"], found["version"]
+            history = client.workflow(id, run=found["run"]).history()
+            try:
+                if function := served.get((name, version)):
+                    replay_turns(function, version, history)
+                elif any(event["event"] == "turn-accepted" for event in history):
+                    raise WorkflowCodeError(f"no function serves {name} {version}; list that "
+                                            "version in also=, or keep its function")
+            except WorkflowCodeError as error:
+                problems.append(f"workflow {id!r}: {error}")
+    if problems:
+        raise WorkflowCodeError("\n".join([f"{len(problems)} of {count} open runs do not replay",
+                                           *problems[:20]]))
+    return count

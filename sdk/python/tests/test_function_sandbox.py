@@ -1,0 +1,271 @@
+"""What `pawl.function` does over time and on failure paths, on the engine in virtual time."""
+import asyncio
+import random
+from datetime import timedelta
+
+import pytest
+
+import pawl
+from pawl.testing import Sandbox
+
+hold = pawl.step("hold", compensate="free")
+book = pawl.step("book", compensate="unbook", compensate_unknown=True, retries=1)
+note, go, ask = pawl.step("note"), pawl.signal("go", int), pawl.update("ask", int, int)
+
+
+def same(value):
+    return value
+
+
+def failing(**options):
+    def fail(_input):
+        raise pawl.StepError("no", **options)
+    return fail
+
+
+def sandbox(body, *others, mocks=(), **options):
+    function = pawl.function("flow", "1.0.0", **options)(body)
+    return Sandbox(function, *others, mocks={hold: same, book: same, note: same} | dict(mocks))
+
+
+def names(box):
+    return [name for name, _ in box.calls]
+
+
+def test_time_passes_only_on_request():
+    async def flow(ctx, _):
+        try:
+            async with asyncio.timeout(86400):
+                return await go()
+        except TimeoutError:
+            return "late"
+
+    with sandbox(flow) as box:
+        early, late = box.start("flow"), box.start("flow")
+        box.skip(timedelta(hours=23))
+        early.signal(go, 1)
+        assert (early.result(), box.elapsed) == (1, timedelta(hours=23))
+        assert (late.result(), box.elapsed) == ("late", timedelta(days=1))
+
+
+def test_a_wait_without_an_end_is_an_error():
+    async def flow(ctx, _):
+        await go()
+
+    with sandbox(flow) as box, pytest.raises(pawl.PawlError, match="would wait forever"):
+        box.start("flow").result()
+
+
+def test_a_retry_policy_sets_the_delays():
+    slow = pawl.step("slow", retry=pawl.Retry(retries=4, delay=10, factor=3, max_delay=100))
+
+    async def flow(ctx, _):
+        try:
+            await slow(None)
+        except pawl.StepFailed as error:
+            return error.status
+
+    with sandbox(flow, mocks={slow: lambda _: 1 / 0}) as box:
+        assert box.start("flow").result() == 500
+        assert (len(box.calls), box.elapsed.total_seconds()) == (5, 10 + 30 + 90 + 100)
+
+
+@pytest.mark.parametrize("position", range(3))
+def test_an_uncaught_error_waits_for_a_retry_or_a_skip(position):
+    broken = {position}
+
+    def check(number):
+        return failing(status=400)(number) if number in broken else number
+
+    async def flow(ctx, _):
+        return await asyncio.gather(*map(note, range(3)))
+
+    with sandbox(flow, mocks={note: check}) as box:
+        retried, skipped = box.start("flow"), box.start("flow")
+        with pytest.raises(pawl.PawlError, match="is paused"):
+            retried.result()
+        skipped.skip(position + 10)
+        broken.clear()
+        retried.retry()
+        assert retried.result() == [0, 1, 2] and skipped.result()[position] == position + 10
+        assert len(box.calls) == 7
+
+
+def test_a_saga_compensates_an_unknown_outcome_and_fails():
+    async def flow(ctx, _):
+        try:
+            await hold(1)
+            await book(2)
+        except pawl.StepFailed:
+            await ctx.compensate()
+            raise
+
+    with sandbox(flow, mocks={book: failing(type="timeout")}) as box:
+        with pytest.raises(pawl.WorkflowFailed, match="faulted"):
+            box.start("flow").result()
+        assert names(box) == ["hold", "book", "book", "unbook", "free"]
+        assert box.calls[-2:] == [("unbook", {"input": 2, "output": None}),
+                                  ("free", {"input": 1, "output": 1})]
+
+
+def test_an_error_that_escapes_after_finally_names_the_remedy():
+    async def flow(ctx, _):
+        try:
+            await book(1)
+        finally:
+            await note(2)
+
+    with sandbox(flow, mocks={book: failing(status=400)}) as box:
+        with pytest.raises(pawl.WorkflowCodeError, match="book failed: no; .* fork or cancel"):
+            box.start("flow")
+
+
+@pytest.mark.parametrize("combine", ["gather", "group"])
+def test_a_cancel_lets_every_branch_clean_up_and_then_compensates(combine):
+    async def branch(number):
+        await hold(number)
+        try:
+            await asyncio.sleep(3600)
+        finally:
+            for _ in range(number):
+                await note(number)
+
+    async def flow(ctx, _):
+        await hold(9)
+        await ctx.commit()
+        if combine == "gather":
+            await asyncio.gather(*map(branch, range(3)))
+        async with asyncio.TaskGroup() as group:
+            for number in range(3):
+                group.create_task(branch(number))
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        run.cancel()
+        assert run.status == "cancelled" and not box.elapsed
+        assert names(box) == ["hold"] * 4 + ["note"] * 3 + ["free"] * 3
+
+
+def test_a_clean_up_has_a_deadline():
+    async def flow(ctx, _):
+        await hold(1)
+        try:
+            await go()
+        finally:
+            await asyncio.sleep(3600)
+
+    with sandbox(flow, clean_up=60) as box:
+        run = box.start("flow")
+        run.cancel()
+        with pytest.raises(pawl.WorkflowFailed, match="cancelled"):
+            run.result()
+        assert (names(box), box.elapsed.total_seconds()) == (["hold", "free"], 60)
+
+
+def test_a_run_waits_for_its_handlers_before_it_continues():
+    async def flow(ctx, total: int):
+        async def add(amount):
+            nonlocal total
+            await asyncio.sleep(10)
+            total += amount
+
+        ctx.on(go, add)
+        if await ctx.until(lambda: total >= 3, timeout=1):
+            return total
+        ctx.continue_with(lambda: total)
+
+    with sandbox(flow) as box:
+        run = box.start("flow", 0)
+        run.signal(go, 1)
+        box.skip(5)
+        run.signal(go, 2)  # The first run no longer takes it.
+        assert run.result() == 3
+
+
+def test_a_handler_replies_or_rejects_and_the_run_continues():
+    async def flow(ctx, _):
+        asked = []
+
+        async def halve(number):
+            if number % 2:
+                raise pawl.Rejected("odd")
+            asked.append(await note(number))
+            return number // 2
+
+        ctx.on(ask, halve)
+        ctx.expose(lambda: asked)
+        await ctx.until(lambda: len(asked) == 2)
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        assert run.update(ask, 4) == 2
+        with pytest.raises(pawl.Rejected, match="odd"):
+            run.update(ask, 5)
+        assert (run.update(ask, 6), run.result(), run.state()) == (3, None, [4, 6])
+
+
+def test_an_event_reaches_only_the_run_that_it_names():
+    paid = pawl.event("go", int)
+
+    async def flow(ctx, _):
+        return await asyncio.gather(paid({"subject": ctx.workflow_id}, timeout=60), go(timeout=60))
+
+    with sandbox(flow) as box:
+        runs = [box.start("flow", id=id) for id in "abc"]
+        box.publish(paid, "malformed", subject="b")
+        box.publish(paid, 7, subject="b")
+        assert [run.result() for run in runs] == [[None, None], [7, None], [None, None]]
+
+
+def test_a_function_signals_another_and_awaits_a_child_and_a_person():
+    review = pawl.human("review", bool, form={"type": "boolean"})
+
+    @pawl.function("other", "1.0.0")
+    async def other(ctx, number: int) -> int:
+        return number or await go()
+
+    async def flow(ctx, _):
+        await ctx.signal("waiting", go, await pawl.child(other)(5))
+        with pytest.raises(pawl.StepFailed) as caught:
+            await ctx.signal("missing", go, 1)
+        expired = await review("First", groups=["staff"], timeout=60)
+        return caught.value.status, expired, (await review("Second", groups=["staff"])).value
+
+    with sandbox(flow, other) as box:
+        waiting, run = box.start(other, 0, id="waiting"), box.start("flow")
+        box.skip(60)
+        box.decide(True)
+        assert (waiting.result(), run.result()) == (5, [404, None, True])
+
+
+def test_a_connector_step_is_described_by_the_definition():
+    fetch = pawl.step("http", name="fetch", arguments={"method": "get", "endpoint": "${ .url }"})
+
+    async def flow(ctx, url):
+        return await fetch({"url": url})
+
+    with sandbox(flow, calls=[fetch], mocks={fetch: lambda call: call["endpoint"]}) as box:
+        assert "https://shop.test/" in str(box.start("flow", "https://shop.test/").result())
+
+
+def test_a_thousand_steps_and_timers_run_side_by_side():
+    async def branch(number):
+        await asyncio.sleep(number % 3)
+        return await note(number)
+
+    async def flow(ctx, _):
+        return sum(await asyncio.gather(*map(branch, range(1000))))
+
+    with sandbox(flow) as box:
+        assert box.start("flow").result() == 499_500 and box.elapsed.total_seconds() == 2
+
+
+def test_nondeterminism_and_a_missing_mock_fail_the_test():
+    async def flow(ctx, is_random):
+        await (note(random.random()) if is_random else pawl.step("unknown")(1))
+
+    with sandbox(flow) as box:
+        with pytest.raises(pawl.WorkflowCodeError, match="make it deterministic"):
+            box.start("flow", True)
+        with pytest.raises(LookupError, match="'unknown' has no mock"):
+            box.start("flow", False)

@@ -1,0 +1,388 @@
+"""Turns and replays of `pawl.function`. The tests choose each input, so they need no engine."""
+import asyncio
+import contextlib
+import gc
+import itertools
+import json
+import random
+import uuid
+from dataclasses import dataclass, field
+
+import pytest
+
+import pawl
+from pawl._declared.delivery import Warnings
+from pawl._function.execution import Execution
+
+work, other, go = pawl.step("work"), pawl.step("other"), pawl.signal("go")
+PROBLEM = {"type": "validation", "status": 402, "detail": "no"}
+
+
+def declared(body):
+    return body if isinstance(body, pawl.Function) else pawl.function("flow", "1.0.0")(body)
+
+
+def execution_of(body):
+    return Execution(declared(body), "1.0.0", Warnings(pytest.fail))
+
+
+class Run:
+    """Records the turns of a function as the cluster does."""
+
+    def __init__(self, body, value=None):
+        self.execution, self.turns, self.open, self.now = execution_of(body), [], {}, 1000
+        self.give(input="start", value=value, run="run", workflowId="id")
+
+    def give(self, **input):
+        input["at"] = self.now
+        self.take([input])
+        return self.commands
+
+    def take(self, inputs):
+        self.turn = self.execution.take_turn(len(self.turns), inputs, f"f{len(self.turns)}")
+        turn = json.loads(json.dumps(self.turn)) | {"fence": f"f{len(self.turns)}"}
+        turn["events"] = [inputs[0] if "input" in each else each for each in turn["events"]]
+        self.turns.append(turn)
+        self.signals = turn["signals"] if "signals" in turn else self.signals
+        self.commands = [each for each in turn["events"] if "command" in each]
+        for command in self.commands:
+            if command["command"] == "cancel":
+                self.open.pop(command["id"], None)
+            elif "id" in command:
+                self.open[command["id"]] = command
+
+    def finish(self, id, value=None, error=None):
+        self.now = max(self.now, self.open.pop(id).get("until", 0))
+        return self.give(input="error" if error else "result", id=id, value=value, error=error)
+
+    def replay(self, body):
+        with contextlib.closing(execution_of(body)) as execution:
+            execution.replay(self.turns)
+            return execution.is_finished
+
+
+@pytest.fixture
+def start():
+    with contextlib.ExitStack() as runs:
+        def start(*arguments):
+            run = Run(*arguments)
+            runs.callback(run.execution.close)
+            return run
+        yield start
+
+
+def names(commands):
+    return [command.get("name", command["command"]) for command in commands]
+
+
+def random_program(seed):
+    """Every step receives the shared trace's length, so any other order changes the commands."""
+    async def flow(ctx, _):
+        choose, trace = random.Random(seed), []
+        gate, lock, event = asyncio.Semaphore(2), asyncio.Lock(), asyncio.Event()
+        ctx.on(go, lambda data: (trace.append(data), event.set()))
+
+        async def node(depth):
+            kind = choose.randrange(10 if depth else 4)
+            children = [lambda: node(depth - 1)] * choose.randrange(1, 4)
+            with contextlib.suppress(pawl.StepFailed, TimeoutError, ExceptionGroup):
+                try:
+                    await branch(kind, children)
+                finally:
+                    trace.append(kind)
+
+        async def branch(kind, children):
+            if kind == 0:
+                await asyncio.sleep(choose.randrange(3))
+            elif kind == 1:
+                async with gate:
+                    await work([len(trace), ctx.random()])
+            elif kind == 2:
+                async with lock:
+                    await other(trace[-3:])
+            elif kind == 3:
+                await asyncio.wait_for(event.wait(), 2)
+            elif kind == 4:
+                await asyncio.gather(*(child() for child in children))
+            elif kind == 5:
+                async with asyncio.TaskGroup() as group:
+                    for child in children:
+                        group.create_task(child())
+                    group.create_task(work(len(trace)))
+            elif kind == 6:
+                tasks = [asyncio.create_task(child()) for child in children]
+                _, pending = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+                for task in pending:
+                    task.cancel()
+            elif kind == 7:
+                async with asyncio.timeout(choose.randrange(1, 4)):
+                    await children[0]()
+            elif kind == 8:
+                for each in asyncio.as_completed([asyncio.create_task(c()) for c in children]):
+                    await each
+            else:
+                try:
+                    await children[0]()
+                finally:
+                    await other(len(trace))
+
+        for _ in range(3):
+            await asyncio.gather(node(3), node(3))
+        return trace
+    return flow
+
+
+def test_random_programs_replay_in_the_recorded_order(start):
+    turns = 0
+    for seed in range(100):
+        choose, run, is_cancelled = random.Random(seed), start(random_program(seed)), False
+        while not run.execution.is_finished:
+            chance = choose.random()
+            if chance < 0.02 and not is_cancelled:
+                is_cancelled, run.open = True, {}
+                run.give(input="cancel")
+            elif chance < 0.1 and run.signals:
+                run.give(input="signal", type="go", signal=f"s{len(run.turns)}", value=1)
+            else:
+                id = choose.choice(list(run.open))
+                fails = run.open[id]["command"] == "step" and chance > 0.8
+                run.finish(id, error=PROBLEM if fails else None)
+        assert run.replay(random_program(seed)), seed
+        turns += len(run.turns)
+    assert turns > 1000
+
+
+def test_an_evicted_function_sends_nothing_to_another_run(start):
+    unwound = []
+
+    async def numbers():
+        try:
+            yield 1
+        finally:
+            unwound.append("generator")
+            await other("leak")
+
+    async def stubborn(ctx, _):
+        while True:
+            with contextlib.suppress(BaseException):
+                await other("leak")
+
+    async def evicted(ctx, _):
+        await anext(numbers())
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(work(1))
+        finally:
+            unwound.append("function")
+            await other("leak")
+
+    async def collecting(ctx, _):
+        gc.collect()
+        await work(2)
+
+    Run(evicted).execution.close()
+    Run(stubborn).execution.close()
+    assert unwound == ["function", "generator"]
+    assert names(start(collecting).commands) == ["work"]
+
+
+def test_a_large_fan_out_takes_several_turns(start):
+    async def flow(ctx, _):
+        await asyncio.gather(*map(work, range(600)), *(other("x" * 400_000) for _ in range(3)))
+
+    run = start(flow)
+    while run.turn.get("more"):
+        run.take([])
+    assert [len(turn["events"]) for turn in run.turns] == [513, 90, 1]
+    assert list(run.open) == list(range(1, 604)) and not run.replay(flow)
+
+
+def test_only_the_earliest_timers_are_open(start):
+    async def flow(ctx, _):
+        woken = []
+
+        async def sleep(seconds):
+            await asyncio.sleep(seconds)
+            woken.append(seconds)
+
+        await asyncio.gather(*map(sleep, range(300, 0, -1)))
+        return woken
+
+    run = start(flow)
+    while run.open:
+        assert len(run.open) <= 128
+        run.finish(min(run.open, key=lambda id: run.open[id]["until"]))
+    assert run.commands[-1]["value"] == list(range(1, 301)) and run.replay(flow)
+
+
+def test_a_turn_ends_when_the_function_wants_another_signal(start):
+    async def flow(ctx, _):
+        timer = asyncio.create_task(ctx.sleep(5))
+        await work(1)
+        await asyncio.wait([timer, asyncio.create_task(go())], return_when="FIRST_COMPLETED")
+
+    run = start(flow)
+    step, timer = ({"input": "result", "id": id, "at": 9000} for id in run.open)
+    turn = run.execution.take_turn(1, [step, timer], "f1")
+    assert (turn["events"], turn["signals"]) == ([step], ["go"])
+    assert run.execution.take_turn(1, [step, timer], "f2") is None
+
+
+def test_an_uncaught_error_leaves_the_state_as_it_was(start):
+    async def flow(ctx, _):
+        stage = ["before"]
+        ctx.expose(lambda: stage)
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(work(1))
+                group.create_task(other(2))
+        finally:
+            stage[0] = "after"
+
+    run = start(flow)
+    run.finish(2, error=PROBLEM)
+    assert run.turn == {"number": 2, "previous": "f0", "events": [], "uncaught": 2}
+    assert not run.execution.is_usable and not run.replay(flow)
+
+
+def test_a_generated_default_is_the_same_in_a_replay(start):
+    @dataclass
+    class Cart:
+        id: uuid.UUID = field(default_factory=uuid.uuid4)
+
+    async def flow(ctx, cart: Cart):
+        await work(1)
+        await other(cart.id)
+
+    run = start(flow, {})
+    run.finish(1)
+    assert not run.replay(flow)
+
+
+async def recorded(ctx, _):
+    await work({"total": 1})
+    await asyncio.sleep(5)
+    await other(2)
+
+
+async def with_other_arguments(ctx, _):
+    await work({"total": 2})
+
+
+async def without_the_timer(ctx, _):
+    await work({"total": 1})
+    await go()
+
+
+async def with_another_step(ctx, _):
+    await asyncio.gather(work({"total": 1}), other(3))
+
+
+@pytest.mark.parametrize(("changed", "message"), [
+    (with_other_arguments, r'issues work\({"total": 2}\), but the history has work\({"total": 1}'),
+    (without_the_timer, r"in turn 2, the function now waits, but the history has sleep\(\) from "),
+    (with_another_step, r"turn 1, the function now issues other\(3\), which the history lacks"),
+])
+def test_a_changed_function_does_not_replay(start, changed, message):
+    run = start(recorded)
+    run.finish(1)
+    with pytest.raises(pawl.WorkflowCodeError, match=rf"^test_function_turns.py:\d+: .*{message}"):
+        run.replay(changed)
+
+
+def test_options_durations_and_later_steps_can_change(start):
+    async def changed(ctx, _):
+        await pawl.step("work", retries=1, timeout=3)({"total": 1, "note": None})
+        await ctx.sleep(60)
+        await work("new")
+
+    run = start(recorded)
+    run.finish(1)
+    assert not run.replay(changed)
+
+
+async def forgets_await(ctx, _):
+    work(1)
+    await other(1)
+
+
+async def forgets_a_helper(ctx, _):
+    recorded(ctx, None)
+    await other(1)
+
+
+async def uses_a_thread(ctx, _):
+    with contextlib.suppress(RuntimeError):
+        await asyncio.to_thread(print)
+    await other(1)
+
+
+async def orders_randomly(ctx, _):
+    for each in asyncio.as_completed([work(1)]):
+        await each
+
+
+async def uses_all(ctx, _):
+    await ctx.all(work(1))
+
+
+async def needs_calls(ctx, _):
+    await pawl.step("http", arguments={"method": "get"})(1)
+
+
+async def has_an_unsupported_result(ctx, _):
+    await ctx.step("count", itertools.count, returns=itertools.count)
+
+
+async def exposes_too_much(ctx, _):
+    ctx.expose(lambda: "x" * 20_000)
+
+
+async def continues_with_a_stale_state(ctx, _):
+    async def handle(_):
+        await work(1)
+
+    ctx.on(go, handle)
+    ctx.continue_with(1)
+
+
+async def divides(ctx, _):
+    return 1 / 0
+
+
+@pytest.mark.parametrize(("mistake", "message"), [
+    (forgets_await, "work is not awaited"),
+    (forgets_a_helper, "recorded is not awaited"),
+    (uses_a_thread, "cannot do I/O or use threads"),
+    (orders_randomly, "pass it tasks"),
+    (uses_all, "use asyncio.gather"),
+    (needs_calls, "list it in calls="),
+    (has_an_unsupported_result, "the result of count has the type count"),
+    (exposes_too_much, "the exposed state has 20002 bytes"),
+    (continues_with_a_stale_state, "a handler could still change the state"),
+    (divides, "ZeroDivisionError"),
+])
+def test_a_mistake_names_its_line(mistake, message):
+    start = {"input": "start", "at": 1, "run": "run", "workflowId": "id"}
+    with contextlib.closing(execution_of(mistake)) as execution:
+        with pytest.raises(pawl.WorkflowCodeError, match=rf"^test_function_turns.py:.*{message}"):
+            execution.take_turn(0, [start], "f")
+
+
+async def takes_a_lock(ctx, _: asyncio.Lock):
+    pass
+
+
+@pytest.mark.parametrize(("declare", "message"), [
+    (lambda: declared(takes_a_lock), "the input of flow has the type Lock"),
+    (lambda: declared(lambda ctx, _: 1), "async def"),
+    (lambda: pawl.update("u", int, asyncio.Lock), "the reply to u has the type Lock"),
+    (lambda: pawl.Schedule(), "either cron or every"),
+    (lambda: pawl.step("s", retries=1, retry=pawl.Retry()), "keep one"),
+    (lambda: pawl.workflow("w", "1.0.0", uses=[pawl.event("e")])(recorded), "only with @pawl.f"),
+    (lambda: pawl.Worker(workflows=[declared(recorded), declared(divides)]), "two functions"),
+    (lambda: pawl.Worker(steps=[work]), "no pawl.step with a handler"),
+])
+def test_a_wrong_declaration_is_rejected(declare, message):
+    with pytest.raises((TypeError, ValueError), match=message):
+        declare()

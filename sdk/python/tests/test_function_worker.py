@@ -1,0 +1,228 @@
+"""How a worker serves `pawl.function`, on a real cluster."""
+import asyncio
+import decimal
+import queue
+import threading
+
+import pytest
+
+import pawl
+from pawl._function.testing import replay_turns
+from pawl._session import Session
+
+go = pawl.signal("go")
+
+
+@pawl.step("echo")
+def echo(step):
+    return step.input
+
+
+def incident_of(handle):
+    with pytest.raises(pawl.PawlError) as caught:
+        handle.result()
+    assert caught.value.code == "INCIDENT_OPEN"
+    return caught.value.detail
+
+
+@pytest.fixture
+def reads(monkeypatch):
+    """The runs whose turns a worker has read."""
+    runs, read = [], Session._read_turns
+
+    def counted(self, step, after):
+        runs.append(step.workflow_id)
+        return read(self, step, after)
+
+    monkeypatch.setattr(Session, "_read_turns", counted)
+    return runs
+
+
+def test_the_report_of_a_step_carries_the_next_turn(client, reads, monkeypatch):
+    monkeypatch.setattr("pawl._function.host._CARRY_SECONDS_MAX", 60)
+    value = {"z": 3.0, "a": [2**63 - 1, 1e300, 0.1, "é\u2028😀", "${ . }", None], "m": -0.0}
+
+    @pawl.function("chain", "1.0.0")
+    async def chain(ctx, _):
+        seen = []
+        for _ in range(3):
+            seen.append(repr(await echo(value)))
+            seen.append(await ctx.step("copy", lambda: value))
+        await echo([seen, repr(seen)])
+        ctx.expose(lambda: "waiting")
+        await go()
+
+    with pawl.Worker(workflows=[chain], steps=[echo]):
+        handle = client.start(chain, None)
+        handle.signal(go)
+        handle.result()
+    events = [event["event"] for event in handle.history()]
+    assert (events.count("step-dispatched"), reads) == (1 + 7 + 1, [])
+
+    # A carried result must equal the recorded one, even in its order and its types of number.
+    replay_turns(chain, "1.0.0", handle.history())
+
+
+def test_a_function_that_is_not_idle_does_not_delay_the_result(client, wait_until):
+    proceed = threading.Event()
+
+    @pawl.function("busy", "1.0.0")
+    async def busy(ctx, _):
+        result = await echo("kept")
+        proceed.wait()
+        return result
+
+    with pawl.Worker(workflows=[busy], steps=[echo]):
+        handle = client.start(busy, None)
+        try:
+            wait_until(lambda: any(each["event"] == "step-completed" and each.get("value") == "kept"
+                                   for each in handle.history()))
+        finally:
+            proceed.set()
+        assert handle.result() == "kept"
+
+
+def test_a_worker_serves_100_functions(client):
+    async def body(ctx, number):
+        return await ctx.step("double", lambda: number * 2)
+
+    functions = [pawl.function(f"f{i}", "1.0.0")(body) for i in range(100)]
+    with pawl.Worker(workflows=functions):
+        assert [client.execute(functions[i], i) for i in (0, 64, 99)] == [0, 128, 198]
+
+
+def test_slow_handlers_do_not_stall_functions(client):
+    started, proceed, ping = queue.SimpleQueue(), threading.Event(), pawl.update("ping")
+
+    def hold():
+        started.put(None)
+        proceed.wait()
+
+    @pawl.function("slow", "1.0.0")
+    async def slow(ctx, _):
+        ctx.on(ping, lambda _: "pong")
+        await asyncio.gather(*(ctx.step("hold", hold) for _ in range(8)))
+
+    with pawl.Worker(workflows=[slow], concurrency=2):
+        handle = client.start(slow, None)
+        try:
+            started.get(), started.get()
+            assert handle.update(ping, None, timeout=30) == "pong"
+        finally:
+            proceed.set()
+        handle.result()
+
+
+def test_the_cache_is_bounded(client, reads, wait_until):
+    alive = []
+
+    @pawl.function("wait", "1.0.0")
+    async def wait(ctx, _):
+        alive.append(ctx.workflow_id)
+        ctx.expose(lambda: "waiting")
+        try:
+            await go()
+        finally:
+            alive.remove(ctx.workflow_id)
+
+    with pawl.Worker(workflows=[wait], cache_size=2):
+        for id in "abc":
+            wait_until(client.start(wait, None, id=id).state)
+        wait_until(lambda: len(alive) == 2)
+        evicted, = set("abc") - set(alive)
+        for id in [*alive, evicted]:
+            client.workflow(id).signal(go)
+            client.workflow(id).result()
+    assert reads == [evicted]
+
+
+def test_an_edit_needs_no_new_version_and_a_bug_shows_its_traceback(client):
+    def release(prices):
+        def price(item):
+            return prices[item]
+
+        @pawl.function("sell", "1.0.0")
+        async def sell(ctx, item):
+            total = price(await echo(item))
+            return await ctx.step("book", lambda: total)
+        return sell
+
+    with pawl.Worker(workflows=[release({})], steps=[echo]):
+        handle = client.start("sell", "tea")
+        assert "KeyError: 'tea'" in incident_of(handle)
+    failure, = [each["error"] for each in handle.history() if each["event"] == "step-failed"]
+    assert failure["detail"].index("in sell") < failure["detail"].index("return prices[item]")
+
+    with pawl.Worker(workflows=[release({"tea": 3})], steps=[echo]):
+        handle.retry()
+        assert handle.result() == 3
+
+
+def test_another_schedule_needs_a_new_version(client):
+    async def body(ctx, _):
+        pass
+
+    with pawl.Worker(workflows=[pawl.function("tick", "1.0.0")(body)]):
+        pass
+    changed = pawl.function("tick", "1.0.0", schedule=pawl.Schedule(every=3600))(body)
+    with pytest.raises(pawl.PawlError, match="raise the version"):
+        pawl.Worker(workflows=[changed]).run()
+
+
+def test_a_mismatch_at_an_inline_step_is_no_error_of_that_step(client):
+    first = ["a"]
+
+    @pawl.function("shaky", "1.0.0")
+    async def shaky(ctx, _):
+        await echo(first[0])
+        try:
+            return await ctx.step("work", work)
+        except pawl.StepFailed:
+            return "caught"
+
+    def work(step):
+        if step.attempt == 1 and len(first) == 1:
+            first.insert(0, "b")
+            raise ConnectionError
+        return "done"
+
+    with pawl.Worker(workflows=[shaky], steps=[echo], cache_size=0):
+        handle = client.start(shaky, None)
+        assert 'now issues echo("b")' in incident_of(handle)
+        first[0] = "a"
+        handle.retry()
+        incident_of(handle)
+        handle.retry()
+        assert handle.result() == "done"
+
+
+def test_a_value_without_a_type_does_not_change_silently(client):
+    @pawl.function("price", "1.0.0")
+    async def price(ctx, is_typed):
+        options = {"returns": decimal.Decimal} if is_typed else {}
+        return repr(await ctx.step("quote", lambda: decimal.Decimal("1.10"), **options))
+
+    with pawl.Worker(workflows=[price]):
+        assert client.execute(price, True) == "Decimal('1.10')"
+        assert "pass its type as returns=" in incident_of(client.start(price, False))
+
+
+def test_one_worker_serves_both_kinds_and_warns_of_a_missing_handler(client, caplog, wait_until):
+    @pawl.step("forgotten")
+    def forgotten(step):
+        pass
+
+    @pawl.function("inner", "1.0.0")
+    async def inner(ctx, value):
+        return await (echo(value) if value else forgotten(None))
+
+    call = pawl.child(inner)
+
+    @pawl.workflow("outer", "1.0.0", uses=[echo, call])
+    async def outer(ctx, value):
+        return await call(await echo(value))
+
+    with pawl.Worker(workflows=[outer, inner], steps=[echo]):
+        assert client.execute(outer, 7) == 7
+        client.start(inner, 0)
+        wait_until(lambda: "the step forgotten: it has a handler that this worker" in caplog.text)
