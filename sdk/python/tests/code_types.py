@@ -1,8 +1,9 @@
 """scripts/lint checks this program with mypy, which also reports an unused `ignore`."""
+import asyncio
 from typing import assert_type
 
 import pawl
-from pawl.testing import run
+from pawl.testing import Sandbox, run
 
 remote = pawl.step(pawl.StepType[str, float]("remote"))
 go = pawl.signal("go", str)
@@ -36,3 +37,27 @@ async def parent() -> None:
     assert_type(await pawl.child(flow)("Ada"), int)
     assert_type(pawl.Client().execute(flow, "Ada"), int)
     assert_type(run(flow, "Ada", {count: len}).output, int)
+
+
+rename = pawl.update("rename", str, int)
+
+
+async def fetch() -> bytes:
+    return b""
+
+
+@pawl.function("modern", "1.0.0")
+async def modern(ctx: pawl.Context, name: str) -> int:
+    assert_type(await asyncio.gather(count(name), show(1)), tuple[int, str])
+    assert_type(await asyncio.create_task(go()), str)
+    assert_type(await ctx.step("length", lambda: len(name)), int)
+    assert_type(await ctx.step("fetch", fetch), bytes)
+    assert_type(await pawl.event("paid", float)({"subject": name}, timeout=1), float | None)
+    ctx.on(rename, len)
+    ctx.on(rename, str.upper)  # type: ignore[arg-type]
+    ctx.continue_with(name)
+
+
+def caller(client: pawl.Client, box: Sandbox) -> None:
+    assert_type(client.start(modern, "Ada").update(rename, "Grace"), int)
+    assert_type(box.start(modern, "Ada").result(), int)

@@ -2,9 +2,11 @@
 import asyncio
 import contextlib
 import gc
+import hashlib
 import itertools
 import json
 import random
+import sys
 import uuid
 from dataclasses import dataclass, field
 
@@ -101,7 +103,8 @@ def random_program(seed):
                 async with lock:
                     await other(trace[-3:])
             elif kind == 3:
-                await asyncio.wait_for(event.wait(), 2)
+                async with asyncio.timeout(2):
+                    await event.wait()
             elif kind == 4:
                 await asyncio.gather(*(child() for child in children))
             elif kind == 5:
@@ -133,7 +136,7 @@ def random_program(seed):
 
 
 def test_random_programs_replay_in_the_recorded_order(start):
-    turns = 0
+    turns, digest = 0, hashlib.sha256()
     for seed in range(100):
         choose, run, is_cancelled = random.Random(seed), start(random_program(seed)), False
         while not run.execution.is_finished:
@@ -149,7 +152,21 @@ def test_random_programs_replay_in_the_recorded_order(start):
                 run.finish(id, error=PROBLEM if fails else None)
         assert run.replay(random_program(seed)), seed
         turns += len(run.turns)
+        digest.update(repr([
+            (event.get("command") or event["input"], event.get("id"), event.get("arguments"))
+            for turn in run.turns for event in turn["events"]
+        ]).encode())
     assert turns > 1000
+    # Open runs depend on this order, in every release and in every version of Python.
+    assert digest.hexdigest()[:16] == "f61212892b805596"
+
+
+def test_wait_for_warns_where_it_differs_from_later_versions(start, caplog):
+    async def flow(ctx, _):
+        return await asyncio.wait_for(work(1), 5)
+
+    assert start(flow).finish(1, "done")[-1] == {"command": "return", "value": "done"}
+    assert ("use asyncio.timeout" in caplog.text) == (sys.version_info < (3, 12))
 
 
 def test_an_evicted_function_sends_nothing_to_another_run(start):

@@ -43,6 +43,11 @@ def _warnings() -> Warnings:
     return Warnings(lambda message: warnings.warn(message, RuntimeWarning, stacklevel=1))
 
 
+def _check_kind(workflow: object, replacement: str) -> None:
+    if not isinstance(workflow, WorkflowFunction):
+        raise TypeError(f"this is only for @pawl.workflow; test a function with {replacement}")
+
+
 class _Uncaught(Exception):
     """Carries an incident past the parents of its run, which cannot catch it."""
 
@@ -221,6 +226,7 @@ def run(
     its mock is missing or returns None. Raises the error that would stop or fail the run. Issues
     a RuntimeWarning where a value changes on its way, or a cluster would behave differently.
     """
+    _check_kind(workflow, "Sandbox")
     named = {k.name if isinstance(k, Declaration) else k: mock for k, mock in (mocks or {}).items()}
     driver = _Driver(workflow, version or workflow.version, named, [], now.timestamp(), _warnings())
     try:
@@ -238,6 +244,7 @@ def replay(
 
     `ctx.version` is that of the run. Pass `version` to check a migration instead.
     """
+    _check_kind(workflow, "replay_open_runs")
     events = list(history)
     scheduled = [event["type"] for event in events
                  if event["event"] == "step-scheduled" and event["task"].endswith("/pawl-code")]

@@ -4,6 +4,7 @@ import asyncio
 import collections
 import contextlib
 import contextvars
+import functools
 import sys
 from collections.abc import Callable, Iterator
 from types import AsyncGeneratorType, FrameType
@@ -15,7 +16,6 @@ from pawl._logs import log
 _CALLBACKS_MAX = 1_000_000
 _CANCELS_MAX = 100
 _AS_COMPLETED = ("as_completed", "_AsCompletedIterator")
-_AS_COMPLETED_DEPTH = 5
 # The tasks of functions that ignore every cancellation. The collector would resume them inside
 # another run.
 _unclosable: list[object] = []
@@ -44,14 +44,18 @@ class _Timer(asyncio.TimerHandle):
     stop: Callable[[], None] | None = None
 
 
-def _is_in_as_completed(frame: FrameType | None) -> bool:
-    for _ in range(_AS_COMPLETED_DEPTH):
-        if frame is None or frame.f_globals.get("__name__") != "asyncio.tasks":
-            return False
-        if frame.f_code.co_qualname.startswith(_AS_COMPLETED):
-            return True
-        frame = frame.f_back
-    return False
+def _asyncio_caller(frame: FrameType | None) -> str:
+    """Return the name of the function of asyncio through which the user's code has come."""
+    name = ""
+    while frame and frame.f_globals.get("__name__") == "asyncio.tasks":
+        name, frame = frame.f_code.co_qualname, frame.f_back
+    return name
+
+
+@functools.cache
+def _warn_of_wait_for(source: str) -> None:
+    log.warning("%s: asyncio.wait_for orders tasks differently from Python 3.12 on, so open runs "
+                "may not replay after an upgrade; use asyncio.timeout", source)
 
 
 class Loop(Guarded, asyncio.AbstractEventLoop):
@@ -166,10 +170,14 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
         return future
 
     def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
-        if _is_in_as_completed(sys._getframe(1)):
+        through = _asyncio_caller(sys._getframe(1))
+        if through == "wait_for" and sys.version_info < (3, 12):
+            _warn_of_wait_for(caller())
+        if through.startswith(_AS_COMPLETED):
             coro.close()
             self.reject("asyncio.as_completed starts coroutines in a random order; pass it tasks "
-                         "from asyncio.create_task")
+                        "from asyncio.create_task")
+
         self._number += 1
         task = _Task(self._number, coro, loop=self, name=options.get("name"),
                      context=options.get("context"))
