@@ -1,39 +1,44 @@
 """A subscription with dunning, plan changes and cancellation."""
 from datetime import timedelta
-from typing import Any
 
 import pawl
 
-charge = pawl.step("card.charge")
-notify = pawl.step("customer.notify")
-changed = pawl.signal("plan.changed", str)
-cancelled = pawl.signal("cancelled")
-card_updated = pawl.signal("card.updated")
+charge, notify = pawl.step("card.charge"), pawl.step("customer.notify")
+change_plan = pawl.update("plan.changed", str, str)
+cancelled, card_updated = pawl.signal("cancelled"), pawl.signal("card.updated")
 
 
-@pawl.workflow("billing", "1.0.0", uses=[charge, notify, changed, cancelled, card_updated])
-async def billing(ctx: pawl.Context, account: dict[str, Any]) -> str:
-    due = ctx.now
-    while True:
-        for days in (1, 3, 7, None):
-            try:
-                await charge(account)
-                break
-            except pawl.StepFailed as error:
-                if error.status != 402:
-                    raise  # Not a declined card: wait for an operator.
-            await notify(account | {"message": "payment failed" if days else "suspended"})
-            if not days:
-                return "suspended"
-            winner, _ = await ctx.race(cancelled(), card_updated(timeout=timedelta(days)))
-            if winner == 0:
-                return "cancelled"
-        due += timedelta(30)
-        while ctx.now < due:
-            winner, plan = await ctx.race(cancelled(), changed(timeout=due - ctx.now))
-            if winner == 0:
-                return "cancelled"
-            account["plan"] = plan or account["plan"]
+@pawl.function("billing", "1.0.0")
+async def billing(ctx: pawl.Context, account: dict[str, str]) -> str:
+    def change(plan: str) -> str:
+        if plan not in ("basic", "pro"):
+            raise pawl.Rejected(f"there is no plan {plan!r}")
+        before, account["plan"] = account["plan"], plan
+        return before
+
+    news: set[str] = set()
+    ctx.on(cancelled, lambda _: news.add("cancelled"))
+    ctx.on(card_updated, lambda _: news.add("card"))
+    ctx.on(change_plan, change)
+    ctx.expose(lambda: account)
+    due = ctx.now + timedelta(days=30)
+    for days in (1, 3, 7, None):
+        news.discard("card")
+        try:
+            await charge(account)
+            break
+        except pawl.StepFailed as error:
+            if error.status != 402:
+                raise  # Not a declined card: wait for an operator.
+        await notify(account | {"message": "payment failed" if days else "suspended"})
+        if not days:
+            return "suspended"
+        if await ctx.until(lambda: news, timedelta(days)) and "cancelled" in news:
+            return "cancelled"
+
+    if await ctx.until(lambda: "cancelled" in news, due - ctx.now):
+        return "cancelled"
+    ctx.continue_with(account)
 
 
 if __name__ == "__main__":

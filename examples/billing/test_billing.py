@@ -1,10 +1,10 @@
 from datetime import timedelta
 
 import pytest
-from billing import billing, cancelled, changed, charge, notify
+from billing import billing, cancelled, change_plan, charge, notify
 
 import pawl
-from pawl.testing import run
+from pawl.testing import Sandbox
 
 ACCOUNT = {"customer": "ada", "plan": "basic"}
 
@@ -14,23 +14,28 @@ def decline(_account: object) -> None:
 
 
 def test_a_declined_card_is_tried_four_times() -> None:
-    result = run(billing, ACCOUNT, {charge: decline, notify: print})
-    assert (result.output, result.elapsed) == ("suspended", timedelta(days=11))
-    assert [name for name, _ in result.calls] == ["card.charge", "customer.notify"] * 4
+    with Sandbox(billing, mocks={charge: decline, notify: print}) as box:
+        assert box.start(billing, ACCOUNT).result() == "suspended"
+    assert box.elapsed == timedelta(days=11)
+    assert [name for name, _ in box.calls] == ["card.charge", "customer.notify"] * 4
 
 
 def test_a_new_plan_applies_from_the_next_charge() -> None:
-    plans, cancellations = iter(["pro", None]), iter([None, None, True])
-    result = run(billing, ACCOUNT, {
-        charge: print, changed: lambda _: next(plans), cancelled: lambda _: next(cancellations),
-    })
-    assert (result.output, result.elapsed) == ("cancelled", timedelta(days=30))
-    assert [account["plan"] for _, account in result.calls] == ["basic", "pro"]
+    with Sandbox(billing, mocks={charge: print}) as box:
+        subscription = box.start(billing, ACCOUNT)
+        with pytest.raises(pawl.Rejected, match="no plan 'gold'"):
+            subscription.update(change_plan, "gold")
+        assert subscription.update(change_plan, "pro") == "basic"
+        box.skip(timedelta(days=45))
+        subscription.signal(cancelled)
+        assert subscription.result() == "cancelled"
+    assert [account["plan"] for _, account in box.calls] == ["basic", "pro"]
 
 
 def test_another_error_waits_for_an_operator() -> None:
     def reject(_account: object) -> None:
         raise pawl.StepError("wrong API key", status=401)
 
-    with pytest.raises(pawl.StepFailed, match="wrong API key"):
-        run(billing, ACCOUNT, {charge: reject})
+    with Sandbox(billing, mocks={charge: reject}) as box:
+        with pytest.raises(pawl.PawlError, match="wrong API key"):
+            box.start(billing, ACCOUNT).result()

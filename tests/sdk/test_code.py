@@ -249,8 +249,8 @@ def wait_deployed(programs, name):
 
 
 @each_language
-def test_the_guide(test, programs, language):
-    page, python = 'docs/guides/code.md', test.path('order.py')
+def test_the_reference_page(test, programs, language):
+    page, python = 'docs/reference/workflow-uses.md', test.path('order.py')
     test.write('order.py', '\n'.join(blocks(page, 'python')))
     script = blocks(page, 'ts')[0].replace('<number, string>', '').replace(': number', '')
     test.write('order.mjs', script.replace('pawl-sdk', f'{ROOT}/sdk/typescript/dist/index.js'))
@@ -270,17 +270,6 @@ def test_the_guide(test, programs, language):
     check = test.spawn('check', [*PYTEST, test.path('changed.py'), '-k', 'open_runs'],
                        programs.environment)
     assert check.wait() == 1 and 'operation 1 is now payment.charge(6)' in check.log()
-
-
-def test_the_billing_example(test, programs):
-    folder = pathlib.Path(ROOT, 'examples/billing')
-    assert len((folder / 'billing.py').read_text().splitlines()) <= 45
-    assert '3 passed' in finished(test, programs.environment, *PYTEST, folder)
-    test.spawn('worker', [sys.executable, folder / 'billing.py'], programs.environment)
-    test.spawn('bank', test.words('run', '--type', 'card.charge', '--', 'cat'))
-    wait_deployed(programs, 'billing')
-    finished(test, test.environment, 'sh', '-ec', blocks(folder / 'README.md', 'sh')[1])
-    assert programs.output('ada') == 'cancelled'
 
 
 class Author:

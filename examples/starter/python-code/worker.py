@@ -42,9 +42,8 @@ def ship(step: pawl.Step[str]) -> dict[str, str]:
 approved = pawl.signal("approved")
 
 
-# The function is replayed, so effects and clocks belong in steps. Raise the version when you
-# change `uses`, or the order of the steps.
-@pawl.workflow("order", "1.0.0", uses=[reserve, charge, approved, ship])
+# The function is replayed, so effects and clocks belong in steps.
+@pawl.function("order", "1.0.0")
 async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
     await reserve(cart["item"])
     await charge(cart["amount"])
@@ -54,6 +53,10 @@ async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
     return await ship(cart["address"])
 
 
+def new_worker() -> pawl.Worker:
+    return pawl.Worker(workflows=[order], steps=[reserve, charge, ship])
+
+
 if __name__ == "__main__":
     logging.basicConfig(level=logging.INFO, format="%(message)s")
-    pawl.Worker(workflows=[order]).run()  # reads PAWL_URL and PAWL_TOKEN
+    new_worker().run()  # reads PAWL_URL and PAWL_TOKEN

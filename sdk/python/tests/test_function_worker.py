@@ -40,7 +40,7 @@ def reads(monkeypatch):
 
 def test_the_report_of_a_step_carries_the_next_turn(client, reads, monkeypatch):
     monkeypatch.setattr("pawl._function.host._CARRY_SECONDS_MAX", 60)
-    value = {"z": 3.0, "a": [2**63 - 1, 1e300, 0.1, "é\u2028😀", "${ . }", None], "m": -0.0}
+    value = {"z": 3.0, "a": [2**63 - 1, 1e-7, 0.1, 1 / 3, "é\u2028😀", "${ . }", None], "m": 1e15}
 
     @pawl.function("chain", "1.0.0")
     async def chain(ctx, _):

@@ -69,6 +69,22 @@ class _Result:
             self.job.held.finish(self.job, self.report)
 
 
+def _recorded_number(text: str) -> float:
+    number = float(text)
+    if number.is_integer() and (abs(number) > 2**53 or text == "-0.0"):
+        raise ValueError(text)
+    return int(number) if number.is_integer() else number
+
+
+def _as_recorded(report: bytes) -> Json:
+    """Return a report as a replay will read it, where 3.0 is 3. It is empty if that is unsure."""
+    try:
+        members: Json = json.loads(report, parse_float=_recorded_number)
+    except ValueError:
+        return {}
+    return members
+
+
 def _turn_report(report: bytes, turn: Json) -> bytes:
     return b'%b,"turn":%b}' % (report[:-1], encode(turn))
 
@@ -309,9 +325,9 @@ class Host:
         job, execution = result.job, run.execution and run.execution.execution
         assert job.operation is not None
         current_step.set(job.step)
-        members = json.loads(result.report)
+        members = _as_recorded(result.report)
         if not (execution and execution.can_carry(job.operation)
-                and members["outcome"] == "completed" and not result.is_claimed):
+                and members.get("outcome") == "completed" and not result.is_claimed):
             result.send_alone()
             return self._release(run, keep=True)
 

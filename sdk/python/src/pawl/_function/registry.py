@@ -40,7 +40,7 @@ class Registry:
             for step in function._calls.values():
                 self._add_step(step)
             for version in function._versions:
-                type = f"{function.name}:{version}"
+                type = f"{function.name}:{version.partition('+')[0]}"
                 if type in self.functions or type in handlers:
                     raise ValueError(f"the worker has two functions for {type}")
                 self.functions[type] = function, version
