@@ -173,13 +173,14 @@ def test_a_loop_continues_with_a_fresh_history(client):
 
 def test_a_schedule_starts_the_function(client):
     @pawl.function("digest", "1.0.0", schedule=pawl.Schedule(
-        cron="* * * * *", time_zone="Europe/Oslo", overlap="skip", catch_up=90, input="sales"))
-    async def digest(ctx, team: str) -> str:
-        return f"digest for {team}"
+        cron="* * * * *", time_zone="Europe/Oslo", overlap="skip", catch_up=90,
+        input=Parcel("Oslo", 1)))
+    async def digest(ctx, parcel: Parcel) -> str:
+        return f"digest for {parcel.town}"
 
     with serving(digest):
         started = client.request("POST", "schedules/digest/trigger", {})
-        assert client.workflow(started["workflowId"]).result() == "digest for sales"
+        assert client.workflow(started["workflowId"]).result() == "digest for Oslo"
     with serving(digest):  # A restart finds the same definition.
         pass
 

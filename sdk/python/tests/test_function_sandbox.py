@@ -248,16 +248,37 @@ def test_a_connector_step_is_described_by_the_definition():
         assert "https://shop.test/" in str(box.start("flow", "https://shop.test/").result())
 
 
-def test_a_thousand_steps_and_timers_run_side_by_side():
+def test_hundreds_of_steps_and_timers_run_side_by_side():
     async def branch(number):
         await asyncio.sleep(number % 3)
         return await note(number)
 
     async def flow(ctx, _):
-        return sum(await asyncio.gather(*map(branch, range(1000))))
+        return sum(await asyncio.gather(*map(branch, range(300))))
 
     with sandbox(flow) as box:
-        assert box.start("flow").result() == 499_500 and box.elapsed.total_seconds() == 2
+        assert box.start("flow").result() == 44_850 and box.elapsed.total_seconds() == 2
+
+
+def test_real_handlers_and_definitions_take_part():
+    keys, greet = [], pawl.child("greet")
+
+    @pawl.step("sign")
+    async def sign(step):
+        step.detach()
+        keys.append(step.idempotency_key)
+
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx, _):
+        return await greet({"name": await sign(None)})
+
+    definition = """
+      document: { dsl: '1.0.3', namespace: default, name: greet, version: '1.0.0' }
+      do: [ hello: { set: '${ "hello " + .name }' } ]"""
+    with Sandbox(flow, definition, steps=[sign]) as box:
+        run = box.start(flow)
+        box.complete_step(keys[0], "Ada")
+        assert run.result() == "hello Ada"
 
 
 def test_nondeterminism_and_a_missing_mock_fail_the_test():

@@ -7,7 +7,7 @@ import threading
 import pytest
 
 import pawl
-from pawl._function.testing import replay_turns
+from pawl._function.testing import replay_turns, turns_of
 from pawl._session import Session
 
 go = pawl.signal("go")
@@ -60,7 +60,19 @@ def test_the_report_of_a_step_carries_the_next_turn(client, reads, monkeypatch):
     assert (events.count("step-dispatched"), reads) == (1 + 7 + 1, [])
 
     # A carried result must equal the recorded one, even in its order and its types of number.
-    replay_turns(chain, "1.0.0", handle.history())
+    replay_turns(chain, "1.0.0", turns_of(handle.history()))
+
+
+@pytest.mark.parametrize("number", [-0.0, 2.0**53, 1e17, 1e19, 1e300])
+def test_an_unusual_number_replays(client, number):
+    @pawl.function("number", "1.0.0+build.7")
+    async def flow(ctx, _):
+        return repr(await ctx.step("make", lambda: number))
+
+    with pawl.Worker(workflows=[flow]):
+        handle = client.start(flow, None)
+        handle.result()
+    replay_turns(flow, flow.version, turns_of(handle.history()))
 
 
 def test_a_function_that_is_not_idle_does_not_delay_the_result(client, wait_until):
@@ -150,8 +162,8 @@ def test_an_edit_needs_no_new_version_and_a_bug_shows_its_traceback(client):
     with pawl.Worker(workflows=[release({})], steps=[echo]):
         handle = client.start("sell", "tea")
         assert "KeyError: 'tea'" in incident_of(handle)
-    failure, = [each["error"] for each in handle.history() if each["event"] == "step-failed"]
-    assert failure["detail"].index("in sell") < failure["detail"].index("return prices[item]")
+    failure, = [str(each) for each in handle.history() if each["event"] == "step-failed"]
+    assert failure.index("in sell") < failure.index("return prices[item]")
 
     with pawl.Worker(workflows=[release({"tea": 3})], steps=[echo]):
         handle.retry()

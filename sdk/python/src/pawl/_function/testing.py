@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import warnings
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Generic, Self, TypeVar
 
 from pawl._client import Client
@@ -23,13 +24,12 @@ from pawl._declared.declarations import (
 )
 from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Duration, Json, WorkflowCodeError, given, milliseconds
-from pawl._errors import PawlError, StepError, WorkflowFailed
+from pawl._errors import PawlError, WorkflowFailed
 from pawl._function.declaration import Function
 from pawl._function.execution import Execution, read_turns
 from pawl._function.registry import Registry
 from pawl._handlers import Handler, completed, failed
 from pawl._held import HeldSteps, Job
-from pawl._problems import problem
 from pawl._responses import error_class
 from pawl._step import Step
 from pawl._typed import Definition, Input, Output, name_of, types_of
@@ -37,7 +37,7 @@ from pawl._values import convert, encode, to_json
 
 _T = TypeVar("_T")
 _STEPS_MAX = 100_000  # for one call, after which the run counts as endless
-_ALWAYS_REPLAYED_TURNS = 100
+_ALWAYS_REPLAYED_OPERATIONS = 100
 _OPEN_RUNS = "definition = {} and status in (running, waiting, paused)"
 _FINISHED = ("completed", "faulted", "cancelled", "terminated")
 
@@ -50,7 +50,8 @@ def _wait(awaitable: Awaitable[Any]) -> Any:
     async def wait() -> Any:
         return await awaitable
 
-    return asyncio.run(wait())
+    with ThreadPoolExecutor(1) as thread:  # The test itself may be running on a loop.
+        return thread.submit(asyncio.run, wait()).result()
 
 
 class Sandbox:
@@ -134,9 +135,6 @@ class Sandbox:
                  **given(version=version or getattr(workflow, "version", None)))
         return SandboxWorkflow(self, id, output_type)
 
-    def workflow(self, id: str) -> "SandboxWorkflow[Any]":
-        return SandboxWorkflow(self, id, Any)
-
     def skip(self, duration: Duration) -> None:
         """Let time pass, and run everything that becomes due."""
         until = self._now + milliseconds(duration)
@@ -161,15 +159,13 @@ class Sandbox:
         """Complete the detached step whose `Step.idempotency_key` is `key`."""
         self._do("finish", key=key, output=to_json(output, object))
 
-    def fail_step(self, key: str, error: StepError) -> None:
-        self._do("finish", key=key, error=problem(error))
-
     def _ask(self, request: str, **members: Any) -> Any:
         assert self._engine.stdin and self._engine.stdout
         self._engine.stdin.write(encode({"request": request, **members}) + b"\n")
         self._engine.stdin.flush()
         if not (line := self._engine.stdout.readline()):
-            raise RuntimeError("`pawl def simulate` has exited; it needs pawl 0.5.0 or later")
+            raise RuntimeError(f"`pawl def simulate` has exited with status {self._engine.wait()}; "
+                               "it needs pawl 0.5.0 or later")
 
         response = json.loads(line)
         self._now = response["now"]
@@ -194,17 +190,17 @@ class Sandbox:
         self._steps_left = _STEPS_MAX
         while (found := look()) is None:
             if self._ask("result", workflowId=id)["status"] == "paused":
-                why = self._ask("why", workflowId=id)
-                raise PawlError(f"workflow {id!r} is paused: {json.dumps(why)}",
-                                code="INCIDENT_OPEN", response=why)
+                raise PawlError(f"workflow {id!r} is paused: {self._why(id)}", code="INCIDENT_OPEN")
             before = self._now
             is_idle = self._ask("advance")["idle"] and not self._assignments and before == self._now
             self._serve_all()
             if is_idle and look() is None:
-                why = self._ask("why", workflowId=id)
-                raise PawlError(f"workflow {id!r} would wait forever: {json.dumps(why)}",
-                                code="TIMEOUT", response=why)
+                raise PawlError(f"workflow {id!r} would wait forever: {self._why(id)}",
+                                code="TIMEOUT")
         return found
+
+    def _why(self, id: str) -> str:
+        return "; ".join(wait["says"] for wait in self._ask("why", workflowId=id).get("waits", []))
 
     def _serve_all(self) -> None:
         while self._assignments:
@@ -222,8 +218,8 @@ class Sandbox:
         """Replay from the start, to expose nondeterminism. A long run does so only at times."""
         step, number = job.step, job.step.input["turn"]
         execution = self._executions.pop(step.run, None)
-        is_due = number <= _ALWAYS_REPLAYED_TURNS or number.bit_count() == 1
-        if execution and (is_due or not execution.is_usable or execution.number < number):
+        if execution and (max(execution.last_id, number) <= _ALWAYS_REPLAYED_OPERATIONS
+                          or number.bit_count() == 1 or not execution.is_usable):
             execution.close()
             execution = None
 
@@ -350,10 +346,11 @@ class SandboxWorkflow(Generic[Output]):
                           output=to_json(output, object))
 
 
-def replay_turns(
-    function: Function[Any, Any], version: str, history: Iterable[Mapping[str, Any]]
-) -> None:
-    turns = [event["value"] for event in history if event["event"] == "turn-accepted"]
+def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
+    return [event["value"] for event in history if event["event"] == "turn-accepted"]
+
+
+def replay_turns(function: Function[Any, Any], version: str, turns: Sequence[Json]) -> None:
     with contextlib.closing(Execution(function, version, _warnings())) as execution:
         execution.replay(turns)
 
@@ -362,7 +359,7 @@ def replay_open_runs(client: Client, *functions: Function[Any, Any]) -> int:
     """Replay every open run of these functions, and return their number. Changes nothing.
 
     Raises WorkflowCodeError if the code does not repeat a history, or if none of the functions
-    serves the version of a run.
+    serves the version of a run that has started. Check the runs of `pawl.workflow` with `replay`.
     """
     served = {(each.name, version): each for each in functions for version in each._versions}
     count, problems = 0, []
@@ -370,11 +367,11 @@ def replay_open_runs(client: Client, *functions: Function[Any, Any]) -> int:
         for found in client.search(_OPEN_RUNS.format(json.dumps(name))):
             count += 1
             id, version = found["workflowId"], found["version"]
-            history = client.workflow(id, run=found["run"]).history()
+            turns = turns_of(client.workflow(id, run=found["run"]).history())
             try:
                 if function := served.get((name, version)):
-                    replay_turns(function, version, history)
-                elif any(event["event"] == "turn-accepted" for event in history):
+                    replay_turns(function, version, turns)
+                elif turns:
                     raise WorkflowCodeError(f"no function serves {name} {version}; list that "
                                             "version in also=, or keep its function")
             except WorkflowCodeError as error:
