@@ -1,6 +1,5 @@
 """`@pawl.function` on real clusters: the guide, the example, and random programs under faults."""
 import collections
-import json
 import os
 import pathlib
 import re
@@ -108,6 +107,15 @@ def test_the_billing_example(test, programs):
     assert '"basic"' in printed and programs.output('ada') == 'cancelled'
 
 
+def whole_history(programs, name):
+    page = programs.get(f'workflows/{name}/history')
+    events = page['events']
+    while before := page['previous']:
+        page = programs.get(f'workflows/{name}/history?before={before}')
+        events[:0] = page['events']
+    return events
+
+
 def check_books(lines, seeds, outputs):
     """`outputs` lacks the runs that were cancelled."""
     keys, effects = collections.defaultdict(set), collections.defaultdict(set)
@@ -174,7 +182,9 @@ def test_random_functions_survive_killed_workers_and_leaders(test, rounds):
     check_books(lines, seeds, outputs)
     assert len(lines) > len({line['key'] for line in lines}), 'the faults interrupted no step'
     for name in seeds:
-        history = programs.history(name)
-        assert 'function-code' not in json.dumps(history), f'a replay of {name} has differed'
-        replies = sum(event['event'] == 'reply-sent' for event in history)
-        assert replies == 2 or name not in outputs, name
+        history = whole_history(programs, name)
+        failures = [event for event in history if event['event'] == 'step-failed']
+        assert [each for each in failures if not each['task'].endswith('/decline')] == [], name
+        replies = [command['value'] for event in history if event['event'] == 'turn-accepted'
+                   for command in event['value']['events'] if command.get('command') == 'reply']
+        assert sorted(replies) == [1, 2] or name not in outputs, name
