@@ -182,6 +182,21 @@ def test_a_run_waits_for_its_handlers_before_it_continues():
         assert run.result() == 3
 
 
+def test_a_handler_can_feed_a_queue_across_runs():
+    async def flow(ctx, total: int):
+        numbers = asyncio.Queue()
+        ctx.on(go, numbers.put_nowait)
+        if number := await numbers.get():
+            ctx.continue_with(total + number)
+        return total
+
+    with sandbox(flow) as box:
+        run = box.start("flow", 0)
+        for number in (1, 2, 0):
+            run.signal(go, number)
+        assert run.result() == 3
+
+
 def test_a_handler_replies_or_rejects_and_the_run_continues():
     async def flow(ctx, _):
         asked = []

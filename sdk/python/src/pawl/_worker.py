@@ -236,7 +236,10 @@ class Worker:
         version: str = "",
         headers: Mapping[str, str] | None = None,
         http_client: httpx.Client | None = None,
-        workflows: Sequence[WorkflowFunction[Any, Any] | _Function[Any, Any]] = (),
+        workflows: (
+            Sequence[WorkflowFunction[Any, Any]]
+            | Sequence[WorkflowFunction[Any, Any] | _Function[Any, Any]]
+        ) = (),
         steps: Sequence[DeclaredStep[Any, Any]] = (),
         cache_size: int = 2000,
     ) -> None:

@@ -419,7 +419,8 @@ class Program:
             self.loop.reject("only the function itself can call ctx.continue_with, not a handler "
                              "or another task")
         can_wait = any(inspect.iscoroutinefunction(each) for _, each in self._handlers.values())
-        if (can_wait or self._running_handlers) and not callable(input):
+        is_waiting = not all(task.done() for task in self._running_handlers)
+        if (can_wait or is_waiting) and not callable(input):
             self.loop.reject("a handler could still change the state; pass ctx.continue_with a "
                              "function, as in ctx.continue_with(lambda: state)")
         raise _Continuation(input)
