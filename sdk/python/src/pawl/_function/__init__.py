@@ -1,1 +1,1 @@
-"""Functions, which the engine runs as one task. docs/internals/code.md describes the protocol."""
+"""Functions, which the engine runs as one task. docs/reference/functions.md has the protocol."""
