@@ -1,5 +1,5 @@
-export type { Context } from './code/context.js';
-export { child, human, signal, step, workflow } from './code/declarations.js';
+export type { Context } from './frozen/context.js';
+export { child, human, signal, step, workflow } from './frozen/declarations.js';
 export type {
   Decision,
   Declaration,
@@ -11,8 +11,8 @@ export type {
   StepOptions,
   WorkflowFunction,
   WorkflowOptions,
-} from './code/declarations.js';
-export { type Operation, StepFailedError, WorkflowCodeError } from './code/operations.js';
+} from './frozen/declarations.js';
+export { type Operation, StepFailedError, WorkflowCodeError } from './frozen/operations.js';
 export * from './common.js';
 export { type Effect, StepError, type StepErrorOptions } from './errors.js';
 export { Client, type ClientOptions } from './node/client.js';

@@ -15,7 +15,7 @@ import type { Schemas } from './types.js';
 import { appendLine, checkpointText, progressText } from './worker/progress.js';
 import type { WorkerStep } from './worker/step.js';
 
-export { type FinishedRun, replay, run } from './code/testing.js';
+export { type FinishedRun, replay, run } from './frozen/testing.js';
 
 /** The last progress value, the log and the last checkpoint of a handler. */
 export interface Reported {

@@ -6,9 +6,9 @@ import { format } from 'node:util';
 
 import { expect, onTestFinished, test, vi } from 'vitest';
 
-import type { Entry } from '../dist/code/execution.js';
-import { Host } from '../dist/code/host.js';
-import { copied } from '../dist/code/operations.js';
+import type { Entry } from '../dist/frozen/execution.js';
+import { Host } from '../dist/frozen/host.js';
+import { copied } from '../dist/frozen/operations.js';
 import { Client, type Context, signal, step, StepError, Worker, workflow } from '../dist/index.js';
 import { parse, stringify } from '../dist/json.js';
 import { makeStep, replay, run, startDevCluster } from '../dist/testing.js';

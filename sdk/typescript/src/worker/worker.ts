@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { Logger } from '../caller.js';
-import type { AnyWorkflow } from '../code/declarations.js';
-import { Host } from '../code/host.js';
+import type { AnyWorkflow } from '../frozen/declarations.js';
+import { Host } from '../frozen/host.js';
 import { resolveConnection } from '../connection.js';
 import { invalid, PawlError } from '../errors.js';
 import { Client } from '../node/client.js';

@@ -40,7 +40,7 @@ const STATUSES = new Map(
   }),
 );
 const DETAIL_CHARACTERS_MAX = 2048;
-const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?(code[\\/]\w+|json)\.js/;
+const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?(frozen[\\/]\w+|json)\.js/;
 /** Read now, before a test can install fake timers. */
 const { setImmediate } = timers;
 
