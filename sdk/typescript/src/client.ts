@@ -25,8 +25,8 @@ import type { Platform } from './platform.js';
 import { type Check, checkedOutput } from './shapes.js';
 import type { Definition, Fixed } from './typed.js';
 import type { Schemas } from './types.js';
-import { Warnings } from './values.js';
-import { type EventOptions, WorkflowHandle } from './workflow.js';
+import { requireUnchanged, Warnings } from './values.js';
+import { type EventOptions, isFunction, WorkflowHandle } from './workflow.js';
 
 const DEPLOY = { operation: 'deploy', method: 'POST', isAnswer: isDeployment };
 const START = { operation: 'start', method: 'POST', isAnswer: isStart };
@@ -65,7 +65,7 @@ function checkOf(definition: string | Definition<unknown, unknown>): Check | und
 /** Returns the version of a workflow function. */
 function versionOf(definition: unknown): string | undefined {
   const handle = definition as { '~code'?: unknown; version: string } | undefined;
-  return handle?.['~code'] ? handle.version : undefined;
+  return handle?.['~code'] || isFunction(definition) ? handle?.version : undefined;
 }
 
 /** The methods of a client in any runtime. */
@@ -119,6 +119,7 @@ export class BaseClient {
       started.run,
       started,
       checkOf(definition),
+      isFunction(definition),
     );
   }
 
@@ -282,7 +283,8 @@ export class BaseClient {
     };
 
     const ownVersion = versionOf(definition);
-    if (ownVersion) this.#warnings.checkValue(`the input of ${name}`, members.input);
+    if (isFunction(definition)) requireUnchanged(`the input of ${name}`, members.input);
+    else if (ownVersion) this.#warnings.checkValue(`the input of ${name}`, members.input);
     if (!ownVersion || members.version !== undefined) return send(members.version);
 
     // After a rollback, no worker serves the latest version of a function.

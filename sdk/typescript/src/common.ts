@@ -8,11 +8,17 @@ export type {
   WriteOptions,
 } from './caller.js';
 export type { StartOptions, TypedStartOptions } from './client.js';
-export { type Outcome, PawlError, type Problem, WorkflowFailedError } from './errors.js';
+export {
+  type Outcome,
+  PawlError,
+  type Problem,
+  RejectedError,
+  WorkflowFailedError,
+} from './errors.js';
 export type { Feed, FeedOptions } from './feed.js';
 export type { FileReference, UploadOptions } from './files.js';
 export { parse as parseJson, stringify as stringifyJson } from './json.js';
 export type { TokenFunction } from './token.js';
-export type { Definition, StepType } from './typed.js';
+export type { Definition, Message, StepType } from './typed.js';
 export type { Schemas } from './types.js';
 export type { EventOptions, ResultOptions, WorkflowHandle } from './workflow.js';

@@ -141,6 +141,12 @@ export function statedFacts({ effect, retryable, temporary }: StepError): {
   };
 }
 
+/** Thrown by a function's handler to refuse an update, and by the client that has sent it. */
+export class RejectedError extends Error {
+  override name = 'RejectedError';
+}
+
+brand(RejectedError, 'RejectedError');
 brand(PawlError, 'PawlError');
 brand(WorkflowFailedError, 'WorkflowFailedError');
 brand(StepError, 'StepError');

@@ -12,7 +12,8 @@ export type {
   WorkflowFunction,
   WorkflowOptions,
 } from './frozen/declarations.js';
-export { type Operation, StepFailedError, WorkflowCodeError } from './frozen/operations.js';
+export type { Operation } from './frozen/operations.js';
+export { StepFailedError, WorkflowCodeError } from './functions/errors.js';
 export * from './common.js';
 export { type Effect, StepError, type StepErrorOptions } from './errors.js';
 export { Client, type ClientOptions } from './node/client.js';

@@ -8,57 +8,14 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 
-import { parse } from './json.js';
 import { Client } from './node/client.js';
 import { moveDefinition } from './node/move.js';
 import type { Schemas } from './types.js';
-import { appendLine, checkpointText, progressText } from './worker/progress.js';
-import type { WorkerStep } from './worker/step.js';
 
 export { type FinishedRun, replay, run } from './frozen/testing.js';
-
-/** The last progress value, the log and the last checkpoint of a handler. */
-export interface Reported {
-  progress?: unknown;
-  log: string;
-  checkpoint?: unknown;
-}
-
-/** Returns a step with which a test can call a handler. `reported` has what the handler reports. */
-export function makeStep<Input>(
-  input: Input,
-  members: Partial<WorkerStep<Input>> = {},
-): WorkerStep<Input> & { reported: Reported } {
-  const reported: Reported = { log: '' };
-  return {
-    reported,
-    checkpoint: undefined,
-    progress(value) {
-      reported.progress = parse(progressText(value));
-    },
-    log(text) {
-      reported.log = appendLine(reported.log, text);
-    },
-    save: (value) =>
-      new Promise((resolve) => {
-        reported.checkpoint = parse(checkpointText(value));
-        resolve();
-      }),
-    input,
-    type: 'test',
-    namespace: 'default',
-    workflowId: 'test',
-    run: randomUUID(),
-    attempt: 1,
-    idempotencyKey: randomUUID(),
-    fence: '0-1-1-0',
-    deadline: undefined,
-    traceparent: undefined,
-    signal: new AbortController().signal,
-    detach: () => undefined,
-    ...members,
-  };
-}
+export { replayOpenRuns } from './functions/replay.js';
+export { Sandbox, type SandboxOptions, type SandboxRun } from './functions/sandbox.js';
+export { makeStep, type Reported } from './worker/made-step.js';
 
 /** A running `pawl dev`. Pass it as the options of a `Client` or a `Worker`. */
 export interface DevCluster {

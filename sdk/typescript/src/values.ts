@@ -1,4 +1,5 @@
 /** Compares a value with what arrives, and arguments with those that a history has recorded. */
+import { invalid } from './errors.js';
 
 const DEPTH_MAX = 64;
 const INTEGER_DIGITS_LIMIT = 1e20; // `parse` reads longer numbers as doubles
@@ -59,6 +60,18 @@ function findChange(value: unknown, outer: unknown[]): string | undefined {
   return undefined;
 }
 
+/** Describes the first part of a value that JSON changes. The text has no data, only types. */
+export function changeOf(value: unknown): string | undefined {
+  const found = findChange(value, []);
+  return found && `value${found}`;
+}
+
+/** Throws a `PawlError` if a value would reach a function as another value. */
+export function requireUnchanged(subject: string, value: unknown): void {
+  const change = changeOf(value);
+  if (change) throw invalid(`${subject}: ${change}; nothing was sent; send JSON data`);
+}
+
 /** Reports each subject once, so that a busy worker does not fill its log. */
 export class Warnings {
   readonly #logger: Pick<Console, 'warn'>;
@@ -79,8 +92,8 @@ export class Warnings {
   /** Warns if JSON changes a part of the value. The message has no data, only types. */
   checkValue(subject: string, value: unknown): void {
     if (this.#reported.has(subject)) return;
-    const found = findChange(value, []);
-    if (found) this.add(subject, `value${found}; send JSON data, and convert it where it arrives`);
+    const change = changeOf(value);
+    if (change) this.add(subject, `${change}; send JSON data, and convert it where it arrives`);
 
     // A value that is always undefined has the type `void`, and nothing reads it.
     const isUndefined = value === undefined;

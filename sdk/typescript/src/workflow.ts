@@ -1,9 +1,12 @@
 import { isReceipt, isWorkflow } from './answers.js';
 import { type Caller, type ReadOptions, type Route, WAIT_S, type WriteOptions } from './caller.js';
 import { segment } from './connection.js';
+import { PawlError, RejectedError } from './errors.js';
 import { Pacer } from './pacer.js';
 import { type Check, checkedOutput } from './shapes.js';
+import type { Definition, Fixed, Message } from './typed.js';
 import type { Schemas } from './types.js';
+import { requireUnchanged } from './values.js';
 
 export interface ResultOptions extends ReadOptions {
   /** Keep waiting while an incident is open, instead of rejecting with `INCIDENT_OPEN`. */
@@ -16,6 +19,17 @@ export type SignalWithStartOptions = Omit<Schemas['SignalWithStartRequest'], 'ev
   Pick<Schemas['CloudEvent'], 'id' | 'source'> &
   WriteOptions;
 
+/** The workflow to start if no run has the ID. It needs an input unless that can be undefined. */
+export type UpdateWithStartOptions<Input> = WriteOptions & {
+  definition: string | Definition<Input, unknown>;
+  version?: string;
+} & (undefined extends Input ? { input?: Fixed<Input> } : { input: Fixed<Input> });
+
+/** The data of a message, which is optional if the message needs none, and the options. */
+type Sent<Data> = undefined extends Data
+  ? [data?: Fixed<Data>, options?: EventOptions]
+  : [data: Fixed<Data>, options?: EventOptions];
+
 type Control<Request extends keyof Schemas> = Schemas[Request] & WriteOptions;
 type Controlled = Promise<Schemas['ControlResult']>;
 
@@ -23,6 +37,22 @@ const SIGNAL = { operation: 'signal', method: 'POST', isAnswer: isReceipt };
 
 function route(operation: string, method = 'GET'): Route {
   return { operation, method, isAnswer: isWorkflow };
+}
+
+/** Whether a definition is declared with `pawl-sdk/functions`. */
+export function isFunction(definition: unknown): definition is { version: string } {
+  return typeof definition === 'object' && definition !== null && '~function' in definition;
+}
+
+function typeOf(message: string | Message<unknown, unknown>, data: unknown): string {
+  if (typeof message === 'string') return message;
+  requireUnchanged(`the data of ${message.type}`, data);
+  return message.type;
+}
+
+function throwRefusal(error: unknown): never {
+  if (!(error instanceof PawlError && error.reason === 'signal-refused')) throw error;
+  throw new RejectedError(error.response?.detail, { cause: error });
 }
 
 /** One run of a workflow, or the newest run with an ID if `run` is undefined. */
@@ -40,6 +70,7 @@ export class WorkflowHandle<Output = unknown> {
   readonly existing: boolean;
   readonly #caller: Caller;
   readonly #path: string;
+  readonly #resultPath: string;
   readonly #check: Check | undefined;
 
   /** Use `Client.start` or `Client.workflow` to get a handle. */
@@ -49,6 +80,7 @@ export class WorkflowHandle<Output = unknown> {
     run?: string,
     started?: Schemas['StartedWorkflow'],
     check?: Check,
+    canContinue = false,
   ) {
     this.#check = check;
     this.#caller = caller;
@@ -57,7 +89,9 @@ export class WorkflowHandle<Output = unknown> {
     this.status = started?.status;
     this.error = started?.error;
     this.existing = started?.existing ?? false;
-    this.#path = run === undefined ? `workflows/${segment(id)}` : `runs/${segment(run)}`;
+    this.#resultPath = run === undefined ? `workflows/${segment(id)}` : `runs/${segment(run)}`;
+    // A function can continue in a new run, which its signals and cancellation must then reach.
+    this.#path = canContinue ? `workflows/${segment(id)}` : this.#resultPath;
   }
 
   /**
@@ -68,7 +102,7 @@ export class WorkflowHandle<Output = unknown> {
     const call = { signal, query: { waitThroughIncidents }, waitS: WAIT_S, persistent: true };
     let pacer: Pacer | undefined;
     // Once the run is known, wait for that run.
-    for (let path = this.#path; ;) {
+    for (let path = this.#resultPath; ;) {
       const answer: Schemas['WorkflowResult'] = await this.#caller.call(
         route('result'),
         `${path}/result`,
@@ -105,9 +139,45 @@ export class WorkflowHandle<Output = unknown> {
     return pages.reverse().flat();
   }
 
+  /** Returns what a function has published with `ctx.expose`, or undefined. It needs no worker. */
+  async state<State = unknown>(options: ReadOptions = {}): Promise<State | undefined> {
+    return ((await this.show(options)) as { state?: State }).state;
+  }
+
+  /** Sends a declared signal to a function. */
+  signal<Data>(signal: Message<Data, void>, ...sent: Sent<Data>): Promise<Schemas['EventReceipt']>;
   /** Sends an event to this workflow, which keeps it until a `listen` task consumes it. */
-  signal(type: string, data?: unknown, options?: EventOptions): Promise<Schemas['EventReceipt']> {
-    return this.#post('signals', { ...options, type, data }, SIGNAL);
+  signal(type: string, data?: unknown, options?: EventOptions): Promise<Schemas['EventReceipt']>;
+  async signal(
+    message: string | Message<unknown, void>,
+    data?: unknown,
+    options?: EventOptions,
+  ): Promise<Schemas['EventReceipt']> {
+    return this.#post('signals', { ...options, type: typeOf(message, data), data }, SIGNAL);
+  }
+
+  /** Sends an update to a function, and waits for its reply. A refusal is a `RejectedError`. */
+  async update<Data, Reply>(
+    update: string | Message<Data, Reply>,
+    ...[data, options]: Sent<Data>
+  ): Promise<Reply> {
+    return this.signalAndWait<Reply>(typeOf(update, data), data, options).catch(throwRefusal);
+  }
+
+  /** Like `update`, but first starts a workflow with this ID if none is open. */
+  async updateWithStart<Data, Reply, Input>(
+    update: string | Message<Data, Reply>,
+    data: Fixed<Data>,
+    options: UpdateWithStartOptions<Input>,
+  ): Promise<Reply> {
+    const { signal, idempotencyKey, definition, input, version } = options;
+    const name = typeof definition === 'string' ? definition : definition.name;
+    if (isFunction(definition)) requireUnchanged(`the input of ${name}`, input);
+
+    const body = { definition: name, version, input, event: { type: typeOf(update, data), data } };
+    const path = `workflows/${segment(this.id)}/signal-with-start`;
+    const call = { signal, idempotencyKey };
+    return this.#awaitReply<Reply>('update-with-start', path, body, call).catch(throwRefusal);
   }
 
   /**
@@ -136,17 +206,9 @@ export class WorkflowHandle<Output = unknown> {
     data?: unknown,
     options: EventOptions = {},
   ): Promise<Reply> {
-    const { signal, idempotencyKey = this.#caller.newKey(), ...event } = options as WriteOptions;
-    const body = { ...event, type, data };
-    const call = { signal, idempotencyKey, body, query: { reply: true }, waitS: WAIT_S };
-    for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
-      const answer: Schemas['EventReceipt'] = await this.#caller.call(
-        { ...SIGNAL, operation: 'signal-and-wait' },
-        `${this.#path}/signals`,
-        call,
-      );
-      if (answer.replied) return answer.reply as Reply;
-    }
+    const { signal, idempotencyKey, ...event } = options as WriteOptions;
+    const [path, body] = [`${this.#path}/signals`, { ...event, type, data }];
+    return this.#awaitReply('signal-and-wait', path, body, { signal, idempotencyKey });
   }
 
   /** Runs the compensations, and then finishes the workflow. */
@@ -215,6 +277,20 @@ export class WorkflowHandle<Output = unknown> {
       idempotencyKey,
       query,
     });
+  }
+
+  async #awaitReply<Reply>(
+    operation: string,
+    path: string,
+    body: unknown,
+    { signal, idempotencyKey = this.#caller.newKey() }: WriteOptions,
+  ): Promise<Reply> {
+    const call = { signal, idempotencyKey, body, query: { reply: true }, waitS: WAIT_S };
+    for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
+      const via = { ...SIGNAL, operation };
+      const answer: Schemas['EventReceipt'] = await this.#caller.call(via, path, call);
+      if (answer.replied) return answer.reply as Reply;
+    }
   }
 
   #post<Response>(

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 
 import type { Entry } from '../dist/frozen/execution.js';
 import { Host } from '../dist/frozen/host.js';
-import { copied } from '../dist/frozen/operations.js';
+import { copied } from '../dist/functions/values.js';
 import { Client, type Context, signal, step, StepError, Worker, workflow } from '../dist/index.js';
 import { parse, stringify } from '../dist/json.js';
 import { makeStep, replay, run, startDevCluster } from '../dist/testing.js';

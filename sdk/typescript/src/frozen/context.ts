@@ -1,7 +1,9 @@
 /** The first argument of a workflow function. */
 import { createHash } from 'node:crypto';
 
-import { callerOf, milliseconds, type Operation, operation } from './operations.js';
+import { callerOf } from '../functions/source.js';
+import { milliseconds } from '../functions/values.js';
+import { type Operation, operation } from './operations.js';
 
 type Results<Parts> = { -readonly [Index in keyof Parts]: Awaited<Parts[Index]> };
 

@@ -1,12 +1,14 @@
 /** Declarations of workflow functions, and of the steps, signals and children that they use. */
 import { invalid } from '../errors.js';
+import { callerOf } from '../functions/source.js';
+import { copied, milliseconds } from '../functions/values.js';
 import { stringify } from '../json.js';
 import { checkedOutput } from '../shapes.js';
 import type { Definition, StepType } from '../typed.js';
 import type { WorkerHandler } from '../worker/step.js';
 import type { Context } from './context.js';
 import { generate, type Json, RESERVED, type Use } from './definition.js';
-import { callerOf, copied, milliseconds, type Operation, operation } from './operations.js';
+import { type Operation, operation } from './operations.js';
 
 export type Registration = [StepType<unknown, unknown>, WorkerHandler];
 

@@ -1,25 +1,17 @@
 /** Drives a function from one operation to the next. This module does no I/O. */
-import timers from 'node:timers';
 import { isDeepStrictEqual } from 'node:util';
 
-import { isError, messageOf, nameOf, type Problem, StepError } from '../errors.js';
+import { messageOf, nameOf, type Problem, StepError } from '../errors.js';
+import { problemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
+import { whenIdle } from '../functions/idle.js';
+import { sourcesOf } from '../functions/source.js';
+import { copied } from '../functions/values.js';
 import { stringify } from '../json.js';
 import type { Schemas } from '../types.js';
 import { isCompatible, type Warnings } from '../values.js';
 import { Context } from './context.js';
 import type { AnyWorkflow } from './declarations.js';
-import {
-  type Activity,
-  copied,
-  observe,
-  partsOf,
-  type Request,
-  sourceLine,
-  StepFailedError,
-  type Waiter,
-  watchRejections,
-  WorkflowCodeError,
-} from './operations.js';
+import { type Activity, observe, partsOf, type Request, type Waiter } from './operations.js';
 import { shortened } from './timers.js';
 
 /** Tells a Python worker how it must convert the values of an entry. */
@@ -29,20 +21,6 @@ const FOREIGN =
   'after this line, the function awaits something other than an operation; ' +
   'use ctx.sleep, and do I/O in a step';
 const CONCURRENT = 'use ctx.all or ctx.race instead of Promise, and await each async function';
-const STATUSES = new Map(
-  Object.entries({
-    configuration: 400,
-    validation: 400,
-    expression: 400,
-    authentication: 401,
-    authorization: 403,
-    timeout: 408,
-  }),
-);
-const DETAIL_CHARACTERS_MAX = 2048;
-const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?(frozen[\\/]\w+|json)\.js/;
-/** Read now, before a test can install fake timers. */
-const { setImmediate } = timers;
 
 export interface Outcome {
   completed?: string | undefined;
@@ -82,13 +60,6 @@ export function journal(history: readonly Schemas['HistoryEvent'][]): Entry[] {
     .filter((entry) => entry?.received);
 }
 
-export function problemOf(error: StepError | StepFailedError): Problem {
-  const { type, title, status = STATUSES.get(type) ?? 500 } = error;
-  const text = error instanceof StepFailedError ? error.detail : error.message;
-  const detail = [...text].slice(0, DETAIL_CHARACTERS_MAX).join('');
-  return { type, status, ...(title && { title }), detail };
-}
-
 /** Warns if the results of `all`, of about `size` bytes, cannot reach the function. */
 export function checkCollected({ source }: Request, size: number, warnings: Warnings): void {
   if (size <= COLLECTED_BYTES_MAX) return;
@@ -99,20 +70,6 @@ export function checkCollected({ source }: Request, size: number, warnings: Warn
   );
 }
 
-let idle: Promise<void> | undefined;
-
-/** Resolves when the resumed functions have run as far as they can. */
-function whenIdle(): Promise<void> {
-  return (idle ??= new Promise((resolve) => {
-    const stopWatching = watchRejections();
-    setImmediate(() => {
-      stopWatching();
-      idle = undefined;
-      resolve();
-    });
-  }));
-}
-
 /** Returns an operation as a call, with the part of its arguments that differs from `other`. */
 function shown(choice: Choice, other: Choice): string {
   const [own, others] = [stringify(choice.arguments), stringify(other.arguments)];
@@ -120,12 +77,6 @@ function shown(choice: Choice, other: Choice): string {
   while (common < own.length && own[common] === others[common]) common++;
   const text = common > 100 ? `...${own.slice(common - 100)}` : own;
   return `${choice.operation}(${text.length > 200 ? `${text.slice(0, 200)}...` : text})`;
-}
-
-/** Returns the user's lines in the stack of an error, innermost first. */
-function sourcesOf(error: unknown): string[] {
-  const frames = (isError(error) && String(error.stack).match(/^ +at .*/gm)) || [];
-  return frames.filter((frame) => !LIBRARY.test(frame)).flatMap((f) => sourceLine(f) ?? []);
 }
 
 /** One call of a function. Discard it after any error. */
@@ -141,7 +92,11 @@ export class Execution {
   readonly #name: string;
   readonly #version: string;
   readonly #warnings: Warnings | undefined;
-  readonly #activity: Activity = { created: [], waiters: [] };
+  readonly #activity: Activity = {
+    created: [],
+    waiters: [],
+    noteUnhandled: (error) => (this.#activity.stray ??= { error }),
+  };
   #waiter: Waiter | undefined;
   /** The source lines of the errors since the last `compensate`. */
   #uncompensated: WeakMap<Error, string> | undefined;

@@ -2,20 +2,14 @@
 import type { Logger } from '../caller.js';
 import type { BaseClient } from '../client.js';
 import { StepError } from '../errors.js';
+import { checkLatest } from '../functions/deployment.js';
+import { problemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
 import { stringify } from '../json.js';
 import type { Schemas } from '../types.js';
 import { Warnings } from '../values.js';
 import { type Step, unexpected, type WorkerHandler } from '../worker/step.js';
 import type { AnyWorkflow, Registration } from './declarations.js';
-import {
-  checkCollected,
-  type Entry,
-  Execution,
-  journal,
-  type Outcome,
-  problemOf,
-} from './execution.js';
-import { StepFailedError, WorkflowCodeError } from './operations.js';
+import { checkCollected, type Entry, Execution, journal, type Outcome } from './execution.js';
 import { durations, shortened } from './timers.js';
 import { Versions } from './versions.js';
 
@@ -85,12 +79,16 @@ export class Host {
   }
 
   /** Deploys the missing versions, and checks that the others have the same `uses`. */
-  async deploy(namespace: string, signal: AbortSignal): Promise<void> {
+  async deploy(
+    namespace: string,
+    isServed: (type: string) => boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
     for (const workflow of this.#workflows) {
       await this.#versions.deploy(workflow, namespace, signal);
     }
     for (const workflow of new Map(this.#workflows.map((each) => [each.name, each])).values()) {
-      await this.#versions.checkLatest(workflow, (type) => this.isCodeType(type), signal);
+      await checkLatest(this.#client, workflow, isServed, this.#logger, signal);
     }
   }
 

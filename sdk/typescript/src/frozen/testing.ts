@@ -1,19 +1,14 @@
 /** Runs and replays workflow functions without a cluster. */
 import { invalid, StepError } from '../errors.js';
+import { problemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
+import { copied } from '../functions/values.js';
 import { stringify } from '../json.js';
 import type { Fixed } from '../typed.js';
 import type { Schemas } from '../types.js';
 import { Warnings } from '../values.js';
 import type { AnyWorkflow, WorkflowFunction } from './declarations.js';
-import {
-  checkCollected,
-  type Entry,
-  Execution,
-  journal,
-  type Outcome,
-  problemOf,
-} from './execution.js';
-import { copied, type Request, StepFailedError, WorkflowCodeError } from './operations.js';
+import { checkCollected, type Entry, Execution, journal, type Outcome } from './execution.js';
+import type { Request } from './operations.js';
 
 const OPERATIONS_MAX = 100_000;
 

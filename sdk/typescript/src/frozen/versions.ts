@@ -3,13 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { Logger } from '../caller.js';
 import type { BaseClient } from '../client.js';
-import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
+import { fetchDefinition } from '../functions/deployment.js';
+import { WorkflowCodeError } from '../functions/errors.js';
 import { parse } from '../json.js';
-import type { Schemas } from '../types.js';
 import type { AnyWorkflow } from './declarations.js';
 import type { Use } from './definition.js';
-import { partsOf, type Request, WorkflowCodeError } from './operations.js';
+import { partsOf, type Request } from './operations.js';
 
 function markerOf(definition: unknown): { uses: Use[] } | undefined {
   const { document } = definition as { document: { metadata?: { 'pawl-code'?: { uses: Use[] } } } };
@@ -31,7 +31,7 @@ export class Versions {
   async deploy(workflow: AnyWorkflow, namespace: string, signal: AbortSignal): Promise<void> {
     const { name, version } = workflow;
     const text = workflow.definition(namespace);
-    const deployed = await this.#fetch(name, version, signal);
+    const deployed = await fetchDefinition(this.#client(), name, version, signal);
     if (!deployed) {
       await this.#client().deploy(text, { signal });
     } else if (!isDeepStrictEqual(markerOf(deployed.definition), markerOf(parse(text)))) {
@@ -51,26 +51,6 @@ export class Versions {
           'branch on ctx.version, or migrate those runs',
       );
     }
-  }
-
-  /** Warns if a start by name gets a version that this worker does not serve. */
-  async checkLatest(
-    { name, version }: AnyWorkflow,
-    isServed: (type: string) => boolean,
-    signal: AbortSignal,
-  ): Promise<void> {
-    if (version.includes('-')) return; // A prerelease never becomes the latest version.
-    const latest = await this.#fetch(name, undefined, signal);
-    if (!latest || isServed(`${name}:${latest.version}`)) return;
-
-    const remedy = (await this.#fetch(name, version, signal))?.withdrawn
-      ? `to release ${version} again, run \`pawl def restore ${name}@${version}\``
-      : `after a rollback, run \`pawl def withdraw ${name}@${latest.version}\``;
-    this.#logger.warn(
-      'pawl: %s',
-      `new starts of ${name} use version ${latest.version}, which this worker does not serve; ` +
-        remedy,
-    );
   }
 
   /**
@@ -98,7 +78,7 @@ export class Versions {
     const type = `${workflow.name}:${older}`;
     let uses = this.#uses.get(type);
     if (!uses) {
-      const deployed = await this.#fetch(workflow.name, older, signal);
+      const deployed = await fetchDefinition(this.#client(), workflow.name, older, signal);
       uses = deployed && markerOf(deployed.definition)?.uses;
       if (!uses) return [];
       this.#uses.set(type, uses);
@@ -107,19 +87,5 @@ export class Versions {
     return [...workflow['~code'].uses.values()]
       .filter((use) => kinds.get(use.name) !== use['~use'].kind)
       .map(({ name }) => name);
-  }
-
-  async #fetch(
-    name: string,
-    version: string | undefined,
-    signal: AbortSignal,
-  ): Promise<Schemas['Definition'] | undefined> {
-    const path = `definitions/${segment(name)}${version ? `/versions/${segment(version)}` : ''}`;
-    try {
-      return await this.#client().request<Schemas['Definition']>('GET', path, { signal });
-    } catch (error) {
-      if (error instanceof PawlError && error.code === 'NOT_FOUND') return undefined;
-      throw error;
-    }
   }
 }

@@ -9,6 +9,8 @@ import {
 
 import type { Logger } from '../caller.js';
 import { messageOf, PawlError, StepError } from '../errors.js';
+import type { FunctionHost, TurnReader } from '../functions/host.js';
+import type { TurnPage } from '../functions/protocol.js';
 import type { Token } from '../token.js';
 import type { Schemas } from '../types.js';
 import { withLogFields } from './context.js';
@@ -22,15 +24,31 @@ import {
 } from './service.js';
 import { SESSION_SOURCE } from './session-source.js';
 import { now } from './session.js';
-import { completed, type Ending, failed, type WorkerHandler, type WorkerStep } from './step.js';
+import {
+  completed,
+  type Ending,
+  failed,
+  type Middleware,
+  withMiddleware,
+  type WorkerHandler,
+  type WorkerStep,
+} from './step.js';
 
 /** How long cancelled handlers have to return before the worker leaves without them. */
 const CANCEL_GRACE_MS = 1000;
 /** The shortest time between two updates of one step that pass to the session thread. */
 const PROGRESS_MS = 250;
 
-type AssignedStep = Schemas['AssignedStep'];
+type AssignedStep = Schemas['AssignedStep'] & { operation?: number; now?: number };
 export type RunnerOptions = Omit<ServiceOptions, 'token' | 'canRotate'> & { token: Token };
+
+/** What a worker serves. */
+export interface Served {
+  handlers: ReadonlyMap<string, WorkerHandler>;
+  functions: FunctionHost;
+  /** For inline steps. The handlers already have it. */
+  middleware: readonly Middleware[];
+}
 
 interface Running {
   isDetached?: boolean;
@@ -99,17 +117,21 @@ function stopped(): PawlError {
 export class Runner {
   /** Settles when the worker has left, or was rejected. */
   readonly done: Promise<void>;
-  readonly #handlers: ReadonlyMap<string, WorkerHandler>;
+  readonly #served: Served;
   readonly #logger: Logger;
   readonly #slots: number;
   readonly #port: MessagePort;
   readonly #source: Token;
   /** The context variables of the code that started the worker. Each step starts with a copy. */
   readonly #context = new AsyncResource('pawl.worker');
-  readonly #waiting = new Map<string, { assigned: AssignedStep; expiresAt: number }>();
+  readonly #waiting = new Map<string, { assigned: AssignedStep; receivedAt: number }>();
   readonly #running = new Map<string, Running>();
-  readonly #saves = new Map<number, (error?: PawlError) => void>();
-  #saveCount = 0;
+  readonly #requests = new Map<number, (error?: PawlError, answer?: unknown) => void>();
+  readonly #readTurns: TurnReader = ({ fence }, after) =>
+    this.#request((sequence) => ({ kind: 'read', fence, sequence, after })) as Promise<TurnPage>;
+  #requestCount = 0;
+  /** The running steps that resume a function. They take no slot from the handlers. */
+  #turnCount = 0;
   #endings: [string, Ending][] = [];
   #leaseUntil = 0;
   #state: 'serving' | 'draining' | 'cancelling' | 'leaving' = 'serving';
@@ -125,12 +147,8 @@ export class Runner {
   #isDelivering = false;
   #pollError: PawlError | undefined;
 
-  constructor(
-    options: RunnerOptions,
-    handlers: ReadonlyMap<string, WorkerHandler>,
-    logger: Logger,
-  ) {
-    this.#handlers = handlers;
+  constructor(options: RunnerOptions, served: Served, logger: Logger) {
+    this.#served = served;
     this.#logger = logger;
     this.#slots = options.slots;
     const { port1, port2: port } = new MessageChannel();
@@ -146,7 +164,8 @@ export class Runner {
       clearTimeout(this.#timer);
       for (const running of this.#running.values()) cancel(running, 'revoked');
       this.#hasStopped = true;
-      for (const settle of this.#saves.values()) settle(stopped());
+      for (const settle of this.#requests.values()) settle(stopped());
+      served.functions.close();
       port1.close();
       await this.#thread?.terminate();
     });
@@ -230,8 +249,7 @@ export class Runner {
       case 'polled':
         this.#leaseUntil = message.leaseUntil;
         for (const assigned of message.steps) {
-          const expiresAt = now() + (assigned.timeoutMs ?? Infinity);
-          this.#waiting.set(assigned.fence, { assigned, expiresAt });
+          this.#waiting.set(assigned.fence, { assigned, receivedAt: now() });
         }
         this.#revoke(message.revoked);
         return this.#notePoll(undefined);
@@ -243,8 +261,12 @@ export class Runner {
         for (const fence of this.#waiting.keys())
           this.#end(fence, { outcome: 'returned', members: '' });
         return this.#waiting.clear();
-      case 'saved':
-        return this.#saves.get(message.sequence)?.(message.error && received(message.error));
+      case 'answered': {
+        const { sequence, error, answer } = message;
+        return this.#requests.get(sequence)?.(error && received(error), answer);
+      }
+      case 'settled':
+        return message.verdicts.forEach((verdict) => this.#served.functions.settle(...verdict));
       case 'warning':
         return this.#warn(message.message);
       case 'rejected':
@@ -284,12 +306,17 @@ export class Runner {
       }
       const [next] = this.#waiting.values();
       if (!next) break;
+      const { assigned, receivedAt } = next;
       const time = now();
-      const unwanted = this.#state !== 'serving' || time >= next.expiresAt;
-      if (!unwanted && (time >= this.#leaseUntil || this.#running.size >= this.#slots)) break;
-      this.#waiting.delete(next.assigned.fence);
-      if (unwanted) this.#end(next.assigned.fence, { outcome: 'returned', members: '' });
-      else void this.#execute(next.assigned);
+      const hasExpired = time >= receivedAt + (assigned.timeoutMs ?? Infinity);
+      const unwanted = this.#state !== 'serving' || hasExpired;
+      const isTurn = this.#served.functions.isTurn(assigned);
+      const isFull = !isTurn && this.#running.size - this.#turnCount >= this.#slots;
+      if (!unwanted && (time >= this.#leaseUntil || isFull)) break;
+      this.#waiting.delete(assigned.fence);
+      if (unwanted) this.#end(assigned.fence, { outcome: 'returned', members: '' });
+      else if (isTurn) void this.#resume(assigned);
+      else void this.#execute(assigned, receivedAt);
     }
     if (this.#state === 'serving' || this.#running.size > 0) return;
     if (this.#state === 'draining' && this.#token !== undefined) this.#deliver();
@@ -304,21 +331,47 @@ export class Runner {
     this.#send({ kind: 'deliver' });
   }
 
-  async #execute(assigned: AssignedStep): Promise<void> {
+  async #resume(assigned: AssignedStep): Promise<void> {
+    const running: Running = {};
+    this.#running.set(assigned.fence, running);
+    this.#turnCount++;
+    const ending = await this.#served.functions.turn(assigned, this.#readTurns);
+    this.#turnCount--;
+    this.#complete(assigned.fence, running, ending);
+  }
+
+  async #execute(assigned: AssignedStep, receivedAt: number): Promise<void> {
+    const { handlers, functions, middleware } = this.#served;
     const running: Running = {};
     let ending: Ending;
     this.#running.set(assigned.fence, running);
     try {
+      let handler = handlers.get(assigned.type);
+      if (!handler) {
+        const inline = await functions.inline(assigned, this.#readTurns);
+        if (running.cancelled) throw stopped();
+        handler = withMiddleware(inline.closure, middleware);
+        assigned = { ...assigned, type: inline.name, input: null };
+      }
       const step = stepOf(assigned, running, this.#reporting(assigned.fence, running));
-      const output = await this.#call(step);
+      const output = await this.#call(handler, step);
       ending = running.isDetached ? { outcome: 'detached', members: '' } : completed(output);
+      if (assigned.now !== undefined && !running.isDetached && !running.cancelled) {
+        const at = assigned.now + Math.floor(now() - receivedAt);
+        ending = await functions.carry(assigned, ending, output, at);
+      }
     } catch (error) {
       ending = running.cancelled ? { outcome: running.cancelled, members: '' } : failed(error);
       if (!running.cancelled) this.#logFailure(assigned, error);
     }
-    if (running.cancelled === 'revoked') ending = { outcome: 'revoked', members: '' };
-    this.#running.delete(assigned.fence);
-    this.#end(assigned.fence, ending);
+    this.#complete(assigned.fence, running, ending);
+  }
+
+  #complete(fence: string, running: Running, ending: Ending): void {
+    const isRevoked = running.cancelled === 'revoked';
+    if (isRevoked) this.#served.functions.settle(fence, false);
+    this.#running.delete(fence);
+    this.#end(fence, isRevoked ? { outcome: 'revoked', members: '' } : ending);
     this.#advance();
   }
 
@@ -342,23 +395,31 @@ export class Runner {
     else running.progressTimer ??= setTimeout(send, PROGRESS_MS).unref();
   }
 
-  #save(fence: string, value: unknown): Promise<void> {
-    const sequence = ++this.#saveCount;
-    return new Promise<void>((resolve, reject) => {
+  async #save(fence: string, value: unknown): Promise<void> {
+    await this.#request((sequence) => ({
+      kind: 'save',
+      fence,
+      sequence,
+      value: checkpointText(value),
+    }));
+  }
+
+  #request(compose: (sequence: number) => ToService): Promise<unknown> {
+    const sequence = ++this.#requestCount;
+    return new Promise((resolve, reject) => {
       if (this.#hasStopped) throw stopped();
-      this.#send({ kind: 'save', fence, sequence, value: checkpointText(value) });
-      this.#saves.set(sequence, (error) => {
-        this.#saves.delete(sequence);
+      this.#send(compose(sequence));
+      this.#requests.set(sequence, (error, answer) => {
+        this.#requests.delete(sequence);
         if (error) reject(error);
-        else resolve();
+        else resolve(answer);
       });
     });
   }
 
   /** Calls a handler in a context of its own. It never throws, so #advance is not re-entered. */
-  #call(step: WorkerStep): Promise<unknown> {
+  #call(handler: WorkerHandler, step: WorkerStep): Promise<unknown> {
     const { workflowId, run, type: stepType, attempt } = step;
-    const handler = this.#handlers.get(stepType) as WorkerHandler;
     const call = async (): Promise<unknown> => await handler(step);
     const own = this.#context.runInAsyncScope(() => new AsyncResource('pawl.step'));
     return own.runInAsyncScope(() => withLogFields({ workflowId, run, stepType, attempt }, call));

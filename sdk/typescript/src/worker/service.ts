@@ -29,6 +29,7 @@ export type ToService =
   | { kind: 'ended'; endings: [fence: string, ending: Ending][] }
   | { kind: 'progress'; fence: string; progress: Progress }
   | { kind: 'save'; fence: string; sequence: number; value: string }
+  | { kind: 'read'; fence: string; sequence: number; after: number }
   | { kind: 'token'; token: string }
   | { kind: 'drain' }
   | { kind: 'deliver' }
@@ -40,11 +41,14 @@ export interface SentError extends PawlErrorDetails {
   cause: { message: string; code: string | undefined } | undefined;
 }
 
+type Verdict = [fence: string, isAccepted: boolean];
+
 export type FromService =
   | ({ kind: 'polled' } & Polled)
   | { kind: 'revoked'; revoked: string[] }
   | { kind: 'rotated' | 'delivered' | 'left' }
-  | { kind: 'saved'; sequence: number; error?: SentError }
+  | { kind: 'answered'; sequence: number; answer?: unknown; error?: SentError }
+  | { kind: 'settled'; verdicts: Verdict[] }
   | { kind: 'warning'; message: string }
   | { kind: 'unanswered' | 'rejected'; error: SentError };
 
@@ -76,6 +80,7 @@ class Service {
   readonly #post: (message: FromService) => void;
   readonly #gateways: Gateways;
   readonly #retired = new Set<Session>();
+  readonly #verdicts: Verdict[] = [];
   #current: Session;
   #token: string;
   #interrupt = new AbortController();
@@ -91,13 +96,19 @@ class Service {
 
   receive(message: ToService): void {
     if (message.kind === 'ended') {
-      for (const session of [this.#current, ...this.#retired]) {
-        for (const [fence, ending] of message.endings) session.end(fence, ending);
+      for (const [fence, ending] of message.endings) {
+        const session = this.#holder(fence);
+        if (ending.hasTurn && !session.holds(fence)) this.#settle(fence, false);
+        session.end(fence, ending);
       }
     } else if (message.kind === 'progress') {
       this.#holder(message.fence).progress(message.fence, message.progress);
     } else if (message.kind === 'save') {
-      void this.#save(message.fence, message.sequence, message.value);
+      const { fence, sequence, value } = message;
+      void this.#answer(sequence, this.#holder(fence).save(fence, sequence, value));
+    } else if (message.kind === 'read') {
+      const { fence, sequence, after } = message;
+      void this.#answer(sequence, this.#holder(fence).readTurns(fence, after));
     } else if (message.kind === 'token') {
       this.#token = message.token;
       for (const session of [this.#current, ...this.#retired]) {
@@ -118,10 +129,16 @@ class Service {
     return [...this.#retired].find((session) => session.holds(fence)) ?? this.#current;
   }
 
-  async #save(fence: string, sequence: number, value: string): Promise<void> {
-    const error = await this.#holder(fence).save(fence, sequence, value);
-    const details = error && { error: { ...sent(error), outcome: error.outcome } };
-    this.#post({ kind: 'saved', sequence, ...details });
+  async #answer(sequence: number, request: Promise<unknown>): Promise<void> {
+    const answer = await request;
+    const error = answer instanceof PawlError && { ...sent(answer), outcome: answer.outcome };
+    this.#post({ kind: 'answered', sequence, ...(error ? { error } : { answer }) });
+  }
+
+  /** The verdicts of one response pass to the other thread together. */
+  #settle(fence: string, isAccepted: boolean): void {
+    if (this.#verdicts.push([fence, isAccepted]) > 1) return;
+    queueMicrotask(() => this.#post({ kind: 'settled', verdicts: this.#verdicts.splice(0) }));
   }
 
   close(): void {
@@ -174,8 +191,9 @@ class Service {
   }
 
   #newSession(): Session {
-    return new Session(this.#options, this.#token, this.#gateways, (message) => {
-      this.#post({ kind: 'warning', message });
+    return new Session(this.#options, this.#token, this.#gateways, {
+      warn: (message) => this.#post({ kind: 'warning', message }),
+      settle: (fence, isAccepted) => this.#settle(fence, isAccepted),
     });
   }
 

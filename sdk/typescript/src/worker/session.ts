@@ -17,7 +17,7 @@ const REPORT_REQUESTS_MAX = 2;
 const REPORT_TIMEOUT_MS = 10_000;
 const FLUSH_MS = 3000;
 const LEAVE_MS = 2000;
-const SAVE_MS = 30_000;
+const PERSIST_MS = 30_000;
 const PROGRESS_STEPS_MAX = 64;
 const PROGRESS_SEND_MS = 1000;
 /** A new leader knows no progress until it is repeated. */
@@ -49,6 +49,7 @@ interface Held {
   step: number;
   /** Set once the step has ended and awaits the acknowledgement of its report. */
   ending?: Ending;
+  awaitsVerdict?: boolean;
   replaced?: boolean;
   revoked?: boolean;
   progress?: Progress;
@@ -69,11 +70,17 @@ function isRejection(error: PawlError | undefined): boolean {
   return error?.code === 'INVALID' || error?.code === 'LIMIT';
 }
 
+export interface SessionListener {
+  warn(message: string): void;
+  /** Called once for each report with a turn. */
+  settle(fence: string, isAccepted: boolean): void;
+}
+
 export class Session {
   token: string;
   readonly #options: SessionOptions;
   readonly #gateways: Gateways;
-  readonly #warn: (message: string) => void;
+  readonly #listener: SessionListener;
   readonly #path: string;
   readonly #held = new Map<string, Held>();
   /** Released since the current poll was sent; its response may still contain them. */
@@ -96,12 +103,12 @@ export class Session {
     options: SessionOptions,
     token: string,
     gateways: Gateways,
-    warn: (message: string) => void,
+    listener: SessionListener,
   ) {
     this.token = token;
     this.#options = options;
     this.#gateways = gateways;
-    this.#warn = warn;
+    this.#listener = listener;
     this.#path = `/v1/namespaces/${segment(options.namespace)}/workers/${randomUUID()}`;
   }
 
@@ -125,6 +132,7 @@ export class Session {
 
   close(): void {
     this.#closing.abort();
+    for (const held of this.#held.values()) this.#settle(held, false);
   }
 
   /** Returns the fences of the steps that have not ended. */
@@ -170,6 +178,7 @@ export class Session {
       return;
     }
     held.ending = ending;
+    held.awaitsVerdict = ending.hasTurn ?? false;
     // A sender takes the queue on its next turn, so only the first entry needs to start one.
     if (this.#unsent.push(held) > 1 || this.#senders.size >= REPORT_REQUESTS_MAX) return;
     const sender: Promise<void> = this.#sendUnsent(() => this.#senders.delete(sender));
@@ -190,19 +199,32 @@ export class Session {
     const held = this.#held.get(fence);
     if (!held) return new PawlError('this worker no longer holds the step', { code: 'STALE' });
     const head = JSON.stringify({ fence, run: held.run, step: held.step, sequence });
-    const body = `${head.slice(0, -1)},"value":${value}}`;
-    const end = now() + SAVE_MS;
+    const answer = await this.#persist('checkpoint', `${head.slice(0, -1)},"value":${value}}`);
+    return answer instanceof PawlError ? answer : undefined;
+  }
+
+  /** Returns a page of the turns of a step's run, or the error. */
+  async readTurns(fence: string, after: number): Promise<unknown> {
+    const held = this.#held.get(fence);
+    if (!held) return new PawlError('this worker no longer holds the step', { code: 'STALE' });
+    return this.#persist('turns', JSON.stringify({ fence, run: held.run, step: held.step, after }));
+  }
+
+  /** Like `#try`, but repeats a request that may succeed later. */
+  async #persist(route: string, body: string): Promise<unknown> {
+    const end = now() + PERSIST_MS;
     for (const retries = new Retries(this.#gateways); ;) {
-      const error = await this.#try('checkpoint', body);
-      if (!error?.retryable || !this.isOpen || now() >= end) return error;
-      await sleep(retries.pauseAfter(error), this.closed);
+      const answer = await this.#try(route, body);
+      const isTransient = answer instanceof PawlError && answer.retryable;
+      if (!isTransient || !this.isOpen || now() >= end) return answer;
+      await sleep(retries.pauseAfter(answer), this.closed);
     }
   }
 
-  async #try(route: string, body: string): Promise<PawlError | undefined> {
+  /** Returns the answer or the `PawlError`. */
+  async #try(route: string, body: string): Promise<unknown> {
     try {
-      await this.#gateways.send(this.#post(route, body, this.#leaseMs * 0.45));
-      return undefined;
+      return await this.#gateways.send(this.#post(route, body, this.#leaseMs * 0.45));
     } catch (error) {
       if (error instanceof PawlError) return error;
       throw error;
@@ -221,9 +243,10 @@ export class Session {
         const batch = due.splice(0, PROGRESS_STEPS_MAX);
         for (const held of batch) held.progressDueAt = now() + PROGRESS_REPEAT_MS;
         const error = await this.#try('progress', `{"steps":[${batch.map(progressEntry).join()}]}`);
-        if (!error?.response || error.code === this.#progressWarning) continue;
+        if (!(error instanceof PawlError && error.response)) continue;
+        if (error.code === this.#progressWarning) continue;
         this.#progressWarning = error.code;
-        this.#warn(`cannot report progress: ${error.message}`);
+        this.#listener.warn(`cannot report progress: ${error.message}`);
       }
       await sleep(PROGRESS_SEND_MS, this.closed);
     }
@@ -240,7 +263,14 @@ export class Session {
     return { method: 'POST', path, headers, body, timeoutMs, signal, waitMs: 0, isAnswer };
   }
 
-  #release(fence: string): void {
+  #settle(held: Held | undefined, isAccepted: boolean): void {
+    if (!held?.awaitsVerdict) return;
+    held.awaitsVerdict = false;
+    this.#listener.settle(held.fence, isAccepted);
+  }
+
+  #release(fence: string, isTurnAccepted = false): void {
+    this.#settle(this.#held.get(fence), isTurnAccepted);
     this.#held.delete(fence);
     this.#delayed.delete(fence);
     this.#released.add(fence);
@@ -306,21 +336,27 @@ export class Session {
     try {
       const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
       const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
-      for (const { fence, retryable } of results) if (!retryable) this.#release(fence);
+      for (const result of results) {
+        const { fence, retryable, turn } = result as typeof result & { turn?: string };
+        if (!retryable) this.#release(fence, turn === 'accepted');
+      }
       return undefined;
     } catch (error) {
       if (!(error instanceof PawlError)) throw error;
       const [first] = reports as [Held];
       if (!isRejection(error)) {
         const isFirst = this.#delayed.size === 0 && this.isOpen;
-        if (isFirst) this.#warn(`cannot report results, retrying: ${error.message}`);
+        if (isFirst) this.#listener.warn(`cannot report results, retrying: ${error.message}`);
         for (const { fence } of reports) this.#delayed.add(fence);
+      } else if (reports.length === 1 && first.ending?.withoutTurn) {
+        first.ending = first.ending.withoutTurn;
+        return this.#sendReports(reports);
       } else if (reports.length === 1 && first.ending?.withoutEffect) {
         first.ending = first.ending.withoutEffect;
         return this.#sendReports(reports);
       } else if (reports.length === 1 && !first.replaced) {
         const detail = `the handler's result was rejected: ${error.message}`;
-        this.#warn(`step failed: run=${first.run}: ${detail}`);
+        this.#listener.warn(`step failed: run=${first.run}: ${detail}`);
         const hasCompleted = first.ending?.outcome === 'completed';
         first.ending = failed(hasCompleted ? undeliverable(detail) : finalError(detail));
         first.replaced = true;

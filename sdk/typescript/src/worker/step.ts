@@ -96,15 +96,24 @@ export interface Schema<Value> {
   };
 }
 
-/** Returns the validated input, or throws a `validation` error that is not retried. */
-export async function validate<Value>(schema: Schema<Value>, input: unknown): Promise<Value> {
-  const verdict = await schema['~standard'].validate(input);
-  if (!verdict.issues) return verdict.value;
+/** Returns the value that a schema has accepted, or its issues with their paths from `root`. */
+export function validated<Value>(
+  verdict: Verdict<Value>,
+  root: string,
+): { value: Value } | { problem: string } {
+  if (!verdict.issues) return { value: verdict.value };
   const lines = verdict.issues.map(({ path = [], message }) => {
     const keys = path.map((part) => String(typeof part === 'object' ? part.key : part));
-    return `${['input', ...keys].join('.')}: ${message}`;
+    return `${[root, ...keys].join('.')}: ${message}`;
   });
-  throw invalidInput(lines.join('; '));
+  return { problem: lines.join('; ') };
+}
+
+/** Returns the validated input, or throws a `validation` error that is not retried. */
+export async function validate<Value>(schema: Schema<Value>, input: unknown): Promise<Value> {
+  const result = validated(await schema['~standard'].validate(input), 'input');
+  if ('problem' in result) throw invalidInput(result.problem);
+  return result.value;
 }
 
 /** Fails a step whose handler has not run. */
@@ -123,6 +132,10 @@ export interface Ending {
   members: string;
   /** For gateways before 0.5.0, which reject the effect of a failure. */
   withoutEffect?: Ending | undefined;
+  /** The report carries a turn of a function, whose host waits for the cluster's verdict. */
+  hasTurn?: true;
+  /** The step's own result, in case the gateway rejects the turn. */
+  withoutTurn?: Ending;
 }
 
 /** Returns valid Unicode without NUL of at most `size` bytes. */

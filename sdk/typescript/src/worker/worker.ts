@@ -7,11 +7,16 @@ import type { AnyWorkflow } from '../frozen/declarations.js';
 import { Host } from '../frozen/host.js';
 import { resolveConnection } from '../connection.js';
 import { invalid, PawlError } from '../errors.js';
+import { checkLatest, deploy } from '../functions/deployment.js';
+import { FunctionHost } from '../functions/host.js';
+import { type AnyStep, withHandlers } from '../functions/steps.js';
+import type { AnyFunction } from '../functions/workflow.js';
 import { Client } from '../node/client.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { type Check, mismatch } from '../shapes.js';
 import type { Fixed, StepType } from '../typed.js';
+import { isFunction } from '../workflow.js';
 import { Runner, type RunnerOptions } from './runner.js';
 import {
   type Handler,
@@ -38,8 +43,10 @@ export interface WorkerOptions extends ConnectionOptions {
   version?: string;
   /** Receives connection problems and the failures of steps. Default: `console`. */
   logger?: Logger;
-  /** Functions that the worker deploys and serves, with the handlers of their steps. */
-  workflows?: readonly AnyWorkflow[];
+  /** Functions that the worker deploys and serves, with the handlers in their `uses` or `calls`. */
+  workflows?: readonly (AnyWorkflow | AnyFunction)[];
+  /** Declared steps whose handlers the worker serves, with those of their compensations. */
+  steps?: readonly AnyStep[];
   /** The number of suspended functions that it keeps. Default: 2,000. */
   cacheSize?: number;
 }
@@ -63,6 +70,8 @@ export class Worker {
   readonly #handlers = new Map<string, WorkerHandler>();
   readonly #middleware: Middleware[] = [];
   readonly #host: Host;
+  readonly #functions: AnyFunction[];
+  readonly #functionHost: FunctionHost;
   #deployment: AbortController | undefined;
   #runner: Runner | undefined;
   #failure: Error | undefined;
@@ -74,11 +83,19 @@ export class Worker {
       throw invalid(`concurrency must be an integer from 1 to ${CONCURRENCY_MAX}`);
     }
     if (!(drainTimeoutMs >= 0)) throw invalid('drainTimeoutMs must not be negative');
-    const { workflows = [], cacheSize = 2000, logger = console } = options;
+    const { workflows = [], steps = [], cacheSize = 2000, logger = console } = options;
     if (!(cacheSize >= 0)) throw invalid('cacheSize must not be negative');
     this.#options = options;
-    this.#host = new Host(workflows, cacheSize, () => new Client(options), logger);
+    const frozen = workflows.filter((each) => !isFunction(each)) as AnyWorkflow[];
+    this.#host = new Host(frozen, cacheSize, () => new Client(options), logger);
+    this.#functions = workflows.filter(isFunction) as AnyFunction[];
+    this.#functionHost = new FunctionHost(this.#functions, cacheSize, logger, this.#handlers);
+
     for (const [type, handler] of this.#host.handlers()) this.step(type, handler);
+    const calls = this.#functions.flatMap((each) => each['~function'].calls);
+    for (const { '~step': each } of withHandlers([...steps, ...calls])) {
+      this.step(each.handle, each.handler as WorkerHandler);
+    }
   }
 
   /** For a health check. */
@@ -130,7 +147,9 @@ export class Worker {
     if (typeof handler !== 'function') throw invalid(`the handler of ${type} is not a function`);
     if (this.#runner ?? this.#deployment)
       throw invalid('register all handlers before the worker runs');
-    if (this.#handlers.has(type)) throw invalid(`the step type ${type} already has a handler`);
+    if (this.#handlers.has(type) || this.#functionHost.serves(type)) {
+      throw invalid(`the step type ${type} already has a handler`);
+    }
     const checked: WorkerHandler = async (step) => {
       const input = await validate(first as Schema<unknown>, step.input);
       return handler(Object.assign(step, { input }));
@@ -172,7 +191,8 @@ export class Worker {
     for (const [type, each] of handlers) {
       if (!this.#host.isCodeType(type)) handlers.set(type, withMiddleware(each, this.#middleware));
     }
-    const runner = (this.#runner = new Runner(options, handlers, this.#options.logger ?? console));
+    const served = { handlers, functions: this.#functionHost, middleware: this.#middleware };
+    const runner = (this.#runner = new Runner(options, served, this.#options.logger ?? console));
     let requests = 0;
     const stop = (): void => {
       runner.drain(requests++ === 0 ? this.#drainTimeoutMs() : 0);
@@ -201,7 +221,7 @@ export class Worker {
   async #deploy(namespace: string, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        await this.#host.deploy(namespace, signal);
+        await this.#deployOnce(namespace, signal);
         break;
       } catch (error) {
         if (signal.aborted) break;
@@ -215,19 +235,34 @@ export class Worker {
     this.#failure = undefined;
   }
 
+  async #deployOnce(namespace: string, signal: AbortSignal): Promise<void> {
+    const isServed = (type: string): boolean =>
+      this.#host.isCodeType(type) || this.#functionHost.serves(type);
+    const client = new Client(this.#options);
+    try {
+      for (const each of this.#functions) await deploy(client, each, namespace, signal);
+      await this.#host.deploy(namespace, isServed, signal);
+      for (const each of new Map(this.#functions.map((each) => [each.name, each])).values()) {
+        await checkLatest(client, each, isServed, this.#options.logger ?? console, signal);
+      }
+    } finally {
+      client.close();
+    }
+  }
+
   #drainTimeoutMs(): number {
     return Math.min(this.#options.drainTimeoutMs ?? 25_000, TIMER_MS_MAX);
   }
 
   #resolve(): RunnerOptions {
-    if (this.#handlers.size === 0) throw invalid('the worker has no handler; call step() first');
+    const types = [...this.#handlers.keys(), ...this.#functionHost.types()];
+    if (types.length === 0) throw invalid('the worker has no handler; call step() first');
     const { concurrency: slots = 16, name, version = '', tls = {}, agent } = this.#options;
     const platform = nodePlatform(this.#options);
     const connection = resolveConnection(this.#options, platform);
     for (const url of connection.urls) platform.transport(url); // checks the proxy variables
     const program = name ?? basename(process.argv[1] ?? 'node');
     const identity = { program, version, host: hostname(), pid: process.pid };
-    const types = [...this.#handlers.keys()];
     return { ...connection, tls, ...(agent && { agent }), types, slots, identity };
   }
 }

@@ -1,0 +1,30 @@
+/** The entry point `pawl-sdk/functions`: workflows as async functions. */
+export * from './common.js';
+export { type Effect, StepError, type StepErrorOptions } from './errors.js';
+export type { CancellableScope, Context } from './functions/context.js';
+export { child, event, human, signal, update } from './functions/declarations.js';
+export type {
+  ChildOptions,
+  Correlation,
+  Decision,
+  DeclaredEvent,
+  DeclaredHuman,
+  DeclaredSignal,
+  DeclaredUpdate,
+  HumanOptions,
+  MessageOptions,
+} from './functions/declarations.js';
+export { CancelledError, StepFailedError, WorkflowCodeError } from './functions/errors.js';
+export { step } from './functions/steps.js';
+export type {
+  AnyStep,
+  DeclaredStep,
+  InlineStepOptions,
+  RetryPolicy,
+  StepOptions,
+} from './functions/steps.js';
+export { workflow } from './functions/workflow.js';
+export type { Schedule, WorkflowFunction, WorkflowOptions } from './functions/workflow.js';
+export { Client, type ClientOptions } from './node/client.js';
+export type { Schema, Step, WorkerHandler, WorkerStep } from './worker/step.js';
+export { Worker, type WorkerOptions } from './worker/worker.js';

@@ -1,0 +1,194 @@
+/** The first argument of a workflow function. */
+import { createHash } from 'node:crypto';
+
+import type { DataOf, Message } from '../typed.js';
+import type { WorkerHandler, WorkerStep } from '../worker/step.js';
+import { type DeclaredSignal, type DeclaredUpdate, lineOf } from './declarations.js';
+import type { Execution } from './execution.js';
+import { Scope } from './scope.js';
+import {
+  checkOptions,
+  checkServed,
+  type InlineStepOptions,
+  membersOf,
+  sourceOf,
+  withCheckedResult,
+} from './steps.js';
+import { checked, milliseconds, type Reject, type Unsupported } from './values.js';
+
+/** The result of `ctx.scope`. */
+export interface CancellableScope<Result> extends Promise<Result> {
+  /** Throws a `CancelledError` wherever the scope waits. It can then clean up. */
+  cancel(): void;
+}
+
+function step<Output>(
+  name: string & Reject<Unsupported<Output>>,
+  closure: (step: WorkerStep<null>) => Output | Promise<Output>,
+  options: InlineStepOptions = {},
+): Promise<Output> {
+  const scope = Scope.current('ctx.step');
+  const { execution } = scope;
+  if (typeof closure !== 'function') throw new TypeError('ctx.step takes a name and a function');
+  checkOptions(name, options);
+  checkServed(execution, options.compensate);
+
+  const source = sourceOf(execution, name, step);
+  const command = { command: 'step', name, source, ...membersOf(name, options) };
+  const handler = withCheckedResult(name, closure as WorkerHandler);
+  return execution.operate(scope, command, { closure: handler }) as Promise<Output>;
+}
+
+function sleep(duration: number | Date): Promise<void> {
+  const scope = Scope.current('ctx.sleep');
+  const { execution } = scope;
+  const isTime = typeof duration === 'object';
+  const until = execution.now + milliseconds(isTime ? +duration - execution.now : duration);
+  const command = { command: 'sleep', source: lineOf(execution, sleep), until };
+  return execution.operate(scope, command, { read: () => undefined }) as Promise<void>;
+}
+
+function until(predicate: () => unknown, options?: { timeoutMs: number }): Promise<boolean> {
+  const scope = Scope.current('ctx.until');
+  if (typeof predicate !== 'function') throw new TypeError('ctx.until takes a function');
+  const timeoutMs = options === undefined ? undefined : milliseconds(options.timeoutMs);
+  return scope.execution.until(scope, predicate, timeoutMs) as Promise<boolean>;
+}
+
+function scope<Result>(
+  action: () => Promise<Result>,
+  options?: { timeoutMs: number },
+): CancellableScope<Result> {
+  const parent = Scope.current('ctx.scope');
+  const timeoutMs = options === undefined ? undefined : milliseconds(options.timeoutMs);
+  return parent.execution.branch(parent, action, timeoutMs);
+}
+
+function on<Data>(signal: DeclaredSignal<Data>, handler: (data: Data) => unknown): void;
+function on<Data, Reply>(
+  update: DeclaredUpdate<Data, Reply>,
+  handler: (data: Data) => Reply | Promise<Reply>,
+): void;
+function on(
+  message: DeclaredSignal<unknown> | DeclaredUpdate<unknown, unknown>,
+  handler: (data: unknown) => unknown,
+): void {
+  const { execution } = Scope.current('ctx.on');
+  if (!message?.['~message'] || typeof handler !== 'function') {
+    throw new TypeError('ctx.on takes a declared signal or update, and a function');
+  }
+  const { schema, hasReply } = message['~message'];
+  execution.handle(message.type, schema, hasReply, handler);
+}
+
+function expose<State>(read: (() => State) & Reject<Unsupported<State>>): void {
+  if (typeof read !== 'function') throw new TypeError('ctx.expose takes a function');
+  Scope.current('ctx.expose').execution.exposed = read;
+}
+
+function setAttributes(values: Readonly<Record<string, string | number | boolean | null>>): void {
+  const command = { command: 'attributes', values: checked('the attributes', values) };
+  Scope.current('ctx.setAttributes').execution.issue(command);
+}
+
+function signal<Data>(
+  workflowId: string,
+  message: string | Message<Data, unknown>,
+  ...[data]: DataOf<Data>
+): Promise<void> {
+  const current = Scope.current('ctx.signal');
+  const type = typeof message === 'string' ? message : message.type;
+  const source = lineOf(current.execution, signal);
+  const given = checked(`the data of ${type}`, data);
+  const command = { command: 'signal', source, workflowId, type, arguments: given };
+  return current.execution.operate(current, command, { read: () => undefined }) as Promise<void>;
+}
+
+function compensate(): Promise<void> {
+  const current = Scope.current('ctx.compensate');
+  const { execution } = current;
+  const command = { command: 'compensate', source: lineOf(execution, compensate) };
+  const read = (): void => execution.noteCompensated();
+  return execution.operate(current, command, { read }) as Promise<void>;
+}
+
+function commit(): void {
+  Scope.current('ctx.commit').execution.issue({ command: 'commit' });
+}
+
+function continueWith(input: unknown): Promise<never> {
+  const { execution, isHandler } = Scope.current('ctx.continueWith');
+  if (isHandler) throw new TypeError('call ctx.continueWith from the function, not from a handler');
+
+  const isLate = typeof input === 'function';
+  if (!isLate && execution.hasAsyncHandlers) {
+    throw new TypeError(
+      'a handler that is still running could change the state after this call; ' +
+        'pass a function, as in ctx.continueWith(() => state)',
+    );
+  }
+  execution.end({ kind: 'continue', value: isLate ? (input as () => unknown) : () => input });
+  return new Promise(() => undefined);
+}
+
+/** Gives a function its operations, and values that are the same in every replay. */
+export class Context {
+  readonly workflowId: string;
+  readonly run: string;
+  /** The version of the run, which differs from the function's if that has `also`. */
+  readonly version: string;
+  /** Runs a closure as a step. A replay skips it, so it must return whatever it changes. */
+  readonly step = step;
+  /** Waits for a number of milliseconds from `now`, or until a time. */
+  readonly sleep = sleep;
+  /** Waits until a predicate over the function's variables holds. False after the timeout. */
+  readonly until = until;
+  /** Starts an async function whose waits can be cancelled together, or after a timeout. */
+  readonly scope = scope;
+  /** Handles every signal or update of a type. Throw a `RejectedError` to refuse one. */
+  readonly on = on;
+  /** Publishes up to 16 KiB of state, which clients read without a worker. */
+  readonly expose = expose;
+  /** Changes the attributes by which the run can be found. Null removes one. */
+  readonly setAttributes = setAttributes;
+  /** Sends a signal to another workflow of the namespace. */
+  readonly signal = signal;
+  /** Runs the pending compensations, in reverse order of completion. */
+  readonly compensate = compensate;
+  /** Discards the pending compensations. */
+  readonly commit = commit;
+  /**
+   * Ends the run once its handlers have finished, and starts the latest version with the same ID
+   * and the waiting signals. A function is called at that point, and returns the input.
+   */
+  readonly continueWith = continueWith;
+  readonly #execution: Execution;
+  #count = 0;
+
+  constructor(execution: Execution, workflowId: string, run: string) {
+    this.workflowId = workflowId;
+    this.run = run;
+    this.version = execution.version;
+    this.#execution = execution;
+  }
+
+  /** When the last result or signal arrived, or the run started, by the cluster clock. */
+  get now(): Date {
+    return new Date(this.#execution.now);
+  }
+
+  /** Returns a number from 0 to less than 1. It is not secret. */
+  random(): number {
+    return this.#bytes().readUIntBE(0, 6) / 2 ** 48;
+  }
+
+  /** Returns a UUID of version 4. It is not secret. */
+  uuid(): string {
+    const hex = this.#bytes().toString('hex');
+    return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
+  }
+
+  #bytes(): Buffer {
+    return createHash('sha256').update(`${this.run}:${++this.#count}`).digest();
+  }
+}

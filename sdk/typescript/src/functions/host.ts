@@ -1,0 +1,253 @@
+/** Serves the functions of a worker: the cache of suspended ones, their turns and their closures. */
+import type { Logger } from '../caller.js';
+import { invalid, StepError } from '../errors.js';
+import { sleep } from '../platform.js';
+import { Warnings } from '../values.js';
+import { type Ending, failed, unexpected, type WorkerHandler } from '../worker/step.js';
+import { WorkflowCodeError } from './errors.js';
+import { Execution } from './execution.js';
+import { Journal, type TurnText } from './journal.js';
+import {
+  type Assignment,
+  CODE_ERROR,
+  type InlineRequest,
+  type TurnPage,
+  type TurnRequest,
+} from './protocol.js';
+import { copied } from './values.js';
+import type { AnyFunction } from './workflow.js';
+
+const LONG_RUN_TURNS = 10_000;
+/** How long the result of a step waits for the verdict on the turn that started the step. */
+const VERDICT_WAIT_MS = 50;
+
+/** Reads one page of the turns of an assignment's run. */
+export type TurnReader = (assigned: Assignment, after: number) => Promise<TurnPage>;
+
+/** A run that the worker knows. One user at a time can change its journal. */
+interface Entry {
+  journal: Journal | undefined;
+  isBusy: boolean;
+  waiting: (() => void)[];
+}
+
+/** Returns the error of a step that could not resume its function. */
+function stepErrorOf(cause: unknown, type?: string): StepError {
+  if (!(cause instanceof WorkflowCodeError)) return unexpected(cause, 'none');
+  const details = { title: 'Error in workflow code', retryable: false, effect: 'none' } as const;
+  return new StepError(cause.message, { ...details, ...(type && { type }), cause });
+}
+
+export class FunctionHost {
+  readonly #functions = new Map<string, [AnyFunction, version: string]>();
+  readonly #cacheSize: number;
+  readonly #logger: Logger;
+  readonly #warnings: Warnings;
+  readonly #served: Execution['served'];
+  readonly #busy = new Map<string, Entry>();
+  /** The other runs, least recently used first. */
+  readonly #cache = new Map<string, Entry>();
+  /** The reports whose turn has no verdict yet, by fence. */
+  readonly #inFlight = new Map<string, { run: string; entry: Entry; isReusable: boolean }>();
+
+  constructor(
+    functions: readonly AnyFunction[],
+    cacheSize: number,
+    logger: Logger,
+    served?: Execution['served'],
+  ) {
+    for (const each of new Set(functions)) {
+      for (const version of each['~function'].versions) {
+        const type = `${each.name}:${version}`;
+        if (this.#functions.has(type)) throw invalid(`two functions serve ${type}`);
+        this.#functions.set(type, [each, version]);
+      }
+    }
+    this.#cacheSize = cacheSize;
+    this.#logger = logger;
+    this.#warnings = new Warnings(logger);
+    this.#served = served;
+  }
+
+  types(): string[] {
+    return [...this.#functions.keys()];
+  }
+
+  serves(type: string): boolean {
+    return this.#functions.has(type);
+  }
+
+  isTurn({ type, input }: Assignment): boolean {
+    return this.serves(type) && (input as Partial<InlineRequest> | null)?.inline === undefined;
+  }
+
+  /** Returns the report of a turn step. If it has a turn, `settle` must follow. */
+  async turn(assigned: Assignment, read: TurnReader): Promise<Ending> {
+    const { run } = assigned;
+    const { turn, fence, inputs } = assigned.input as TurnRequest;
+    const entry = await this.#acquire(run);
+    try {
+      const journal = await this.#catchUp(entry, assigned, read, turn, fence);
+      const next = await journal.next(inputs);
+      if (next) return this.#withTurn(assigned, entry, next, { outcome: 'completed', members: '' });
+
+      this.#release(run, entry);
+      return { outcome: 'completed', members: '' };
+    } catch (error) {
+      entry.journal = undefined;
+      this.#release(run, entry);
+      if (error instanceof WorkflowCodeError) {
+        this.#logger.warn('pawl: function failed: run=%s: %s', run, error.message);
+      }
+      return failed(stepErrorOf(error));
+    }
+  }
+
+  /** Returns the closure of an inline step. Rejects with the `StepError` that fails the step. */
+  async inline(
+    assigned: Assignment,
+    read: TurnReader,
+  ): Promise<{ name: string; closure: WorkerHandler }> {
+    const { run } = assigned;
+    const { inline, name, turn } = assigned.input as InlineRequest;
+    const known = this.#entryOf(run)?.journal;
+    const cached = known && known.lastId >= inline && known.execution.operations.get(inline);
+    if (cached && cached.closure) return { name, closure: cached.closure };
+
+    const entry = await this.#acquire(run);
+    let closure;
+    try {
+      const journal = await this.#catchUp(entry, assigned, read, turn);
+      closure = journal.execution.operations.get(inline)?.closure;
+    } catch (error) {
+      entry.journal = undefined;
+      throw stepErrorOf(error, CODE_ERROR);
+    } finally {
+      this.#release(run, entry);
+    }
+    if (closure) return { name, closure };
+    throw new StepError(`the function has cancelled ${name}`, { retryable: false, effect: 'none' });
+  }
+
+  /**
+   * Resumes a cached function with the result of its step, and adds that turn to the report. If the
+   * report has a turn, `settle` must follow. `at` is the time by the cluster clock.
+   */
+  async carry(assigned: Assignment, report: Ending, output: unknown, at: number): Promise<Ending> {
+    const { run, operation: id = 0 } = assigned;
+    const known = this.#entryOf(run);
+    if (!known) return report;
+    const value = copied(output); // The handler may still hold the original, and change it.
+    if (known.isBusy && known.journal && known.journal.lastId < id) {
+      // The assignment has overtaken the verdict on the turn that started it.
+      const waited = new AbortController();
+      await Promise.race([this.#whenReleased(known), sleep(VERDICT_WAIT_MS, waited.signal)]);
+      waited.abort();
+    }
+
+    const entry = this.#cache.get(run);
+    const journal = entry?.journal;
+    if (!entry || !journal?.execution.operations.has(id) || journal.hasUnsent) return report;
+    this.#take(run, entry);
+    try {
+      const next = await journal.next([{ input: 'result', id, value, at }], true);
+      if (next) return { ...this.#withTurn(assigned, entry, next, report), withoutTurn: report };
+    } catch {
+      entry.journal = undefined; // A turn step meets the same defect, and reports it.
+    }
+    this.#release(run, entry);
+    return report;
+  }
+
+  /** Takes the cluster's verdict on the turn in a report. */
+  settle(fence: string, isAccepted: boolean): void {
+    const sent = this.#inFlight.get(fence);
+    if (!sent) return;
+    this.#inFlight.delete(fence);
+
+    const { run, entry, isReusable } = sent;
+    const journal = isAccepted && isReusable ? entry.journal : undefined;
+    journal?.accept(fence);
+    if (journal?.turn === LONG_RUN_TURNS) {
+      const advice = 'which slows its replay; use ctx.continueWith';
+      this.#logger.warn('pawl: run %s has %d turns, %s', run, journal.turn, advice);
+    }
+    entry.journal = journal?.execution.isFinished && !journal.hasUnsent ? undefined : journal;
+    this.#release(run, entry);
+  }
+
+  /** Forgets all runs. No verdict will arrive any more. */
+  close(): void {
+    for (const fence of [...this.#inFlight.keys()]) this.settle(fence, false);
+    this.#cache.clear();
+    this.#busy.clear();
+  }
+
+  #withTurn({ fence, run }: Assignment, entry: Entry, turn: TurnText, report: Ending): Ending {
+    this.#inFlight.set(fence, { run, entry, isReusable: turn.isReusable });
+    return { ...report, members: `${report.members},"turn":${turn.text}`, hasTurn: true };
+  }
+
+  #entryOf(run: string): Entry | undefined {
+    return this.#busy.get(run) ?? this.#cache.get(run);
+  }
+
+  #take(run: string, entry: Entry): Entry {
+    entry.isBusy = true;
+    this.#cache.delete(run);
+    this.#busy.set(run, entry);
+    return entry;
+  }
+
+  #whenReleased(entry: Entry): Promise<void> {
+    return new Promise((resolve) => entry.waiting.push(resolve));
+  }
+
+  async #acquire(run: string): Promise<Entry> {
+    let entry = this.#entryOf(run);
+    while (entry?.isBusy) {
+      await this.#whenReleased(entry);
+      // With a full cache, the entry that was just released is known only here.
+      entry = this.#entryOf(run) ?? entry;
+    }
+    return this.#take(run, entry ?? { journal: undefined, isBusy: false, waiting: [] });
+  }
+
+  #release(run: string, entry: Entry): void {
+    entry.isBusy = false;
+    this.#busy.delete(run);
+    if (entry.journal) this.#cache.set(run, entry);
+    for (const oldest of this.#cache.keys()) {
+      if (this.#cache.size <= this.#cacheSize) break;
+      this.#cache.delete(oldest);
+    }
+    for (const wake of entry.waiting.splice(0)) wake();
+  }
+
+  /** Returns the function at turn `turn` or later, and replays the turns that it has missed. */
+  async #catchUp(
+    entry: Entry,
+    assigned: Assignment,
+    read: TurnReader,
+    turn: number,
+    fence?: string,
+  ): Promise<Journal> {
+    let { journal } = entry;
+    if (journal?.turn === turn && journal.fence !== (fence ?? journal.fence)) journal = undefined;
+    if (!journal) {
+      const [workflow, version] = this.#functions.get(assigned.type) as [AnyFunction, string];
+      journal = new Journal(new Execution(workflow, version, this.#warnings));
+      journal.execution.served = this.#served;
+    }
+
+    // The cache holds only accepted turns, so the recorded ones continue it.
+    entry.journal = journal;
+    for (let count = turn; journal.turn < count;) {
+      const page = await read(assigned, journal.turn);
+      if (page.turns.length === 0) throw new Error(`turn ${journal.turn + 1} cannot be read`);
+      await journal.replay(page.turns);
+      count = Math.max(count, page.count);
+    }
+    return journal;
+  }
+}

@@ -1,0 +1,232 @@
+/** Turns an execution's inputs and commands into turns, and replays recorded turns. */
+import { stringify } from '../json.js';
+import { isCompatible } from '../values.js';
+import { WorkflowCodeError } from './errors.js';
+import { type Execution, Uncaught } from './execution.js';
+import { CODE_ERROR, type Command, type Input, isInput, type Turn } from './protocol.js';
+
+const COMMANDS_MAX = 512;
+const TURN_BYTES_MAX = 900_000;
+const SHOWN_CHARACTERS_MAX = 200;
+
+/** What a replay must repeat. Durations, options, replies and outputs can change freely. */
+function essenceOf(given: Command): Command {
+  const { command, id, name, type, call, workflow, workflowId, correlate, signal } = given;
+  if (command === 'reply' || command === 'refuse') return { command: 'answer', signal };
+  const input = command === 'human' ? undefined : given.arguments;
+  return { command, id, name, type, call, workflow, workflowId, correlate, input } as Command;
+}
+
+function isRepeated(now: Command, recorded: Command): boolean {
+  const [own, other] = [essenceOf(now), essenceOf(recorded)];
+  return Object.keys(own).every((key) => isCompatible(own[key] ?? null, other[key] ?? null));
+}
+
+/** Returns a command as a call, with the part of its arguments that differs from `other`. */
+function shown(command: Command | undefined, other?: Command): string {
+  if (!command) return 'nothing';
+  const textOf = (each?: Command): string => {
+    const input = each?.arguments ?? each?.correlate;
+    return input === undefined || input === null ? '' : stringify(input);
+  };
+  const [own, others] = [textOf(command), textOf(other)];
+  let common = 0;
+  while (common < own.length && own[common] === others[common]) common++;
+  const text = common > 100 ? `...${own.slice(common - 100)}` : own;
+  const cut =
+    text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}...` : text;
+  return `${command.name ?? command.command}(${cut})`;
+}
+
+function referenceTo(input: Input, isOwn: boolean): string {
+  const { id, signal, at } = input as Partial<{ id: number; signal: string; at: number }>;
+  return JSON.stringify({ input: input.input, id, signal, at: isOwn ? at : undefined });
+}
+
+export interface TurnText {
+  /** The JSON of the turn. */
+  text: string;
+  /** False if the execution has gone beyond the turn, and must be discarded. */
+  isReusable: boolean;
+}
+
+/** An execution, and its position among the turns of its run. */
+export class Journal {
+  readonly execution: Execution;
+  /** The number and the fence of the last accepted turn. */
+  turn = 0;
+  fence = '';
+  /** The highest ID of an operation in those turns. */
+  lastId = 0;
+  /** Commands that no turn has yet, from the index `#sent` on. */
+  #commands: Command[] = [];
+  #sent = 0;
+  #sentId = 0;
+  /** The JSON that the cluster has. After a replay, it is not known. */
+  #signals: string | undefined = '[]';
+  #state: string | undefined;
+
+  constructor(execution: Execution) {
+    this.execution = execution;
+  }
+
+  get hasUnsent(): boolean {
+    return this.#sent < this.#commands.length;
+  }
+
+  /** Notes that the cluster has accepted the turn that `next` returned. */
+  accept(fence: string): void {
+    this.turn++;
+    this.fence = fence;
+    this.lastId = this.#sentId;
+  }
+
+  /** Rejects with a `WorkflowCodeError` unless the function repeats the recorded commands. */
+  async replay(turns: readonly Turn[]): Promise<void> {
+    this.execution.isReplaying = true;
+    for (const { number, fence, events, more } of turns) {
+      if (number !== this.turn + 1) {
+        throw new WorkflowCodeError(`the history is missing turn ${this.turn + 1}`);
+      }
+      for (const event of events) {
+        if (isInput(event)) await this.#replayInput(event);
+        else this.#match(event);
+      }
+      if (!more && this.hasUnsent) throw this.#mismatch(this.#commands[this.#sent], undefined);
+
+      this.#signals = this.#state = undefined;
+      this.accept(fence);
+    }
+    this.execution.isReplaying = false;
+  }
+
+  /**
+   * Delivers inputs, and returns the next turn, or undefined if the function wants none of them.
+   * `isOwn` means that the input is the result in the same report.
+   */
+  async next(inputs: readonly Input[], isOwn = false): Promise<TurnText | undefined> {
+    const { execution } = this;
+    const events: string[] = [];
+    const room = { commands: COMMANDS_MAX, bytes: TURN_BYTES_MAX };
+    const cancel = inputs.find((each) => each.input === 'cancel' && execution.wants(each));
+    if (cancel) this.#queue([]);
+    this.#send(events, room);
+
+    let visible = events.length > 0 ? this.#visible() : undefined;
+    for (const input of cancel ? [cancel] : inputs) {
+      if (this.hasUnsent) break;
+      if (!execution.wants(input)) continue;
+      const wanted = execution.mailbox.types();
+      try {
+        if (input.input === 'error' && input.error.type === CODE_ERROR)
+          throw new Uncaught(input.id);
+        const commands = await execution.deliver(input);
+        visible = this.#visible();
+        this.#queue(commands);
+      } catch (error) {
+        // The inputs before a defect still count. The next turn then starts with the defect.
+        const uncaught = error instanceof Uncaught && !isOwn ? error.id : undefined;
+        if (uncaught === undefined && events.length === 0) throw error;
+        return { text: this.#text(events, visible, uncaught), isReusable: false };
+      }
+
+      events.push(referenceTo(input, isOwn));
+      this.#send(events, room);
+      // An older signal of a newly wanted type must not be overtaken by the remaining inputs.
+      if (execution.mailbox.types().some((type) => !wanted.includes(type))) break;
+    }
+    return events.length > 0 ? { text: this.#text(events, visible), isReusable: true } : undefined;
+  }
+
+  #queue(commands: Command[]): void {
+    this.#commands = commands;
+    this.#sent = 0;
+  }
+
+  #shift(): Command | undefined {
+    const command = this.#commands[this.#sent++];
+    if (command?.command !== 'cancel') this.#sentId = command?.id ?? this.#sentId;
+    if (!this.hasUnsent) this.#queue([]);
+    return command;
+  }
+
+  /** Moves commands into a turn while it has room. The first command always fits. */
+  #send(events: string[], room: { commands: number; bytes: number }): void {
+    while (this.hasUnsent && room.commands > 0) {
+      const text = stringify(this.#commands[this.#sent]);
+      room.bytes -= Buffer.byteLength(text);
+      if (room.bytes < 0 && room.commands < COMMANDS_MAX) return;
+      room.commands--;
+      events.push(text);
+      this.#shift();
+    }
+  }
+
+  /** Returns what the cluster must know of the function besides its commands. */
+  #visible(): { signals: string; state: string | undefined } {
+    const state = this.execution.state();
+    const signals = this.execution.isFinished ? [] : this.execution.mailbox.types();
+    return {
+      signals: JSON.stringify(signals),
+      state: state === undefined ? undefined : stringify(state),
+    };
+  }
+
+  #text(
+    events: string[],
+    visible: { signals: string; state: string | undefined } | undefined,
+    uncaught?: number,
+  ): string {
+    const { signals = this.#signals, state = this.#state } = visible ?? {};
+    let text = `{"number":${this.turn + 1},"previous":"${this.fence}","events":[${events.join()}]`;
+    if (signals !== this.#signals) text += `,"signals":${signals}`;
+    if (state !== this.#state) text += `,"state":${state}`;
+    if (this.hasUnsent) text += ',"more":true';
+    if (uncaught !== undefined) text += `,"uncaught":${uncaught}`;
+
+    [this.#signals, this.#state] = [signals, state];
+    return `${text}}`;
+  }
+
+  async #replayInput(input: Input): Promise<void> {
+    // A cancellation discards the commands that were still unsent.
+    if (this.hasUnsent && input.input !== 'cancel') {
+      throw this.#mismatch(this.#commands[this.#sent], undefined);
+    }
+    if (!this.execution.wants(input)) {
+      const what = input.input === 'signal' ? `the signal ${input.type}` : `a ${input.input}`;
+      throw this.#defect(undefined, `the function no longer waits for ${what}, which it received`);
+    }
+
+    try {
+      this.#queue(await this.execution.deliver(input));
+    } catch (error) {
+      if (!(error instanceof Uncaught)) throw error;
+      throw this.#defect(
+        undefined,
+        `the function no longer catches the error of operation ${error.id}`,
+      );
+    }
+  }
+
+  #match(recorded: Command): void {
+    const now = this.#shift();
+    if (!now || !isRepeated(now, recorded)) throw this.#mismatch(now, recorded);
+  }
+
+  #mismatch(now: Command | undefined, recorded: Command | undefined): WorkflowCodeError {
+    const origin = recorded?.source ? ` from ${recorded.source}` : '';
+    return this.#defect(
+      now?.source ?? recorded?.source,
+      `the function now does ${shown(now, recorded)}, but the history has ` +
+        `${shown(recorded, now)}${origin}`,
+    );
+  }
+
+  #defect(source: string | undefined, message: string): WorkflowCodeError {
+    return new WorkflowCodeError(
+      `${source ?? this.execution.workflow['~function'].source}: in turn ${this.turn + 1}, ` +
+        `${message}; restore the code or make it deterministic, and retry`,
+    );
+  }
+}

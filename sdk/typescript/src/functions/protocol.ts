@@ -1,0 +1,71 @@
+/** What a worker and the task `pawl.code` exchange. Times are milliseconds by the cluster clock. */
+import type { Problem } from '../errors.js';
+
+export type Json = Record<string, unknown>;
+
+export type Input =
+  | {
+      input: 'start';
+      at: number;
+      value: unknown;
+      run: string;
+      workflowId: string;
+      startedBy?: string;
+    }
+  | { input: 'result'; at: number; id: number; value: unknown }
+  | { input: 'error'; at: number; id: number; error: Problem }
+  | { input: 'signal'; at: number; signal: string; type: string; value: unknown }
+  | { input: 'cancel'; at: number };
+
+export interface Command extends Json {
+  command: string;
+  id?: number;
+  name?: string;
+  source?: string | undefined;
+}
+
+/** A turn that the cluster has accepted. */
+export interface Turn {
+  number: number;
+  fence: string;
+  events: (Input | Command)[];
+  /** More commands follow in the next turn. */
+  more?: boolean;
+}
+
+export interface TurnPage {
+  turns: Turn[];
+  count: number;
+}
+
+/** The input of a step that resumes a function. */
+export interface TurnRequest {
+  turn: number;
+  fence: string;
+  inputs: Input[];
+}
+
+/** The input of a step that runs a closure. */
+export interface InlineRequest {
+  inline: number;
+  name: string;
+  turn: number;
+}
+
+export interface Assignment {
+  fence: string;
+  run: string;
+  step: number;
+  type: string;
+  input: unknown;
+  /** The ID of the operation that the step performs for a function. */
+  operation?: number;
+  now?: number;
+}
+
+/** The type of the error of an inline step whose function could not be replayed. */
+export const CODE_ERROR = 'https://pawl.dev/errors/function-code';
+
+export function isInput(event: Input | Command): event is Input {
+  return !('command' in event);
+}

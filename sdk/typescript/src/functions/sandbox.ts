@@ -1,0 +1,347 @@
+/** Runs functions on the real engine, without a cluster, and with a clock that skips. */
+import { invalid, PawlError, type Problem, RejectedError, WorkflowFailedError } from '../errors.js';
+import { parse, stringify } from '../json.js';
+import type { DataOf, Definition, Fixed, Message } from '../typed.js';
+import { makeStep } from '../worker/made-step.js';
+import {
+  completed,
+  type Ending,
+  failed,
+  type WorkerHandler,
+  type WorkerStep,
+} from '../worker/step.js';
+import { FunctionHost, type TurnReader } from './host.js';
+import { whenIdle } from './idle.js';
+import type { Json } from './protocol.js';
+import { type News, type OpenedTask, Simulator } from './simulator.js';
+import { type AnyStep, withCheckedResult, withHandlers } from './steps.js';
+import { checked, copied, milliseconds } from './values.js';
+import type { AnyFunction } from './workflow.js';
+
+/** Ends the wait for a run that never finishes, such as an endless loop with a sleep. */
+const ADVANCES_MAX = 10_000;
+
+type Assigned = News['steps'][number];
+
+/** Declared as a method, so that a mock can state the type of its input. */
+type Mock = { mock(input: unknown, step: WorkerStep): unknown }['mock'];
+
+export interface SandboxOptions {
+  /** The functions, and the YAML text of any other definitions. */
+  workflows: readonly (AnyFunction | string)[];
+  /** Declared steps whose real handlers run. */
+  steps?: readonly AnyStep[];
+  /** Replace handlers, by step type or by the name of an inline step. They receive the input. */
+  mocks?: Readonly<Record<string, Mock>>;
+  /** Default: 0, so that every turn replays the function and exposes nondeterminism. */
+  cacheSize?: number;
+  /** Default: `pawl`, from `PATH`. */
+  program?: string;
+}
+
+/** A workflow in a sandbox. Each method returns when all that can happen now has happened. */
+export interface SandboxRun<Output> {
+  readonly id: string;
+  signal<Data>(signal: string | Message<Data, void>, ...data: DataOf<Data>): Promise<void>;
+  /** Skips time until the reply. A refusal is a `RejectedError`. */
+  update<Data, Reply>(update: string | Message<Data, Reply>, ...data: DataOf<Data>): Promise<Reply>;
+  state<State = unknown>(): Promise<State | undefined>;
+  cancel(): Promise<void>;
+  /** Retries the step or the turn of an incident. */
+  retry(): Promise<void>;
+  /** Gives the step of an incident this result. */
+  skip(output?: unknown): Promise<void>;
+  /**
+   * Skips time until the run has finished. Rejects with a `WorkflowFailedError`, or with the code
+   * `INCIDENT_OPEN`, or with `TIMEOUT` if the run waits for something that cannot happen by itself.
+   */
+  result(): Promise<Output>;
+}
+
+const typeOf = (message: string | Message<unknown, unknown>): string =>
+  typeof message === 'string' ? message : message.type;
+
+export class Sandbox {
+  /** The type or inline name and the input of every attempt at a step, in order. */
+  readonly calls: [name: string, input: unknown][] = [];
+  /** The human tasks that have opened. */
+  readonly tasks: OpenedTask[] = [];
+  readonly #simulator: Simulator;
+  readonly #host: FunctionHost;
+  readonly #mocks: ReadonlyMap<string, Mock>;
+  readonly #handlers = new Map<string, WorkerHandler>();
+  readonly #running = new Map<string, AbortController>();
+  readonly #sleepers = new Set<{ until: number; wake: () => void }>();
+  readonly #readTurns: TurnReader = ({ fence, run, step }, after) =>
+    this.#send({ request: 'turns', fence, run, step, after });
+  #undeployed: (AnyFunction | string)[];
+  #deployed: Promise<void> | undefined;
+  #onChange: (() => void)[] = [];
+  #failure: Error | undefined;
+  #startedAt: number | undefined;
+  #now = 0;
+  #runCount = 0;
+
+  constructor(options: SandboxOptions) {
+    const { workflows, steps = [], mocks = {}, cacheSize = 0, program = 'pawl' } = options;
+    const functions = workflows.filter((each) => typeof each !== 'string');
+    if (!functions.every((each) => each['~function'])) {
+      throw invalid("a sandbox runs only the workflows of 'pawl-sdk/functions'");
+    }
+    const calls = functions.flatMap((each) => each['~function'].calls);
+    for (const each of withHandlers([...steps, ...calls])) {
+      this.#handlers.set(each.type, each['~step'].handler as WorkerHandler);
+    }
+    this.#mocks = new Map(Object.entries(mocks));
+    this.#undeployed = [...workflows];
+    this.#host = new FunctionHost(functions, cacheSize, console);
+    this.#simulator = new Simulator(program, (news) => this.#receive(news));
+  }
+
+  /** The virtual time, which starts on 1 January 2026. */
+  get now(): Date {
+    return new Date(this.#now);
+  }
+
+  get elapsedMs(): number {
+    return this.#now - (this.#startedAt ?? 0);
+  }
+
+  /** Starts a workflow, and runs it until it waits. */
+  async start<Input, Output>(
+    definition: string | Definition<Input, Output>,
+    ...[input, { id = `test-${++this.#runCount}` } = {}]: undefined extends Input
+      ? [input?: Fixed<Input>, options?: { id?: string }]
+      : [input: Fixed<Input>, options?: { id?: string }]
+  ): Promise<SandboxRun<Output>> {
+    const { name, version } =
+      typeof definition === 'string'
+        ? { name: definition, version: undefined }
+        : (definition as AnyFunction);
+    const given = checked(`the input of ${name}`, input);
+    await this.#act({ request: 'start', definition: name, version, workflowId: id, input: given });
+    return this.workflow(id);
+  }
+
+  /** Returns the newest run with an ID. */
+  workflow<Output = unknown>(id: string): SandboxRun<Output> {
+    const control = async (action: string, output?: unknown): Promise<void> => {
+      await this.#act({ request: 'control', workflowId: id, action, output });
+    };
+    const send = (type: string, data: unknown, reply?: true): Promise<Json> => {
+      const event = { type, data: checked(`the data of ${type}`, data) };
+      return this.#act({ request: 'signal', workflowId: id, event, reply });
+    };
+    return {
+      id,
+      signal: async (signal, ...[data]) => void (await send(typeOf(signal), data)),
+      update: async (update, ...[data]) =>
+        (await this.#reply(id, await send(typeOf(update), data, true))) as never,
+      state: async () =>
+        (await this.#act<Json>({ request: 'show', workflowId: id })).state as never,
+      cancel: () => control('cancel'),
+      retry: () => control('retry'),
+      skip: (output) => control('skip', output),
+      result: () => this.#result(id) as Promise<Output>,
+    };
+  }
+
+  /** Moves the clock, and runs all that happens on the way. */
+  async skip(durationMs: number): Promise<void> {
+    await this.#settle();
+    const until = this.#now + milliseconds(durationMs);
+    while (this.#now < until) await this.#advance(until);
+  }
+
+  /** Lets a mock or a handler take virtual time. */
+  sleep(durationMs: number): Promise<void> {
+    return new Promise((wake) => {
+      this.#sleepers.add({ until: this.#now + milliseconds(durationMs), wake });
+      this.#noteChange();
+    });
+  }
+
+  async publish(
+    type: string,
+    data?: unknown,
+    { subject }: { subject?: string } = {},
+  ): Promise<void> {
+    await this.#act({ request: 'publish', event: { type, data, subject } });
+  }
+
+  /** Completes one of `tasks` with the values for its form. */
+  async decide({ id }: { id: string }, value?: unknown): Promise<void> {
+    await this.#act({ request: 'decide', task: id, output: value });
+  }
+
+  /** Completes the detached step whose `idempotencyKey` is `key`. */
+  async completeStep(key: string, output?: unknown): Promise<void> {
+    await this.#act({ request: 'finish', key, output: output ?? null });
+  }
+
+  close(): Promise<void> {
+    for (const controller of this.#running.values()) controller.abort();
+    return this.#simulator.close();
+  }
+
+  #send<Answer>(request: Json): Promise<Answer> {
+    return this.#simulator.send(stringify(request)) as Promise<Answer>;
+  }
+
+  async #act<Answer>(request: Json): Promise<Answer> {
+    await this.#settle();
+    const answer = await this.#send<Answer>(request);
+    await this.#settle();
+    return answer;
+  }
+
+  async #deploy(): Promise<void> {
+    for (const each of this.#undeployed.splice(0)) {
+      const definition = typeof each === 'string' ? each : parse(each.definition());
+      await this.#send({ request: 'deploy', definition });
+    }
+  }
+
+  /** Waits until every step has been reported, or sleeps in virtual time. */
+  async #settle(): Promise<void> {
+    await (this.#deployed ??= this.#deploy());
+    do {
+      while (!this.#failure && this.#running.size > this.#sleepers.size) {
+        await new Promise<void>((resolve) => this.#onChange.push(resolve));
+      }
+      await whenIdle();
+    } while (!this.#failure && this.#running.size > this.#sleepers.size);
+    if (this.#failure) throw this.#failure;
+  }
+
+  #noteChange(): void {
+    for (const wake of this.#onChange.splice(0)) wake();
+  }
+
+  /** Moves the clock to the next timer, or to `limit`. Returns false if nothing can happen. */
+  async #advance(limit = Infinity): Promise<boolean> {
+    const until = Math.min(limit, ...[...this.#sleepers].map((sleeper) => sleeper.until));
+    const before = this.#now;
+    const request = { request: 'advance', until: until === Infinity ? undefined : until };
+    const { idle } = await this.#send<{ idle: boolean }>(request);
+    const hasWork = this.#running.size > 0;
+
+    for (const sleeper of this.#sleepers) {
+      if (sleeper.until <= this.#now && this.#sleepers.delete(sleeper)) sleeper.wake();
+    }
+    await this.#settle();
+    return !idle || hasWork || this.#now > before;
+  }
+
+  /** Skips time until `look` finds something. */
+  async #await<Found>(id: string, look: () => Promise<Found | undefined>): Promise<Found> {
+    await this.#settle();
+    for (let count = 0; ; count++) {
+      const found = await look();
+      if (found) return found;
+
+      const { waits } = await this.#send<{ waits: Json[] }>({ request: 'why', workflowId: id });
+      const incidents = waits.filter(({ incident }) => incident !== undefined);
+      const text = (incidents.length > 0 ? incidents : waits)
+        .map(({ message }) => message)
+        .join('\n');
+      if (incidents.length > 0) throw new PawlError(`${id}: ${text}`, { code: 'INCIDENT_OPEN' });
+      if (count === ADVANCES_MAX || !(await this.#advance())) {
+        throw new PawlError(`${id} does not get further by itself: ${text}`, { code: 'TIMEOUT' });
+      }
+    }
+  }
+
+  async #result(id: string): Promise<unknown> {
+    type Result = { status: string; output?: unknown; fault?: Problem };
+    const { status, output, fault } = await this.#await(id, async () => {
+      const result = await this.#send<Result>({ request: 'result', workflowId: id });
+      return /^(completed|faulted|cancelled|terminated)$/.test(result.status) ? result : undefined;
+    });
+    if (status === 'completed') return output ?? null;
+
+    const detail = fault?.detail ?? fault?.title;
+    throw new WorkflowFailedError(`${id} is ${status}${detail ? `: ${detail}` : ''}`, {
+      code: 'WORKFLOW_FAILED',
+      outcome: 'accepted',
+      response: { error: fault },
+    });
+  }
+
+  async #reply(workflowId: string, { run, id, source }: Json): Promise<unknown> {
+    try {
+      const { reply } = await this.#await(workflowId, async () => {
+        const answer = await this.#send<Json>({ request: 'reply', run, id, source });
+        return answer.replied ? answer : undefined;
+      });
+      return reply ?? null;
+    } catch (cause) {
+      if (!(cause instanceof PawlError && cause.reason === 'signal-refused')) throw cause;
+      throw new RejectedError(cause.response?.detail, { cause });
+    }
+  }
+
+  #receive({ now, steps, revoked, tasks }: News): void {
+    this.#now = now;
+    this.#startedAt ??= now;
+    this.tasks.push(...tasks);
+    for (const fence of revoked) this.#running.get(fence)?.abort();
+    for (const assigned of steps) {
+      const controller = new AbortController();
+      this.#running.set(assigned.fence, controller);
+      void this.#serve(assigned, controller.signal)
+        .catch((error: unknown) => (this.#failure ??= error as Error))
+        .finally(() => {
+          this.#running.delete(assigned.fence);
+          this.#noteChange();
+        });
+    }
+  }
+
+  async #serve(assigned: Assigned, signal: AbortSignal): Promise<void> {
+    const { fence, run, step } = assigned;
+    const { outcome, members } = this.#host.isTurn(assigned)
+      ? await this.#host.turn(assigned, this.#readTurns)
+      : await this.#execute(assigned, signal);
+    let answer: { turn?: string } | undefined;
+    try {
+      if (signal.aborted) return;
+      const report = `${stringify({ fence, run, step, outcome }).slice(0, -1)}${members}}`;
+      answer = (await this.#simulator.send(`{"request":"report","report":${report}}`)) as Json;
+    } catch (error) {
+      if (!(error instanceof PawlError) || error.code === 'INVALID') throw error;
+    } finally {
+      this.#host.settle(fence, answer?.turn === 'accepted');
+    }
+  }
+
+  async #execute(assigned: Assigned, signal: AbortSignal): Promise<Ending> {
+    const { namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
+    let { type, input } = assigned;
+    let handler = this.#handlers.get(type);
+    try {
+      if (this.#host.serves(type)) {
+        ({ name: type, closure: handler } = await this.#host.inline(assigned, this.#readTurns));
+        input = null;
+      }
+    } catch (error) {
+      return failed(error);
+    }
+
+    const mock = this.#mocks.get(type);
+    if (mock) handler = withCheckedResult(type, (step) => mock(step.input, step));
+    if (!handler) throw invalid(`the step ${type} has no handler; add it to steps or to mocks`);
+    this.calls.push([type, copied(input)]);
+
+    let isDetached = false;
+    const detach = (): void => void (isDetached = true);
+    const members = { type, namespace, workflowId, run, attempt, idempotencyKey, fence };
+    try {
+      const output: unknown = await handler(makeStep(input, { ...members, signal, detach }));
+      if (isDetached) return { outcome: 'detached', members: '' };
+      return await this.#host.carry(assigned, completed(output), output, this.#now);
+    } catch (error) {
+      return failed(error);
+    }
+  }
+}

@@ -1,0 +1,31 @@
+/** Finds the user's source lines in stack traces. */
+import { isError } from '../errors.js';
+
+const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?((frozen|functions)[\\/]\w+|json)\.js/;
+
+/** Returns `FILE:LINE` for one frame of a stack trace. */
+function sourceLine(frame: string): string | undefined {
+  const name = frame.slice(Math.max(frame.lastIndexOf('/'), frame.lastIndexOf('\\')) + 1);
+  return /^(.+:\d+):\d+\)?$/.exec(name)?.[1];
+}
+
+/** Returns the line that called `callee`. */
+export function callerOf(callee: (...parameters: never[]) => unknown): string {
+  const holder: { stack?: unknown } = {};
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 1;
+  Error.captureStackTrace(holder, callee);
+  Error.stackTraceLimit = limit;
+  return sourceLine(String(holder.stack)) ?? 'unknown:0';
+}
+
+/** Returns the user's frames in the stack of an error, innermost first. */
+export function framesOf(error: unknown): string[] {
+  const frames = (isError(error) && String(error.stack).match(/^ +at .*/gm)) || [];
+  return frames.filter((frame) => !LIBRARY.test(frame) && sourceLine(frame));
+}
+
+/** Returns `FILE:LINE` for each of those frames. */
+export function sourcesOf(error: unknown): string[] {
+  return framesOf(error).flatMap((frame) => sourceLine(frame) ?? []);
+}

@@ -1,0 +1,103 @@
+/** The values that pass between a function, its steps and its callers. */
+import { parse, stringify } from '../json.js';
+import { changeOf } from '../values.js';
+import { type Schema, validated } from '../worker/step.js';
+import type { Json } from './protocol.js';
+
+const SURROGATE = /[\ud800-\udfff]/;
+const PLAIN_DEPTH_MAX = 32;
+
+type Scalar = string | number | boolean | null | undefined | void;
+type Opaque =
+  | ((...parameters: never[]) => unknown)
+  | bigint
+  | symbol
+  | Date
+  | RegExp
+  | ReadonlyMap<unknown, unknown>
+  | ReadonlySet<unknown>
+  | ArrayBuffer
+  | ArrayBufferView
+  | PromiseLike<unknown>;
+
+/** The parts of a type, to a depth of eight, that would arrive as something else. */
+type Changed<Type, Path extends unknown[] = []> = unknown extends Type
+  ? never
+  : Path['length'] extends 8
+    ? never
+    : Type extends Scalar
+      ? never
+      : Type extends Opaque
+        ? Type
+        : Type extends readonly (infer Item)[]
+          ? Lost<Item> | Changed<Item, [...Path, 0]>
+          : { [Key in keyof Type]-?: Changed<Type[Key], [...Path, 0]> }[keyof Type];
+
+/** Only a member of an object can be undefined. Any other value would arrive as null. */
+type Lost<Type> = unknown extends Type
+  ? never
+  : [Type] extends [void]
+    ? never
+    : undefined extends Type
+      ? 'undefined'
+      : never;
+
+/** The parts of a type that JSON cannot carry, or `never`. */
+export type Unsupported<Type> = Lost<Type> | Changed<Type>;
+
+/** Makes a declaration fail to compile, and names the types in the compiler's message. */
+export type Reject<Types> = [Types] extends [never] ? unknown : { 'JSON cannot carry': Types };
+
+/** Returns a copy, or undefined if JSON could change or reject any part of the value. */
+function plainCopy(value: unknown, depth: number): unknown {
+  if (value === null || typeof value === 'boolean') return value;
+  if (typeof value === 'string') return SURROGATE.test(value) ? undefined : value;
+  if (typeof value === 'number') {
+    return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? value + 0 : undefined; // -0 + 0 is 0
+  }
+  if (typeof value !== 'object' || depth === PLAIN_DEPTH_MAX || 'toJSON' in value) return undefined;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Array.prototype) {
+    const items = (value as unknown[]).map((item) => plainCopy(item, depth + 1));
+    return items.includes(undefined) ? undefined : items;
+  }
+  if (prototype !== Object.prototype) return undefined;
+  const copy: Json = {};
+  for (const key of Object.keys(value)) {
+    const member = plainCopy((value as Json)[key], depth + 1);
+    if (member === undefined || key === '__proto__') return undefined;
+    copy[key] = member;
+  }
+  return copy;
+}
+
+/** Returns a value as JSON data that shares nothing with it. */
+export function copied(value: unknown): unknown {
+  return plainCopy(value, 0) ?? parse(stringify(value)); // The first is several times faster.
+}
+
+export function milliseconds(duration: number, minimum = 0): number {
+  if (!Number.isFinite(duration)) throw new TypeError(`${duration} is no number of milliseconds`);
+  return Math.max(Math.ceil(duration), minimum);
+}
+
+/** Like `copied`, but throws a `TypeError` if the value would arrive as another. */
+export function checked(subject: string, value: unknown): unknown {
+  const plain = plainCopy(value ?? null, 0);
+  if (plain !== undefined) return plain;
+
+  const change = changeOf(value);
+  if (change) throw new TypeError(`${subject}: ${change}; send JSON data`);
+  return parse(stringify(value));
+}
+
+/** Returns the data of a message, or the reasons why its schema rejects it. */
+export function parsed(
+  schema: Schema<unknown> | undefined,
+  data: unknown,
+): { value: unknown } | { problem: string } {
+  if (!schema) return { value: data };
+  const verdict = schema['~standard'].validate(data);
+  if ('then' in verdict) throw new TypeError('the schema of a message must be synchronous');
+  return validated(verdict, 'data');
+}
