@@ -2,7 +2,7 @@ import type { RunCount } from '../diagram/overlay';
 import { capitalize, formatNumber } from '../lib/format';
 import { displayValue, valueAt } from '../lib/json';
 import { Card, Table } from '../ui';
-import { markerOf } from './code';
+import { isFunction, markerOf } from './code';
 
 interface CodeStepsProps {
   document: unknown;
@@ -11,6 +11,12 @@ interface CodeStepsProps {
 
 /** Stands in for the diagram of a workflow written as code, whose order only the function knows. */
 export function CodeSteps({ document, runs = {} }: CodeStepsProps) {
+  if (isFunction(document))
+    return (
+      <Card title="This workflow is written as code">
+        Its function chooses each step while it runs. Open a run to see its operations.
+      </Card>
+    );
   const declared = valueAt(markerOf(document), 'uses');
   const uses: unknown[] = Array.isArray(declared) ? declared : [];
   const text = (use: unknown, ...path: string[]) => displayValue(valueAt(use, ...path) ?? '');

@@ -9,7 +9,12 @@ import type { HistoryEvent } from '../pages/workflow/history';
 export const markerOf = (document: unknown) =>
   valueAt(document, 'document', 'metadata', 'pawl-code');
 
-export const isCode = (document: unknown) => markerOf(document) !== undefined;
+/** The definition has only the task `pawl.code`, and a run's turns record its operations. */
+export const isFunction = (document: unknown) =>
+  valueAt(document, 'do', 0, 'function', 'call') === 'pawl.code';
+
+export const isCode = (document: unknown) =>
+  markerOf(document) !== undefined || isFunction(document);
 
 const isGenerated = (task = '') => /\/pawl-[^/]*$/.test(task);
 

@@ -1,7 +1,8 @@
 import { useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { useGraphs } from '../../api/definitions';
-import { isCode, isScaffolding, withLines } from '../../code/code';
+import { isCode, isFunction, isScaffolding, withLines } from '../../code/code';
+import { Operations } from '../../code/Operations';
 import { Conversation } from '../../conversation/Conversation';
 import { transcriptOf } from '../../conversation/messages';
 import { Diagram } from '../../diagram/Diagram';
@@ -9,6 +10,7 @@ import { RequestView } from '../../inbox/RequestView';
 import { formatNumber, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
 import { Button, Loaded, Tabs } from '../../ui';
+import { isOpen } from '../common';
 import { Children, childrenOf } from './Children';
 import { Data } from './Data';
 import { hasEarlier, type History, type HistoryEvent } from './history';
@@ -38,7 +40,9 @@ function omissionOf(history: History | undefined): string | undefined {
 export function Activity({ workflow, definition, current }: ActivityProps) {
   const { namespace, run, status } = workflow;
   const history = useHistory({ namespace, run }, status);
-  const [wantedTab, setTab] = useSearchParam('tab', 'timeline');
+  const hasTurns = isFunction(definition.data?.definition);
+  const firstTab = hasTurns ? 'operations' : 'timeline';
+  const [wantedTab, setTab] = useSearchParam('tab', firstTab);
   const [selected, setSelected] = useState<string | null>(null);
   const stored = history.data?.events ?? NO_EVENTS;
   const hasCode = isCode(definition.data?.definition);
@@ -61,6 +65,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
   const transcript = useMemo(() => transcriptOf(workflow, events), [workflow, events]);
   const tabs = [
     ...(workflow.request ? [{ id: 'request', label: 'Request' }] : []),
+    ...(hasTurns ? [{ id: 'operations', label: 'Operations' }] : []),
     { id: 'timeline', label: 'Timeline' },
     { id: 'history', label: 'History' },
     { id: 'data', label: 'Data' },
@@ -68,7 +73,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
     ...(humanTasks ? [{ id: 'human', label: `Human tasks (${humanTasks})` }] : []),
     ...(children.length ? [{ id: 'children', label: `Children (${children.length})` }] : []),
   ];
-  const tab = tabs.some(({ id }) => id === wantedTab) ? wantedTab : 'timeline';
+  const tab = tabs.some(({ id }) => id === wantedTab) ? wantedTab : firstTab;
   const shown = useMemo(
     () =>
       selected ? events.filter((_, at) => isWithin(aligned.events[at]?.task, selected)) : events,
@@ -103,6 +108,16 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
       <section className="card panel" aria-label="Activity">
         <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
           {tab === 'request' && workflow.request && <RequestView request={workflow.request} />}
+          {tab === 'operations' && (
+            <Loaded query={history}>
+              {() => <Operations events={stored} isOpen={isOpen(status) || hasFailed} />}
+            </Loaded>
+          )}
+          {tab === 'operations' && omission && (
+            <p className="table-foot muted small" role="status">
+              {omission}
+            </p>
+          )}
           {tab === 'data' && <Data workflow={workflow} />}
           {tab === 'conversation' && transcript && <Conversation {...transcript} />}
           {tab === 'human' && <HumanTasks spans={spans.filter(({ opened }) => opened)} />}

@@ -1,5 +1,6 @@
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
+import { Traceback } from '../../code/Traceback';
 import { capitalize, taskName, taskSelector } from '../../lib/format';
 import { inboxLink, pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
@@ -138,7 +139,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
         title={wait.task ? `${title} at ${taskName(wait.task)}${where}` : title}
         actions={actions}
       >
-        {capitalize(wait.message)}
+        {tone === 'danger' ? <Traceback message={wait.message} /> : capitalize(wait.message)}
         {wait.reason === 'human-task' && <Candidates args={child?.input} />}
         <StepProgress progress={wait.progress} log={wait.log} />
       </Notice>

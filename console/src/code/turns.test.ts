@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { operationsOf } from './turns';
+
+const turn = (...events: unknown[]) => ({ event: 'turn-accepted', time: 't', value: { events } });
+const step = (id: number) => ({ command: 'step', id, name: `s${id}`, source: `order.py:${id}` });
+
+test('each operation has its line and the outcome that the function received', () => {
+  const operations = operationsOf([
+    turn({ input: 'start' }, step(1), step(2), step(3), { command: 'sleep', id: 4 }),
+    { event: 'step-completed', time: 't', value: { events: [step(9)] } },
+    turn({ input: 'error', id: 2, error: { status: 402 } }, { command: 'cancel', id: 3 }),
+    turn({ input: 'result', id: 1, value: 7 }, { command: 'commit' }),
+    turn({ input: 'cancel' }, step(5)),
+  ]);
+  expect(operations.map(({ name, line, state, outcome }) => [name, line, state, outcome])).toEqual([
+    ['s1', 'order.py:1', 'completed', 7],
+    ['s2', 'order.py:2', 'failed', { status: 402 }],
+    ['s3', 'order.py:3', 'cancelled', undefined],
+    ['sleep', undefined, 'cancelled', undefined],
+    ['s5', 'order.py:5', 'open', undefined],
+  ]);
+});
