@@ -5,6 +5,7 @@ Only the function's three steps count. A rival that is not installed is omitted.
 import argparse
 import contextlib
 import json
+import re
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -12,6 +13,7 @@ from functools import partial
 
 import bench_dbos
 import bench_restate
+import peers
 from figures import Figures, alternate, median, table
 from gateway_load import measure_load
 from harness import (
@@ -37,26 +39,36 @@ WORKERS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
 }
-RIVALS = {'typescript': ('restate', 3), 'python': ('dbos', 5)}
+RIVALS = {'typescript': ('restate', 4), 'python': ('dbos', 10)}
 GROWTH_MAX = 12
 MEMORY_MB_MAX = 200
+READS_PERCENT_MAX = 2
+# The length of the run whose log entries are counted, and the entries that it may need besides.
+COUNTED_STEPS, EXTRA_ENTRIES_MAX = 30, 2
+# Three steps resume a function four times.
+RESUMPTIONS_PER_RUN = 4
 
 
 @contextlib.contextmanager
 def served(
-    language: str, sleepers: int = 0
+    language: str, sleepers: int = 0, workers: int = 1
 ) -> Iterator[tuple[GatewayCluster, subprocess.Popen[str]]]:
-    """Starts three nodes, a gateway and a worker, which deploys a newer version of `steps`."""
+    """Starts three nodes, a gateway and workers, which deploy a newer version of `steps`."""
     added = {'PAWL_NAMESPACE': NAMESPACE, 'PYTHONPATH': str(ROOT / 'sdk' / 'python' / 'src')}
-    with (
-        gateway_cluster() as setup,
-        background([*WORKERS[language], sleepers], setup.environment | added) as worker,
-    ):
-        while 'sleeper' not in setup.run(PAWL, 'def', 'ls'):
-            if worker.poll() is not None:
+    words = [*WORKERS[language], sleepers]
+    with gateway_cluster() as setup, contextlib.ExitStack() as stack:
+        environment = setup.environment | added
+        started = [stack.enter_context(background(words, environment)) for _ in range(workers)]
+        while setup.run(PAWL, 'worker', 'ls').count('code_worker') < workers:
+            if any(worker.poll() is not None for worker in started):
                 raise BenchError(f'the {language} worker did not start')
             time.sleep(0.1)
-        yield setup, worker
+        yield setup, started[0]
+
+
+def execute(setup: GatewayCluster, options: argparse.Namespace, name: str, count: int) -> None:
+    text = json.dumps(json.loads(documents(options.payload))[0] | {'count': count})
+    setup.run(PAWL, '-n', NAMESPACE, 'wf', 'start', name, '-i', text, '--wait')
 
 
 def measure_rate(options: argparse.Namespace, language: str, concurrency: int) -> Figures:
@@ -83,16 +95,46 @@ def race(options: argparse.Namespace, languages: list[str], concurrency: int) ->
     return {name: median(runs) for name, runs in results.items()}
 
 
-def measure_growth(options: argparse.Namespace, language: str) -> float:
+def count_entries(options: argparse.Namespace, language: str) -> int:
+    """Returns the log entries of one run. Others can fall between, so it is a median."""
+    with served(language) as (setup, _):
+
+        def commit_index() -> int:
+            status = setup.run(PAWL, '-o', 'json', 'cluster', 'status')
+            return max(map(int, re.findall(r'"commitIndex": ?(\d+)', status)))
+
+        counts = []
+        for _ in range(5):
+            before = commit_index()
+            execute(setup, options, 'long', COUNTED_STEPS)
+            counts.append(commit_index() - before)
+        return sorted(counts)[2]
+
+
+def measure_reads(options: argparse.Namespace, language: str) -> float:
+    """Returns the percentage of resumptions that read the history, with three workers."""
+    with served(language, workers=3) as (setup, _):
+        load = [HTTP_LOAD, 'steps', max(options.concurrency // 4, 1), 0, options.seconds]
+        setup.run(*load, options.payload, stdin=documents(options.payload))
+
+        query = 'definition = steps and status = completed'
+        runs = setup.run_json(PAWL, '-o', 'json', '-n', NAMESPACE, 'wf', 'count', query)['count']
+        metrics = peers.fetch(int(setup.environment['PAWL_URL'].rpartition(':')[2]), '/metrics')
+        if not metrics or not runs:
+            raise BenchError('the gateway has no metrics, or no workflow completed')
+        pattern = r'^pawl_gateway_requests_total\{operation="readTurns".* (\S+)$'
+        reads = sum(map(float, re.findall(pattern, metrics, re.M)))
+        return float(100 * reads / (RESUMPTIONS_PER_RUN * runs))
+
+
+def measure_growth(options: argparse.Namespace, language: str, name: str) -> float:
     """Returns the CPU time of the servers and the worker for a run, relative to a tenth of it."""
-    document = json.loads(documents(options.payload))[0]
     with served(language) as (setup, worker):
         pids = [*setup.node_pids, setup.gateway_pid, worker.pid]
 
         def cost(count: int) -> float:
             before = sum(map(cpu_seconds, pids))
-            text = json.dumps(document | {'count': count})
-            setup.run(PAWL, '-n', NAMESPACE, 'wf', 'start', 'long', '-i', text, '--wait')
+            execute(setup, options, name, count)
             return sum(map(cpu_seconds, pids)) - before
 
         short = max(options.length // 10, 1)
@@ -123,9 +165,20 @@ def describe(options: argparse.Namespace, figures: Figures) -> str:
         if rates.get(rival):
             ratio = rates[name] / rates[rival]
             add_goal(name, f'{ratio:.2f} x {rival}', f'at least {goal}', ratio >= goal)
-    for name, ratio in figures['cpu_growth'].items():
-        text = f'{ratio:.1f} x the CPU for 10 x the steps'
-        add_goal(name, text, f'at most {GROWTH_MAX}', ratio <= GROWTH_MAX)
+    if {'typescript', 'restate'} <= figures['single'].keys():
+        ratio = figures['single']['typescript']['p50_ms'] / figures['single']['restate']['p50_ms']
+        add_goal('typescript', f'{ratio:.2f} x the latency of restate', 'at most 1', ratio <= 1)
+    for name, count in figures['entries'].items():
+        goal = COUNTED_STEPS + EXTRA_ENTRIES_MAX
+        text = f'{count} log entries for {COUNTED_STEPS} steps'
+        add_goal(name, text, f'at most {goal}', count <= goal)
+    for name, share in figures['reads_percent'].items():
+        text = f'{share:.1f} % of resumptions read the history, 3 workers'
+        add_goal(name, text, f'at most {READS_PERCENT_MAX}', share <= READS_PERCENT_MAX)
+    for key, what in (('cpu_growth', 'steps'), ('failure_growth', 'failed branches')):
+        for name, ratio in figures[key].items():
+            text = f'{ratio:.1f} x the CPU for 10 x the {what}'
+            add_goal(name, text, f'at most {GROWTH_MAX}', ratio <= GROWTH_MAX)
     for name, size in figures['memory_mb'].items():
         text = f'{size:.0f} MB with {options.sleepers} sleeping runs'
         add_goal(name, text, f'under {MEMORY_MB_MAX}', size < MEMORY_MB_MAX)
@@ -136,7 +189,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--language', choices=WORKERS, action='append', dest='languages')
     add_shared(parser, concurrency=256, seconds=10, payload=200)
     add_number(parser, 'runs', 3, 'runs that measure rates and latencies', zero=True)
-    add_number(parser, 'length', 5000, 'steps of the long run', zero=True)
+    add_number(parser, 'length', 5000, 'steps of the long run, and failed branches', zero=True)
     add_number(parser, 'sleepers', 100_000, 'sleeping runs', zero=True)
     add_json(parser)
 
@@ -146,10 +199,14 @@ def main(options: argparse.Namespace) -> None:
     languages = options.languages or list(WORKERS)
     if 'typescript' in languages:
         run('node', ROOT / 'sdk' / 'typescript' / 'build.js')
+    growing = languages if options.length else []
     figures = {
         'loaded': race(options, languages, options.concurrency),
         'single': race(options, languages, 1),
-        'cpu_growth': {each: measure_growth(options, each) for each in languages if options.length},
+        'entries': {each: count_entries(options, each) for each in languages},
+        'reads_percent': {each: measure_reads(options, each) for each in languages if options.runs},
+        'cpu_growth': {each: measure_growth(options, each, 'long') for each in growing},
+        'failure_growth': {each: measure_growth(options, each, 'failing') for each in growing},
         'memory_mb': {
             each: measure_memory(options, each) for each in languages if options.sleepers
         },

@@ -2,27 +2,34 @@
 import assert from 'node:assert';
 import process from 'node:process';
 
-import { step, Worker, workflow } from '../../../sdk/typescript/dist/index.js';
+import { step, StepError, Worker, workflow } from '../../../sdk/typescript/dist/functions.js';
 
 const advance = ({ input: { data } }) => ({ data: { ...data, stage: data.stage + 1 } });
-const [a, b, c] = ['a', 'b', 'c'].map((name) => step(`bench.${name}`, {}, advance));
+const [a, b, c] = ['a', 'b', 'c'].map((name) => step(`bench.${name}`, advance));
+const decline = step('bench.decline', () => {
+  throw new StepError('declined', { status: 402 });
+});
 let sleepers = 0;
 
 const workflows = [
-  workflow('steps', '2.0.0', { uses: [a, b, c] }, async (ctx, document) => {
+  workflow('steps', '2.0.0', async (ctx, document) => {
     const result = await c(await b(await a(document)));
     assert.equal(result.data.stage, 3);
     return result;
   }),
-  workflow('long', '1.0.0', { uses: [a] }, async (ctx, document) => {
+  workflow('long', '1.0.0', async (ctx, document) => {
     for (let i = document.count; i > 0; i--) document = await a(document);
     return document.data.stage;
   }),
-  workflow('sleeper', '1.0.0', {}, async (ctx, document) => {
+  workflow('failing', '1.0.0', async (ctx, { count }) => {
+    const results = await Promise.allSettled(Array.from({ length: count }, (_, i) => decline(i)));
+    assert(results.every(({ status }) => status === 'rejected'));
+  }),
+  workflow('sleeper', '1.0.0', async (ctx, document) => {
     if (++sleepers === Number(process.argv[2])) process.stdout.write('\n');
     await ctx.sleep(86_400_000);
     return document;
   }),
 ];
 
-await new Worker({ workflows, concurrency: 256 }).run();
+await new Worker({ workflows, steps: [a, b, c, decline], concurrency: 256 }).run();

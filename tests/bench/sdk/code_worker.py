@@ -3,6 +3,7 @@
 Usage: code_worker.py SLEEPERS
 """
 
+import asyncio
 import itertools
 import sys
 
@@ -19,21 +20,32 @@ def advance(step):
 a, b, c = (pawl.step(f'bench.{name}')(advance) for name in 'abc')
 
 
-@pawl.workflow('steps', '2.0.0', uses=[a, b, c])
+@pawl.step('bench.decline')
+def decline(step):
+    raise pawl.StepError('declined', status=402)
+
+
+@pawl.function('steps', '2.0.0')
 async def steps(ctx, document):
     result = await c(await b(await a(document)))
     assert result['data']['stage'] == 3
     return result
 
 
-@pawl.workflow('long', '1.0.0', uses=[a])
+@pawl.function('long', '1.0.0')
 async def long(ctx, document):
     for _ in range(document['count']):
         document = await a(document)
     return document['data']['stage']
 
 
-@pawl.workflow('sleeper', '1.0.0')
+@pawl.function('failing', '1.0.0')
+async def failing(ctx, document):
+    results = await asyncio.gather(*map(decline, range(document['count'])), return_exceptions=True)
+    assert all(isinstance(result, pawl.StepFailed) for result in results)
+
+
+@pawl.function('sleeper', '1.0.0')
 async def sleeper(ctx, document):
     if next(sleepers) == int(sys.argv[1]):
         print(flush=True)
@@ -41,4 +53,5 @@ async def sleeper(ctx, document):
     return document
 
 
-pawl.Worker(workflows=[steps, long, sleeper], concurrency=256).run()
+workflows = [steps, long, failing, sleeper]
+pawl.Worker(workflows=workflows, steps=[a, b, c, decline], concurrency=256).run()
