@@ -189,6 +189,7 @@ export class Context {
   }
 
   #bytes(): Buffer {
+    Scope.current('ctx.random or ctx.uuid'); // A replay skips closures, and would count fewer calls.
     return createHash('sha256').update(`${this.run}:${++this.#count}`).digest();
   }
 }

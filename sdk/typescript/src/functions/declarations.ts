@@ -139,7 +139,8 @@ export function human<Value = unknown>(
   const call = (title: string, options: HumanOptions): Promise<unknown> => {
     const scope = Scope.current(name);
     const { execution } = scope;
-    const { users, groups, exceptUsers = [], show, timeoutMs } = options;
+    const { users, groups, exceptUsers = [], show } = options;
+    const timeoutMs = options.timeoutMs === undefined ? undefined : milliseconds(options.timeoutMs);
     const starter = exceptStarter && execution.startedBy ? [execution.startedBy] : [];
     const given = { title, users, groups, except: [...exceptUsers, ...starter], show, form };
 

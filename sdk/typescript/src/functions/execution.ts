@@ -11,7 +11,7 @@ import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { Scope, Wait } from './scope.js';
 import { framesOf, sourcesOf } from './source.js';
-import { checked, copied, milliseconds, parsed } from './values.js';
+import { checked, copied, parsed } from './values.js';
 import type { AnyFunction } from './workflow.js';
 
 const FOREIGN =
@@ -76,6 +76,8 @@ export class Execution {
   #hasAsyncHandler = false;
   #isActive = false;
   #isCancelled = false;
+  /** The type of the current input, if that is a signal without a schema. */
+  #unchecked: string | undefined;
   #ending: Ending | undefined;
   #defect: WorkflowCodeError | undefined;
 
@@ -100,6 +102,7 @@ export class Execution {
     if (this.#defect) throw this.#defect;
     this.now = Math.max(this.now, input.at);
     this.#inputs++;
+    this.#unchecked = undefined;
 
     let error: StepFailedError | undefined;
     await this.#run(() => (error = this.#apply(input)));
@@ -207,8 +210,7 @@ export class Execution {
     };
     let timer: Wait | undefined;
     if (timeoutMs !== undefined && this.#checkActive()) {
-      milliseconds(timeoutMs);
-      timer = new Wait(parent.owner());
+      timer = new Wait();
       this.#startTimer(timer, timeoutMs, () => cancel('timeout'));
     }
 
@@ -299,6 +301,7 @@ export class Execution {
 
   #accept(type: string, signal: string, data: unknown): void {
     const receiver = this.mailbox.receiverOf(type);
+    if (!receiver.schema) this.#unchecked = type;
     const result = parsed(receiver.schema, copied(data));
     if ('value' in result) return receiver.take(result.value, signal);
 
@@ -347,7 +350,6 @@ export class Execution {
     register: (wait: Wait) => void,
   ): Promise<unknown> {
     if (!this.#checkActive()) return new Promise(() => undefined);
-    if (timeoutMs !== undefined) milliseconds(timeoutMs); // Throws before anything is registered.
 
     const wait = new Wait(scope.owner());
     const cancellation = scope.takeCancellation();
@@ -364,7 +366,7 @@ export class Execution {
     const command = {
       command: 'sleep',
       name: 'timeout',
-      until: this.now + milliseconds(timeoutMs),
+      until: this.now + timeoutMs,
     };
     this.#open(command, { name: command.name, source: undefined, wait, hasEffect: false, finish });
   }
@@ -417,7 +419,8 @@ export class Execution {
     if (error instanceof CancelledError && this.#isCancelled) return {};
     if (!(error instanceof StepFailedError)) {
       if (isListed) return problemOf(new StepError(messageOf(error), { title: nameOf(error) }));
-      throw this.#describe(error);
+      const advice = `if the data of ${this.#unchecked} is malformed, declare its schema and retry`;
+      throw this.#describe(error, this.#unchecked && advice);
     }
 
     if (isListed || !this.#uncompensated.has(error)) return problemOf(error);

@@ -25,19 +25,20 @@ class Watched<Result> extends Promise<Result> {
 /** Something that a function can await: an operation, a signal or a condition. */
 export class Wait {
   readonly promise: Watched<unknown>;
-  scope: Scope;
+  /** The scope whose cancellation ends the wait. */
+  scope: Scope | undefined;
   /** Called once when the wait ends, for any reason. */
   readonly onEnd: (() => void)[] = [];
   #resolve: (result: unknown) => void = ignore;
   #reject: (error: unknown) => void = ignore;
 
-  constructor(scope: Scope) {
+  constructor(scope?: Scope) {
     this.scope = scope;
     this.promise = new Watched((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    scope.waits.add(this);
+    scope?.waits.add(this);
   }
 
   resolve(result: unknown): void {
@@ -53,7 +54,7 @@ export class Wait {
   }
 
   #end(): void {
-    this.scope.waits.delete(this);
+    this.scope?.waits.delete(this);
     for (const action of this.onEnd.splice(0)) action();
   }
 }

@@ -1,0 +1,196 @@
+// Workers and clients of pawl-sdk/functions, on a cluster.
+import { expect, onTestFinished, test, vi } from 'vitest';
+
+import {
+  type Context,
+  RejectedError,
+  signal,
+  type Step,
+  step,
+  update,
+  Worker,
+  type WorkerOptions,
+  workflow,
+} from '../dist/functions.js';
+import * as released from '../dist/index.js';
+import { replayOpenRuns, type TestNamespace, testNamespace } from '../dist/testing.js';
+
+const LONG = { timeout: 100_000, interval: 20 };
+const double = step('double', ({ input }: Step<number>) => 2 * input);
+const go = signal('go');
+
+async function serve(space: TestNamespace, options: WorkerOptions, prepare?: (w: Worker) => void) {
+  const worker = new Worker({ ...space, drainTimeoutMs: 0, ...options });
+  prepare?.(worker);
+  onTestFinished(() => worker.stop());
+  const serving = vi.waitFor(() => expect(worker.state).toBe('serving'), LONG);
+  await Promise.race([worker.run(), serving]);
+  return worker;
+}
+
+test('the report of a step carries the next turn, and middleware sees inline steps', async () => {
+  const space = await testNamespace();
+  let calls = 0;
+  const chain = workflow('chain', '1.0.0', async (ctx, n: number) => {
+    calls++;
+    ctx.setAttributes({ size: 'small' });
+    const doubled = await double(n);
+    return double(await ctx.step('add', () => doubled + 1));
+  });
+  const frozen = released.workflow('frozen', '1.0.0', {}, async () => 'old');
+  const seen: string[] = [];
+  await serve(space, { workflows: [chain, frozen], steps: [double] }, (worker) =>
+    worker.use((each, next) => (seen.push(each.type), next())),
+  );
+
+  const handle = await space.client.start(chain, { input: 1 });
+  expect([await handle.result(), calls, seen]).toEqual([6, 1, ['double', 'add', 'double']]);
+  const history = await handle.history();
+  expect(history.filter(({ event }) => event === 'step-scheduled')).toHaveLength(4);
+  expect((await handle.show()).attributes).toEqual({ size: 'small' });
+  expect(await space.client.execute(frozen, {})).toBe('old');
+  await expect(space.client.start(chain, { input: new Date() as never })).rejects.toThrow('a Date');
+});
+
+test('concurrent callers of an entity get one reply each, across continuations', async () => {
+  const space = await testNamespace();
+  const add = update<number, number>('add');
+  const counter = workflow('counter', '1.0.0', async (ctx, total: number) => {
+    const limit = total + 4;
+    ctx.expose(() => ({ total }));
+    ctx.on(add, (amount) => {
+      if (amount !== 1) throw new RejectedError('one at a time');
+      return ++total;
+    });
+    await ctx.until(() => total >= limit);
+    return total >= 32 ? total : ctx.continueWith(total);
+  });
+  const worker = await serve(space, { workflows: [counter] });
+
+  const entity = space.client.workflow('key');
+  const call = (n: number) => entity.updateWithStart(add, n, { definition: counter, input: 0 });
+  const replies = await Promise.all(Array.from({ length: 30 }, () => call(1)));
+  expect(replies.sort((a, b) => a - b)).toEqual(Array.from({ length: 30 }, (_, i) => i + 1));
+  await expect(call(2)).rejects.toMatchObject({ name: 'RejectedError', message: 'one at a time' });
+
+  const started = await space.client.start(counter, { input: 24 });
+  for (let total = 25; total <= 32; total++) expect(await started.update(add, 1)).toBe(total);
+  expect(await started.result()).toBe(32);
+  await worker.stop();
+  expect(await entity.state()).toEqual({ total: 30 });
+});
+
+test('a worker serves 100 functions, while slow handlers fill its slots', async () => {
+  const space = await testNamespace();
+  const quick = Array.from({ length: 100 }, (_, i) => workflow(`f${i}`, '1.0.0', async () => i));
+  let [running, release] = [0, () => {}];
+  const gate = new Promise<void>((resolve) => (release = resolve));
+  const wait = () => (running++, gate);
+  const slow = step('slow', wait);
+  const busy = workflow('busy', '1.0.0', async (ctx) => {
+    await Promise.all([1, 2, 3].flatMap(() => [slow(), ctx.step('inline', wait)]));
+  });
+  await serve(space, { workflows: [busy, ...quick], steps: [slow], concurrency: 2 });
+
+  const blocked = await space.client.start(busy, {});
+  await vi.waitFor(() => expect(running).toBe(2), LONG);
+  for (const i of [0, 50, 99]) expect(await space.client.execute(quick[i], {})).toBe(i);
+  expect(running).toBe(2);
+  release();
+  await blocked.result();
+});
+
+test('the cache is bounded, and keeps the most recent runs', async () => {
+  const space = await testNamespace();
+  const calls: string[] = [];
+  const idle = workflow('idle', '1.0.0', async (ctx) => {
+    calls.push(ctx.workflowId);
+    ctx.expose(() => 'waiting');
+    await go();
+  });
+  await serve(space, { workflows: [idle], cacheSize: 1 });
+
+  for (const id of ['old', 'new']) {
+    const handle = await space.client.start(idle, { id });
+    await vi.waitFor(async () => expect(await handle.state()).toBe('waiting'), LONG);
+  }
+  for (const id of ['new', 'old']) {
+    await space.client.workflow(id).signal(go);
+    await space.client.workflow(id).result();
+  }
+  expect(calls).toEqual(['old', 'new', 'old']);
+});
+
+test('an edit needs no version, and the replay check tells which edits are safe', async () => {
+  const space = await testNamespace();
+  const { client } = space;
+  const declare = (version: string, first: (ctx: Context, n: number) => number, last = 0) =>
+    workflow(
+      'edited',
+      version,
+      async (ctx, n: number) => {
+        const result = await double(first(ctx, n));
+        ctx.expose(() => 'waiting');
+        await go();
+        return last ? await ctx.step('added', () => result + last) : result;
+      },
+      { also: version === '1.0.0' ? [] : ['1.0.0'] },
+    );
+  const original = declare('1.0.0', (ctx, n) => n);
+  const worker = await serve(space, { workflows: [original], steps: [double] });
+  for (const n of [1, 2, 3]) {
+    const handle = await client.start(original, { id: `n${n}`, input: n });
+    await vi.waitFor(async () => expect(await handle.state()).toBe('waiting'), LONG);
+  }
+  await worker.stop();
+  const finish = async (id: string) => {
+    await client.workflow(id).signal(go);
+    return client.workflow(id).result();
+  };
+
+  for (const changed of [1, 2, 3]) {
+    const unsafe = declare('1.0.0', (ctx, n) => (n === changed ? 0 : n));
+    await expect(replayOpenRuns(client, unsafe)).rejects.toThrow(
+      new RegExp(
+        `n${changed}: .*now does double\\(0\\), but the history has double\\(${changed}\\)`,
+      ),
+    );
+  }
+  const appended = declare('1.0.0', (ctx, n) => n, 100);
+  expect(await replayOpenRuns(client, appended)).toBe(3);
+  const second = await serve(space, { workflows: [appended], steps: [double] });
+  expect(await finish('n1')).toBe(102);
+  await second.stop();
+
+  const next = declare('2.0.0', (ctx, n) => (ctx.version === '1.0.0' ? n : -n));
+  expect(await replayOpenRuns(client, next)).toBe(2);
+  await serve(space, { workflows: [next], steps: [double] });
+  await client.start(next, { id: 'new', input: 5 });
+  expect([await finish('n2'), await finish('new')]).toEqual([4, -10]);
+});
+
+test('a schedule starts a function', async () => {
+  const space = await testNamespace();
+  const teams: string[] = [];
+  const body = async (ctx: Context, { team }: { team: string }) => {
+    await ctx.step('report', () => teams.push(team));
+  };
+  const daily = { cron: '30 1 * * *', timeZone: 'Europe/Berlin', catchUpMs: 60_000 };
+  const workflows = [
+    workflow('often', '1.0.0', body, {
+      schedule: { everyMs: 1000, overlap: 'skip', input: { team: 'sales' } },
+    }),
+    workflow('daily', '1.0.0', body, { schedule: { ...daily, input: { team: 'night' } } }),
+  ];
+  await serve(space, { workflows });
+  await vi.waitFor(() => expect(teams).toContain('sales'), LONG);
+});
+
+test('a worker warns about a handler that it was not given', async () => {
+  const space = await testNamespace();
+  const logger = { warn: vi.fn() };
+  const flow = workflow('flow', '1.0.0', () => double(1));
+  await serve(space, { workflows: [flow], logger });
+  await space.client.start(flow, {});
+  await vi.waitFor(() => expect(logger.warn.mock.calls.join()).toContain('the step double'), LONG);
+});
