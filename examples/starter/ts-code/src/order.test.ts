@@ -1,24 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { run } from 'pawl-sdk/testing';
+import { Sandbox } from 'pawl-sdk/testing';
 
-import { order } from './order.js';
+import { approved, order, steps } from './order.js';
 
-// These run in memory, without waiting.
+// A sandbox runs the engine of the `pawl` program, and skips the waiting.
 const cart = { item: 'sofa', amount: 900, address: '1 Main St' };
-const mocks = { reserve: () => null, charge: () => 'p-1', ship: () => ({ shippedTo: 'home' }) };
 
-await test('an approved order ships', async () => {
-  const { output } = await run(order, cart, { ...mocks, approved: () => ({}) });
-  assert.deepEqual(output, { shippedTo: 'home' });
+await test('an approved order ships', async (context) => {
+  const box = new Sandbox({ workflows: [order], steps, mocks: { charge: () => 'p-1' } });
+  context.after(() => box.close());
+  const run = await box.start(order, cart);
+  await run.signal(approved);
+  assert.deepEqual(await run.result(), { shippedTo: '1 Main St' });
 });
 
-await test('an order that is never approved is refunded', async () => {
-  const { output, calls } = await run(order, cart, mocks);
-  assert.deepEqual(output, { expired: true });
+await test('an order that is never approved is refunded', async (context) => {
+  const box = new Sandbox({ workflows: [order], steps });
+  context.after(() => box.close());
+  const run = await box.start(order, cart);
+  assert.deepEqual(await run.result(), { expired: true });
   assert.deepEqual(
-    calls.map(([name]) => name),
+    box.calls.map(([name]) => name),
     ['reserve', 'charge', 'refund', 'release'],
   );
 });

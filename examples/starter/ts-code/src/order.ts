@@ -1,5 +1,5 @@
 // An order as a function. Replace the log lines with calls to your services.
-import { signal, type Step, step, Worker, type WorkerOptions, workflow } from 'pawl-sdk';
+import { signal, type Step, step, Worker, type WorkerOptions, workflow } from 'pawl-sdk/functions';
 
 interface Cart {
   item: string;
@@ -12,24 +12,27 @@ function record({ workflowId, type, input }: Step<unknown>): void {
 }
 
 // A compensation receives the `input` and `output` of its step.
-const release = step('release', {}, record);
-const refund = step('refund', {}, record);
-const reserve = step<string, void>('reserve', { compensate: release }, record);
-const charge = step<number, string>('charge', { compensate: refund }, (payment) => {
-  // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
-  record(payment);
-  return payment.idempotencyKey;
-});
-const ship = step<string, { shippedTo: string }>('ship', {}, (parcel) => {
+const release = step('release', record);
+const refund = step('refund', record);
+const reserve = step<string, void>('reserve', record, { compensate: release });
+const charge = step(
+  'charge',
+  (payment: Step<number>) => {
+    // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    record(payment);
+    return payment.idempotencyKey;
+  },
+  { compensate: refund },
+);
+const ship = step('ship', (parcel: Step<string>) => {
   record(parcel);
   return { shippedTo: parcel.input };
 });
-const approved = signal('approved');
+export const steps = [reserve, charge, ship];
+export const approved = signal('approved');
 
-// The function is replayed, so effects and clocks belong in steps. Raise the version when you
-// change `uses`, or the order of the steps.
-const uses = [reserve, charge, approved, ship];
-export const order = workflow('order', '1.0.0', { uses }, async (ctx, cart: Cart) => {
+// The function is replayed, so effects and clocks belong in steps.
+export const order = workflow('order', '1.0.0', async (ctx, cart: Cart) => {
   await reserve(cart.item);
   await charge(cart.amount);
   if (cart.amount > 40 && !(await approved({ timeoutMs: 2 * 86_400_000 }))) {
@@ -40,5 +43,5 @@ export const order = workflow('order', '1.0.0', { uses }, async (ctx, cart: Cart
 });
 
 export function createWorker(options?: WorkerOptions): Worker {
-  return new Worker({ ...options, workflows: [order] });
+  return new Worker({ ...options, workflows: [order], steps });
 }

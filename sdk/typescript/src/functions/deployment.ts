@@ -7,6 +7,7 @@ import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
 import { parse } from '../json.js';
 import type { Schemas } from '../types.js';
+import { typeOf } from './workflow.js';
 
 interface Deployable {
   readonly name: string;
@@ -51,7 +52,7 @@ export async function checkLatest(
 ): Promise<void> {
   if (version.includes('-')) return; // A prerelease never becomes the latest version.
   const latest = await fetchDefinition(client, name, undefined, signal);
-  if (!latest || isServed(`${name}:${latest.version}`)) return;
+  if (!latest || isServed(typeOf(name, latest.version))) return;
 
   const remedy = (await fetchDefinition(client, name, version, signal))?.withdrawn
     ? `to release ${version} again, run \`pawl def restore ${name}@${version}\``

@@ -15,7 +15,7 @@ import {
   type TurnRequest,
 } from './protocol.js';
 import { copied } from './values.js';
-import type { AnyFunction } from './workflow.js';
+import { type AnyFunction, typeOf } from './workflow.js';
 
 const LONG_RUN_TURNS = 10_000;
 /** How long the result of a step waits for the verdict on the turn that started the step. */
@@ -58,7 +58,7 @@ export class FunctionHost {
   ) {
     for (const each of new Set(functions)) {
       for (const version of each['~function'].versions) {
-        const type = `${each.name}:${version}`;
+        const type = typeOf(each.name, version);
         if (this.#functions.has(type)) throw invalid(`two functions serve ${type}`);
         this.#functions.set(type, [each, version]);
       }

@@ -6,7 +6,7 @@ import { WorkflowCodeError } from './errors.js';
 import { Execution } from './execution.js';
 import { Journal } from './journal.js';
 import type { Turn } from './protocol.js';
-import type { AnyFunction } from './workflow.js';
+import { type AnyFunction, typeOf } from './workflow.js';
 
 async function turnsOf(client: BaseClient, workflowId: string, run: string): Promise<Turn[]> {
   try {
@@ -34,8 +34,8 @@ export async function replayOpenRuns(
   for (const name of new Set(functions.map((each) => each.name))) {
     const query = `definition = ${JSON.stringify(name)} and status in (running, waiting, paused)`;
     for await (const { workflowId, run, version } of client.search(query)) {
-      const workflow = functions.find(
-        (each) => each.name === name && each['~function'].versions.includes(version),
+      const workflow = functions.find((each) =>
+        each['~function'].versions.some((own) => typeOf(each.name, own) === typeOf(name, version)),
       );
       if (!workflow) {
         const advice = 'declare also, or keep the older function';

@@ -122,6 +122,11 @@ export class WorkflowFunction<Input, Output> implements Definition<Input, Output
 
 export type AnyFunction = WorkflowFunction<unknown, unknown>;
 
+/** Returns the step type of a version's turns, which has no build metadata. */
+export function typeOf(name: string, version: string): string {
+  return `${name}:${version.replace(/\+.*/, '')}`;
+}
+
 /** Declares an async function as a workflow. */
 export function workflow<Input, Output>(
   name: string & Reject<Unsupported<Input> | Unsupported<Output>>,

@@ -50,6 +50,11 @@ export interface Served {
   middleware: readonly Middleware[];
 }
 
+interface Waiting {
+  assigned: AssignedStep;
+  receivedAt: number;
+}
+
 interface Running {
   isDetached?: boolean;
   /** Created on demand: most handlers never read their signal, and a controller is expensive. */
@@ -124,7 +129,7 @@ export class Runner {
   readonly #source: Token;
   /** The context variables of the code that started the worker. Each step starts with a copy. */
   readonly #context = new AsyncResource('pawl.worker');
-  readonly #waiting = new Map<string, { assigned: AssignedStep; receivedAt: number }>();
+  readonly #waiting = new Map<string, Waiting>();
   readonly #running = new Map<string, Running>();
   readonly #requests = new Map<number, (error?: PawlError, answer?: unknown) => void>();
   readonly #readTurns: TurnReader = ({ fence }, after) =>
@@ -304,23 +309,33 @@ export class Runner {
         this.#receive(queued.message as FromService);
         continue;
       }
-      const [next] = this.#waiting.values();
+      const time = now();
+      const next = this.#nextWaiting(time);
       if (!next) break;
       const { assigned, receivedAt } = next;
-      const time = now();
-      const hasExpired = time >= receivedAt + (assigned.timeoutMs ?? Infinity);
-      const unwanted = this.#state !== 'serving' || hasExpired;
-      const isTurn = this.#served.functions.isTurn(assigned);
-      const isFull = !isTurn && this.#running.size - this.#turnCount >= this.#slots;
-      if (!unwanted && (time >= this.#leaseUntil || isFull)) break;
       this.#waiting.delete(assigned.fence);
-      if (unwanted) this.#end(assigned.fence, { outcome: 'returned', members: '' });
-      else if (isTurn) void this.#resume(assigned);
+      if (this.#isUnwanted(next, time)) this.#end(assigned.fence, { outcome: 'returned', members: '' });
+      else if (this.#served.functions.isTurn(assigned)) void this.#resume(assigned);
       else void this.#execute(assigned, receivedAt);
     }
     if (this.#state === 'serving' || this.#running.size > 0) return;
     if (this.#state === 'draining' && this.#token !== undefined) this.#deliver();
     else this.#leave();
+  }
+
+  #isUnwanted({ assigned, receivedAt }: Waiting, time: number): boolean {
+    return this.#state !== 'serving' || time >= receivedAt + (assigned.timeoutMs ?? Infinity);
+  }
+
+  /** Returns the first step that can start or must be returned. A turn needs no free slot. */
+  #nextWaiting(time: number): Waiting | undefined {
+    const hasSlot = this.#running.size - this.#turnCount < this.#slots;
+    for (const each of this.#waiting.values()) {
+      if (this.#isUnwanted(each, time)) return each;
+      if (time >= this.#leaseUntil) continue;
+      if (hasSlot || this.#served.functions.isTurn(each.assigned)) return each;
+    }
+    return undefined;
   }
 
   /** Gives the last reports the rest of the drain, so that an outage does not lose their results. */
