@@ -28,14 +28,22 @@ function textAt(value: unknown, key: string): string | undefined {
 
 export function operationsOf(history: readonly Recorded[]): Operation[] {
   const operations = new Map<unknown, Operation>();
-  const close = (operation: Operation | undefined, state: Operation['state'], outcome?: unknown) => {
+  const close = (
+    operation: Operation | undefined,
+    state: Operation['state'],
+    outcome?: unknown,
+  ) => {
     if (operation?.state === 'open') Object.assign(operation, { state, outcome });
   };
 
   for (const { event, time, value } of history) {
     const events = event === 'turn-accepted' && valueAt(value, 'events');
     for (const each of Array.isArray(events) ? (events as unknown[]) : []) {
-      const [id, input, kind] = [valueAt(each, 'id'), textAt(each, 'input'), textAt(each, 'command')];
+      const [id, input, kind] = [
+        valueAt(each, 'id'),
+        textAt(each, 'input'),
+        textAt(each, 'command'),
+      ];
       if (input === 'result') close(operations.get(id), 'completed', valueAt(each, 'value'));
       else if (input === 'error') close(operations.get(id), 'failed', valueAt(each, 'error'));
       else if (input === 'cancel') operations.forEach((open) => close(open, 'cancelled'));

@@ -40,8 +40,8 @@ export class Simulator {
     child.on('error', (error) => (output = `${error.message}; install pawl or add it to PATH`));
     child.stdin.on('error', () => undefined); // `close` reports the cause.
     this.#exited = new Promise((resolve) => {
-      child.on('close', () => {
-        this.#failure = new Error(`pawl def simulate has ended: ${output.trim() || 'closed'}`);
+      child.on('close', (code, signal) => {
+        this.#failure = new Error(`pawl def simulate has ended: ${output.trim() || (signal ?? code)}`);
         for (const request of this.#pending.splice(0)) request.reject(this.#failure);
         resolve();
       });
