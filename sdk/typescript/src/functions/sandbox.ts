@@ -242,9 +242,7 @@ export class Sandbox {
 
       const { waits } = await this.#send<{ waits: Json[] }>({ request: 'why', workflowId: id });
       const incidents = waits.filter(({ incident }) => incident !== undefined);
-      const text = (incidents.length > 0 ? incidents : waits)
-        .map(({ says }) => says)
-        .join('\n');
+      const text = (incidents.length > 0 ? incidents : waits).map(({ says }) => says).join('\n');
       if (incidents.length > 0) throw new PawlError(`${id}: ${text}`, { code: 'INCIDENT_OPEN' });
       if (count === ADVANCES_MAX || !(await this.#advance())) {
         throw new PawlError(`${id} does not get further by itself: ${text}`, { code: 'TIMEOUT' });

@@ -41,7 +41,9 @@ export class Simulator {
     child.stdin.on('error', () => undefined); // `close` reports the cause.
     this.#exited = new Promise((resolve) => {
       child.on('close', (code, signal) => {
-        this.#failure = new Error(`pawl def simulate has ended: ${output.trim() || (signal ?? code)}`);
+        this.#failure = new Error(
+          `pawl def simulate has ended: ${output.trim() || (signal ?? code)}`,
+        );
         for (const request of this.#pending.splice(0)) request.reject(this.#failure);
         resolve();
       });

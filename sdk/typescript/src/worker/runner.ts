@@ -314,7 +314,8 @@ export class Runner {
       if (!next) break;
       const { assigned, receivedAt } = next;
       this.#waiting.delete(assigned.fence);
-      if (this.#isUnwanted(next, time)) this.#end(assigned.fence, { outcome: 'returned', members: '' });
+      if (this.#isUnwanted(next, time))
+        this.#end(assigned.fence, { outcome: 'returned', members: '' });
       else if (this.#served.functions.isTurn(assigned)) void this.#resume(assigned);
       else void this.#execute(assigned, receivedAt);
     }

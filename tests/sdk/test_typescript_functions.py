@@ -1,0 +1,158 @@
+"""`pawl-sdk/functions` on real clusters: the guide, and random programs under faults."""
+import collections
+import json
+import os
+import pathlib
+import re
+
+import pytest
+
+from cluster import ROOT, SHIPPED, wait_until
+from code_programs import HERE, Programs
+from gateway import token_of
+
+SDK = f'{ROOT}/sdk/typescript'
+# What the guide says about its examples, beyond the tests that it shows.
+GUIDE_TESTS = '''
+test('the other examples', async (t) => {
+  const names = ['stock.reserve', 'stock.pack', 'room.book', 'room.cancel', 'guest.notify'];
+  const mocks = Object.fromEntries(names.map((name) => [name, () => null]));
+  const workflows = [order, quote, basket, invoice, stay, visits, report];
+  const box = new Sandbox({ workflows, steps: [charge], mocks, cacheSize: 9 });
+  t.after(() => box.close());
+
+  await (await box.start(stay, 2)).cancel();
+  const undone = box.calls.slice(2).map(([name]) => name);
+  assert.deepEqual(undone, ['guest.notify', 'room.cancel', 'payment.refund']);
+  assert.equal(await (await box.start(quote, 'tea')).result(), 2700);
+  assert.equal(await (await box.start(basket, ['a', 'b'])).result(), 'expired');
+  assert.ok(box.calls.some(([, text]) => text === 'The report for sales is ready.'));
+
+  const [first, second] = [await box.start(invoice, '1'), await box.start(invoice, '2')];
+  await box.publish('invoice.paid', 990, { subject: '2' });
+  await box.skip(30 * DAY);
+  await box.decide(box.tasks[0], true);
+  assert.deepEqual([await first.result(), await second.result()], ['written off', 'received 990']);
+
+  const counter = await box.start(visits, 0);
+  for (let i = 0; i < 101; i++) await counter.signal(visit);
+  assert.equal(await counter.state(), 101);
+});
+'''
+
+
+def blocks(language):
+    page = pathlib.Path(ROOT, 'docs/guides/code.md').read_text()
+    return re.findall(rf'^```{language}\n(.*?)^```$', page, re.S | re.M)
+
+
+def wait_deployed(programs, name):
+    wait_until(name, lambda: 'version' in programs.get(f'definitions/{name}'))
+
+
+def test_the_guide(test):
+    test.cluster(1, worker_lease='60s').form()
+    programs = Programs(test)
+    environment = programs.environment | {'PATH': f'{test.options.build}/bin:{os.environ["PATH"]}'}
+
+    def run(*words, code=0):
+        program = test.spawn(f'command-{next(programs.numbers)}', words, environment)
+        assert program.wait(300) == code, program.log()
+        return program.log()
+
+    modules = pathlib.Path(test.path('node_modules'))
+    modules.mkdir()
+    (modules / 'pawl-sdk').symlink_to(SDK)
+    (modules / 'zod').symlink_to(f'{SDK}/node_modules/zod')
+    text = re.sub(r'(?m)^await new Worker.*', '', '\n'.join([*blocks('ts'), GUIDE_TESTS]))
+    sources = [test.write('order.mts', blocks('ts')[0]), test.write('guide.mts', text),
+               test.write('changed.mts', text.replace('charge(total)', 'charge(total + 1)'))]
+    run(f'{SDK}/node_modules/.bin/tsc', '--strict', '--skipLibCheck', '--module', 'nodenext',
+        '--lib', 'es2022', '--typeRoots', f'{SDK}/node_modules/@types', '--types', 'node', *sources)
+
+    token = token_of(test, 'own', 'read,deploy,serve:order:*,serve:payment.*')
+    test.spawn('worker', ['node', test.path('order.mjs')], environment | {'PAWL_TOKEN': token})
+    wait_deployed(programs, 'order')
+    assert '"paid 20"' in run('sh', '-ec', blocks('sh')[0])
+
+    programs.post('workflows', definition='order', workflowId='open', input=5)
+    wait_until('the timer', lambda: 'wait-started' in str(programs.history('open')))
+    assert re.search(r'pass 4\n.*fail 0', run('node', test.path('guide.mjs')))
+    checked = run('node', '--test-name-pattern=open runs', test.path('changed.mjs'), code=1)
+    assert 'now does payment.charge(6)' in checked
+
+
+def violations(lines, seeds, outputs):
+    """Compare the handlers' ledger with the outputs, which lack the runs that were cancelled."""
+    keys, effects, found = collections.defaultdict(set), collections.defaultdict(set), []
+    for line in lines:
+        keys[line['workflow'], line['kind'], line['number']].add(line['key'])
+        effects[line['workflow'], line['kind']].add(line['number'])
+    found += [f'{effect} has two keys' for effect, own in keys.items() if len(own) > 1]
+    if len(set.union(*keys.values())) < len(keys):
+        found.append('two effects share a key')
+
+    for name, seed in seeds.items():
+        debited, credited = effects[name, 'debit'], effects[name, 'credit']
+        output = outputs.get(name, {'kept': [], 'noted': []})
+        if set(output['noted']) - effects[name, 'note'] - effects[name, 'gate']:
+            found.append(f'{name} has a result without an effect')
+        if seed % 2 or name not in outputs:
+            found += [f'{name} has not compensated {number}' for number in debited - credited]
+        elif credited or set(output['kept']) - debited:
+            found.append(f'{name} has not kept its debits')
+    return found
+
+
+@pytest.mark.slow
+@pytest.mark.random
+@pytest.mark.parametrize('rounds', [1, pytest.param(12, marks=pytest.mark.integration)])
+def test_random_functions_survive_killed_workers_and_leaders(test, rounds):
+    cluster = test.cluster(3, worker_lease='5s', **SHIPPED).form()
+    programs, seeds, outputs = Programs(test), {}, {}
+
+    def start_workers():
+        words = ['node', HERE / 'random_function.mjs', test.path('ledger')]
+        return [test.spawn(f'worker-{next(programs.numbers)}', [*words, cache_size],
+                           programs.environment) for cache_size in (0, 1, 100)]
+
+    def is_held(name):
+        return any((line['workflow'], line['kind']) == (name, 'gate') for line in programs.ledger())
+
+    workers = start_workers()
+    wait_deployed(programs, 'concurrent')
+    for number in range(rounds):
+        names = [f'{number}-{n}' for n in range(12)]
+        for name in names:
+            seeds[name] = test.random.randrange(1 << 30)
+            programs.post('workflows', definition='concurrent', workflowId=name, input=seeds[name])
+            programs.post(f'workflows/{name}/signals', type='poke', data=0)
+        wait_until('a held step', lambda name=names[-1]: is_held(name), 180)
+
+        leader = cluster.leader()
+        for program in (leader, *workers):
+            assert program.is_running(), program.log()
+            program.kill()
+        test.write(f'ledger.{number}', '')
+        workers = start_workers()
+        leader.start()
+
+        for name in names[:2]:
+            programs.post(f'workflows/{name}/cancel')
+        for name in names[2:]:
+            programs.post(f'workflows/{name}/signals', type='poke', data=1)
+            programs.post(f'workflows/{name}/signals', type='finish')
+        outputs |= {name: programs.output(name) for name in names[2:]}
+        for name in names[:2]:
+            answer = programs.ending(name)
+            assert programs.get(f'workflows/{name}')['status'] == 'cancelled', answer
+
+    lines = programs.ledger()
+    assert violations(lines, seeds, outputs) == []
+    assert len(lines) > len({line['key'] for line in lines}), 'the faults interrupted no step'
+    for name in seeds:
+        history = json.dumps(programs.history(name))
+        assert 'Error in workflow code' not in history, f'a replay of {name} has differed'
+
+    stray = {'key': 'other', 'workflow': names[0], 'kind': 'debit', 'number': -1}
+    assert violations([*lines, stray], seeds, outputs) == [f'{names[0]} has not compensated -1']
