@@ -106,7 +106,7 @@ test('the cache is bounded, and keeps the most recent runs', async () => {
   const idle = workflow('idle', '1.0.0', async (ctx) => {
     calls.push(ctx.workflowId);
     ctx.expose(() => 'waiting');
-    await go();
+    await go({ timeoutMs: 86_400_000 });
   });
   await serve(space, { workflows: [idle], cacheSize: 1 });
 
@@ -119,6 +119,8 @@ test('the cache is bounded, and keeps the most recent runs', async () => {
     await space.client.workflow(id).result();
   }
   expect(calls).toEqual(['old', 'new', 'old']);
+  const history = JSON.stringify(await space.client.workflow('old').history());
+  expect(history).toMatch(/"source":"function-workers.test.ts:\d+"/);
 });
 
 test('an edit needs no version, and the replay check tells which edits are safe', async () => {

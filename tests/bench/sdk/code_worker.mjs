@@ -32,4 +32,5 @@ const workflows = [
   }),
 ];
 
-await new Worker({ workflows, steps: [a, b, c, decline], concurrency: 256 }).run();
+const logger = { warn: () => undefined }; // Each declined step would print a line.
+await new Worker({ workflows, logger, steps: [a, b, c, decline], concurrency: 256 }).run();

@@ -5,6 +5,7 @@ Usage: code_worker.py SLEEPERS
 
 import asyncio
 import itertools
+import logging
 import sys
 
 import pawl
@@ -53,5 +54,6 @@ async def sleeper(ctx, document):
     return document
 
 
+logging.disable(logging.WARNING)  # each declined step would print its traceback
 workflows = [steps, long, failing, sleeper]
 pawl.Worker(workflows=workflows, steps=[a, b, c, decline], concurrency=256).run()

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 
 import type { DataOf, Message } from '../typed.js';
 import type { WorkerHandler, WorkerStep } from '../worker/step.js';
-import { type DeclaredSignal, type DeclaredUpdate, lineOf } from './declarations.js';
+import { type DeclaredSignal, type DeclaredUpdate, lineOf, timerOf } from './declarations.js';
 import type { Execution } from './execution.js';
 import { Scope } from './scope.js';
 import {
@@ -51,8 +51,8 @@ function sleep(duration: number | Date): Promise<void> {
 function until(predicate: () => unknown, options?: { timeoutMs: number }): Promise<boolean> {
   const scope = Scope.current('ctx.until');
   if (typeof predicate !== 'function') throw new TypeError('ctx.until takes a function');
-  const timeoutMs = options === undefined ? undefined : milliseconds(options.timeoutMs);
-  return scope.execution.until(scope, predicate, timeoutMs) as Promise<boolean>;
+  const timer = timerOf(scope.execution, options, until);
+  return scope.execution.until(scope, predicate, timer) as Promise<boolean>;
 }
 
 function scope<Result>(
@@ -60,8 +60,8 @@ function scope<Result>(
   options?: { timeoutMs: number },
 ): CancellableScope<Result> {
   const parent = Scope.current('ctx.scope');
-  const timeoutMs = options === undefined ? undefined : milliseconds(options.timeoutMs);
-  return parent.execution.branch(parent, action, timeoutMs);
+  const timer = timerOf(parent.execution, options, scope);
+  return parent.execution.branch(parent, action, timer);
 }
 
 function on<Data>(signal: DeclaredSignal<Data>, handler: (data: Data) => unknown): void;

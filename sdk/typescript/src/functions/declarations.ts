@@ -2,7 +2,7 @@
 import { checkedOutput } from '../shapes.js';
 import type { Definition, Message } from '../typed.js';
 import type { Schema } from '../worker/step.js';
-import type { Execution } from './execution.js';
+import type { Execution, Timer } from './execution.js';
 import type { Json } from './protocol.js';
 import { Scope } from './scope.js';
 import { callerOf } from './source.js';
@@ -78,6 +78,15 @@ export function lineOf(
   return isReplaying ? undefined : callerOf(callee);
 }
 
+export function timerOf(
+  execution: Execution,
+  options: Timeout | undefined,
+  callee: (...parameters: never[]) => unknown,
+): Timer | undefined {
+  if (options === undefined) return undefined;
+  return { durationMs: milliseconds(options.timeoutMs), source: lineOf(execution, callee) };
+}
+
 type Null<Data> = unknown extends Data ? never : null extends Data ? 'null' : never;
 
 /** Declares a signal, which a client or a function sends to one workflow. */
@@ -88,8 +97,8 @@ export function signal<Data = unknown>(
   checkName('signal', type.replace(/[/~]/g, '.'));
   const call = (options?: Timeout): Promise<unknown> => {
     const scope = Scope.current(type);
-    const timeoutMs = options === undefined ? undefined : milliseconds(options.timeoutMs);
-    return scope.execution.receive(scope, type, schema, timeoutMs);
+    const timer = timerOf(scope.execution, options, call);
+    return scope.execution.receive(scope, type, schema, timer);
   };
   const message = { hasReply: false, schema } as const;
   return Object.assign(call as () => Promise<Data>, { type, '~message': message });
@@ -124,8 +133,8 @@ export function event<Data = unknown>(
     const source = lineOf(scope.execution, call);
     const command = { command: 'listen', name, source, type, correlate: { ...correlation } };
     const read = (received: unknown): unknown => (received as Json | null)?.data ?? true;
-    const timeoutMs = options === undefined ? undefined : milliseconds(options.timeoutMs);
-    return scope.execution.operate(scope, command, { read, timeoutMs });
+    const timer = timerOf(scope.execution, options, call);
+    return scope.execution.operate(scope, command, { read, timer });
   };
   return call as DeclaredEvent<Data>;
 }
@@ -139,14 +148,14 @@ export function human<Value = unknown>(
   const call = (title: string, options: HumanOptions): Promise<unknown> => {
     const scope = Scope.current(name);
     const { execution } = scope;
-    const { users, groups, exceptUsers = [], show } = options;
-    const timeoutMs = options.timeoutMs === undefined ? undefined : milliseconds(options.timeoutMs);
+    const { users, groups, exceptUsers = [], show, timeoutMs } = options;
+    const timer = timeoutMs === undefined ? undefined : timerOf(execution, { timeoutMs }, call);
     const starter = exceptStarter && execution.startedBy ? [execution.startedBy] : [];
     const given = { title, users, groups, except: [...exceptUsers, ...starter], show, form };
 
     const source = lineOf(execution, call);
     const command = { command: 'human', name, source, arguments: checked(name, given) };
-    return execution.operate(scope, command, { timeoutMs });
+    return execution.operate(scope, command, { timer });
   };
   return call as DeclaredHuman<Value>;
 }

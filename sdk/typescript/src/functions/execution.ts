@@ -29,11 +29,17 @@ export interface Operation {
   readonly finish: (value: unknown) => void;
 }
 
+/** The timeout of a wait, and the line that has set it. */
+export interface Timer {
+  durationMs: number;
+  source: string | undefined;
+}
+
 export interface OperationOptions {
   /** Converts the result. */
   read?: (value: unknown) => unknown;
-  /** After this time, the operation is cancelled and its result is undefined. */
-  timeoutMs?: number | undefined;
+  /** When it fires, the operation is cancelled and its result is undefined. */
+  timer?: Timer | undefined;
   closure?: WorkerHandler;
 }
 
@@ -129,8 +135,8 @@ export class Execution {
 
   /** Issues a command that has a result. */
   operate(scope: Scope, command: Command, options: OperationOptions = {}): Promise<unknown> {
-    const { read, timeoutMs, closure } = options;
-    return this.#wait(scope, timeoutMs, undefined, (wait) => {
+    const { read, timer, closure } = options;
+    return this.#wait(scope, timer, undefined, (wait) => {
       const finish = (value: unknown): void => wait.resolve(read ? read(value) : value);
       const { name = command.command, source } = command;
       const hasEffect = command.command !== 'sleep';
@@ -147,9 +153,9 @@ export class Execution {
     scope: Scope,
     type: string,
     schema: Schema<unknown> | undefined,
-    timeoutMs: number | undefined,
+    timer: Timer | undefined,
   ): Promise<unknown> {
-    return this.#wait(scope, timeoutMs, undefined, (wait) => {
+    return this.#wait(scope, timer, undefined, (wait) => {
       if (this.mailbox.hasWaiterBefore(type, this.#inputs)) {
         this.warnings.add(
           `the signal ${type} of ${this.workflow.name}`,
@@ -164,8 +170,8 @@ export class Execution {
     });
   }
 
-  until(scope: Scope, predicate: () => unknown, timeoutMs: number | undefined): Promise<unknown> {
-    return this.#wait(scope, timeoutMs, false, (wait) => {
+  until(scope: Scope, predicate: () => unknown, timer: Timer | undefined): Promise<unknown> {
+    return this.#wait(scope, timer, false, (wait) => {
       this.#conditions.set(wait, predicate);
       wait.onEnd.push(() => this.#conditions.delete(wait));
     });
@@ -199,24 +205,24 @@ export class Execution {
     this.mailbox.setHandler(type, { schema, take: (data, signal) => void answer(data, signal) });
   }
 
-  /** Calls `action` in a scope of its own, which is cancelled after `timeoutMs`. */
+  /** Calls `action` in a scope of its own, which is cancelled when the timer fires. */
   branch<Result>(
     parent: Scope,
     action: () => Result | PromiseLike<Result>,
-    timeoutMs: number | undefined,
+    timer: Timer | undefined,
   ): Promise<Result> & { cancel(): void } {
     const cancel = (reason: 'scope' | 'timeout'): void => {
       if (this.#checkActive()) scope.cancel(new CancelledError(reason));
     };
-    let timer: Wait | undefined;
-    if (timeoutMs !== undefined && this.#checkActive()) {
-      timer = new Wait();
-      this.#startTimer(timer, timeoutMs, () => cancel('timeout'));
+    let timing: Wait | undefined;
+    if (timer && this.#checkActive()) {
+      timing = new Wait();
+      this.#startTimer(timing, timer, () => cancel('timeout'));
     }
 
     const scope = new Scope(this, parent);
     const result = scope.run(action).finally(() => {
-      timer?.resolve(undefined);
+      timing?.resolve(undefined);
       scope.close();
     });
     return Object.assign(result, { cancel: () => cancel('scope') });
@@ -345,7 +351,7 @@ export class Execution {
 
   #wait(
     scope: Scope,
-    timeoutMs: number | undefined,
+    timer: Timer | undefined,
     expired: unknown,
     register: (wait: Wait) => void,
   ): Promise<unknown> {
@@ -357,18 +363,14 @@ export class Execution {
       wait.reject(cancellation);
     } else {
       register(wait);
-      if (timeoutMs !== undefined) this.#startTimer(wait, timeoutMs, () => wait.resolve(expired));
+      if (timer) this.#startTimer(wait, timer, () => wait.resolve(expired));
     }
     return wait.promise;
   }
 
-  #startTimer(wait: Wait, timeoutMs: number, finish: () => void): void {
-    const command = {
-      command: 'sleep',
-      name: 'timeout',
-      until: this.now + timeoutMs,
-    };
-    this.#open(command, { name: command.name, source: undefined, wait, hasEffect: false, finish });
+  #startTimer(wait: Wait, { durationMs, source }: Timer, finish: () => void): void {
+    const command = { command: 'sleep', name: 'timeout', source, until: this.now + durationMs };
+    this.#open(command, { name: command.name, source, wait, hasEffect: false, finish });
   }
 
   /** The operation is cancelled if its wait ends before its result arrives. */
