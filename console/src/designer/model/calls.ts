@@ -1,0 +1,234 @@
+// The tasks by which a block calls a person or a system, or waits.
+import {
+  isAsked,
+  REQUEST,
+  type Action,
+  type Ask,
+  type Block,
+  type Field,
+  type Process,
+  type Results,
+  type Step,
+  type Time,
+} from './process';
+import {
+  formSchema,
+  isRequired,
+  shownSchema,
+  SQL_ROW,
+  sqlName,
+  storedJq,
+  whenOneOf,
+  withDefinitions,
+  type Members,
+  type Origin,
+} from './record';
+import { fieldAt, type Records } from './tree';
+import { escaped, readerOf, textOf, valueOf, type Reader } from './values';
+
+/** Where a block is: `record` is the name of its own record, and `blocks` are that record's. */
+export interface Scope {
+  process: Process;
+  records: Records;
+  record: string;
+  blocks: Block[];
+}
+
+const STARTER = '$workflow.startedBy';
+
+export const expression = (jq: string) => `\${ ${withDefinitions(jq)} }`;
+
+export const mapValues = <T, U>(object: Record<string, T>, map: (value: T, key: string) => U) =>
+  Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value, key)]));
+
+export const ownField = ({ records, record }: Scope, key: string) =>
+  fieldAt(records, `${record}.${key}`);
+
+export function durationOf({ amount, unit, from }: Time, zone: string): string {
+  if (!from && unit !== 'working days')
+    return unit === 'days' ? `P${amount}D` : `PT${amount}${unit === 'hours' ? 'H' : 'M'}`;
+
+  const inZone = JSON.stringify(zone);
+  const start = from ? `$context.${from} | at_time("09:00"; ${inZone})` : 'now';
+  const end = unit.endsWith('days')
+    ? `add_${unit === 'days' ? '' : 'work'}days(${amount}; ${inZone}) | fromdate`
+    : `fromdate + ${amount * (unit === 'hours' ? 3600 : 60)}`;
+  return expression(`[(${start} | ${end}) - now | ceil, 0] | "PT\\(max)S"`);
+}
+
+function resultJq(field: Field, path: string, origin: Origin, zone: string): string {
+  if (origin !== 'sql') {
+    const steps = path.split('.').filter((step) => step !== '');
+    const members = steps.map((step) => `[${/^\d+$/.test(step) ? step : JSON.stringify(step)}]`);
+    return storedJq(field, `.${members.join('')}`, origin, zone);
+  }
+  const rows = '.results[0].rows';
+  const cell = `${rows}[0] // {} | ${SQL_ROW} | ."${sqlName(path)}"`;
+  return storedJq(field, field.type === 'list' ? rows : cell, origin, zone);
+}
+
+/** By key, the expressions that take the fields from the result of a call or a signal. */
+export function resultsJq(results: Results, origin: Origin, scope: Scope): Record<string, string> {
+  return mapValues(results, (path, key) => {
+    const field = ownField(scope, key);
+    return field ? resultJq(field, path, origin, scope.process.zone) : 'null';
+  });
+}
+
+export const originOf = ({ type }: Action): Origin => (type === 'sql' ? 'sql' : 'service');
+
+function argumentsOf(action: Action, reader: Reader): Members {
+  const value = (template: string) => valueOf(template, reader);
+  const text = (template: string) => textOf(template, reader);
+  switch (action.type) {
+    case 'worker':
+      return mapValues(action.values, value);
+    case 'service': {
+      const { method, path, values } = action;
+      const place = method === 'get' || method === 'delete' ? 'query' : 'body';
+      return {
+        method,
+        ...(path !== '' && { path: textOf(path, reader, '@uri') }),
+        ...(Object.keys(values).length > 0 && { [place]: mapValues(values, value) }),
+      };
+    }
+    case 'sql': {
+      // No field becomes part of the statement's text.
+      const sql = escaped(action.sql);
+      const parameters = action.parameters.map(value);
+      return { statements: [{ sql, ...(parameters.length > 0 && { parameters }) }] };
+    }
+    case 'mail': {
+      const list = action.table === undefined ? undefined : fieldAt(reader.records, action.table);
+      const columns = list?.columns
+        ?.filter(({ type }) => type !== 'list' && type !== 'file')
+        .map(({ key, label, currency }) => ({
+          field: key,
+          title: escaped(label),
+          ...(currency && { currency }),
+        }));
+      return {
+        to: action.to.split(',').map((address) => text(address.trim())),
+        subject: text(action.subject),
+        text: text(action.text),
+        ...(columns && { table: { rows: value(`{${action.table}}`), columns } }),
+      };
+    }
+  }
+}
+
+export function stepCall({ action, undo, results }: Step, scope: Scope): Members {
+  const reader = readerOf(scope.records);
+
+  // The arguments of an undo are computed before the record has the result of its step.
+  const received = resultsJq(results, originOf(action), scope);
+  const undoReader: Reader = {
+    ...reader,
+    jq(ref) {
+      const key = Object.keys(received).find((each) => ref === `${scope.record}.${each}`);
+      return key ? `(${withDefinitions(`$output | ${received[key]}`)})` : reader.jq(ref);
+    },
+  };
+  const pawl = {
+    ...(undo && { compensate: { call: undo.call, with: argumentsOf(undo, undoReader) } }),
+    ...(action.type === 'mail' && { atMostOnce: false }),
+  };
+  return {
+    call: action.call,
+    with: argumentsOf(action, reader),
+    ...(Object.keys(pawl).length > 0 && { metadata: { pawl } }),
+  };
+}
+
+const editedFields = ({ fields }: Ask, scope: Scope) =>
+  fields.flatMap((key) => ownField(scope, key) ?? []);
+
+function formOf(block: Block & Ask, shown: Members, scope: Scope): Members {
+  const form = formSchema(editedFields(block, scope));
+  const properties = { ...shown, ...form.properties };
+  const answers = block.branches.filter((branch) => branch.on === 'answer');
+  if (answers.length === 0) return { ...form, properties };
+
+  const requiredFor = (chosen: typeof answers, required: string[]) => {
+    const labels = chosen.map(({ label }) => label);
+    const isEmpty = labels.length === 0 || required.length === 0;
+    return isEmpty ? [] : [{ if: whenOneOf('answer', labels), then: { required } }];
+  };
+  const continuing = answers.filter(({ exit }) => !exit);
+  const explained = answers.filter(({ needsReason }) => needsReason);
+  // Nobody has to complete a form in order to reject it.
+  const isAlwaysRequired = continuing.length === answers.length;
+  const allOf = [
+    ...(form.allOf ?? []),
+    ...requiredFor(isAlwaysRequired ? [] : continuing, form.required),
+    ...requiredFor(explained, ['reason']),
+  ];
+  const oneOf = answers.map(({ label }) => ({ const: label, title: label }));
+  return {
+    type: 'object',
+    required: ['answer', ...(isAlwaysRequired ? form.required : [])],
+    properties: {
+      ...properties,
+      answer: { 'x-buttons': true, oneOf },
+      ...(explained.length > 0 && { reason: { title: 'Reason', type: 'string', pattern: '\\S' } }),
+    },
+    ...(allOf.length > 0 && { allOf }),
+  };
+}
+
+function exceptOf({ except }: Ask, { process, records }: Scope): unknown {
+  // A scheduled run has no requester.
+  const starter = except.includes('requester') && !process.schedule ? [STARTER] : [];
+  const earlier = except.flatMap((id) =>
+    [...records.keys()].map((name) => `${name}.${id}.by`).filter((ref) => fieldAt(records, ref)),
+  );
+  if (earlier.length === 0) return starter.length > 0 ? starter.map(expression) : undefined;
+  // An earlier block may have been skipped.
+  const names = [...starter, ...earlier.map((ref) => `($context.${ref} // empty)`)];
+  return expression(`[${names.join(', ')}]`);
+}
+
+export function askCall(block: Block & Ask, scope: Scope): Members {
+  const reader = readerOf(scope.records);
+  const texts = (templates: string[]) => templates.map((each) => textOf(each, reader));
+  const users = [...(block.requester ? [expression(STARTER)] : []), ...texts(block.users)];
+  const except = exceptOf(block, scope);
+
+  const shown: Members = {};
+  const defaults: Members = {};
+  for (const ref of block.show) {
+    const field = fieldAt(scope.records, ref);
+    if (!field || block.fields.some((key) => ref === `${scope.record}.${key}`)) continue;
+    const name = ref.replace(`${REQUEST}.`, '').replaceAll('.', '_');
+    shown[name] = { ...shownSchema(field), readOnly: true };
+    defaults[name] = expression(reader.jq(ref));
+  }
+  for (const { key, columns } of editedFields(block, scope)) {
+    const asked = columns?.filter(isAsked).map((column) => column.key);
+    const rows = asked ? ` // [] | map({${asked.join(', ')}})` : '';
+    defaults[key] = expression(`$context.${scope.record}.${key}${rows}`);
+  }
+
+  return {
+    call: 'pawl.human',
+    with: {
+      title: textOf(block.subject || block.title, reader),
+      ...(users.length > 0 && { users }),
+      ...(block.groups.length > 0 && { groups: texts(block.groups) }),
+      ...(except !== undefined && { except }),
+      form: formOf(block, shown, scope),
+      ...(Object.keys(defaults).length > 0 && { defaults }),
+    },
+  };
+}
+
+/** By key, the expressions that take the fields from a completed form. */
+export function enteredJq(block: Ask, scope: Scope): Record<string, string> {
+  const entered = editedFields(block, scope).map((field) => {
+    const source = `.value.${field.key}`;
+    const stored = storedJq(field, source, 'form', scope.process.zone);
+    const kept = `if ${source} == null then $context.${scope.record}.${field.key} else ${stored} end`;
+    return [field.key, isRequired(field) ? kept : stored] as const;
+  });
+  return Object.fromEntries(entered);
+}

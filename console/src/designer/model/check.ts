@@ -1,0 +1,450 @@
+// The mistakes that show only in the tree: an incomplete block, or a record that would be wrong.
+// What a definition does is the linter's business.
+import { FormulaError, formulaJq, inputsOf } from './formula';
+import {
+  DONE,
+  isAsked,
+  isComputed,
+  isNumeric,
+  REQUEST,
+  type Action,
+  type Block,
+  type Branch,
+  type Condition,
+  type Field,
+  type Process,
+  type Ref,
+  type Template,
+  type Time,
+} from './process';
+import { computedInOrder, dependentsOf, isRequired } from './record';
+import { stageOf } from './stages';
+import {
+  allBlocks,
+  endingsOf,
+  fieldAt,
+  hasAnswer,
+  ownBlocks,
+  placesOf,
+  recordsOf,
+  writtenBy,
+  type Place,
+  type Records,
+} from './tree';
+import { cellOf, covers, literalOf, onlyRef, refsIn } from './values';
+
+export interface Mistake {
+  /** Undefined for the request's fields and settings. */
+  block?: string;
+  message: string;
+  /** The process can be deployed with it. */
+  isWarning?: boolean;
+}
+
+type Report = (message: string) => void;
+
+/** The fields that have a value on every path. */
+type Filled = ReadonlySet<Ref>;
+
+interface Checker {
+  process: Process;
+  records: Records;
+  places: Map<string, Place>;
+  mistakes: Mistake[];
+  /** By block, the fields that it reads. */
+  reads: Map<string, Set<Ref>>;
+}
+
+/** A block while it is checked. */
+interface At extends Pick<Place, 'records'> {
+  checker: Checker;
+  report: Report;
+  reads: Set<Ref>;
+}
+
+const isBlank = (text: string) => text.trim() === '';
+const repeated = (texts: string[]) => texts.find((text, at) => texts.indexOf(text) < at);
+
+function checkTable(field: Field, fields: Field[], report: Report): void {
+  if (!field.table) return;
+  const { inputs, rows, otherwise } = field.table;
+  const columns = inputs.flatMap((input) => fields.find(({ key }) => key === input) ?? []);
+  if (columns.length < inputs.length) return report('Its table uses a field that was removed.');
+  if (inputs.length === 0) return report('Choose the fields on which its table depends.');
+
+  const parsed = rows.map(({ cells }) => columns.map((each, at) => cellOf(each, cells[at] ?? '')));
+  parsed.forEach((cells, index) => {
+    const wrong = columns[cells.indexOf(undefined)];
+    if (wrong) return report(`In row ${index + 1}, the cell for ${wrong.label} cannot be read.`);
+    const earlier = parsed
+      .slice(0, index)
+      .findIndex((row) => row.every((cell, at) => cell && cells[at] && covers(cell, cells[at])));
+    if (earlier >= 0)
+      report(`Row ${index + 1} never applies, because row ${earlier + 1} covers it.`);
+  });
+  [...rows.map(({ value }) => value), otherwise].forEach((value, index) => {
+    if (isBlank(value) || literalOf(field, value) === undefined)
+      report(`Give ${index < rows.length ? `row ${index + 1}` : '"Otherwise"'} a valid result.`);
+  });
+}
+
+function checkFields(fields: Field[], zone: string, outer: Report): void {
+  const twice = repeated(fields.map(({ label }) => label.toLowerCase()));
+  if (twice !== undefined) outer(`Two fields are named "${twice}".`);
+
+  const ordered = computedInOrder(fields);
+  for (const field of fields) {
+    const report = (message: string) => outer(`${field.label}: ${message}`);
+    const { type, min = -Infinity, max = Infinity, askIf } = field;
+    if (type === 'choice' && !field.options?.length) report('List its options.');
+    if (type === 'list' && !field.columns?.length) report('Add its columns.');
+    if (type === 'money' && !/^[A-Z]{3}$/.test(field.currency ?? ''))
+      report('Enter its currency as three letters, such as EUR.');
+    if (min > max) report('Its minimum is above its maximum.');
+
+    const other = fields.find(({ key }) => key === askIf?.key);
+    if (askIf && (!other || literalOf(other, askIf.value) === undefined))
+      report('It is asked for on a condition that never holds.');
+    if (isComputed(field) && !ordered.includes(field)) report('It is computed from itself.');
+    try {
+      if (field.formula !== undefined) formulaJq(field, fields, zone);
+    } catch (error) {
+      if (!(error instanceof FormulaError)) throw error;
+      report(error.message);
+    }
+    checkTable(field, fields, report);
+    checkFields(field.columns ?? [], zone, report);
+  }
+}
+
+/** Adds fields of a record, and those that can then be computed. */
+function filling(filled: Filled, record: string, keys: string[], records: Records): Filled {
+  const fields = records.get(record) ?? [];
+  const all = new Set([...filled, ...keys.map((key) => `${record}.${key}`)]);
+  for (const field of computedInOrder(fields))
+    if (inputsOf(field, fields).every((key) => all.has(`${record}.${key}`)))
+      all.add(`${record}.${field.key}`);
+  return all;
+}
+
+/** An optional list is empty rather than missing. */
+const givesValue = (field: Field) => isRequired(field) || field.type === 'list';
+
+function opened(filled: Filled, record: string, records: Records): Filled {
+  const asked = records.get(record)?.filter((field) => isAsked(field) && givesValue(field)) ?? [];
+  const keys = asked.map(({ key }) => key);
+  return filling(filled, record, keys, records);
+}
+
+const isInReach = (ref: Ref, { records }: At) => records.includes(ref.slice(0, ref.indexOf('.')));
+
+function reach(ref: Ref, at: At): Field | undefined {
+  const field = fieldAt(at.checker.records, ref);
+  at.reads.add(ref);
+  if (!field) at.report('It uses a field or an answer that was removed.');
+  else if (!isInReach(ref, at))
+    at.report(`${field.label} belongs to an item, so it can be used only inside that loop.`);
+  return field;
+}
+
+function need(ref: Ref, filled: Filled, at: At): Field | undefined {
+  const field = reach(ref, at);
+  if (field && !filled.has(ref) && isInReach(ref, at))
+    at.report(`${field.label} may be empty here. Fill it earlier, or test that it is not empty.`);
+  return field;
+}
+
+/** A field that is optional, or an answer, may be empty in a text or an argument. */
+function checkTemplate(template: Template, filled: Filled, at: At, isText = true): void {
+  for (const ref of refsIn(template)) {
+    const known = fieldAt(at.checker.records, ref);
+    const mayBeEmpty = known && (!isRequired(known) || known.key.includes('.'));
+    const field = mayBeEmpty ? reach(ref, at) : need(ref, filled, at);
+    if (field?.type === 'list' && (isText || !onlyRef(template)))
+      at.report(
+        `${field.label} is a list, which cannot be part of a text. A mail can show it as a table.`,
+      );
+  }
+  const unknown = /\{([^{}"]+)\}/.exec(template.replace(/\{\w+(\.\w+)+\}/g, ''))?.[1];
+  if (unknown !== undefined) at.report(`There is no field named "${unknown}".`);
+  if (!isText && /\}\s*[*+/]\s*[{\d]/.test(template))
+    at.report('A value is not calculated. Add a field with a formula, and use that.');
+}
+
+function checkNames(templates: Template[], filled: Filled, at: At): void {
+  for (const ref of templates.flatMap(refsIn)) need(ref, filled, at);
+}
+
+function checkValue(field: Field, value: Template, filled: Filled, at: At): void {
+  const ref = onlyRef(value);
+  const other = ref ? need(ref, filled, at) : undefined;
+  const kindOf = (each: Field) =>
+    isNumeric(each) ? 'number' : /date|boolean|list|file/.exec(each.type)?.[0];
+  if (other && kindOf(other) !== kindOf(field))
+    at.report(`${field.label} and ${other.label} have different types.`);
+  else if (other?.currency && field.currency && other.currency !== field.currency)
+    at.report(`It mixes ${field.currency} and ${other.currency}.`);
+  else if (!ref && (isBlank(value) || literalOf(field, value) === undefined))
+    at.report(`Enter a valid value for ${field.label}.`);
+}
+
+/** Returns what is filled where the condition holds. */
+function checkCondition({ any, tests }: Condition, before: Filled, at: At): Filled {
+  if (tests.length === 0) at.report('A case has no condition.');
+  const known = tests.filter(({ is }) => is === 'filled' && (!any || tests.length === 1));
+  const filled = new Set([...before, ...known.map(({ field }) => field)]);
+  for (const { field: ref, is, value } of tests) {
+    // An answer that was never given is simply not the one that is asked for.
+    const isSafe = is === 'empty' || is === 'filled' || is === '=';
+    const field = isSafe ? reach(ref, at) : need(ref, filled, at);
+    if (field && is !== 'empty' && is !== 'filled') checkValue(field, value, filled, at);
+  }
+  return filled;
+}
+
+function checkTime({ amount, from }: Time, filled: Filled, at: At): void {
+  if (from) need(from, filled, at);
+  if (!Number.isInteger(amount) || (!from && amount < 1))
+    at.report('Enter a whole, positive time.');
+}
+
+function checkAction(action: Action, filled: Filled, at: At): void {
+  if (!/^[\w-]+(\.[\w-]+)*$/.test(action.call)) at.report('Choose what it calls.');
+  const values =
+    action.type === 'sql' ? action.parameters : action.type === 'mail' ? [] : action.values;
+  for (const value of Object.values(values)) checkTemplate(value, filled, at, false);
+
+  if (action.type === 'service') {
+    if (!/^(\/[^\s#\\]*)?$/.test(action.path)) at.report('Begin the path with /, without spaces.');
+    checkNames([action.path], filled, at);
+    checkTemplate(action.path, filled, at);
+  } else if (action.type === 'sql') {
+    if (isBlank(action.sql)) at.report('Enter the statement.');
+  } else if (action.type === 'mail') {
+    if (isBlank(action.to) || isBlank(action.subject))
+      at.report('Enter a recipient and a subject.');
+    else if (action.to.split(',').some((each) => !/@|\{/.test(each)))
+      at.report('A recipient is not an email address.');
+    checkNames([action.to], filled, at);
+    for (const text of [action.to, action.subject, action.text]) checkTemplate(text, filled, at);
+    if (action.table) need(action.table, filled, at);
+  }
+}
+
+function checkSettings(block: Block, filled: Filled, at: At): void {
+  const { process, records, places } = at.checker;
+  const record = at.records.at(-1) ?? REQUEST;
+  for (const key of writtenBy(block)) {
+    const field = fieldAt(records, `${record}.${key}`);
+    if (!field && block.kind === 'each') at.report('Choose a list of this request or item.');
+    else if (!field) at.report('It changes a field that is not part of its request or item.');
+    else if (isComputed(field)) at.report(`${field.label} is computed, so it cannot be changed.`);
+    else if (block.kind === 'set') checkValue(field, block.values[key] ?? '', filled, at);
+    else if (block.kind === 'ask' && filled.has(`${record}.${key}.outcome`))
+      at.report(`Editing ${field.label} after its loop would discard the results of its items.`);
+  }
+  if (block.kind === 'ask') {
+    if (!block.requester && block.groups.length + block.users.length === 0)
+      at.report('Choose who gets this task.');
+    if (block.requester && process.schedule) at.report('A scheduled run has no requester.');
+    if (block.requester && block.except.includes('requester'))
+      at.report('The task is for the requester, who may not answer it.');
+    if (block.except.some((id) => id !== 'requester' && !places.has(id)))
+      at.report('It excludes the person from a block that was removed.');
+    checkNames([...block.groups, ...block.users], filled, at);
+    checkTemplate(block.subject, filled, at);
+    for (const ref of block.show) reach(ref, at);
+  } else if (block.kind === 'step') {
+    checkAction(block.action, filled, at);
+    // An undo can read the result of its step, but not yet what is computed from it.
+    const received = writtenBy(block).map((key) => `${record}.${key}`);
+    const sure = received.filter((ref) => !fieldAt(records, ref)?.optional);
+    if (block.undo) checkAction(block.undo, new Set([...filled, ...sure]), at);
+  } else if (block.kind === 'set') {
+    for (const value of Object.values(block.values)) checkTemplate(value, filled, at, false);
+  } else if (block.kind === 'each') {
+    const inner = allBlocks([block]).flatMap(({ branches }) => branches);
+    if (fieldAt(records, `${record}.${block.list}`)) need(`${record}.${block.list}`, filled, at);
+    if ((block.atATime ?? 1) > 1 && inner.some(({ on }) => on === 'signal'))
+      at.report('Items that wait for an event must run one at a time.');
+  }
+
+  const labels = endingsOf(block).map(({ label }) => label);
+  if (labels.some(isBlank)) at.report('Name each answer and exit.');
+  const isDecided = block.kind === 'wait' || block.branches.some(({ on }) => on === 'answer');
+  const twice = repeated(isDecided ? labels : [DONE, ...labels]);
+  if (twice) at.report(`Two answers or exits are named "${twice}".`);
+}
+
+function checkExit({ exit }: Branch, targets: Block[], filled: Filled, at: At): void {
+  if (!exit) return;
+  if (exit.kind !== 'back') {
+    if (isBlank(exit.outcome)) at.report('Enter the outcome of each exit.');
+    return checkTemplate(exit.outcome, filled, at);
+  }
+  if (!targets.some(({ id }) => id === exit.to))
+    at.report('It can send back only to an earlier block of the same request or item.');
+  if (exit.correct && at.checker.process.schedule)
+    at.report('A scheduled run has no requester who could correct it.');
+  const fields = exit.correct?.map((key) => reach(`${at.records.at(-1)}.${key}`, at)) ?? [];
+  if (fields.some((field) => field && isComputed(field)))
+    at.report('The requester cannot correct a computed field.');
+}
+
+/** Timing must not change the record, so no branch may touch what another one writes. */
+function checkSiblings(lists: Block[][], at: At): void {
+  const record = at.records.at(-1) ?? REQUEST;
+  const fields = at.checker.records.get(record) ?? [];
+  const uses = lists.map((list) => {
+    const own = ownBlocks(list);
+    const corrected = own.flatMap(({ branches }) =>
+      branches.flatMap(({ exit }) =>
+        exit?.kind === 'back' && own.some(({ id }) => id === exit.to) ? (exit.correct ?? []) : [],
+      ),
+    );
+    const written = [...own.flatMap(writtenBy), ...corrected];
+    const answers = fields.filter(({ key }) => own.some(({ id }) => key.startsWith(`${id}.`)));
+    const changed = [...dependentsOf(fields, written), ...answers].map(({ key }) => key);
+    const reads = allBlocks(list).flatMap(({ id }) => [...(at.checker.reads.get(id) ?? [])]);
+    return { written, changed: [...written, ...changed], reads };
+  });
+  for (const { key, label } of fields) {
+    const conflicts = uses.some((one) =>
+      uses.some(
+        (other) =>
+          other !== one &&
+          one.changed.includes(key) &&
+          (other.written.includes(key) || other.reads.includes(`${record}.${key}`)),
+      ),
+    );
+    if (conflicts) at.report(`One branch changes ${label} while another one uses it.`);
+  }
+}
+
+function checkStage(stage: Block[], { mistakes }: Checker): void {
+  for (const block of allBlocks(stage)) {
+    const report = (message: string) => mistakes.push({ block: block.id, message });
+    if (block.kind === 'each' && block.final)
+      report('Its items cannot be final, because the request can be sent back to before them.');
+    if (block.kind !== 'step' || block.undo || block.mayRepeat) continue;
+    const { action } = block;
+    const isRead =
+      (action.type === 'service' && action.method === 'get') ||
+      (action.type === 'sql' && /^\s*select\b/i.test(action.sql));
+    if (!isRead) report('It runs again after "Send back". Give it an undo, or allow it to repeat.');
+  }
+}
+
+const common = (paths: Filled[]): Filled | undefined =>
+  paths.length === 0
+    ? undefined
+    : new Set([...(paths[0] ?? [])].filter((ref) => paths.every((path) => path.has(ref))));
+
+/** Returns what is filled after the block, or undefined if every path leaves by an exit. */
+function checkBlock(block: Block, before: Filled, checker: Checker): Filled | undefined {
+  const { records } = checker;
+  const place = checker.places.get(block.id) as Place;
+  const record = place.records.at(-1) ?? REQUEST;
+  const report = (message: string) => void checker.mistakes.push({ block: block.id, message });
+  const at: At = { checker, records: place.records, report, reads: new Set() };
+  checker.reads.set(block.id, at.reads);
+
+  const answered = hasAnswer(block) ? [`${block.id}.answer`] : [];
+  const storing = (keys: string[], more: string[] = []) => {
+    const given = keys.filter((key) => {
+      const field = fieldAt(records, `${record}.${key}`);
+      return field && (block.kind === 'set' || givesValue(field));
+    });
+    return filling(before, record, [...given, ...answered, ...more], records);
+  };
+  const by = block.kind === 'ask' ? [`${block.id}.by`] : [];
+  const done = storing(block.kind === 'wait' || block.kind === 'group' ? [] : writtenBy(block), by);
+  if (!block.custom) checkSettings(block, before, at);
+
+  const ends = block.branches.map((branch) => {
+    let filled = storing([]);
+    if (branch.on === 'case') filled = checkCondition(branch.when, before, at);
+    else if (branch.on === 'answer') filled = branch.exit ? storing([], by) : done;
+    else if (branch.on === 'signal') filled = storing(Object.keys(branch.results ?? {}));
+    else if (block.kind === 'each') filled = opened(before, block.id, records);
+    if ('time' in branch) checkTime(branch.time, before, at);
+    if (branch.on === 'signal' && !/^[\w-]+(\.[\w-]+)*$/.test(branch.signal))
+      report('Name the event with letters, digits, dots and hyphens.');
+    if (branch.on === 'reminder' && branch.blocks.length === 0)
+      report('Its reminder does nothing.');
+
+    const end = checkList(branch.blocks, filled, checker);
+    if (!end && branch.exit) report(`The exit of "${branch.label}" is never reached.`);
+    checkExit(branch, place.targets, end ?? filled, at);
+    return { on: branch.on, filled: branch.exit ? undefined : end };
+  });
+
+  const concurrent = block.branches.filter(({ on }) => on === 'body' || on === 'reminder');
+  checkSiblings(
+    concurrent.map(({ blocks }) => blocks),
+    at,
+  );
+
+  if (block.kind === 'each') return new Set([...before, `${record}.${block.list}.outcome`]);
+  const paths = ends.flatMap(({ on, filled }) => (on !== 'reminder' && filled ? [filled] : []));
+  if (block.kind === 'parallel') {
+    const all = new Set([before, ...paths].flatMap((path) => [...path]));
+    return paths.length < ends.length ? undefined : filling(all, record, [], records);
+  }
+  const isDecided = ends.some(({ on }) => on === 'answer');
+  const hasOwnPath = !isDecided && !['choice', 'wait', 'group'].includes(block.kind);
+  return common(hasOwnPath ? [done, ...paths] : paths);
+}
+
+function checkList(blocks: Block[], before: Filled, checker: Checker): Filled | undefined {
+  const exits = ownBlocks(blocks).flatMap(({ branches }) => branches.map(({ exit }) => exit));
+  const targets = new Set(exits.map((exit) => exit?.kind === 'back' && exit.to));
+  let filled: Filled | undefined = before;
+  for (const [index, block] of blocks.entries()) {
+    if (!filled) {
+      const message = 'It never runs, because every path before it ends or goes back.';
+      checker.mistakes.push({ block: block.id, message });
+      return undefined;
+    }
+    if (targets.has(block.id)) checkStage(stageOf(blocks.slice(index)), checker);
+    filled = checkBlock(block, filled, checker);
+  }
+  return filled;
+}
+
+/** Every answer is stored and tested, so the linter cannot see that two have the same effect. */
+function ignoredAnswers({ places, reads }: Checker, read: Set<Ref>): Mistake[] {
+  const isRead = (ref: Ref) => read.has(ref) || [...reads.values()].some((each) => each.has(ref));
+  return [...places.values()].flatMap(({ block, records }) => {
+    const [one, other] = endingsOf(block).filter(
+      ({ blocks, exit }) => blocks.length === 0 && !exit,
+    );
+    if (one?.on !== 'answer' || !other || isRead(`${records.at(-1)}.${block.id}.answer`)) return [];
+    const message = `The same happens after "${other.label}" as after "${one.label}". Choose under "Then" how one of them ends.`;
+    return { block: block.id, message, isWarning: true };
+  });
+}
+
+export function mistakesOf(process: Process): Mistake[] {
+  const { fields, request } = process;
+  const records = recordsOf(process);
+  const mistakes: Mistake[] = [];
+  const checker = { process, records, places: placesOf(process), mistakes, reads: new Map() };
+  const report = (message: string) => void mistakes.push({ message });
+  const at: At = { checker, records: [REQUEST], report, reads: new Set() };
+  checkFields(fields, process.zone, report);
+
+  const needed = fields.find((field) => isAsked(field) && isRequired(field));
+  if (process.schedule && needed)
+    report(`A scheduled run has no start form, so ${needed.label} must be filled in later.`);
+  for (const ref of refsIn(request?.title ?? ''))
+    if (!fields.some((field) => ref === `${REQUEST}.${field.key}` && isAsked(field)))
+      report('The title of a request can use only the fields of the start form.');
+
+  const start = opened(new Set(), REQUEST, records);
+  checkTemplate(request?.title ?? '', start, at);
+  const end = checkList(process.blocks, start, checker);
+  if (end) checkTemplate(process.outcome, end, at);
+  mistakes.push(...ignoredAnswers(checker, at.reads));
+  return [...new Map(mistakes.map((each) => [`${each.block} ${each.message}`, each])).values()];
+}

@@ -1,0 +1,251 @@
+import { expect, test } from 'vitest';
+import { parseSource } from '../edit/source';
+import { mistakesOf } from './check';
+import {
+  after,
+  answer,
+  back,
+  choice,
+  each,
+  EMAIL,
+  field,
+  finish,
+  first,
+  gives,
+  later,
+  lookup,
+  mail,
+  otherwise,
+  parallel,
+  person,
+  processOf,
+  refused,
+  request,
+  service,
+  signal,
+  stop,
+  update,
+  when,
+} from './models/kit';
+import type { Block, Field } from './process';
+import { definitionOf, findingsOf, verdictsOf } from './proof/engine';
+import { read } from './read';
+import { render } from './text';
+import { allBlocks } from './tree';
+import { write } from './write';
+
+const FIELDS: Field[] = [
+  EMAIL,
+  field('price', 'money'),
+  field('dollars', 'money', { currency: 'USD' }),
+  field('gross', 'money', { formula: 'price * 1.19' }),
+  field('lines', 'list', { columns: [field('item')] }),
+  later('limit', 'money'),
+];
+const designOf = (...blocks: Block[]) => processOf(FIELDS, blocks, 'Done');
+const approval = (id: string, to?: string) =>
+  person(id, {}, answer('Yes'), answer('No', to ? back(to) : stop('No')));
+const sending = (values: object) => service('send', { action: request('x', values) });
+const setting = (id: string) => update(id, { price: '1' });
+
+test.each<[string, Block[]]>([
+  ['limit may be empty here', [choice('c', when('limit < 5', mail('m', 'Hi')))]],
+  [
+    'limit may be empty here',
+    [choice('c', when('price > 5', lookup('l', ['limit']))), sending({ a: '{request.limit}' })],
+  ],
+  [
+    'limit may be empty here',
+    [lookup('l', ['limit'], refused()), sending({ a: '{request.limit}' })],
+  ],
+  ['mixes EUR and USD', [choice('c', when('price > {request.dollars}', mail('m', 'Hi')))]],
+  ['valid value for price', [choice('c', when('price > 1,000', mail('m', 'Hi')))]],
+  ['A value is not calculated', [sending({ a: '{request.price} * {request.price}' })]],
+  ['lines is a list', [mail('m', 'We need {request.lines}')]],
+  ['no field named "Prize"', [mail('m', 'It costs {Prize}')]],
+  ['was removed', [mail('m', '{request.gone}')]],
+  ['only inside that loop', [each('e', 'lines', service('s')), mail('m', '{e.item}')]],
+  ['not part of its request or item', [each('e', 'lines', setting('s'))]],
+  ['gross is computed', [update('u', { gross: '1' })]],
+  ['changes price while', [parallel('p', [setting('a')], [service('s')], [setting('b')])]],
+  ['changes gross while', [parallel('p', [setting('a')], [mail('m', '{request.gross}')])]],
+  ['runs again after "Send back"', [service('s'), approval('a', 's')]],
+  ['only to an earlier block', [approval('a', 'b'), approval('b')]],
+  ['only to an earlier block', [approval('a'), each('e', 'lines', approval('b', 'a'))]],
+  [
+    'cannot be final',
+    [{ ...each('e', 'lines', approval('i')), final: true } as Block, approval('a', 'e')],
+  ],
+  [
+    'must run one at a time',
+    [{ ...each('e', 'lines', first('w', signal('x', {}), after('1 days'))), atATime: 2 } as Block],
+  ],
+  ['never runs', [choice('c', when('price > 5', stop('A')), otherwise(finish('B'))), service('s')]],
+  ['Two answers or exits', [person('a', {}, answer('Yes'), answer('Yes', stop('No')))]],
+  [
+    'would discard the results',
+    [each('e', 'lines', service('s')), person('f', { fields: ['lines'] })],
+  ],
+])('a design error: %s', (message, blocks) => {
+  const messages = mistakesOf(designOf(...blocks)).map((mistake) => mistake.message);
+  expect(messages).toEqual([expect.stringContaining(message)]);
+});
+
+test('a scheduled process has no start form, and excludes no requester', () => {
+  const schedule = { every: 'day', at: '08:00', day: 1 } as const;
+  const blocks = [person('a', { except: ['requester'] })];
+  expect(mistakesOf({ ...designOf(...blocks), schedule })[0]?.message).toContain('no start form');
+  const definition = definitionOf({ ...processOf([], blocks, 'Done'), schedule });
+  expect(render(definition)).not.toContain('startedBy');
+  expect(findingsOf([definition])).toEqual([]);
+});
+
+test('the linter finds a case that an earlier one covers', () => {
+  const cases = [when('price > 1000', approval('a')), when('price > 10000', approval('b'))];
+  const findings = findingsOf([definitionOf(designOf(choice('c', ...cases)))]);
+  expect(findings).toMatchObject([{ reason: 'covered-case' }]);
+});
+
+test('answers with the same effect get a warning, unless a later block reads the answer', () => {
+  const ignored = person('a', {}, answer('Yes'), answer('No'));
+  const late = person('a', {}, answer('Yes'), answer('No', stop('No')), after('1 days'));
+  for (const block of [ignored, late]) {
+    expect(mistakesOf(designOf(block, service('pay')))).toMatchObject([
+      { block: 'a', isWarning: true },
+    ]);
+    const paying = choice('c', when('a.answer = Yes', service('pay')));
+    expect(mistakesOf(designOf(block, paying))).toEqual([]);
+  }
+});
+
+test('rows of a database may have nulls, decimals as text and other spellings', () => {
+  const columns = [field('unitPrice', 'money'), field('note', 'text', { optional: true })];
+  const fields = [
+    field('rows', 'list', { columns, later: true }),
+    field('total', 'money', { formula: 'sum(rows.unitPrice)' }),
+  ];
+  const action = { type: 'sql' as const, call: 'sql.main', sql: 'select 1', parameters: [] };
+  const definition = definitionOf(
+    processOf(fields, [service('query', { action, results: { rows: '' } })], 'Done'),
+  );
+  const giving = (price: unknown) => ({
+    query: gives({
+      results: [{ rows: ['0.10', price].map((each) => ({ unit_price: each, note: null })) }],
+    }),
+  });
+  const rows = [0.1, 0.2].map((unitPrice) => ({ unitPrice, note: null }));
+  const scenarios = {
+    complete: {
+      input: {},
+      steps: giving('0.20'),
+      expect: { output: { rows, total: 0.3, outcome: 'Done' } },
+    },
+    incomplete: { input: {}, steps: giving(null), expect: { incident: 'query-result' } },
+  };
+  expect(verdictsOf([{ definition, scenarios }]).map(({ failures }) => failures)).toEqual([[], []]);
+});
+
+test('forms reject blanks and values beyond their limits, and texts stay texts', () => {
+  const fields = [
+    field('name'),
+    field('count', 'integer', { min: 1 }),
+    field('abroad', 'boolean'),
+    field('country', 'text', { askIf: { key: 'abroad', value: 'Yes' } }),
+  ];
+  const values = { text: '${ 1 } {request.name}', number: '5', code: '007' };
+  const steps = {
+    send: { with: { body: { text: '${ 1 } Ada', number: 5, code: '007' } }, output: {} },
+  };
+  const input = { name: 'Ada', count: 1, abroad: false };
+  const wrong = [{ name: ' ' }, { count: 0 }, { abroad: true }, { country: 'Chile' }];
+  const scenarios = {
+    valid: { input },
+    ...Object.fromEntries(
+      wrong.map((more, at) => [
+        at,
+        { input: { ...input, ...more }, expect: { error: 'validation' } },
+      ]),
+    ),
+  };
+  const verdicts = verdictsOf([
+    { definition: definitionOf(processOf(fields, [sending(values)], 'Done')), steps, scenarios },
+  ]);
+  expect(verdicts.map(({ failures }) => failures)).toEqual(Array(5).fill([]));
+});
+
+test('an error exit takes a refusal, but no conflict and no missing permission', () => {
+  const definition = definitionOf(
+    processOf([], [service('pay', {}, refused(stop('Refused')))], 'Done'),
+  );
+  const failing = (error: object, expect: object) => ({
+    input: {},
+    steps: { pay: { error: { type: 'communication', final: true, ...error } } },
+    expect,
+  });
+  const scenarios = {
+    refused: failing(
+      { status: 402 },
+      { output: { outcome: 'Refused', pay: { answer: 'Refused' } } },
+    ),
+    forbidden: failing({ status: 403 }, { incident: 'pay' }),
+    inDoubt: failing({ status: 409, effect: 'unknown' }, { incident: 'pay' }),
+  };
+  expect(verdictsOf([{ definition, scenarios }]).map(({ failures }) => failures)).toEqual([
+    [],
+    [],
+    [],
+  ]);
+});
+
+test('a deadline counts working days, or from a date, in the zone of the process', () => {
+  const waiting = (time: object) =>
+    definitionOf(
+      processOf(
+        [field('due', 'date')],
+        [first('w', { ...after('1 days'), time } as Block['branches'][0])],
+        'Done',
+      ),
+    );
+  const taking = (took: string) => ({
+    friday: { now: '2027-01-08T08:00:00Z', input: { due: '2027-01-12' }, expect: { took } },
+  });
+  const verdicts = verdictsOf([
+    { definition: waiting({ amount: 1, unit: 'working days' }), scenarios: taking('P3D') },
+    {
+      definition: waiting({ amount: -2, unit: 'hours', from: 'request.due' }),
+      scenarios: taking('P3DT22H'),
+    },
+    {
+      definition: waiting({ amount: -9, unit: 'days', from: 'request.due' }),
+      scenarios: taking('PT0S'),
+    },
+  ]);
+  expect(verdicts.map(({ failures }) => failures)).toEqual([[], [], []]);
+});
+
+test('only the block that was changed by hand becomes custom, and nothing is lost', () => {
+  const text = render(
+    definitionOf(designOf(choice('c', when('price > 5', service('a'), service('b'))))),
+  );
+  const edited = (from: string, to: string) => parseSource(text.replace(from, to)).value;
+
+  const changed = edited('path: /b', 'path: /other');
+  const process = read(changed);
+  expect(allBlocks(process?.blocks ?? []).map(({ custom }) => Boolean(custom))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+  expect(process && write(process, changed)).toEqual(changed);
+
+  const added = edited('    - c-block:', '    - mine: { wait: PT1S }\n    - c-block:');
+  expect(read(added)?.blocks.map(({ kind }) => kind)).toEqual(['custom', 'choice']);
+
+  const broken = [
+    ['format: 1', 'format: 2'],
+    ['request-result', 'result'],
+    ['branches: []', 'branches: 1'],
+    ['Europe/Berlin', 'Mars'],
+  ];
+  for (const [from = '', to = ''] of broken) expect(read(edited(from, to))).toBeUndefined();
+});

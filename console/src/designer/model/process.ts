@@ -1,0 +1,178 @@
+// A process as an analyst sees it: one record, and a tree of blocks. The tree is never stored.
+// `read` derives it from a definition, and `write` turns it into one.
+
+/** `RECORD.KEY`, where the record is `request` or the ID of a loop. */
+export type Ref = string;
+
+/** Text in which `{RECORD.KEY}` stands for the current value of a field. */
+export type Template = string;
+
+export const REQUEST = 'request';
+
+export const FIELD_TYPES = {
+  text: 'Text',
+  paragraph: 'Long text',
+  email: 'Email address',
+  integer: 'Whole number',
+  number: 'Number',
+  money: 'Money',
+  date: 'Date',
+  boolean: 'Yes or no',
+  choice: 'Choice',
+  file: 'File',
+  list: 'List',
+};
+export type FieldType = keyof typeof FIELD_TYPES;
+
+/** The first row whose cells all match decides. There is one cell for each input. */
+export interface Table {
+  inputs: string[];
+  rows: { cells: string[]; value: string }[];
+  otherwise: string;
+}
+
+export interface Field {
+  /** Stays the same when the label changes. */
+  key: string;
+  label: string;
+  type: FieldType;
+  currency?: string;
+  options?: string[];
+  /** The record of each item of a list. */
+  columns?: Field[];
+  /** The start form does not ask for it. */
+  later?: boolean;
+  optional?: boolean;
+  help?: string;
+  /** Bounds a number, the length of a text, or the number of items. */
+  min?: number;
+  max?: number;
+  /** A form asks for it only while another field of that form has this value. */
+  askIf?: { key: string; value: string };
+  formula?: string;
+  table?: Table;
+}
+
+export type Comparison = '=' | '!=' | '<' | '<=' | '>' | '>=' | 'empty' | 'filled';
+
+export interface Test {
+  field: Ref;
+  is: Comparison;
+  value: Template;
+}
+
+export interface Condition {
+  any?: boolean;
+  tests: Test[];
+}
+
+export interface Time {
+  amount: number;
+  unit: 'minutes' | 'hours' | 'days' | 'working days';
+  /** Counts from 09:00 on this date instead of from now. A negative amount is before it. */
+  from?: Ref;
+}
+
+/** Stop undoes the request or item and ends it. Finish ends it and keeps its effects. */
+export type Exit =
+  | { kind: 'stop' | 'finish'; outcome: Template }
+  /** The requester corrects the fields in `correct` before the block `to` runs again. */
+  | { kind: 'back'; to: string; correct?: string[] };
+
+/** By the key of a field in the block's own record, where its value is in a result. */
+export type Results = Record<string, string>;
+
+export type Trigger =
+  | { on: 'body' }
+  | { on: 'case'; when: Condition }
+  | { on: 'otherwise' }
+  | { on: 'answer'; needsReason?: boolean }
+  | { on: 'error'; status?: number }
+  | { on: 'time'; time: Time }
+  | { on: 'signal'; signal: string; results?: Results }
+  | { on: 'reminder'; time: Time };
+
+/** An exit belongs to a branch, so no block can follow one. */
+export type Branch = Trigger & { label: string; blocks: Block[]; exit?: Exit };
+
+export type Action = { call: string } & (
+  | { type: 'service'; method: string; path: Template; values: Record<string, Template> }
+  | { type: 'worker'; values: Record<string, Template> }
+  | { type: 'sql'; sql: string; parameters: Template[] }
+  | { type: 'mail'; to: Template; subject: Template; text: Template; table?: Ref }
+);
+
+export interface Ask {
+  kind: 'ask';
+  subject: Template;
+  groups: Template[];
+  users: Template[];
+  /** The task is for the person who made the request. */
+  requester?: boolean;
+  /** Who may not answer: `requester`, or the IDs of earlier blocks. */
+  except: string[];
+  show: Ref[];
+  /** The keys of the fields that the person can change. */
+  fields: string[];
+}
+
+export interface Step {
+  kind: 'step';
+  action: Action;
+  results: Results;
+  undo?: Action;
+  /** It may run again without an undo when the request is sent back. */
+  mayRepeat?: boolean;
+}
+
+export interface Each {
+  kind: 'each';
+  /** The key of a list in the block's own record. */
+  list: string;
+  atATime?: number;
+  /** A later Stop does not undo a finished item. */
+  final?: boolean;
+}
+
+type Settings =
+  | Ask
+  | Step
+  | Each
+  | { kind: 'set'; values: Record<string, Template> }
+  | { kind: 'choice' | 'parallel' | 'wait' | 'group' | 'custom' };
+
+export type Block = Settings & {
+  /** The name of its task, which stays the same when the title changes. */
+  id: string;
+  title: string;
+  branches: Branch[];
+  /** The task as someone has written it by hand. It is written back unchanged. */
+  custom?: Record<string, unknown>;
+};
+
+export interface Schedule {
+  every: 'hour' | 'day' | 'working day' | 'week' | 'month';
+  /** `HH:MM`; an hourly schedule uses only the minutes. */
+  at: string;
+  /** Of the week, from 0 for Sunday, or of the month, up to 28. */
+  day: number;
+}
+
+export interface Process {
+  fields: Field[];
+  blocks: Block[];
+  /** The outcome of a request that reaches the end. */
+  outcome: Template;
+  zone: string;
+  /** Offers the start form to employees. They see the fields with the keys in `sees`. */
+  request?: { title: Template; sees: string[]; hidesDecisions?: boolean; mayWithdraw?: boolean };
+  schedule?: Schedule;
+}
+
+/** The answer of a block that took none of its exits, and the outcome of such an item. */
+export const DONE = 'Done';
+
+export const isComputed = ({ formula, table }: Field) =>
+  formula !== undefined || table !== undefined;
+export const isAsked = (field: Field) => !field.later && !isComputed(field);
+export const isNumeric = ({ type }: Field) => ['integer', 'number', 'money'].includes(type);

@@ -1,0 +1,52 @@
+// Runs many definitions through one start of `pawl def lint` or `pawl def test`.
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pawlProgram } from '../../../diagram/samples';
+import type { Process } from '../process';
+import { render } from '../text';
+import { write } from '../write';
+
+export interface Trial {
+  definition: unknown;
+  steps?: Record<string, unknown>;
+  scenarios: Record<string, unknown>;
+}
+
+export interface Verdict {
+  /** The position of its trial. */
+  trial: number;
+  scenario: string;
+  failures: { text: string }[];
+  path: string[];
+}
+
+export const definitionOf = (process: Process, name = 'process') =>
+  write(process, { document: { dsl: '1.0.3', namespace: 'default', name, version: '1.0.0' } });
+
+function run<T>(words: string[], trials: Trial[]): (T & { trial: number })[] {
+  const folder = mkdtempSync(join(tmpdir(), 'pawl-model-'));
+  try {
+    trials.forEach(({ definition, ...rest }, at) => {
+      const scenarios = JSON.stringify({ definition: `${at}.yaml`, ...rest });
+      writeFileSync(join(folder, `${at}.yaml`), render(definition));
+      writeFileSync(join(folder, `${at}.test.yaml`), scenarios);
+    });
+    const options = { cwd: folder, encoding: 'utf8', maxBuffer: 1 << 28 } as const;
+    const { stdout, stderr } = spawnSync(pawlProgram(), [...words, '.', '-o', 'json'], options);
+    if (!stdout.startsWith('[') || stderr.includes('.yaml')) throw new Error(stderr + stdout);
+    const results = JSON.parse(stdout) as (T & { file: string })[];
+    return results.map((each) => ({ ...each, trial: Number(/\d+/.exec(each.file)) }));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+export const verdictsOf = (trials: Trial[]) => run<Verdict>(['def', 'test'], trials);
+
+export const findingsOf = (definitions: unknown[]) =>
+  run<{ severity: string; reason: string; text: string }>(
+    ['def', 'lint', '--pedantic'],
+    definitions.map((definition) => ({ definition, scenarios: {} })),
+  );

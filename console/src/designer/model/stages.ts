@@ -1,0 +1,80 @@
+// A stage is the run of blocks that repeats after "Send back". It follows from the exits, and is
+// not part of the tree.
+import type { Ask, Block, Branch, Field } from './process';
+import { hasAnswer, ownBlocks, writtenBy } from './tree';
+
+export interface Sender {
+  block: Block;
+  branch: Branch;
+  /** Names the exit, and the form in which the requester corrects. */
+  name: string;
+}
+
+export const senderName = (block: Block, branch: number) => `${block.id}-correction${branch}`;
+
+export function sendersTo(target: Block, blocks: Block[]): Sender[] {
+  return ownBlocks(blocks).flatMap((block) =>
+    block.branches.flatMap((branch, at) =>
+      branch.exit?.kind === 'back' && branch.exit.to === target.id
+        ? [{ block, branch, name: senderName(block, at) }]
+        : [],
+    ),
+  );
+}
+
+/** Returns the stage that the first block begins, if any. Overlapping stages widen to nest. */
+export function stageOf(list: Block[]): Block[] {
+  let length = 0;
+  for (const [index, target] of list.entries()) {
+    if (index > 0 && index >= length) break;
+    const last = list.findLastIndex(
+      (block, at) => at >= index && sendersTo(target, [block]).length > 0,
+    );
+    length = Math.max(length, last + 1);
+  }
+  return list.slice(0, length);
+}
+
+/** Returns the answers and results that must not count in the next round. */
+export function clearedBy(stage: Block[], all: Block[], fields: Field[]): string[] {
+  const inside = ownBlocks(stage);
+  const others = ownBlocks(all).filter((block) => !inside.includes(block));
+  const kept = [...others, ...inside.filter(({ kind }) => kind === 'ask' || kind === 'set')];
+  const results = fields.filter(
+    ({ key, later }) =>
+      later &&
+      inside.some((block) => block.kind !== 'each' && writtenBy(block).includes(key)) &&
+      !kept.some((block) => writtenBy(block).includes(key)),
+  );
+  return [...inside.filter(hasAnswer).map(({ id }) => id), ...results.map(({ key }) => key)];
+}
+
+export const CORRECTION_DAYS = 30;
+
+export function correctionOf(
+  { block, branch, name }: Sender,
+  record: string,
+  showsDecisions: boolean,
+): Block & Ask {
+  // The page of a request has the reason among its decisions.
+  const isShown = !showsDecisions && branch.on === 'answer' && branch.needsReason;
+  const stop = (outcome: string) => ({ blocks: [], exit: { kind: 'stop', outcome } as const });
+  const time = { amount: CORRECTION_DAYS, unit: 'days' } as const;
+  return {
+    kind: 'ask',
+    id: name.replace('-', '_'),
+    title: 'Correct your request',
+    subject: '',
+    requester: true,
+    users: [],
+    groups: [],
+    except: [],
+    show: isShown ? [`${record}.${block.id}.reason`] : [],
+    fields: (branch.exit?.kind === 'back' && branch.exit.correct) || [],
+    branches: [
+      { on: 'answer', label: 'Submit again', blocks: [] },
+      { on: 'answer', label: 'Give up', ...stop('Withdrawn') },
+      { on: 'time', time, label: 'No answer', ...stop('Not corrected in time') },
+    ],
+  };
+}

@@ -1,0 +1,177 @@
+// Templates, literals, conditions and decision tables as expressions.
+import {
+  isAsked,
+  isNumeric,
+  type Condition,
+  type Field,
+  type Ref,
+  type Table,
+  type Template,
+} from './process';
+import { fieldAt, type Records } from './tree';
+
+const PLACEHOLDER = /\{([a-z]\w*(?:\.[a-z]\w*)+)\}/;
+const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
+
+/** The texts are at even positions, and the references between them. */
+export const partsOf = (template: Template) => template.split(PLACEHOLDER);
+export const refsIn = (template: Template): Ref[] => partsOf(template).filter((_, at) => at % 2);
+
+/** Returns the field if the template is nothing else. */
+export function onlyRef(template: Template): Ref | undefined {
+  const [before, ref, after, more] = partsOf(template.trim());
+  return before === '' && after === '' && more === undefined ? ref : undefined;
+}
+
+/** Reads a typed value for a field. Returns undefined if the field cannot hold it. */
+export function literalOf(field: Field, typed: string): string | number | boolean | undefined {
+  const text = typed.trim();
+  if (isNumeric(field)) return NUMBER.test(text) ? Number(text) : undefined;
+  if (field.type === 'boolean') return /^(yes|no)$/i.test(text) ? /^y/i.test(text) : undefined;
+  if (field.type === 'choice')
+    return field.options?.find((option) => option.toLowerCase() === text.toLowerCase());
+  if (field.type === 'date') return /^\d{4}-\d\d-\d\d$/.test(text) ? text : undefined;
+  return field.type === 'list' || field.type === 'file' ? undefined : text;
+}
+
+/** How expressions reach the fields. */
+export interface Reader {
+  records: Records;
+  jq: (ref: Ref) => string;
+}
+
+export const readerOf = (records: Records): Reader => ({
+  records,
+  jq: (ref) => `$context.${ref}`,
+});
+
+/** Returns a filter that turns a value of the field into text for people. */
+export function displayJq(field?: Field): string {
+  const unlessEmpty = (jq: string) => `if . == null then "" else ${jq} end`;
+  switch (field?.type) {
+    case 'money':
+      return unlessEmpty(
+        '(if . < 0 then "-" else "" end) + (fabs * 100 | round | ' +
+          `"\\(. / 100 | floor).\\(. % 100 + 100 | tostring | .[1:]) ${field.currency ?? ''}")`,
+      );
+    case 'boolean':
+      return unlessEmpty('if . then "Yes" else "No" end');
+    case 'file':
+      return '.name // ""';
+    default:
+      return '. // "" | tostring';
+  }
+}
+
+/** Text that looks like an expression stays text. */
+export const escaped = (text: string) => text.replaceAll('${', () => '${ "${" }');
+
+/** Returns a string of a definition. */
+export function textOf(template: Template, { records, jq }: Reader, filter?: string): string {
+  return partsOf(template)
+    .map((part, at) =>
+      at % 2 ? `\${ ${jq(part)} | ${filter ?? displayJq(fieldAt(records, part))} }` : escaped(part),
+    )
+    .join('');
+}
+
+/** A single field keeps its type, and so does a literal that fits `target` or is a number. */
+export function valueOf(template: Template, reader: Reader, target?: Field): unknown {
+  const ref = onlyRef(template);
+  if (ref) return `\${ ${reader.jq(ref)} }`;
+
+  const literal = target && refsIn(template).length === 0 ? literalOf(target, template) : undefined;
+  if (literal !== undefined) return typeof literal === 'string' ? textOf(literal, reader) : literal;
+  if (target) return textOf(template, reader);
+  if (NUMBER.test(template) && String(Number(template)) === template) return Number(template);
+  return /^(true|false)$/.test(template) ? template === 'true' : textOf(template, reader);
+}
+
+/** People do not mean the case of a text that they type. */
+const foldsCase = (field?: Field) => ['text', 'paragraph', 'email'].includes(field?.type ?? '');
+const folded = (jq: string) => `(${jq} // "" | casefold)`;
+
+export function conditionJq({ any, tests }: Condition, { records, jq }: Reader): string {
+  const clauses = tests.map(({ field: ref, is, value }) => {
+    const field = fieldAt(records, ref);
+    if (is === 'empty' || is === 'filled') {
+      const blank = field?.type === 'list' ? '[]' : foldsCase(field) ? '""' : undefined;
+      const sign = is === 'empty' ? '==' : '!=';
+      return blank ? `(${jq(ref)} // ${blank}) ${sign} ${blank}` : `${jq(ref)} ${sign} null`;
+    }
+    const other = onlyRef(value);
+    const right = other ? jq(other) : JSON.stringify((field && literalOf(field, value)) ?? value);
+    const sides = [jq(ref), right].map((side) => (foldsCase(field) ? folded(side) : side));
+    const comparison = sides.join(is === '=' ? ' == ' : ` ${is} `);
+    // In jq, null is less than every number.
+    const mayBeNull = is.startsWith('<') && field && (field.optional || !isAsked(field));
+    return mayBeNull ? `(${jq(ref)} != null and ${comparison})` : comparison;
+  });
+  return clauses.join(any ? ' or ' : ' and ') || 'false';
+}
+
+type Literal = string | number | boolean;
+type Bound = { is: '<' | '<=' | '>' | '>='; value: Literal };
+
+/** An empty cell has no bounds, and so matches everything. */
+export type Cell = { bounds: Bound[] } | { oneOf: Literal[] };
+
+/** Reads `> 5`, `5 to 10` or `red, green`. Returns undefined if the cell does not fit the field. */
+export function cellOf(field: Field, typed: string): Cell | undefined {
+  const text = typed.trim();
+  if (text === '') return { bounds: [] };
+
+  const isOrdered = isNumeric(field) || field.type === 'date';
+  const [, is, limit] = (isOrdered && /^([<>]=?)(.*)$/.exec(text)) || [];
+  const [, from, to] = (isOrdered && /^(.+) to (.+)$/.exec(text)) || [];
+  // "1,000" is neither a thousand nor the two numbers 1 and 0.
+  const texts = is ? [limit] : from ? [from, to] : text.split(isOrdered ? ', ' : ',');
+  const values = texts.flatMap((each) => literalOf(field, each ?? '') ?? []);
+  if (values.length < texts.length) return undefined;
+
+  const signs = (is ? [is] : from ? ['>=', '<='] : []) as Bound['is'][];
+  if (signs.length === 0) return { oneOf: values };
+  return { bounds: signs.map((sign, at) => ({ is: sign, value: values[at] ?? 0 })) };
+}
+
+/** Reports whether `outer` matches every value that `inner` does. */
+export function covers(outer: Cell, inner: Cell): boolean {
+  if ('oneOf' in outer) {
+    const texts = outer.oneOf.map((value) => String(value).toLowerCase());
+    return 'oneOf' in inner && inner.oneOf.every((v) => texts.includes(String(v).toLowerCase()));
+  }
+  const implies = (known: Bound, { is, value }: Bound) =>
+    known.is[0] === is[0] &&
+    (known.value === value
+      ? is.length >= known.is.length
+      : known.value > value === is.startsWith('>'));
+  return outer.bounds.every((bound) =>
+    'oneOf' in inner
+      ? inner.oneOf.every((value) => implies({ is: `${bound.is[0]}=` as '<=', value }, bound))
+      : inner.bounds.some((known) => implies(known, bound)),
+  );
+}
+
+function cellJq(field: Field, typed: string): string[] {
+  const cell = cellOf(field, typed);
+  if (!cell) return ['false'];
+  const side = (jq: string) => (foldsCase(field) ? folded(jq) : jq);
+  const compare = (is: string, value: Literal) =>
+    `${side(`.${field.key}`)} ${is} ${side(JSON.stringify(value))}`;
+  if ('bounds' in cell) return cell.bounds.map(({ is, value }) => compare(is, value));
+  return [`(${cell.oneOf.map((value) => compare('==', value)).join(' or ')})`];
+}
+
+/** Returns an expression whose input is the record. */
+export function tableJq(field: Field, { inputs, rows, otherwise }: Table, fields: Field[]): string {
+  const result = (text: string) => JSON.stringify(literalOf(field, text) ?? null);
+  const clauses = rows.map(({ cells, value }) => {
+    const tests = inputs.flatMap((input, at) => {
+      const column = fields.find(({ key }) => key === input);
+      return column ? cellJq(column, cells[at] ?? '') : ['false'];
+    });
+    return `${tests.join(' and ') || 'true'} then ${result(value)}`;
+  });
+  if (clauses.length === 0) return result(otherwise);
+  return `if ${clauses.join(' elif ')} else ${result(otherwise)} end`;
+}

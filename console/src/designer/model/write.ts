@@ -1,0 +1,410 @@
+// Turns a process into a definition. Format 1 freezes these encodings: `read` accepts a block only
+// if writing it again gives the same task.
+//
+// Each block is one task, whose `metadata.designer` has the block's settings. The tasks that it
+// needs inside are named `ID-PART`, and `ID-N` holds the blocks of its branch N.
+import { isObject, valueAt } from '../../lib/json';
+import {
+  askCall,
+  durationOf,
+  enteredJq,
+  expression,
+  mapValues,
+  originOf,
+  ownField,
+  resultsJq,
+  stepCall,
+  type Scope,
+} from './calls';
+import { DONE, isAsked, REQUEST, type Block, type Branch, type Process } from './process';
+import {
+  computeJq,
+  formSchema,
+  recordJq,
+  shownSchema,
+  withDefinitions,
+  type Members,
+} from './record';
+import { cronOf } from './schedule';
+import { clearedBy, correctionOf, senderName, sendersTo, stageOf } from './stages';
+import { allBlocks, endingsOf, hasAnswer, OUTCOME, ownBlocks, recordsOf, writtenBy } from './tree';
+import { conditionJq, escaped, readerOf, textOf, valueOf } from './values';
+
+export const FORMAT = 1;
+
+const EXITS = 'https://pawl.dev/exits/';
+const TIMEOUT = 'https://serverlessworkflow.io/spec/1.0.0/errors/timeout';
+const STATUSES = { stop: 409, finish: 200, back: 303 };
+const SHARED = { pawl: { context: 'shared' } };
+
+/** A service refuses a request by these. A 409 can also mean that an earlier attempt is running. */
+const REFUSALS = [400, 402, 404, 410, 422];
+
+/** An item of a list of tasks: its name, with its body. */
+export type Task = Record<string, Members>;
+
+const task = (name: string, body: Members): Task => ({ [name]: body });
+
+const canUndo = (blocks: Block[]) =>
+  allBlocks(blocks).some((block) => block.custom ?? (block.kind === 'step' && block.undo));
+
+/** Adds the output of a task to the record. Computed fields change in the same step. */
+function storing({ record, records, process }: Scope, written: string[]): Members {
+  const compute = computeJq(records.get(record) ?? [], process.zone, written);
+  const as = `$context + {${record}: ($context.${record} + .${compute})}`;
+  return { export: { as: withDefinitions(as) } };
+}
+
+function exitTask(block: Block, at: number, scope: Scope): Members | undefined {
+  const exit = block.branches[at]?.exit;
+  if (!exit) return undefined;
+  const [name, title] =
+    exit.kind === 'back'
+      ? [`${exit.to}-stage`, senderName(block, at)]
+      : [scope.record, textOf(exit.outcome, readerOf(scope.records))];
+  return { raise: { error: { type: EXITS + name, status: STATUSES[exit.kind], title } } };
+}
+
+function branchTask(block: Block, at: number, scope: Scope): Members | undefined {
+  const blocks = block.branches[at]?.blocks ?? [];
+  const exit = exitTask(block, at, scope);
+  if (blocks.length === 0) return exit;
+  return { do: [...listTasks(blocks, scope), ...(exit ? [task(`${block.id}-exit`, exit)] : [])] };
+}
+
+/** Takes the first branch whose condition holds. One without a condition is the default. */
+function choosing(block: Block, cases: [Branch, string?][], scope: Scope): Task[] {
+  const branches = cases.map(([branch, when]) => {
+    const at = block.branches.indexOf(branch);
+    return { name: `${block.id}-${at}`, when, body: branchTask(block, at, scope) };
+  });
+  if (!branches.some(({ body }) => body)) return [];
+
+  const jumps: Task[] = branches.map(({ name, when, body }) => ({
+    [name]: { ...(when && { when }), then: body ? name : 'exit' },
+  }));
+  if (branches.every(({ when }) => when)) jumps.push({ otherwise: { then: 'exit' } });
+  return [
+    task(`${block.id}-switch`, { switch: jumps }),
+    ...branches.flatMap(({ name, body }) =>
+      body ? [task(name, body.raise ? body : { ...body, then: 'exit' })] : [],
+    ),
+  ];
+}
+
+const answerOf = (block: Block, label: string): Members =>
+  hasAnswer(block) ? { [block.id]: { answer: escaped(label) } } : {};
+
+function caughtJq(branch: Branch): string {
+  if (branch.on !== 'error') return `.type == "${TIMEOUT}"`;
+  const statuses = branch.status === undefined ? REFUSALS : [branch.status];
+  // With an effect, the service may have done the work, which only an operator can find out.
+  return (
+    `(.status | IN(${statuses.join(', ')})) and .effect == null and ` +
+    '(.type | test("/(expression|configuration|timeout|outcome-unknown)$") | not)'
+  );
+}
+
+/** Returns the call of a block with its deadline and error exits. Its output goes to the record. */
+function calling(block: Block, scope: Scope): Task[] {
+  let call: Members;
+  let result: Members;
+  if (block.kind === 'ask') {
+    const hasButtons = block.branches.some(({ on }) => on === 'answer');
+    const hasReason = block.branches.some((each) => each.on === 'answer' && each.needsReason);
+    const answer = {
+      answer: hasButtons ? '${ .value.answer }' : DONE,
+      ...(hasReason && { reason: '${ .value.reason }' }),
+      by: '${ .by }',
+    };
+    call = askCall(block, scope);
+    result = { ...mapValues(enteredJq(block, scope), expression), [block.id]: answer };
+  } else if (block.kind === 'step') {
+    const received = resultsJq(block.results, originOf(block.action), scope);
+    call = stepCall(block, scope);
+    result = { ...mapValues(received, expression), ...answerOf(block, DONE) };
+  } else return [];
+
+  const deadline = block.branches.find((branch) => branch.on === 'time');
+  if (deadline) call.timeout = { after: durationOf(deadline.time, scope.process.zone) };
+  const isRaced = block.branches.some(({ on }) => on === 'reminder');
+  const tasks = [task(block.id, call)];
+  if (Object.keys(result).length > 0) tasks.push(task(`${block.id}-result`, { set: result }));
+  else if (isRaced) tasks.push(task(`${block.id}-result`, { set: '${ {} }' }));
+
+  const caught = block.branches.filter(({ on }) => on === 'error' || on === 'time');
+  const [first] = caught;
+  if (!first) return tasks;
+  const tests = caught.map(
+    (branch) => `(${caughtJq(branch)}) then ${JSON.stringify(branch.label)}`,
+  );
+  const label = `$error | if ${tests.join(' elif ')} else null end`;
+  const missed =
+    caught.length > 1
+      ? { [block.id]: { answer: expression(label) } }
+      : answerOf(block, first.label);
+  const filter = caught.every(({ on }) => on === 'time')
+    ? { errors: { with: { type: TIMEOUT } } }
+    : { when: caught.map((branch) => `(${caughtJq(branch)})`).join(' or ') };
+  const handler = { ...filter, do: [task(`${block.id}-missed`, { set: missed })] };
+  return [task(`${block.id}-attempt`, { try: tasks, catch: handler })];
+}
+
+/** Returns what competes in a block, except reminders. The winner's output goes to the record. */
+function rivalsOf(block: Block, scope: Scope): Task[][] {
+  if (block.kind === 'ask' || block.kind === 'step') return [calling(block, scope)];
+  return block.branches.flatMap((branch, at): Task[][] => {
+    const name = `${block.id}-on${at}`;
+    const won = (label: string, values: Members = {}) => {
+      const set = { ...values, ...answerOf(block, label) };
+      return task(`${block.id}-won${at}`, { set: Object.keys(set).length > 0 ? set : '${ {} }' });
+    };
+    if (branch.on === 'body') {
+      const body = branchTask(block, at, scope);
+      return [[...(body ? [task(`${block.id}-${at}`, body)] : []), won(DONE)]];
+    }
+    if (branch.on === 'time')
+      return [
+        [task(name, { wait: durationOf(branch.time, scope.process.zone) }), won(branch.label)],
+      ];
+    if (branch.on !== 'signal') return [];
+
+    const listen = { to: { one: { with: { type: branch.signal } } } };
+    const received = resultsJq(branch.results ?? {}, 'service', scope);
+    const values = mapValues(received, (jq) => expression(`.[0] | ${jq}`));
+    const metadata = { pawl: { signalsOnly: true } };
+    // A cancellation may never come. It ends with its group, which the linter does not know.
+    const patience = block.kind === 'group' && { timeout: { after: 'P36500D' } };
+    return [[task(name, { listen, ...patience, metadata }), won(branch.label, values)]];
+  });
+}
+
+/** Writes a block that waits for one of several things, and then takes that branch. */
+function waiting(block: Block, scope: Scope): Task[] {
+  const { id, branches } = block;
+  const reminders = branches.flatMap((branch, at): Task[][] => {
+    if (branch.on !== 'reminder') return [];
+    const body = branchTask(block, at, scope);
+    if (!body) return [];
+    const pause = task(`${id}-on${at}`, { wait: durationOf(branch.time, scope.process.zone) });
+    return [[pause, task(`${id}-${at}`, { ...body, then: `${id}-on${at}` })]];
+  });
+  const rivals = [...rivalsOf(block, scope), ...reminders];
+  const fork = {
+    compete: true,
+    branches: rivals.map((each, at) => task(`${id}-rival${at}`, { do: each })),
+  };
+  const tasks =
+    rivals.length > 1 ? [task(`${id}-race`, { fork, metadata: SHARED })] : (rivals[0] ?? []);
+
+  const written = writtenBy(block);
+  if (hasAnswer(block) || written.length > 0)
+    Object.assign(Object.values(tasks.at(-1) ?? {})[0] ?? {}, storing(scope, written));
+
+  const answer = `$context.${scope.record}.${id}.answer`;
+  const endings = endingsOf(block);
+  const interrupted = branches.flatMap((each) => (endings.includes(each) ? [] : each.blocks));
+  if (block.kind === 'group' && endings.length > 0 && canUndo(interrupted)) {
+    const undo = { call: 'pawl.compensate', with: { scope: `${id}-block` } };
+    tasks.push(task(`${id}-undo`, { if: `${answer} != "${DONE}"`, ...undo }));
+  }
+  const cases = endings.map((branch): [Branch, string] => [
+    branch,
+    `${answer} == ${JSON.stringify(branch.label)}`,
+  ]);
+  return [...tasks, ...choosing(block, cases, scope)];
+}
+
+/** Runs the blocks of a request or an item, and gives its record an outcome. */
+function scopeTask(outcome: string, scope: Scope): Task {
+  const { record, blocks } = scope;
+  const ending = (value: string) => ({ set: { outcome: value }, ...storing(scope, []) });
+  const reached = ending(textOf(outcome, readerOf(scope.records)));
+  const tasks = [...listTasks(blocks, scope), task(`${record}-exit`, reached)];
+
+  // A correction can be given up, which is a Stop.
+  const exits = ownBlocks(blocks).flatMap(({ branches }) => branches.flatMap((b) => b.exit ?? []));
+  if (exits.every((exit) => exit.kind === 'back' && !exit.correct))
+    return task(`${record}-0`, { do: tasks });
+
+  const undo = { if: `$error.status == ${STATUSES.stop}`, call: 'pawl.compensate' };
+  const handler = [
+    task(`${record}-outcome`, ending('${ $error.title }')),
+    ...(canUndo(blocks) ? [task(`${record}-undo`, undo)] : []),
+  ];
+  const errors = { with: { type: EXITS + record } };
+  return task(`${record}-0`, { try: tasks, catch: { errors, do: handler } });
+}
+
+const opening = (record: string, jq: string) =>
+  task(`${record}-open`, { set: expression(jq), export: { as: `$context + {${record}: .}` } });
+
+function looping(block: Block & { kind: 'each' }, outer: Scope): Members {
+  const { id, list, atATime = 1 } = block;
+  const scope = { ...outer, record: id, blocks: block.branches[0]?.blocks ?? [] };
+  const keys = ownField(outer, list)?.columns?.map(({ key }) => key) ?? [];
+  const tasks = [opening(id, `$item | {${keys.join(', ')}}`), scopeTask(DONE, scope)];
+  if (block.final) tasks.push(task(`${id}-final`, { call: 'pawl.commit' }));
+  return {
+    for: { in: `$context.${outer.record}.${list}` },
+    do: tasks,
+    output: { as: `{${list}: .}` },
+    ...storing(outer, [list]),
+    metadata: { pawl: { collect: `$context.${id}`, ...(atATime > 1 && { concurrency: atATime }) } },
+  };
+}
+
+const NOTHING = { set: '${ {} }' };
+
+function bodyOf(block: Block, scope: Scope): Members {
+  const reader = readerOf(scope.records);
+  const inOrder = (tasks: Task[]) => (tasks.length > 0 ? { do: tasks } : NOTHING);
+  switch (block.kind) {
+    case 'ask':
+    case 'step':
+    case 'wait':
+    case 'group':
+      return inOrder(waiting(block, scope));
+    case 'choice': {
+      const cases = block.branches.map((branch): [Branch, string?] =>
+        branch.on === 'case' ? [branch, conditionJq(branch.when, reader)] : [branch],
+      );
+      return inOrder(choosing(block, cases, scope));
+    }
+    case 'parallel': {
+      const branches = block.branches.map((_, at) =>
+        task(`${block.id}-${at}`, branchTask(block, at, scope) ?? NOTHING),
+      );
+      return { fork: { branches }, metadata: SHARED };
+    }
+    case 'each':
+      return looping(block, scope);
+    case 'set': {
+      const set = mapValues(block.values, (value, key) =>
+        valueOf(value, reader, ownField(scope, key)),
+      );
+      const keys = Object.keys(set);
+      return keys.length > 0 ? { set, ...storing(scope, keys) } : NOTHING;
+    }
+    case 'custom':
+      return NOTHING;
+  }
+}
+
+/** Drops the members that are undefined, which YAML cannot hold. */
+const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+
+function blockTask(block: Block, scope: Scope): Task {
+  if (block.custom) return block.custom as Task;
+  const body = bodyOf(block, scope);
+  const branches = block.branches.map((branch) => ({ ...branch, blocks: undefined }));
+  const metadata = { ...(body.metadata as Members), designer: plain({ ...block, branches }) };
+  return task(`${block.id}-block`, { ...body, metadata });
+}
+
+function stageTask(target: Block, stage: Block[], scope: Scope): Task {
+  const { id } = target;
+  const round = [
+    blockTask(target, scope),
+    ...listTasks(stage.slice(1), scope),
+    task(`${id}-exit`, { set: { returnedBy: null } }),
+  ];
+  const handler = [
+    ...(canUndo(stage) ? [task(`${id}-undo-round`, { call: 'pawl.compensate' })] : []),
+    task(`${id}-back`, { set: { returnedBy: '${ $error.title }' } }),
+  ];
+
+  const { request } = scope.process;
+  const showsDecisions = request !== undefined && !request.hidesDecisions;
+  const corrections = sendersTo(target, stage)
+    .filter(({ branch: { exit } }) => exit?.kind === 'back' && exit.correct)
+    .map((sender) =>
+      task(sender.name, {
+        if: `.returnedBy == "${sender.name}"`,
+        do: waiting(correctionOf(sender, scope.record, showsDecisions), scope),
+        output: { as: '$input' },
+      }),
+    );
+  const cleared = clearedBy(stage, scope.blocks, scope.records.get(scope.record) ?? []);
+  const set = expression(`{${cleared.map((key) => `${key}: null`).join(', ')}}`);
+  const clear = task(`${id}-clear`, { set, ...storing(scope, cleared) });
+
+  const errors = { with: { type: `${EXITS}${id}-stage` } };
+  return task(`${id}-stage`, {
+    do: [
+      task(`${id}-round`, { try: round, catch: { errors, do: handler } }),
+      task(`${id}-returned`, {
+        if: '.returnedBy != null',
+        do: [...corrections, clear],
+        then: `${id}-round`,
+      }),
+    ],
+  });
+}
+
+function listTasks(blocks: Block[], scope: Scope): Task[] {
+  const exits = ownBlocks(scope.blocks).flatMap(({ branches }) => branches.map(({ exit }) => exit));
+  const targets = new Set(exits.map((exit) => exit?.kind === 'back' && exit.to));
+  const tasks: Task[] = [];
+  let end = 0;
+  for (const [index, block] of blocks.entries()) {
+    if (index < end) continue;
+    const stage = targets.has(block.id) ? stageOf(blocks.slice(index)) : [];
+    tasks.push(stage.length > 0 ? stageTask(block, stage, scope) : blockTask(block, scope));
+    end = index + stage.length;
+  }
+  return tasks;
+}
+
+function requestOf({ request, fields, blocks }: Process, scope: Scope): Members | undefined {
+  if (!request) return undefined;
+  const loops = ownBlocks(blocks).filter(({ kind }) => kind === 'each');
+  const seen = fields
+    .filter(({ key }) => request.sees.includes(key))
+    .map((field) => {
+      const hasOutcomes = loops.some((loop) => writtenBy(loop).includes(field.key));
+      const columns = hasOutcomes ? [...(field.columns ?? []), OUTCOME] : field.columns;
+      return [field.key, shownSchema({ ...field, columns })] as const;
+    });
+  const ofInput = { records: scope.records, jq: (ref: string) => ref.slice(REQUEST.length) };
+  return {
+    ...(request.title !== '' && { title: textOf(request.title, ofInput) }),
+    outcome: ['outcome'],
+    record: REQUEST,
+    ...(seen.length > 0 && { fields: Object.fromEntries(seen) }),
+    ...(!request.hidesDecisions && { decisions: true }),
+    ...(request.mayWithdraw && { withdraw: true }),
+  };
+}
+
+/** Sets members and removes those that are undefined. The others keep their values and order. */
+function merged(base: unknown, members: Members): Members {
+  const all = Object.entries({ ...(isObject(base) ? base : {}), ...members });
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
+}
+
+/** Returns `base` with the process in it. Its name, version and other settings stay. */
+export function write(process: Process, base: unknown): Members {
+  const { fields, blocks, schedule, zone } = process;
+  const scope: Scope = { process, records: recordsOf(process), record: REQUEST, blocks };
+  const asked = fields.filter(isAsked);
+
+  const metadata = valueAt(base, 'document', 'metadata');
+  const pawl = merged(valueAt(metadata, 'pawl'), {
+    defaults: 'safe',
+    request: requestOf(process, scope),
+    schedule: schedule && { timeZone: zone, overlap: 'skip', catchUp: 'PT1H' },
+  });
+  const designer = plain({ format: FORMAT, ...process, blocks: undefined });
+  return merged(base, {
+    document: merged(valueAt(base, 'document'), { metadata: merged(metadata, { pawl, designer }) }),
+    schedule: schedule && { cron: cronOf(schedule) },
+    input:
+      asked.length > 0 || process.request ? { schema: { document: formSchema(asked) } } : undefined,
+    do: [
+      opening(REQUEST, recordJq(fields, 'form', zone)),
+      scopeTask(process.outcome, scope),
+      task(`${REQUEST}-result`, { set: expression(`$context.${REQUEST}`) }),
+    ],
+  });
+}
