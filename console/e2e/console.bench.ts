@@ -2,6 +2,9 @@
 
 import type { Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
+import { emptyProcess, newBlock } from '../src/designer/model/palette';
+import { render } from '../src/designer/model/text';
+import { write } from '../src/designer/model/write';
 import { expect, test } from './fixtures';
 import type { Cluster } from './support/cluster';
 
@@ -100,6 +103,40 @@ test('diagram', async ({ page, cluster }) => {
   await measure(page, '/n/bench/designer?definition=wide', {
     'designer with 500 tasks: canvas and text': '[data-task="/do/49/group49/try/4/last"]',
   });
+});
+
+test('blocks', async ({ page, cluster }) => {
+  const process = emptyProcess('UTC');
+  const action = { type: 'worker', call: 'bench.step', values: {} } as const;
+  for (let count = 0; count < 100; count++) {
+    const block = newBlock(count % 4 ? 'Worker' : 'Approval', process, []);
+    process.blocks.push({
+      ...block,
+      ...(block.kind === 'ask' ? { groups: ['staff'] } : { action }),
+    });
+  }
+  const document = { dsl: '1.0.3', namespace: 'bench', name: 'blocks', version: '1.0.0' };
+  await cluster.api('POST', `${N}/definitions`, render(write(process, { document })));
+  await page.goto('/n/bench/designer?definition=blocks');
+  await page.locator('[data-block=approval12]').click();
+
+  const times: number[] = [];
+  for (let n = 0; n < RUNS; n++) {
+    await expect(page.getByRole('region', { name: 'Problems' })).toHaveText('No problems');
+    const name = page.getByLabel('Name', { exact: true });
+    await name.fill(`Renamed ${n}`);
+    times.push(
+      await name.evaluate(async (input) => {
+        const start = performance.now();
+        input.blur();
+        await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+        return performance.now() - start;
+      }),
+    );
+    await expect(page.locator('[data-block=approval12]')).toContainText(`Renamed ${n}`);
+  }
+  const median = times.sort((a, b) => a - b)[RUNS >> 1] ?? NaN;
+  report('designer with 100 blocks: from an edit to the next frame', `${Math.round(median)} ms`);
 });
 
 test('history', async ({ page, cluster }) => {

@@ -4,7 +4,7 @@ import type { Locator, Page } from '@playwright/test';
 import { parse } from 'yaml';
 import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
-import { screenshot } from './support/analyst';
+import { screenshot, openPlainTasks } from './support/analyst';
 import { ROOT } from './support/cluster';
 import { button, expectStatus, expectToast, submit, task, why } from './support/pages';
 
@@ -73,7 +73,7 @@ async function downloaded(page: Page): Promise<string> {
 test('the order saga is built by dragging, tested, deployed, broken and repaired', async ({
   page,
 }) => {
-  await page.goto('/n/shop/designer');
+  await openPlainTasks(page, 'shop');
   await fill(page, { Name: 'designed' });
   await expect(page.getByLabel('Safe defaults')).toBeChecked();
 
@@ -204,7 +204,7 @@ test('tasks are added, moved, connected and deleted by keyboard', async ({ page 
     await page.keyboard.type(search);
     await press('Enter');
   };
-  await page.goto('/n/keys/designer');
+  await openPlainTasks(page, 'keys');
   await button(page, 'Deploy').focus();
   await press('Tab');
   await tabTo(palette(page, 'Call'), 'ArrowDown');
@@ -264,7 +264,7 @@ test('a draft keeps its bytes through edits, two tabs, a reload and a failed dep
     .replaceAll('\n', '\r\n');
   const definitions = '/v1/namespaces/drafts/definitions';
   await cluster.api('POST', definitions, original);
-  await page.goto('/n/drafts/designer');
+  await openPlainTasks(page, 'drafts');
   await expectToast(page, /import\.yaml is not UTF-8 text/, () =>
     importFile(page, Buffer.from(ORDER, 'utf16le')),
   );
@@ -330,7 +330,7 @@ test('a draft keeps its bytes through edits, two tabs, a reload and a failed dep
 
 test('a template of the cookbook is previewed and opened in the namespace', async ({ page }) => {
   const file = readFileSync(join(ROOT, 'examples/patterns/fan-out.yaml'), 'utf8');
-  await page.goto('/n/shop/designer');
+  await openPlainTasks(page, 'shop');
   await button(page, 'Start from a template').click();
   await expect(button(page, /^Complaint/)).toHaveAttribute('aria-pressed', 'true');
   await screenshot(page, 'gallery');
@@ -345,7 +345,7 @@ test('a template of the cookbook is previewed and opened in the namespace', asyn
 });
 
 test('forms set gather, record, attributes and a human task', async ({ page }) => {
-  await page.goto('/n/shop/designer');
+  await openPlainTasks(page, 'shop');
   await importFile(
     page,
     `document: { dsl: '1.0.3', namespace: shop, name: forms, version: '1.0.0' }
@@ -397,7 +397,7 @@ do:
   - notify: { call: mail.office, with: { to: a@example.com, subject: Hi, html: '<p>@' } }
   - broken: { if: amount > 500, wait: PT1S }
 `;
-  await page.goto('/n/shop/designer');
+  await openPlainTasks(page, 'shop');
   await importFile(page, before);
   await expect(problems(page)).toContainText('1 error');
   for (const [name, label] of Object.entries({ greet: 'Command', notify: 'HTML' })) {
@@ -419,7 +419,7 @@ test('fields are picked for search attributes, the output and the results of a l
   page,
   cluster,
 }) => {
-  await page.goto('/n/edges/designer');
+  await openPlainTasks(page, 'edges');
   await importFile(
     page,
     `document: { dsl: '1.0.3', namespace: edges, name: edges, version: '1.0.0' }
@@ -461,7 +461,7 @@ test('a text is not ordered, and a date serves in a condition and as a deadline'
   page,
   cluster,
 }) => {
-  await page.goto('/n/edges/designer');
+  await openPlainTasks(page, 'edges');
   await fill(page, { 'New field': 'Due' });
   await field(page, 'Type').selectOption('Date');
   await fill(page, { 'New field': 'Amount' });

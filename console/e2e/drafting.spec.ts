@@ -1,5 +1,6 @@
 import type { Page } from '@playwright/test';
 import { expect, expectAccessible } from './fixtures';
+import { openPlainTasks } from './support/analyst';
 import { says, test } from './support/model';
 import { button, submit } from './support/pages';
 
@@ -22,7 +23,7 @@ const yaml = (page: Page) => page.getByLabel('YAML', { exact: true });
 
 test('a description becomes a corrected and tested draft', async ({ page, cluster, model }) => {
   const dialog = page.getByRole('dialog');
-  await page.goto('/n/writing/designer');
+  await openPlainTasks(page, 'writing');
   await button(page, 'Describe').click();
   await expect(dialog).toContainText('pawl connect -n writing --resources');
   await model.connect('writing');
@@ -64,7 +65,7 @@ test('a model that fails, rambles or hangs changes nothing', async ({ page, clus
   const dialog = page.getByRole('dialog');
   const ask = button(dialog, /^Ask/);
   await model.connect('rambling');
-  await page.goto('/n/rambling/designer');
+  await openPlainTasks(page, 'rambling');
   await button(page, 'Describe').click();
   await button(dialog, 'Deploy the relay').click();
   await expect(ask).toHaveAttribute('title', 'Enter a description first.');

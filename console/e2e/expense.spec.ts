@@ -1,4 +1,4 @@
-/** The example of docs/guides/designer.md. PAWL_SCREENSHOTS=1 saves a picture of each step. */
+/** A definition of plain tasks is built by clicking. PAWL_SCREENSHOTS=1 saves a picture of each step. */
 
 import type { Schemas } from '../src/api/client';
 import { test as base, expect, expectAccessible, logIn } from './fixtures';
@@ -14,6 +14,7 @@ import {
   result,
   screenshot,
   type,
+  openPlainTasks,
 } from './support/analyst';
 import { startOffice, type Office } from './support/office';
 import { button, expectStatus, submit, task } from './support/pages';
@@ -39,7 +40,7 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
       await screenshot(page, `expense-${name}`);
     });
   await step('empty', async () => {
-    await page.goto('/n/expenses/designer');
+    await openPlainTasks(page, 'expenses');
     await expect(problems(page)).toHaveText('No problems');
     await expect(button(page, 'Deploy')).toBeDisabled();
     await expect(button(page, 'Mail')).toHaveAttribute('title', /mail\.office/);
@@ -157,7 +158,7 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
 test('a query, a loop, a wait and a request body are built from picked fields', async ({
   page,
 }) => {
-  await page.goto('/n/invoices/designer');
+  await openPlainTasks(page, 'invoices');
   await button(page, 'Hide the YAML').click();
   await addField(page, 'Due', 'Date');
   await add(page, 'Wait until');

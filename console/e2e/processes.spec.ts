@@ -14,6 +14,7 @@ import {
   result,
   screenshot,
   type,
+  openPlainTasks,
 } from './support/analyst';
 import { startOffice, type Office } from './support/office';
 import { button, task } from './support/pages';
@@ -66,7 +67,7 @@ const select = (page: Page, name: string) => task(page, name).press('Enter');
 const path = (page: Page) => result(page).getByRole('definition').first();
 
 async function begin(page: Page, name: string, firstField: string): Promise<void> {
-  await page.goto('/n/company/designer');
+  await openPlainTasks(page, 'company');
   await expect(button(page, 'Mail')).toHaveAttribute('title', /mail\.office/);
   await button(page, 'Hide the YAML').click();
   await type(page, 'Name', name);
@@ -164,7 +165,7 @@ test('onboarding is built by clicking, and is approved, rejected and overdue', a
     await pick(picker(page, 'Title'), FORM, 'Login');
     await pick(picker(page, 'Users 1'), FORM, 'Manager');
     await expect(field(page, 'Groups 1')).toHaveValue('');
-    await expect(problems(page)).toContainText('fails without undoing "create account"');
+    await expect(problems(page)).toContainText("without undoing 'create account'");
     await field(page, 'When the deadline passes').selectOption('Undo what was done, and end');
     await select(page, 'branch');
     await button(page, 'Copy the task').click();
@@ -398,7 +399,7 @@ test('a complaint is built by clicking, and is approved, rejected and overdue', 
 });
 
 test('a form offers choices from the run, and a rejection sends it back', async ({ page }) => {
-  await page.goto('/n/purchases/designer');
+  await openPlainTasks(page, 'purchases');
   await button(page, 'Hide the YAML').click();
   await addField(page, 'Suppliers', 'List of texts');
   await addField(page, 'Category', 'Choice with codes');

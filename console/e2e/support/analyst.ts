@@ -15,6 +15,26 @@ export const add = (page: Page, name: string) =>
 export const problems = (page: Page) => page.getByRole('region', { name: 'Problems' });
 export const result = (page: Page) => page.getByRole('region', { name: 'Test result' });
 
+/** Opens the designer with an empty draft of plain tasks, as "New with plain tasks" makes it. */
+export async function openPlainTasks(page: Page, namespace: string): Promise<void> {
+  const file = `document:
+  dsl: '1.0.3'
+  namespace: '${namespace}'
+  name: untitled
+  version: '1.0.0'
+  metadata:
+    pawl:
+      defaults: safe
+do: []
+`;
+  await page.goto(`/n/${namespace}/schedules`);
+  await page.evaluate((draft) => localStorage.setItem('pawl.draft.plain', JSON.stringify(draft)), {
+    namespace,
+    file,
+  });
+  await page.goto(`/n/${namespace}/designer`);
+}
+
 /** All typing goes through this function, which accepts no YAML, JSON or jq. */
 export async function type(
   scope: Scope,

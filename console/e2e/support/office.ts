@@ -8,13 +8,17 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { createServer as createTlsServer } from 'node:tls';
+import { tryParseJson } from '../../src/lib/json';
 import { BUILD, type Cluster } from './cluster';
 
 export interface Office {
   /** Answers `/staff/ID` with `{ email }`, if the request has the secret `staff-token`. */
   url: string;
   requests: string[];
+  /** The bodies of those requests that had one. */
+  bodies: unknown[];
   /** The messages that `mail.office` has delivered. */
   mails: string[];
   stop: () => Promise<void>;
@@ -40,7 +44,12 @@ function receiveMail(socket: Socket, mails: string[]): void {
     });
 }
 
-export async function startOffice(cluster: Cluster, namespace: string): Promise<Office> {
+/** With `replies`, which are by path, the directory is also the named service `company`. */
+export async function startOffice(
+  cluster: Cluster,
+  namespace: string,
+  replies?: Record<string, unknown>,
+): Promise<Office> {
   const cwd = mkdtempSync(join(tmpdir(), 'pawl-office-'));
   const certify = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=office
     -addext subjectAltName=IP:127.0.0.1 -keyout key -out cert`;
@@ -48,17 +57,25 @@ export async function startOffice(cluster: Cluster, namespace: string): Promise<
   const [key, cert] = ['key', 'cert'].map((name) => readFileSync(join(cwd, name)));
   const mails: string[] = [];
   const requests: string[] = [];
+  const bodies: unknown[] = [];
   const smtp = createTlsServer({ key, cert }, (socket) => receiveMail(socket, mails));
-  const directory = createServer(({ method, url = '', headers }, response) => {
+  const directory = createServer((request, response) => {
+    const { method, url = '', headers } = request;
     requests.push(`${method} ${url}`);
-    response
-      .writeHead(headers.authorization === `Bearer ${TOKEN}` ? 200 : 401, {
-        'Content-Type': 'application/json',
-      })
-      .end(JSON.stringify({ email: `employee-${/(\d+)\?/.exec(url)?.[1]}@example.com` }));
+    void text(request).then((body) => {
+      if (body) bodies.push(tryParseJson(body).value);
+      const email = `employee-${/(\d+)\?/.exec(url)?.[1]}@example.com`;
+      response
+        .writeHead(headers.authorization === `Bearer ${TOKEN}` ? 200 : 401, {
+          'Content-Type': 'application/json',
+        })
+        .end(JSON.stringify(replies?.[url] ?? { email }));
+    });
   });
+  const url = `http://${await listen(directory)}`;
   const office = { url: `smtps://${await listen(smtp)}`, from: 'expenses@example.com' };
-  writeFileSync(join(cwd, 'resources.yaml'), JSON.stringify({ mail: { office } }));
+  const api = replies && { company: { url, key: { env: 'COMPANY_KEY' } } };
+  writeFileSync(join(cwd, 'resources.yaml'), JSON.stringify({ mail: { office }, api }));
   const connector = spawn(
     join(BUILD, 'bin/pawl'),
     ['connect', 'http', '-n', namespace, '--resources', 'resources.yaml', '--allow', '127.0.0.1'],
@@ -67,6 +84,7 @@ export async function startOffice(cluster: Cluster, namespace: string): Promise<
       env: {
         PAWL_CONNECTION: cluster.connection,
         PAWL_SECRET_STAFF_TOKEN: TOKEN,
+        COMPANY_KEY: TOKEN,
         SSL_CERT_FILE: join(cwd, 'cert'),
       },
       stdio: ['ignore', 'ignore', 'inherit'],
@@ -74,8 +92,9 @@ export async function startOffice(cluster: Cluster, namespace: string): Promise<
   );
   const closed = once(connector, 'close');
   return {
-    url: `http://${await listen(directory)}`,
+    url,
     requests,
+    bodies,
     mails,
     async stop() {
       connector.kill('SIGTERM');

@@ -1,18 +1,26 @@
 import { useEffect, useMemo } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router-dom';
 import { isCode } from '../code/code';
+import { useStore } from '../lib/store';
 import { useNamespace } from '../shell/session';
 import { Empty, ErrorState, Loading } from '../ui';
+import { BlockBench } from './blocks/BlockBench';
 import './controls/controls.css';
 import { sourceOf, useDeployed } from './deployed';
 import './designer.css';
-import { draftOf, emptyDefinition, listDrafts, readDraft, type Draft } from './drafts';
-import { useDraft } from './useDraft';
+import { draftOf, emptyBlocks, listDrafts, readDraft, type Draft } from './drafts';
+import { read } from './model/read';
+import { useDraft, type OpenDraft } from './useDraft';
 import { Workbench } from './Workbench';
+
+function Bench(opened: OpenDraft) {
+  const process = read(useStore(opened.editor.store).good.value);
+  return process ? <BlockBench {...opened} process={process} /> : <Workbench {...opened} />;
+}
 
 function DraftPage({ draft }: { draft: Draft }) {
   const opened = useDraft(draft);
-  return opened ? <Workbench {...opened} /> : <Loading />;
+  return opened ? <Bench {...opened} /> : <Loading />;
 }
 
 /** Goes to the draft of a deployed definition, or else to the latest draft or a new one. */
@@ -24,7 +32,7 @@ function DraftRedirect({ name, version }: { name?: string; version?: string }) {
     if (name !== undefined && (!data || isCode(data.definition))) return;
     const draft = data
       ? draftOf(namespace, sourceOf(data), `${namespace}/${name}@${data.version}`)
-      : (listDrafts(namespace)[0] ?? draftOf(namespace, emptyDefinition(namespace)));
+      : (listDrafts(namespace)[0] ?? draftOf(namespace, emptyBlocks(namespace)));
     navigate({ search: `draft=${draft.id}` }, { replace: true });
   }, [namespace, name, data, navigate]);
   if (isCode(data?.definition))

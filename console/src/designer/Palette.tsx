@@ -1,6 +1,4 @@
 import { useState, type KeyboardEvent } from 'react';
-import { describeSlot } from '../diagram/describe';
-import type { Slot } from '../diagram/graph';
 import { KindIcon } from '../diagram/KindIcon';
 import { NEW_TASK_TYPE } from '../diagram/useDragging';
 import { readPreference, writePreference } from '../lib/store';
@@ -10,14 +8,14 @@ import { WORKERS_GROUP, type Template, type TemplateGroups } from './templates';
 interface PaletteProps {
   groups: TemplateGroups;
   /** Shown if no worker's step types are known. */
-  workersNote: string;
+  workersNote?: string;
   onAdd: (template: Template) => void;
 }
 
 /** The tasks are one tab stop, and the arrow keys move among them. */
 export function Palette({ groups, workersNote, onAdd }: PaletteProps) {
   const [showsAll, setShowsAll] = useState(readPreference('designer.advanced') === 'true');
-  const shown = showsAll ? groups : { ...groups, Advanced: [] };
+  const shown = showsAll || !groups.Advanced ? groups : { ...groups, Advanced: [] };
   const all = Object.values(shown).flat();
   const [focused, setFocused] = useState<string>();
   const tabStop = all.find(({ id }) => id === focused) ?? all[0];
@@ -83,12 +81,12 @@ export function Palette({ groups, workersNote, onAdd }: PaletteProps) {
 
 interface AddTaskDialogProps {
   groups: TemplateGroups;
-  slot: Slot;
+  title: string;
   onAdd: (template: Template) => void;
   onClose: () => void;
 }
 
-export function AddTaskDialog({ groups, slot, onAdd, onClose }: AddTaskDialogProps) {
+export function AddTaskDialog({ groups, title, onAdd, onClose }: AddTaskDialogProps) {
   const [filter, setFilter] = useState('');
   const has = (text: string) => text.toLowerCase().includes(filter.trim().toLowerCase());
   const all = Object.values(groups).flat();
@@ -96,11 +94,7 @@ export function AddTaskDialog({ groups, slot, onAdd, onClose }: AddTaskDialogPro
     ...new Set([...all.filter(({ label }) => has(label)), ...all.filter(({ hint }) => has(hint))]),
   ];
   return (
-    <Dialog
-      title={`Add a task ${describeSlot(slot)}`}
-      onClose={onClose}
-      onSubmit={() => matches[0] && onAdd(matches[0])}
-    >
+    <Dialog title={title} onClose={onClose} onSubmit={() => matches[0] && onAdd(matches[0])}>
       <Field
         label="Search"
         hint={matches[0] ? `Press Enter to add ${matches[0].label}.` : 'No task matches.'}

@@ -1,7 +1,7 @@
 import { capitalize, plural } from '../lib/format';
 import { manualLink } from '../shell/manual';
 import { Icon } from '../ui';
-import type { Lint } from './useLint';
+import type { Lint, Problem } from './useLint';
 
 function summaryOf({ problems, error, isCurrent }: Lint): [tone: string, text: string] {
   if (error) return ['warning', `The definition is not checked. ${capitalize(error.message)}`];
@@ -13,7 +13,7 @@ function summaryOf({ problems, error, isCurrent }: Lint): [tone: string, text: s
   return [errors > 0 ? 'danger' : 'warning', counts.filter(Boolean).join(', ')];
 }
 
-export function Problems({ lint, onShow }: { lint: Lint; onShow: (offset: number) => void }) {
+export function Problems({ lint, onShow }: { lint: Lint; onShow: (problem: Problem) => void }) {
   const [tone, summary] = summaryOf(lint);
   return (
     <section className="problems" aria-label="Problems" aria-busy={!lint.isCurrent && !lint.error}>
@@ -25,16 +25,16 @@ export function Problems({ lint, onShow }: { lint: Lint; onShow: (offset: number
         <span className="truncate">{summary}</span>
       </div>
       <ul>
-        {lint.problems.map(({ severity, message, place, from }, index) => (
+        {lint.problems.map((problem, index) => (
           <li key={index}>
             <button
               type="button"
-              className={severity === 'error' ? 'tone-danger' : 'tone-warning'}
-              onClick={() => onShow(from)}
+              className={problem.severity === 'error' ? 'tone-danger' : 'tone-warning'}
+              onClick={() => onShow(problem)}
             >
-              <span className="problem-severity">{capitalize(severity)}</span>
-              <strong className="nowrap">{place}</strong>
-              <span className="grow wrap">{message}</span>
+              <span className="problem-severity">{capitalize(problem.severity)}</span>
+              <strong className="nowrap">{problem.place}</strong>
+              <span className="grow wrap">{problem.message}</span>
             </button>
           </li>
         ))}

@@ -8,7 +8,7 @@ import { useDenial } from '../shell/session';
 import { Badge, Button, Menu, toast, useTitle, type MenuItem } from '../ui';
 import { CookbookDialog } from './CookbookDialog';
 import { DeployDialog } from './DeployDialog';
-import { draftOf, emptyDefinition, isStored, type Draft } from './drafts';
+import { draftOf, emptyBlocks, emptyDefinition, isStored, type Draft } from './drafts';
 import { DraftsDialog } from './DraftsDialog';
 import { hasMixedLineEnds } from './edit/encoding';
 import { styleOf } from './edit/render';
@@ -23,6 +23,8 @@ interface ToolbarProps {
   /** The namespace that the definition names. */
   namespace: string;
   lint: Lint;
+  /** Why there is nothing to test or deploy yet. */
+  blankReason?: string;
   isTesting: boolean;
   onToggleTest: () => void;
   onDeployed: (basedOn: string) => void;
@@ -34,6 +36,7 @@ export function Toolbar({
   draft,
   namespace,
   lint,
+  blankReason,
   isTesting,
   onToggleTest,
   onDeployed,
@@ -46,7 +49,6 @@ export function Toolbar({
   const denial = useDenial('deploy', namespace);
   const hasErrors =
     source.error ?? (lint.isCurrent && lint.problems.some(({ severity }) => severity === 'error'));
-  const blankReason = snapshot.graph.tasks.size === 0 ? 'Add a task first.' : undefined;
   useTitle(`${name} · Designer`);
 
   const open = ({ id }: Draft) => {
@@ -65,6 +67,11 @@ export function Toolbar({
   const menu: MenuItem[] = [
     {
       label: 'New',
+      icon: 'plus',
+      onSelect: () => open(draftOf(draft.namespace, emptyBlocks(draft.namespace))),
+    },
+    {
+      label: 'New with plain tasks',
       icon: 'plus',
       onSelect: () => open(draftOf(draft.namespace, emptyDefinition(draft.namespace))),
     },

@@ -1,12 +1,11 @@
-import { redo, undo } from '@codemirror/commands';
-import { useCallback, useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import { useApi } from '../api/queries';
 import { Diagram } from '../diagram/Diagram';
-import { stringAt, type Slot } from '../diagram/graph';
+import { describeSlot } from '../diagram/describe';
+import type { Slot } from '../diagram/graph';
 import type { Editing } from '../diagram/useDragging';
-import { readPreference, useStore, writePreference } from '../lib/store';
-import { useNamespace } from '../shell/session';
-import { Button, Notice, Tabs } from '../ui';
+import { useStore } from '../lib/store';
+import { Notice, Tabs } from '../ui';
 import { DesignerContext, type Designer } from './context';
 import { useStepTypes } from './deployed';
 import { addTask, type Action } from './edit/actions';
@@ -19,9 +18,18 @@ import {
 } from './edit/approval';
 import { withEscalation } from './edit/escalation';
 import { addApproval } from './edit/intents';
-import { EditError } from './edit/source';
-import type { Editor } from './editor';
+import {
+  Notices,
+  showError,
+  TABS,
+  TextPane,
+  useAttempts,
+  useDraftNamespace,
+  useTextSize,
+  useUndoKeys,
+} from './frame';
 import { Inspector } from './inspector/Inspector';
+import { isDesigned } from './model/marker';
 import { AddTaskDialog, Palette } from './Palette';
 import { Problems } from './Problems';
 import { APPROVAL, templateGroups, type Template } from './templates';
@@ -34,44 +42,17 @@ import type { OpenDraft } from './useDraft';
 import { useLint } from './useLint';
 import { Welcome } from './Welcome';
 
-const TABS = [
-  { id: 'inspector', label: 'Inspector' },
-  { id: 'test', label: 'Test' },
-] as const;
-
-/** Extends the editor's undo keys to the page, except to a field with typing of its own to undo. */
-function useUndoKeys({ view }: Editor): void {
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent) => {
-      const key = event.key.toLowerCase();
-      const isOwn = (event.target as Element).closest(
-        '.cm-editor, dialog, :is(input:not([type=checkbox]), textarea):not([data-applied])',
-      );
-      if (isOwn || !(event.ctrlKey || event.metaKey) || (key !== 'z' && key !== 'y')) return;
-      event.preventDefault();
-      (key === 'y' || event.shiftKey ? redo : undo)(view);
-    };
-    window.addEventListener('keydown', onKeyDown);
-    return () => window.removeEventListener('keydown', onKeyDown);
-  }, [view]);
-}
-
+/** The editor of plain tasks, for every definition that is not a process of blocks. */
 export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenDraft) {
   const snapshot = useStore(editor.store);
   const { source, good, graph, selected } = snapshot;
   const draft = useStore(draftStore);
-  const pageNamespace = useNamespace();
-  const named = stringAt(good.value, ['document', 'namespace']) ?? '';
-  const namespace = /^[a-z\d][a-z\d-]{0,62}$/i.test(named) ? named : pageNamespace;
+  const namespace = useDraftNamespace(good);
   const [tab, setTab] = useState<(typeof TABS)[number]['id']>('inspector');
   const [isTesting, setTesting] = useState(false);
-  const [textSize, setTextSize] = useState<'hidden' | 'normal' | 'expanded'>(
-    readPreference('designer.text') === 'hidden' ? 'hidden' : 'normal',
-  );
-  useEffect(() => void writePreference('designer.text', textSize), [textSize]);
-  const isTextExpanded = textSize === 'expanded';
+  const text = useTextSize('designer.text', 'normal');
   const [adding, setAdding] = useState<Slot>();
-  const [declined, setDeclined] = useState<{ message: string; text: string }>();
+  const attempts = useAttempts(source);
   const { stepTypes, error: workersError } = useStepTypes(namespace);
   const { data: schema } = useApi('/v1/authoring/schema', {}, { immutable: true });
   const lint = useLint(editor, source);
@@ -92,14 +73,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     if (setup !== draft.setup) save({ setup });
   };
   const attempt = (action: () => Action) => {
-    try {
-      apply(action());
-      setDeclined(undefined);
-      setTab('inspector');
-    } catch (error) {
-      if (!(error instanceof EditError)) throw error;
-      setDeclined({ message: error.message, text: source.text });
-    }
+    if (attempts.attempt(() => apply(action()))) setTab('inspector');
   };
   const designer: Designer = {
     source: good,
@@ -131,14 +105,6 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
       attempt(() => connectWithExits(good.value, from, caseIndex, to)),
   };
   const overlay = useMemo(() => ({ ...run.overlay, marks: lint.marks }), [run.overlay, lint.marks]);
-  const mountEditor = useCallback(
-    (parent: HTMLElement | null) => parent?.append(editor.view.dom),
-    [editor],
-  );
-  const showError = () => {
-    if (textSize === 'hidden') setTextSize('normal');
-    editor.goTo(source.error?.offset ?? 0);
-  };
   const showTab = (next: typeof tab) => {
     setTab(next);
     if (next === 'test') setTesting(true);
@@ -146,7 +112,7 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
 
   return (
     <DesignerContext value={designer}>
-      <div className={`designer text-${textSize}`}>
+      <div className={`designer text-${text.size}`}>
         <Toolbar
           editor={editor}
           snapshot={snapshot}
@@ -154,10 +120,11 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
           onDeployed={(basedOn) => save({ basedOn })}
           namespace={namespace}
           lint={lint}
+          blankReason={graph.tasks.size === 0 ? 'Add a task first.' : undefined}
           isTesting={isTesting}
           onToggleTest={() => {
             setTesting(!isTesting);
-            if (!isTesting && isTextExpanded) setTextSize('normal');
+            if (!isTesting && text.size === 'expanded') text.setSize('normal');
             setTab(isTesting ? 'inspector' : 'test');
           }}
         />
@@ -185,45 +152,20 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
             }}
             editing={editing}
           />
-          <div className="designer-notices stack">
-            {source.error && (
-              <Notice
-                tone="warning"
-                title="The diagram shows the last valid text"
-                actions={
-                  <Button small onClick={showError}>
-                    Show
-                  </Button>
-                }
-              >
-                {source.error.message}
+          <Notices editor={editor} source={source} text={text} attempts={attempts}>
+            {isDesigned(good.value) && (
+              <Notice tone="warning" title="The blocks cannot be shown">
+                The YAML around them was changed by hand. Undo that change, or remove
+                document.metadata.designer to continue with plain tasks.
               </Notice>
             )}
-            {declined?.text === source.text && (
-              <Notice
-                tone="danger"
-                role="alert"
-                title="Nothing was changed"
-                actions={
-                  <Button
-                    small
-                    variant="ghost"
-                    icon="close"
-                    aria-label="Dismiss"
-                    onClick={() => setDeclined(undefined)}
-                  />
-                }
-              >
-                {declined.message}
-              </Notice>
-            )}
-          </div>
+          </Notices>
           {graph.tasks.size === 0 && !source.error && <Welcome namespace={draft.namespace} />}
           {isTesting && <TestOutcome run={run} />}
           <Problems
             lint={lint}
-            onShow={(offset) => {
-              editor.goTo(offset);
+            onShow={({ from }) => {
+              editor.goTo(from);
               setTab('inspector');
             }}
           />
@@ -236,36 +178,19 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
                 onChange={(change) => save({ setup: { ...draft.setup, ...change } })}
               />
             ) : (
-              <Inspector task={task} onShowError={source.error && showError} />
+              <Inspector
+                task={task}
+                onShowError={source.error && (() => showError(editor, source, text))}
+              />
             )}
           </Tabs>
         </div>
-        <div className="designer-text">
-          <div className="designer-text-head">
-            <h2 className="grow">YAML</h2>
-            <Button
-              variant="ghost"
-              small
-              onClick={() => setTextSize(textSize === 'hidden' ? 'normal' : 'hidden')}
-            >
-              {textSize === 'hidden' ? 'Show the YAML' : 'Hide the YAML'}
-            </Button>
-            <Button
-              variant="ghost"
-              small
-              icon={isTextExpanded ? 'down' : 'up'}
-              onClick={() => setTextSize(isTextExpanded ? 'normal' : 'expanded')}
-            >
-              {isTextExpanded ? 'Show the inspector' : 'Expand'}
-            </Button>
-          </div>
-          <div ref={mountEditor} className="code-editor" />
-        </div>
+        <TextPane editor={editor} text={text} />
       </div>
       {adding && (
         <AddTaskDialog
           groups={groups}
-          slot={adding}
+          title={`Add a task ${describeSlot(adding)}`}
           onClose={() => setAdding(undefined)}
           onAdd={(template) => {
             setAdding(undefined);

@@ -3,6 +3,9 @@
 import { newRequestId } from '../api/request';
 import { stringAt } from '../diagram/graph';
 import { isObject } from '../lib/json';
+import { emptyProcess } from './model/palette';
+import { render } from './model/text';
+import { write } from './model/write';
 import { EMPTY_SETUP, type TestSetup } from './testing/setup';
 
 const PREFIX = 'pawl.draft.';
@@ -92,6 +95,12 @@ export function draftOf(namespace: string, file: string, basedOn?: string): Draf
   };
   writeDraft(draft);
   return draft;
+}
+
+export function emptyBlocks(namespace: string): string {
+  const document = { dsl: '1.0.3', namespace, name: 'untitled', version: '1.0.0' };
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  return render(write(emptyProcess(timeZone), { document }));
 }
 
 export function emptyDefinition(namespace: string): string {

@@ -43,6 +43,8 @@ export interface Editor {
   /** Applies an action as one step of the history, or throws an `EditError`. */
   apply: (action: Action) => void;
   replaceText: (text: string) => void;
+  /** Replaces the source as one step of the history, or throws an `EditError`. */
+  replaceSource: (edit: (source: Source) => Source) => void;
   select: (pointer: string | null) => void;
   /** Puts the cursor at an offset and selects the task there. */
   goTo: (offset: number) => void;
@@ -163,6 +165,16 @@ export function createEditor(
       annotations: [byDesigner.of(true), isolateHistory.of('full')],
     });
 
+  const change = (edit: (source: Source) => Source): Source => {
+    const { source } = store.get();
+    if (source.text !== view.state.doc.toString()) {
+      throw new EditError('The YAML has just changed. Try again.');
+    }
+    const edited = edit(source);
+    if (edited.text !== source.text) write(edited.text);
+    return edited;
+  };
+
   // The history restores the cursor, so undo also selects the task that was selected then.
   const select = (pointer: string | null, parsed?: Source) => {
     const anchor = publish(pointer, parsed)?.from;
@@ -184,15 +196,12 @@ export function createEditor(
     store,
     select,
     apply({ changes, select: pointer }) {
-      const { source, selected } = store.get();
-      if (source.text !== view.state.doc.toString()) {
-        throw new EditError('The YAML has just changed. Try again.');
-      }
-      const edited = applyChanges(source, changes);
-      if (edited.text !== source.text) write(edited.text);
+      const { selected } = store.get();
+      const edited = change((source) => applyChanges(source, changes));
       if (pointer === undefined) publish(selected, edited);
       else select(pointer, edited);
     },
+    replaceSource: (edit) => void publish(null, change(edit)),
     replaceText(next) {
       if (next === view.state.doc.toString()) return;
       write(next);

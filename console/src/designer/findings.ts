@@ -22,6 +22,7 @@ type TextKey =
   | 'case'
   | 'cause'
   | 'construct'
+  | 'exit'
   | 'expression'
   | 'field'
   | 'name'
@@ -32,6 +33,7 @@ type TextKey =
   | 'placeholder'
   | 'problem'
   | 'replacedBy'
+  | 'step'
   | 'suggestion'
   | 'task'
   | 'type'
@@ -129,9 +131,13 @@ const SENTENCES: Partial<Record<string, (values: Values) => string | false | und
     `'${expression}' compares with a value that never occurs, because the options are ${options}`,
   'dead-code': ({ part, name, cause }) =>
     DEAD_CAUSES[cause] && `${DEAD_PARTS[part] ?? ''}'${name}' can never run: ${DEAD_CAUSES[cause]}`,
+  'deadline-without-exit': () =>
+    'the run continues without an answer; choose what happens when the deadline passes',
   'fall-through': ({ task, next, case: other }) =>
     `after '${task}' the flow falls through to '${next}', as in the case '${other}'; ` +
     'if that is intended, choose its next task under Flow',
+  'ignored-decision': ({ step, task }) =>
+    `'${step}' runs after every answer to '${task}'; choose what happens after a rejection`,
   'ineffective-switch': ({ task, next, endsRun, hasDefault }) => {
     const end = endsRun ? 'the end' : 'the end of its list';
     return (
@@ -145,6 +151,7 @@ const SENTENCES: Partial<Record<string, (values: Values) => string | false | und
     /^reminders\d*$/.test(branch) &&
     `the first reminder comes too late: the deadline of '${task}' has passed by then; ` +
       'wait less, or extend the deadline',
+  'literal-braces': () => 'a name in double braces is sent as it is; to insert data, pick a field',
   'missing-default-case': ({ task, case: other }) =>
     `if no case of '${task}' matches, the flow falls through into the case '${other}'; ` +
     'add a case without condition as the default',
@@ -170,6 +177,8 @@ const SENTENCES: Partial<Record<string, (values: Values) => string | false | und
     isColumn &&
     `'${expression}' orders a SQL column against a number, but a decimal arrives as a string, ` +
       `which is greater than every number; convert it with 'tonumber', ${DECLARE}`,
+  'uncompensated-exit': ({ exit, step }) =>
+    `the ${exit} ends the work without undoing '${step}'; choose an exit that undoes it`,
   'uncorrelated-listen': ({ task }) =>
     `one published event can complete '${task}' in every waiting run; ` +
     'under Correlation, enter the field of the event that identifies this run',

@@ -20,9 +20,9 @@ input: { schema: { document: { type: object, required: [kind], properties: {
 `;
 const BOOK = 'book: { call: b, metadata: { pawl: { compensate: { call: c } } } }';
 const ASK = `ask: { call: pawl.human, export: { as: '$context + { ask: . }' },
-  with: { form: { properties: { approved: { type: boolean }, kind: { enum: [Late] } } } } }`;
-const SWITCH = `decision: { switch: [Approved: { when: $context.ask.value.approved == true },
-  Rejected: { then: end }] }`;
+  with: { title: t, groups: [g], form: { properties: { approved: { type: boolean }, kind: { enum: [Late] } } } } }`;
+const SWITCH = `decision: { switch: [Approved: { when: $context.ask.value.approved == true,
+  then: continue }, Rejected: { then: end }] }`;
 const LISTEN = 'l: { listen: { to: { one: { with: { type: e } } } }, timeout: { after: P7D } }';
 
 const reminded = (count: number) => `r: { fork: { compete: true, branches: [${LISTEN}, b: { do: [
@@ -39,7 +39,6 @@ function lint(input: string): Finding[] {
 
 test.each([
   [`${ASK}, ${SWITCH}`, undefined],
-  [`${BOOK}, ${ASK}, ${SWITCH}`, 'A rejection ends the run without undoing "book"'],
   [reminded(7), 'comes too late'],
   [reminded(3), undefined],
   [reminded(0), 'without a pause'],
@@ -53,12 +52,10 @@ test.each([
   ],
   ['a: { if: $workflow.input.price < 5 }', 'Price may be missing'],
   ['a: { if: $workflow.input.price > 0 and $workflow.input.price < 5 }', undefined],
-  [ASK, 'continues after a rejection'],
   [`${BOOK}, ${LISTEN}`, 'At the deadline, the run fails without undoing "book"'],
   [`${LISTEN}, ${BOOK}`, undefined],
   ["a: { with: { groups: [approvers], users: ['${ .boss }'] } }", 'example group "approvers"'],
   ['a: { with: { groups: [approvers] } }', undefined],
-  ["a: { with: { subject: 'Hello {{ name }}' } }", 'double braces'],
   [BOOK.replace('call: c', () => "with: { endpoint: 'https://a/${ $output.id }' }"), 'not escaped'],
   [`a: { if: '$workflow.input.at < "2030-01-01T09:00:00Z"' }`, 'At is compared as text'],
   [`a: { if: '(.note // "" | contains(""))' }`, 'Enter the value'],
@@ -78,6 +75,9 @@ test('every new task that addresses something is reported until it is filled in'
 });
 
 test.each([
+  [`${BOOK}, ${ASK}, ${SWITCH}`, "The rejection ends the work without undoing 'book'"],
+  [`${ASK}, book: { call: b, with: {} }`, "'book' runs after every answer to 'ask'"],
+  ["a: { call: mail.m, with: { to: a@b, subject: 'Hello {{ name }}', text: a } }", 'double braces'],
   [LISTEN, 'under Correlation'],
   [LISTEN.replace(', timeout: { after: P7D }', ''), 'has no deadline: if no event'],
   [`f: { for: { in: .price }, do: [a: { wait: PT1S }] }`, 'needs a list, but gives a number'],
@@ -177,11 +177,11 @@ test('a rejected item of a loop that keeps what was done for it is a problem', (
   const exit = (task: string) =>
     `no: { if: $context.ask.value.approved != true, do: [t: ${task}], then: exit }`;
   const inLoop = (...tasks: string[]) =>
-    review(parseSource(`do: [f: { for: { in: .lines }, do: [${tasks.join(', ')}] }]`).value).map(
-      ({ message }) => message,
-    );
+    lint(`${HEAD}do: [f: { for: { in: .lines }, do: [${tasks.join(', ')}] }]`)
+      .filter(({ reason }) => reason === 'uncompensated-exit')
+      .map((finding) => plainMessage(finding));
   const plain = exit('{ set: { outcome: Rejected } }');
-  expect(inLoop(BOOK, ASK, plain)).toEqual([expect.stringContaining('without undoing "book"')]);
+  expect(inLoop(BOOK, ASK, plain)).toEqual([expect.stringContaining("without undoing 'book'")]);
   expect(inLoop(BOOK, ASK, exit('{ call: c }'))).toEqual([]);
   expect(inLoop(ASK, plain, BOOK)).toEqual([]);
 });

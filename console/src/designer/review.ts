@@ -8,7 +8,7 @@ import { isOrdering } from './data/conditions';
 import { conditionsOf, declarationOf } from './data/declarations';
 import { parseMoment } from './data/moments';
 import { requiredOf } from './data/schemas';
-import { exitOf, isApproval, isOutcome, shownName, waitingOf } from './edit/waiting';
+import { shownName, waitingOf } from './edit/waiting';
 import { placeholderOf, REQUEST } from './templates';
 
 export interface Remark {
@@ -37,8 +37,6 @@ function* textRemarks(value: unknown): Generator<string> {
     strings.some((each) => each[0] === key && pattern.test(each[1]));
   if (has('groups', /^approvers$/) && has('users', /^\$\{/)) left.add('group "approvers"');
   if (left.size > 0) yield `Replace the example ${new Intl.ListFormat('en').format(left)}.`;
-  if (['subject', 'text', 'title'].some((key) => has(key, /\{\{ *[\w. ]+\}\}/)))
-    yield 'A name in double braces is sent as it is. To insert data, pick a field.';
   const picked = /^https?:\/\/[^/]*\/.*\$\{ \$(workflow\.input|context|output)\.[\w.]+ \}/;
   const undo = stringsIn(valueAt(value, ['metadata', 'pawl', 'compensate']));
   if (undo.some(([key, text]) => ['endpoint', 'uri'].includes(key) && picked.test(text)))
@@ -73,37 +71,22 @@ function* conditionRemarks(document: unknown, graph: Graph, task: Task): Generat
 function* exitRemarks(document: unknown, tasks: Task[], task: Task): Generator<string> {
   const waiting = waitingOf(task);
   if (waiting?.task !== task) return;
-  const { outer, decision, deadline, overdue, rejected, escalation, key } = waiting;
-  const reads = ({ body }: Task) =>
-    stringsIn(body).some(
-      ([, text]) =>
-        /\.approved\b/.test(text) && (text.includes(`.${key}.`) || !text.includes('$context')),
-    );
-  if (isApproval(task) && key && !tasks.some(reads))
-    yield 'The run continues after a rejection as it does after an approval. Choose what happens if rejected.';
-  if (deadline && !overdue && !rejected && !decision)
-    yield 'The run continues without an answer. Choose what happens when the deadline passes.';
+  const { outer, deadline, overdue, rejected } = waiting;
   const next = rejected?.list.tasks[rejected.index + 1];
   if (next && (rejected?.body.then === next.name || (next.kind === 'compensate' && !next.body.if)))
     yield `"${shownName(next)}" runs after an approval too. If it is only for a rejection, move it into "${rejected?.name}".`;
+
+  // The linter checks the deadlines of human tasks, but not those of events.
+  if (task.kind !== 'listen') return;
+  if (deadline && !overdue)
+    yield 'The run continues without an answer. Choose what happens when the deadline passes.';
   const done = tasks.slice(0, tasks.indexOf(task)).find(compensationOf);
   if (!done) return;
-  if (decision?.cases[1]?.then === 'end')
-    yield `A rejection ends the run without undoing "${done.name}". Give Rejected its own tasks, and choose how it ends.`;
   const isHandled =
     lineage(outer.list.owner).some(({ kind }) => kind === 'try') ||
     valueAt(document, ['document', 'metadata', 'pawl', 'onFault']) === 'compensate';
-  if ((escalation?.second ?? task).body.timeout && !deadline && !isHandled)
+  if (task.body.timeout && !deadline && !isHandled)
     yield `At the deadline, the run fails without undoing "${done.name}". Choose what happens when the deadline passes.`;
-}
-
-/** Going to the next item is the default in a loop, and it undoes nothing. */
-function* itemRemarks(task: Task): Generator<string> {
-  const { list, index, body, lists } = task;
-  if (!exitOf(task) || list.owner?.kind !== 'for' || body.then !== 'exit') return;
-  const done = list.tasks.slice(0, index).find(compensationOf);
-  if (done && lists[0]?.tasks.every(isOutcome))
-    yield `The loop goes to the next item without undoing "${done.name}". Add a task here that reverses it, or move it below this exit.`;
 }
 
 /** Returns the least length of a period that the forms write, or NaN. */
@@ -154,7 +137,6 @@ export function review(document: unknown): Remark[] {
     ...textRemarks(task.body),
     ...conditionRemarks(document, graph, task),
     ...exitRemarks(document, tasks, task),
-    ...itemRemarks(task),
     ...reminderRemarks(task),
     ...(needsOutcome && endsWithoutOutcome(task)
       ? ['The run can end here without an outcome for the requester. Add an Outcome.']

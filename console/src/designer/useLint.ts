@@ -13,6 +13,7 @@ import { entryAt, nodeAt, type Source } from './edit/source';
 import { exitOf, waitingOf } from './edit/waiting';
 import type { Editor } from './editor';
 import { plainMessage } from './findings';
+import { isDesigned } from './model/marker';
 import { review } from './review';
 
 export const TYPING_PAUSE_MS = 250;
@@ -23,6 +24,7 @@ export interface Problem extends Mark, Range {
   /** The message for a reader of the YAML. */
   detail: string;
   task?: string;
+  reason?: string;
 }
 
 export interface Lint {
@@ -54,11 +56,12 @@ async function lint(source: Source, signal: AbortSignal) {
       message: plainMessage(finding, task),
       detail,
       place,
+      reason: finding.reason,
       ...range,
       task: task?.pointer,
     };
   });
-  for (const { task: found, message } of review(source.value)) {
+  for (const { task: found, message } of isDesigned(source.value) ? [] : review(source.value)) {
     const task = found && drawnTask(found);
     const [from = 0, to = 0] = entryAt(source, found?.path ?? ['input'])?.key.range ?? [];
     const place = task?.name ?? 'Start form';

@@ -1,3 +1,4 @@
+import { stringAt } from '../../diagram/graph';
 import { capitalize, formatDuration, taskName } from '../../lib/format';
 import { Badge, ErrorState, Facts, JsonView, type Tone } from '../../ui';
 import { useDesigner } from '../context';
@@ -18,13 +19,20 @@ const STATUSES: Record<TestResult['status'], [Tone, string]> = {
   open: ['accent', 'Still open'],
 };
 
-function Result({ result }: { result: TestResult }) {
+/** Names the blocks on a path. Without it, a path is shown as its tasks. */
+type TitlesOf = (path: string[]) => string[];
+
+function Result({ result, titlesOf }: { result: TestResult; titlesOf?: TitlesOf }) {
   const { mode } = useDesigner().setup;
   const { status, path, steps } = result;
   const [tone, label] = STATUSES[status];
   // Mocked steps come without expectations, so a failure only explains why a run did not finish.
   const isExplained = mode === 'mocks' && ['completed', 'failed', 'incident'].includes(status);
-  const names = path.slice(0, PATH_TASKS_MAX).map(taskName);
+  const all = titlesOf?.(path) ?? path.map(taskName);
+  const names = all.slice(0, PATH_TASKS_MAX);
+  const undone = titlesOf?.(
+    steps.flatMap(({ compensation, task }) => (compensation && task) || []),
+  );
   return (
     <>
       <div className="stack">
@@ -43,9 +51,12 @@ function Result({ result }: { result: TestResult }) {
           ))}
         <Facts
           items={[
+            ['Outcome', titlesOf && stringAt(result.output, ['outcome'])],
             ['Incident', status === 'incident' && result.message],
-            ['Path', [...names, ...(path.length > names.length ? ['…'] : [])].join(' → ')],
-            ['Compensations', result.compensations.join(' → ')],
+            ['Path', [...names, ...(all.length > names.length ? ['…'] : [])].join(' → ')],
+            undone
+              ? ['Undone', undone.join(' → ')]
+              : ['Compensations', result.compensations.join(' → ')],
             ['Emitted', result.emitted.join(', ')],
           ]}
         />
@@ -62,7 +73,8 @@ function Result({ result }: { result: TestResult }) {
   );
 }
 
-export function TestOutcome({ run: { shown, error, isCurrent } }: { run: TestRun }) {
+export function TestOutcome({ run, titlesOf }: { run: TestRun; titlesOf?: TitlesOf }) {
+  const { shown, error, isCurrent } = run;
   return (
     <section
       className="test-result"
@@ -72,7 +84,7 @@ export function TestOutcome({ run: { shown, error, isCurrent } }: { run: TestRun
       tabIndex={0}
     >
       {error && <ErrorState error={rejectionText(error)} title="The test cannot run" />}
-      {shown && <Result result={shown} />}
+      {shown && <Result result={shown} titlesOf={titlesOf} />}
       {!shown && !error && (
         <span className="muted">
           {isCurrent ? 'Paste or import a scenario file.' : 'Running the test…'}

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react';
 import { stringAt, valueAt } from '../../diagram/graph';
 import { formOf } from '../../forms/schema';
 import { download } from '../../lib/files';
@@ -150,7 +151,9 @@ function FileForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
   );
 }
 
-export function TestPanel({ run, onChange }: { run: TestRun; onChange: OnChange }) {
+/** `children` take the place of the form for mocked tasks. */
+export function TestPanel(props: { run: TestRun; onChange: OnChange; children?: ReactNode }) {
+  const { run, onChange, children } = props;
   const { mode } = useDesigner().setup;
   const Form = mode === 'file' ? FileForm : MockForm;
   return (
@@ -164,7 +167,7 @@ export function TestPanel({ run, onChange }: { run: TestRun; onChange: OnChange 
           <option value="file">A scenario file</option>
         </Select>
       </Field>
-      <Form run={run} onChange={onChange} />
+      {(mode === 'mocks' && children) || <Form run={run} onChange={onChange} />}
     </div>
   );
 }

@@ -43,6 +43,8 @@ export interface TestSetup {
   mocks: Record<string, Mock>;
   /** By the `key` of a `MockedTask`. A task without an entry has the mock of its type. */
   tasks?: Record<string, Mock>;
+  /** By the ID of a block: the answer or exit that it takes, and its fields as JSON. */
+  turns?: Record<string, { turn?: string; data?: string }>;
   /** The text of a scenario file. */
   file: string;
 }

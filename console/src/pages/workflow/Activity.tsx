@@ -1,15 +1,16 @@
-import { useMemo, useState } from 'react';
+import { lazy, Suspense, useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { useGraphs } from '../../api/definitions';
 import { isCode, isFunction, isScaffolding, withLines } from '../../code/code';
 import { Operations } from '../../code/Operations';
 import { Conversation } from '../../conversation/Conversation';
 import { transcriptOf } from '../../conversation/messages';
-import { Diagram } from '../../diagram/Diagram';
+import { isDesigned } from '../../designer/model/marker';
+import { Diagram, type DiagramProps } from '../../diagram/Diagram';
 import { RequestView } from '../../inbox/RequestView';
 import { formatNumber, taskName } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
-import { Button, Loaded, Tabs } from '../../ui';
+import { Button, Loaded, Loading, Tabs } from '../../ui';
 import { isOpen } from '../common';
 import { Children, childrenOf } from './Children';
 import { Data } from './Data';
@@ -18,7 +19,7 @@ import { HistoryList } from './HistoryList';
 import { HumanTasks } from './HumanTasks';
 import { useHistory } from './live';
 import { alignHistory, targetVersionOf } from './migrations';
-import { isWithin, overlayOf, spansOf } from './progress';
+import { isWithin, overlayOf, spansOf, type Span } from './progress';
 import { Timeline } from './Timeline';
 
 interface ActivityProps {
@@ -28,6 +29,21 @@ interface ActivityProps {
 }
 
 const NO_EVENTS: HistoryEvent[] = [];
+
+const RunCanvas = lazy(() => import('../../designer/blocks/RunCanvas'));
+
+/** The tasks by which a block stores a result or takes a branch are named `ID-PART`. */
+const isBookkeeping = ({ kind, state, first }: Span) =>
+  kind === 'task' && state === 'completed' && /-(open|result|switch|won\d+|clear)$/.test(first.task ?? '');
+
+function RunDiagram(props: DiagramProps) {
+  if (!isDesigned(props.document)) return <Diagram {...props} />;
+  return (
+    <Suspense fallback={<Loading />}>
+      <RunCanvas {...props} />
+    </Suspense>
+  );
+}
 
 function omissionOf(history: History | undefined): string | undefined {
   if (hasEarlier(history)) return 'Loading earlier history events…';
@@ -79,12 +95,14 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
       selected ? events.filter((_, at) => isWithin(aligned.events[at]?.task, selected)) : events,
     [events, aligned, selected],
   );
+  const hasBlocks = isDesigned(definition.data?.definition);
   const spans = useMemo(
     () =>
       (tab === 'timeline' || tab === 'human' ? spansOf(aligned.events, aligned.current) : [])
         .filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected))
-        .filter(({ first }) => !hasCode || !isScaffolding(first)),
-    [tab, aligned, selected, hasCode],
+        .filter(({ first }) => !hasCode || !isScaffolding(first))
+        .filter((span) => !hasBlocks || !isBookkeeping(span)),
+    [tab, aligned, selected, hasCode, hasBlocks],
   );
   const omission = omissionOf(history.data);
 
@@ -94,7 +112,7 @@ export function Activity({ workflow, definition, current }: ActivityProps) {
         <section className="card diagram-card" aria-label="Diagram">
           <Loaded query={definition}>
             {({ definition, name }) => (
-              <Diagram
+              <RunDiagram
                 document={definition}
                 overlay={overlay}
                 selected={selected}

@@ -1,0 +1,190 @@
+// What a step calls, and which fields its result fills.
+import { Button } from '../../ui';
+import { callsFor } from '../model/palette';
+import type { Action, Results } from '../model/process';
+import { useEditing } from './context';
+import { ChoiceField, RemoveButton, TemplateField, TextField, without } from './controls';
+
+const METHODS = ['get', 'post', 'put', 'patch', 'delete'];
+
+const TARGETS = {
+  service: ['Service', 'api.'],
+  sql: ['Database', 'sql.'],
+  mail: ['Mail server', 'mail.'],
+  worker: ['Step type', ''],
+} as const;
+
+type Values = Record<string, string>;
+
+function ValuesEditor({ values, onChange }: { values: Values; onChange: (next: Values) => void }) {
+  const { readable } = useEditing();
+  const add = (name: string, value: string) =>
+    name !== '' && onChange({ ...values, [name]: values[name] ?? value });
+  return (
+    <>
+      {Object.entries(values).map(([name, value]) => (
+        <div key={name} className="part-row">
+          <TemplateField
+            label={name}
+            value={value}
+            onChange={(next) => onChange({ ...values, [name]: next })}
+          />
+          <RemoveButton name={name} onClick={() => onChange(without(values, name))} />
+        </div>
+      ))}
+      <div className="part-row">
+        <ChoiceField
+          label="Send a field"
+          value=""
+          options={readable.map(({ ref, name }) => [ref, name])}
+          onChange={(ref) => add(ref.split('.').slice(1).join('_'), `{${ref}}`)}
+        />
+        <TextField
+          label="Send another value"
+          placeholder="Its name"
+          value=""
+          onChange={(name) => add(name.trim(), '')}
+        />
+      </div>
+    </>
+  );
+}
+
+export function ActionEditor(props: { action: Action; onChange: (action: Action) => void }) {
+  const { action, onChange } = props;
+  const { stepTypes, readable } = useEditing();
+  const change = (more: object) => onChange({ ...action, ...more });
+  const [label, prefix] = TARGETS[action.type];
+  const known = callsFor(action.type, stepTypes).map((call) => call.slice(prefix.length));
+  const lists = readable.filter(({ field }) => field.type === 'list');
+  return (
+    <>
+      <TextField
+        label={label}
+        hint={known.length === 0 && 'None is connected. Ask your administrator for its name.'}
+        suggestions={known}
+        value={action.call.slice(prefix.length)}
+        onChange={(name) => change({ call: name.trim() && prefix + name.trim() })}
+      />
+      {action.type === 'service' && (
+        <>
+          <ChoiceField
+            label="Method"
+            value={action.method}
+            options={METHODS.map((method) => [method, method.toUpperCase()])}
+            onChange={(method) => change({ method })}
+          />
+          <TemplateField
+            label="Path"
+            placeholder="/orders"
+            value={action.path}
+            onChange={(path) => change({ path })}
+          />
+        </>
+      )}
+      {'values' in action && (
+        <ValuesEditor values={action.values} onChange={(values) => change({ values })} />
+      )}
+      {action.type === 'sql' && (
+        <>
+          <TextField
+            isLong
+            label="Statement"
+            hint="Write $1, $2 for the parameters, or ? in MariaDB and MySQL."
+            value={action.sql}
+            onChange={(sql) => change({ sql })}
+          />
+          {action.parameters.map((value, at) => (
+            <div key={at} className="part-row">
+              <TemplateField
+                label={`Parameter ${at + 1}`}
+                value={value}
+                onChange={(next) => change({ parameters: action.parameters.with(at, next) })}
+              />
+              <RemoveButton
+                name={`parameter ${at + 1}`}
+                onClick={() => change({ parameters: action.parameters.toSpliced(at, 1) })}
+              />
+            </div>
+          ))}
+          <Button
+            small
+            icon="plus"
+            onClick={() => change({ parameters: [...action.parameters, ''] })}
+          >
+            Add a parameter
+          </Button>
+        </>
+      )}
+      {action.type === 'mail' && (
+        <>
+          <TemplateField label="To" value={action.to} onChange={(to) => change({ to })} />
+          <TemplateField
+            label="Subject"
+            value={action.subject}
+            onChange={(subject) => change({ subject })}
+          />
+          <TemplateField
+            isLong
+            label="Text"
+            value={action.text}
+            onChange={(text) => change({ text })}
+          />
+          {(lists.length > 0 || action.table) && (
+            <ChoiceField
+              label="Table below the text"
+              value={action.table ?? ''}
+              options={[['', 'None'], ...lists.map(({ ref, name }) => [ref, name] as const)]}
+              onChange={(table) => change({ table: table || undefined })}
+            />
+          )}
+        </>
+      )}
+    </>
+  );
+}
+
+interface ResultsProps {
+  results: Results;
+  isSql?: boolean;
+  onChange: (results: Results) => void;
+}
+
+export function ResultsEditor({ results, isSql, onChange }: ResultsProps) {
+  const { writable } = useEditing();
+  const free = writable.filter(({ key }) => !(key in results));
+  return (
+    <>
+      {Object.entries(results).map(([key, path]) => {
+        const { label = key, columns } = writable.find((field) => field.key === key) ?? {};
+        const names = columns?.map((column) => column.key).join(', ');
+        const hint = names && `Each item is read by these names: ${names}.`;
+        return (
+          <div key={key} className="part-row">
+            {isSql && columns ? (
+              <p className="grow small">
+                {label} gets all rows. {hint}
+              </p>
+            ) : (
+              <TextField
+                label={`${label} comes from`}
+                placeholder={isSql ? 'A column of the first row' : 'The whole result'}
+                hint={hint}
+                value={path}
+                onChange={(next) => onChange({ ...results, [key]: next.trim() })}
+              />
+            )}
+            <RemoveButton name={label} onClick={() => onChange(without(results, key))} />
+          </div>
+        );
+      })}
+      <ChoiceField
+        label="Fill a field"
+        hint={free.length === 0 && 'Add fields under Start.'}
+        value=""
+        options={free.map(({ key, label }) => [key, label])}
+        onChange={(key) => onChange({ ...results, [key]: key })}
+      />
+    </>
+  );
+}

@@ -1,0 +1,281 @@
+// The editor of a process of blocks. Each edit changes the tree, and writes the YAML from it.
+import { useMemo, useRef, useState } from 'react';
+import { stringAt } from '../../diagram/graph';
+import { useStore } from '../../lib/store';
+import { Tabs } from '../../ui';
+import { DesignerContext } from '../context';
+import { useStepTypes } from '../deployed';
+import { applyToValue } from '../edit/changes';
+import type { Source } from '../edit/source';
+import {
+  Notices,
+  TABS,
+  TextPane,
+  useAttempts,
+  useDraftNamespace,
+  useTextSize,
+  useUndoKeys,
+} from '../frame';
+import { newBlock, PALETTE, type Offered } from '../model/palette';
+import { isAsked, isComputed, REQUEST, type Block, type Process } from '../model/process';
+import { blockAt, remember } from '../model/read';
+import { rewrite } from '../model/text';
+import { copyOf, insertBlock, moveBlock, newName, removeBlock, replaceBlock, withIds, type Slot } from '../model/tree';
+import { write } from '../model/write';
+import { AddTaskDialog, Palette } from '../Palette';
+import { Problems } from '../Problems';
+import type { Template, TemplateGroups } from '../templates';
+import { mockableTypes, type TestSetup } from '../testing/setup';
+import { TestOutcome } from '../testing/TestOutcome';
+import { TestPanel } from '../testing/TestPanel';
+import { useTestRun } from '../testing/useTestRun';
+import { Toolbar } from '../Toolbar';
+import type { OpenDraft } from '../useDraft';
+import { useLint } from '../useLint';
+import { BlockInspector } from './BlockInspector';
+import { Canvas, type Gestures } from './Canvas';
+import { designOf, EditingContext, namedFields, type Design } from './context';
+import './inspector.css';
+import { designProblems, hasErrors, withOwn } from './problems';
+import { ProcessInspector } from './ProcessInspector';
+import { statesOf } from './states';
+import { scenarioOf } from './trial';
+import { TrialPanel } from './TrialPanel';
+import { ICONS } from './words';
+
+const GROUPS: TemplateGroups = {};
+for (const [name, { group, hint }] of Object.entries(PALETTE))
+  (GROUPS[group] ??= []).push({
+    id: name,
+    label: name,
+    name,
+    hint,
+    body: {},
+    ...ICONS[name as Offered],
+  });
+
+const NAME_MAX = 63;
+
+const slugOf = (title: string) =>
+  (
+    title
+      .normalize('NFKD')
+      .replace(/\p{M}/gu, '')
+      .toLowerCase()
+      .match(/[a-z\d]+/g) ?? ['untitled']
+  )
+    .join('-')
+    .slice(0, NAME_MAX)
+    .replace(/-$/, '');
+
+/** Returns what the test runs: the chosen turns become a scenario file. */
+function trialOf({ value }: Source, design: Design, setup: TestSetup): TestSetup {
+  if (setup.mode === 'file') return setup;
+  const { steps, ...scenario } = scenarioOf(design, setup);
+  const others = mockableTypes(value).map((type) => [type, { output: {} }] as const);
+  const test = { ...scenario, steps: { ...steps, ...Object.fromEntries(others) } };
+  return { ...setup, mode: 'file', file: JSON.stringify({ scenarios: { test } }) };
+}
+
+export function BlockBench(props: OpenDraft & { process: Process }) {
+  const { editor, save, process } = props;
+  const snapshot = useStore(editor.store);
+  const { source, good, graph } = snapshot;
+  const draft = useStore(props.draft);
+  const { setup } = draft;
+  const namespace = useDraftNamespace(good);
+  const { stepTypes } = useStepTypes(namespace);
+  const [tab, setTab] = useState<(typeof TABS)[number]['id']>('inspector');
+  const [isTesting, setTesting] = useState(false);
+  // The inspector stays in place while its block gets another ID, so it has a key of its own.
+  const [chosen, setChosen] = useState<{ id?: string; key?: string }>({});
+  // No run knows these blocks yet, so their tasks can still be named after their titles.
+  const undeployed = useRef(new Set<string>());
+  const [adding, setAdding] = useState<Slot>();
+  const text = useTextSize('designer.blocks.text', 'hidden');
+  const attempts = useAttempts(source);
+  useUndoKeys(editor);
+
+  const design = useMemo(() => designOf(process), [process]);
+  const own = useMemo(() => designProblems(design), [design]);
+  const isComplete = !hasErrors(own);
+  const lint = withOwn(useLint(editor, source), own, design);
+  const trial = useMemo(
+    () => (isTesting ? trialOf(good, design, setup) : setup),
+    [isTesting, good, design, setup],
+  );
+  const run = useTestRun(good, trial, isTesting && isComplete);
+  const states = statesOf(design, run.overlay);
+  for (const { task, severity } of lint.problems) if (task) states.set(task, severity);
+
+  const place = design.places.get(chosen.id ?? '');
+  const select = (id?: string) => {
+    if (id !== chosen.id) setChosen({ id, key: id });
+    setTab('inspector');
+  };
+  const edit = (next: Process, base = good.value) =>
+    attempts.attempt(() => {
+      const value = write(next, base);
+      editor.replaceSource((old) => remember(rewrite(old, value), next));
+    });
+  const insert = (block: Block, slot: Slot) => {
+    edit(insertBlock(process, slot, block));
+    undeployed.current.add(block.id);
+    select(block.id);
+  };
+  const add = (offer: string, slot: Slot) => {
+    if (!Object.hasOwn(PALETTE, offer)) return;
+    const block = newBlock(offer as Offered, process, stepTypes);
+    // A person sees the item that the task is about. The request has its own page.
+    const holder = design.places.get(slot.block ?? '');
+    const record = holder?.block.kind === 'each' ? holder.block.id : holder?.records.at(-1);
+    const known = namedFields(design, [record ?? REQUEST]);
+    const isShown = (record ?? REQUEST) !== REQUEST || !process.request;
+    const show = known.filter(({ field }) => isShown && (isAsked(field) || isComputed(field)));
+    insert(block.kind === 'ask' ? { ...block, show: show.map(({ ref }) => ref) } : block, slot);
+  };
+  const retitle = (block: Block, title: string) => {
+    const next = replaceBlock(process, { ...block, title });
+    if (!undeployed.current.has(block.id)) return void edit(next);
+
+    const id = newName(withIds(process, new Map([[block.id, '']])), title);
+    if (!edit(withIds(next, new Map([[block.id, id]])))) return;
+    undeployed.current.add(id);
+    setChosen({ ...chosen, id });
+  };
+  const after = place
+    ? { ...place.slot, index: place.slot.index + 1 }
+    : { branch: 0, index: process.blocks.length };
+  const gestures: Gestures = {
+    onAdd: setAdding,
+    onDrop: add,
+    onMove: (id, slot) => edit(moveBlock(process, id, slot)),
+    onRemove(id) {
+      const ids = [...design.places.keys()];
+      edit(removeBlock(process, id));
+      select(ids[ids.indexOf(id) - 1]);
+    },
+  };
+
+  const name = stringAt(good.value, ['document', 'name']) ?? '';
+  const rename = (title: string) => {
+    // A deployed process keeps its name, or its next version would be another process.
+    const names = { title: title.trim(), name: draft.basedOn ? name : slugOf(title) };
+    const set = (base: unknown, [key, value]: [string, string]) =>
+      applyToValue(base, { op: 'set', path: ['document', key], value });
+    if (names.title !== '') edit(process, Object.entries(names).reduce(set, good.value));
+  };
+  const records = place?.records ?? [REQUEST];
+  const fields = design.records.get(records.at(-1) ?? REQUEST) ?? [];
+  const editing = {
+    ...design,
+    stepTypes,
+    readable: namedFields(design, records.toReversed()),
+    writable: fields.filter((field) => !isComputed(field) && !field.key.includes('.')),
+    edit,
+  };
+  const designer = {
+    source: good,
+    graph,
+    setup,
+    stepTypes,
+    apply: editor.apply,
+    attempt: (action: () => Parameters<typeof editor.apply>[0]) =>
+      void attempts.attempt(() => editor.apply(action())),
+  };
+  const changeSetup = (change: Partial<TestSetup>) => save({ setup: { ...setup, ...change } });
+  const titlesOf = (path: string[]) =>
+    path.flatMap((pointer) => {
+      if (/\/\w+_correction\d+$/.test(pointer)) return 'Correction';
+      const block = design.places.get(blockAt(pointer, design.places) ?? '')?.block;
+      return block && pointer.endsWith(`/${block.id}`) ? block.title : [];
+    });
+
+  return (
+    <DesignerContext value={designer}>
+      <EditingContext value={editing}>
+        <div className={`designer text-${text.size}`}>
+          <Toolbar
+            editor={editor}
+            snapshot={snapshot}
+            draft={draft}
+            onDeployed={(basedOn) => {
+ undeployed.current.clear();
+ save({ basedOn });
+}}
+            namespace={namespace}
+            lint={lint}
+            blankReason={process.blocks.length === 0 ? 'Add a block first.' : undefined}
+            isTesting={isTesting}
+            onToggleTest={() => {
+              setTesting(!isTesting);
+              if (text.size === 'expanded') text.setSize('normal');
+              setTab(isTesting ? 'inspector' : 'test');
+            }}
+          />
+          <Palette groups={GROUPS} onAdd={({ id }) => add(id, after)} />
+          <div className="designer-canvas">
+            <Canvas
+              label="Canvas"
+              design={design}
+              states={states}
+              selected={place?.block.id}
+              onSelect={select}
+              gestures={gestures}
+            />
+            <Notices editor={editor} source={source} text={text} attempts={attempts} />
+            {isTesting && isComplete && <TestOutcome run={run} titlesOf={titlesOf} />}
+            <Problems lint={lint} onShow={({ task }) => select(task)} />
+          </div>
+          <div className="designer-panel">
+            <Tabs
+              label="Panels"
+              tabs={TABS}
+              value={tab}
+              onChange={(next) => {
+                setTab(next);
+                if (next === 'test') setTesting(true);
+              }}
+            >
+              {tab === 'test' ? (
+                <TestPanel run={run} onChange={changeSetup}>
+                  {!isComplete ? (
+                    <p className="muted">Fix the errors below the canvas first.</p>
+                  ) : (
+                    <TrialPanel name={name} run={run} onChange={changeSetup} />
+                  )}
+                </TestPanel>
+              ) : place ? (
+                <BlockInspector
+                  key={chosen.key}
+                  place={place}
+                  onAdd={setAdding}
+                  onRename={(title) => retitle(place.block, title)}
+ onCopy={() => insert(copyOf(process, place.block), after)}
+                  onRemove={() => gestures.onRemove(place.block.id)}
+                />
+              ) : (
+                <ProcessInspector
+                  title={stringAt(good.value, ['document', 'title']) ?? name}
+                  onRename={rename}
+                />
+              )}
+            </Tabs>
+          </div>
+          <TextPane editor={editor} text={text} />
+        </div>
+        {adding && (
+          <AddTaskDialog
+            title="Add a block"
+            groups={GROUPS}
+            onClose={() => setAdding(undefined)}
+            onAdd={({ id }: Template) => {
+              setAdding(undefined);
+              add(id, adding);
+            }}
+          />
+        )}
+      </EditingContext>
+    </DesignerContext>
+  );
+}

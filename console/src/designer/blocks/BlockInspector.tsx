@@ -1,0 +1,355 @@
+import { KindIcon } from '../../diagram/KindIcon';
+import { Button, Notice } from '../../ui';
+import { BRANCHES, newAction, newBlock, offerOf } from '../model/palette';
+import type { Action, Ask, Block, Branch, Each, Step } from '../model/process';
+import { allBlocks, replaceBlock, type Place, type Slot } from '../model/tree';
+import { ActionEditor, ResultsEditor } from './ActionEditor';
+import { backExit, BranchEditor, ValueField } from './BranchEditor';
+import { useEditing, type Editing } from './context';
+import {
+  CheckList,
+  ChoiceField,
+  Form,
+  ItemButtons,
+  listOf,
+  NumberField,
+  RemoveButton,
+  Section,
+  TemplateField,
+  TextField,
+  Toggle,
+  without,
+} from './controls';
+import { ICONS } from './words';
+
+const ITEMS_AT_A_TIME_MAX = 64;
+
+interface Props<T> {
+  block: Block & T;
+  change: (more: Partial<T>) => void;
+}
+
+function AskSettings({ block, change }: Props<Ask>) {
+  const { process, readable, writable } = useEditing();
+  const all = allBlocks(process.blocks);
+  const earlier = all
+    .slice(0, all.indexOf(block))
+    .filter(({ id }) => readable.some(({ field }) => field.key === `${id}.by`));
+  const requester = process.schedule ? [] : [['requester', 'The requester'] as const];
+  return (
+    <>
+      <TemplateField
+        label="Title in the inbox"
+        placeholder={block.title}
+        value={block.subject}
+        onChange={(subject) => change({ subject })}
+      />
+      <TemplateField
+        label="Groups"
+        hint="Separate several with commas."
+        value={block.groups.join(', ')}
+        onChange={(text) => change({ groups: listOf(text) })}
+      />
+      <TemplateField
+        label="Users"
+        value={block.users.join(', ')}
+        onChange={(text) => change({ users: listOf(text) })}
+      />
+      {(!process.schedule || block.requester) && (
+        <Toggle
+          label="It is for the requester"
+          value={block.requester}
+          onChange={(on) =>
+            change({ requester: on, except: block.except.filter((who) => who !== 'requester') })
+          }
+        />
+      )}
+      <CheckList
+        label="Who may not answer"
+        value={block.except.filter((who) => !process.schedule || who !== 'requester')}
+        options={[
+          ...requester,
+          ...earlier.map(({ id, title }) => [id, `Who answered ${title}`] as const),
+        ]}
+        onChange={(except) => change({ except })}
+      />
+      <CheckList
+        label={process.request ? 'Besides the page of the request, the person sees' : 'The person sees'}
+        value={block.show}
+        options={readable
+          .filter(
+            ({ ref, field }) =>
+              block.show.includes(ref) ||
+              !field.key.includes('.') ||
+              earlier.some(({ id }) => field.key === `${id}.reason`),
+          )
+          .map(({ ref, name }) => [ref, name])}
+        onChange={(show) => change({ show })}
+      />
+      <CheckList
+        label="The person fills in or changes"
+        value={block.fields}
+        options={writable.map(({ key, label }) => [key, label])}
+        onChange={(fields) => change({ fields })}
+      />
+    </>
+  );
+}
+
+function StepSettings({ block, change }: Props<Step>) {
+  const { stepTypes } = useEditing();
+  const { action, undo } = block;
+  const chooseUndo = (type: Action['type'] | '') => {
+    const own = type === action.type && { call: action.call };
+    const removal = type === 'service' && { method: 'delete' };
+    change({ undo: type ? { ...newAction(type, stepTypes), ...own, ...removal } : undefined });
+  };
+  return (
+    <>
+      <ActionEditor action={action} onChange={(next) => change({ action: next })} />
+      {action.type !== 'mail' && (
+        <Section title="Result">
+          <ResultsEditor
+            results={block.results}
+            isSql={action.type === 'sql'}
+            onChange={(results) => change({ results })}
+          />
+        </Section>
+      )}
+      <Section title="Undo">
+        <ChoiceField
+          label="Undo with"
+          value={undo?.type ?? ''}
+          options={[
+            ['', 'Nothing'],
+            ['service', 'A service'],
+            ['sql', 'SQL'],
+            ['mail', 'A mail'],
+            ['worker', 'A worker'],
+          ]}
+          onChange={chooseUndo}
+        />
+        {undo ? (
+          <ActionEditor action={undo} onChange={(next) => change({ undo: next })} />
+        ) : (
+          <Toggle
+            label="It may repeat when the request is sent back"
+            value={block.mayRepeat}
+            onChange={(mayRepeat) => change({ mayRepeat })}
+          />
+        )}
+      </Section>
+    </>
+  );
+}
+
+function EachSettings({ block, change }: Props<Each>) {
+  const lists = useEditing().writable.filter(({ type }) => type === 'list');
+  const bounded = (count = 1) => Math.min(ITEMS_AT_A_TIME_MAX, Math.max(1, Math.round(count)));
+  return (
+    <>
+      <ChoiceField
+        label="List"
+        hint="Its columns are the fields of each item. An exit inside ends only that item."
+        value={block.list}
+        options={lists.map(({ key, label }) => [key, label])}
+        onChange={(list) => change({ list })}
+      />
+      <NumberField
+        label="Items at a time"
+        hint="Items that wait for an event must run one at a time."
+        value={block.atATime ?? 1}
+        onChange={(count) => change({ atATime: bounded(count) })}
+      />
+      <Toggle
+        label="A finished item is final, and is not undone later"
+        value={block.final}
+        onChange={(final) => change({ final })}
+      />
+    </>
+  );
+}
+
+function SetSettings({ block: { values }, change }: Props<{ values: Record<string, string> }>) {
+  const { writable } = useEditing();
+  return (
+    <>
+      {Object.entries(values).map(([key, value]) => {
+        const field = writable.find((each) => each.key === key);
+        return (
+          <div key={key} className="part-row">
+            <ValueField
+              label={field?.label ?? key}
+              field={field}
+              value={value}
+              onChange={(next) => change({ values: { ...values, [key]: next } })}
+            />
+            <RemoveButton
+              name={field?.label ?? key}
+              onClick={() => change({ values: without(values, key) })}
+            />
+          </div>
+        );
+      })}
+      <ChoiceField
+        label="Change a field"
+        value=""
+        options={writable
+          .filter(({ key }) => !(key in values))
+          .map(({ key, label }) => [key, label])}
+        onChange={(key) => change({ values: { ...values, [key]: '' } })}
+      />
+    </>
+  );
+}
+
+/** By the text of its button, each branch that the block can get. */
+function additionsTo(place: Place, editing: Editing): Record<string, Branch | false> {
+  const { block } = place;
+  const { process, stepTypes, writable } = editing;
+  const has = (trigger: Branch['on']) => block.branches.some(({ on }) => on === trigger);
+  const mail = { ...newBlock('Mail', process, stepTypes), title: 'Reminder' };
+  const timers = {
+    'Add a deadline': !has('time') && BRANCHES.deadline,
+    'Add a reminder': !has('reminder') && { ...BRANCHES.reminder, blocks: [mail] },
+  };
+  const exit = backExit(place, writable, process.request !== undefined);
+  const sendBack: Branch = {
+    on: 'answer',
+    label: 'Send back',
+    needsReason: true,
+    blocks: [],
+    exit,
+  };
+  switch (block.kind) {
+    case 'ask':
+      return {
+        'Add an answer': BRANCHES.answer,
+        'Add “Send back”': has('answer') && sendBack,
+        ...timers,
+      };
+    case 'step':
+      return { 'Add an error exit': BRANCHES.error, ...timers };
+    case 'wait':
+      return { 'Add an event': BRANCHES.event, ...timers };
+    case 'group':
+      return { 'Add a cancellation': BRANCHES.cancellation, ...timers };
+    case 'choice':
+      return { 'Add a case': BRANCHES.case };
+    case 'parallel':
+      return { 'Add a branch': BRANCHES.branch };
+    default:
+      return {};
+  }
+}
+
+function branchName({ on, label }: Branch, at: number): string {
+  if (on === 'case' || on === 'body') return `${on === 'case' ? 'Case' : 'Branch'} ${at + 1}`;
+  return on === 'answer' ? `Answer ${label}` : label;
+}
+
+// Answers and cases come before what ends the waiting, and "Otherwise" stays last.
+const rankOf = ({ on }: Branch) => ['time', 'reminder', 'otherwise'].indexOf(on);
+const sorted = (branches: Branch[]) => branches.toSorted((a, b) => rankOf(a) - rankOf(b));
+
+function Branches({ place, onAdd }: { place: Place; onAdd: (slot: Slot) => void }) {
+  const editing = useEditing();
+  const { block } = place;
+  const { branches, kind } = block;
+  const set = (next: Branch[]) =>
+    editing.edit(replaceBlock(editing.process, { ...block, branches: sorted(next) }));
+  const additions = Object.entries(additionsTo(place, editing));
+  if (additions.length === 0) return null;
+
+  const isFixed = ({ on }: Branch) =>
+    on === 'otherwise' || branches.length <= Number(kind !== 'ask' && kind !== 'step');
+  return (
+    <Section
+      title={kind === 'choice' ? 'Cases' : kind === 'parallel' ? 'Branches' : 'Answers and exits'}
+    >
+      {branches.map((branch, at) => {
+        const name = branchName(branch, at);
+        if (kind === 'group' && branch.on === 'body') return null;
+        return (
+          <BranchEditor
+            key={at}
+            place={place}
+            branch={branch}
+            name={name}
+            buttons={
+              !isFixed(branch) && <ItemButtons name={name} list={branches} at={at} onChange={set} />
+            }
+            onChange={(next) => set(branches.with(at, next))}
+            onAdd={() => onAdd({ block: block.id, branch: at, index: branch.blocks.length })}
+          />
+        );
+      })}
+      <div className="part-buttons">
+        {additions.map(
+          ([text, branch]) =>
+            branch && (
+              <Button key={text} small onClick={() => set([...branches, branch])}>
+                {text}
+              </Button>
+            ),
+        )}
+      </div>
+    </Section>
+  );
+}
+
+interface InspectorProps {
+  place: Place;
+  onAdd: (slot: Slot) => void;
+  onRename: (title: string) => void;
+  onCopy: () => void;
+  onRemove: () => void;
+}
+
+export function BlockInspector({ place, onAdd, onRename, onCopy, onRemove }: InspectorProps) {
+  const { process, edit } = useEditing();
+  const { block } = place;
+  const change = (more: object) => edit(replaceBlock(process, { ...block, ...more }));
+  const offer = offerOf(block);
+  const isCopyable = allBlocks([block]).every(({ custom }) => !custom);
+  const head = (
+    <div className="form-head">
+      <KindIcon {...ICONS[offer]} />
+      <h2 className="grow">{offer}</h2>
+      {isCopyable && (
+        <Button variant="ghost" icon="copy" aria-label="Copy the block" onClick={onCopy} />
+      )}
+      <Button variant="ghost" icon="trash" aria-label="Delete the block" onClick={onRemove} />
+    </div>
+  );
+  if (block.custom)
+    return (
+      <Form>
+        {head}
+        <Notice tone="warning" title="This task was written or changed in the YAML">
+          It stays as it is, and you edit it there. The designer does not know which fields it reads
+          or changes.
+        </Notice>
+        {block.kind !== 'custom' && (
+          <Button icon="undo" onClick={() => change({ custom: undefined })}>
+            Discard the changes in the YAML
+          </Button>
+        )}
+      </Form>
+    );
+  return (
+    <Form>
+      {head}
+      <TextField
+        label="Name"
+        value={block.title}
+        onChange={(title) => title.trim() && onRename(title.trim())}
+      />
+      {block.kind === 'ask' && <AskSettings block={block} change={change} />}
+      {block.kind === 'step' && <StepSettings block={block} change={change} />}
+      {block.kind === 'each' && <EachSettings block={block} change={change} />}
+      {block.kind === 'set' && <SetSettings block={block} change={change} />}
+      <Branches place={place} onAdd={onAdd} />
+    </Form>
+  );
+}

@@ -1,0 +1,275 @@
+// Draws a process from top to bottom. A block is one card, and its branches are columns below it.
+// A branch without blocks is only a mark on the card.
+import {
+  createContext,
+  Fragment,
+  useContext,
+  useEffect,
+  useMemo,
+  useRef,
+  useState,
+  type DragEvent,
+  type KeyboardEvent,
+  type ReactNode,
+} from 'react';
+import '../../diagram/diagram.css';
+import { KindIcon } from '../../diagram/KindIcon';
+import { NEW_TASK_TYPE } from '../../diagram/useDragging';
+import { Icon } from '../../ui';
+import { offerOf } from '../model/palette';
+import { isAsked, type Block, type Branch } from '../model/process';
+import { scheduleWords } from '../model/schedule';
+import type { Slot } from '../model/tree';
+import './canvas.css';
+import { namedFields, type Design, type Named } from './context';
+import { branchWords, exitWords, ICONS, summaryOf, withNames } from './words';
+
+const BLOCK_TYPE = 'application/x-pawl-block';
+
+export const STATES = {
+  visited: 'Reached',
+  current: 'Waiting',
+  failed: 'Failed',
+  undone: 'Undone',
+  warning: 'Has a warning',
+  error: 'Has an error',
+};
+export type State = keyof typeof STATES;
+
+export interface Gestures {
+  onAdd: (slot: Slot) => void;
+  onDrop: (offer: string, slot: Slot) => void;
+  onMove: (id: string, slot: Slot) => void;
+  onRemove: (id: string) => void;
+}
+
+interface CanvasProps {
+  label: string;
+  design: Design;
+  /** By the ID of a block. */
+  states: ReadonlyMap<string, State>;
+  selected?: string;
+  onSelect: (id?: string) => void;
+  gestures?: Gestures;
+}
+
+const Drawing = createContext<(CanvasProps & { fields: Named[] }) | undefined>(undefined);
+const useDrawing = () => useContext(Drawing) as CanvasProps & { fields: Named[] };
+
+function Gap({ slot, label }: { slot: Slot; label: string }) {
+  const { gestures } = useDrawing();
+  const [isOver, setOver] = useState(false);
+  if (!gestures) return <div className="block-gap" />;
+
+  const onDragOver = (event: DragEvent) => {
+    if (!event.dataTransfer.types.some((type) => [BLOCK_TYPE, NEW_TASK_TYPE].includes(type)))
+      return;
+    event.preventDefault();
+    setOver(true);
+  };
+  const onDrop = ({ dataTransfer }: DragEvent) => {
+    const moved = dataTransfer.getData(BLOCK_TYPE);
+    setOver(false);
+    if (moved) gestures.onMove(moved, slot);
+    else gestures.onDrop(dataTransfer.getData(NEW_TASK_TYPE), slot);
+  };
+  return (
+    <button
+      type="button"
+      className="block-gap"
+      data-over={isOver || undefined}
+      aria-label={`Add a block ${label}`}
+      tabIndex={-1}
+      onClick={() => gestures.onAdd(slot)}
+      onDragOver={onDragOver}
+      onDragLeave={() => setOver(false)}
+      onDrop={onDrop}
+    >
+      <Icon name="plus" size={12} />
+    </button>
+  );
+}
+
+function Card({ block, children }: { block: Block; children?: ReactNode }) {
+  const { design, fields, states, selected, onSelect, gestures } = useDrawing();
+  const { id, title } = block;
+  const state = states.get(id);
+  const onKeyDown = (event: KeyboardEvent) => {
+    const slot = design.places.get(id)?.slot;
+    const step = event.altKey && { ArrowUp: -1, ArrowDown: 2 }[event.key];
+    if (event.key === 'Enter' || event.key === ' ') onSelect(id);
+    else if (event.key === 'Delete' || event.key === 'Backspace') gestures?.onRemove(id);
+    else if (step && slot) gestures?.onMove(id, { ...slot, index: Math.max(0, slot.index + step) });
+    else return;
+    event.preventDefault();
+  };
+  return (
+    <div
+      className="block-card"
+      role="button"
+      data-block={id}
+      data-state={state}
+      aria-pressed={id === selected}
+      tabIndex={id === selected ? 0 : -1}
+      draggable={gestures !== undefined}
+      onDragStart={({ dataTransfer }) => dataTransfer.setData(BLOCK_TYPE, id)}
+      onClick={() => onSelect(id)}
+      onKeyDown={onKeyDown}
+    >
+      <div className="block-head">
+        <KindIcon {...ICONS[offerOf(block)]} />
+        <strong className="truncate">{title}</strong>
+        <span className="grow truncate muted">{summaryOf(block, design, fields)}</span>
+        {state && <span className="block-state">{STATES[state]}</span>}
+      </div>
+      {children}
+    </div>
+  );
+}
+
+function Mark({ branch, children }: { branch: Branch; children: string }) {
+  const { design, fields } = useDrawing();
+  const { exit, on } = branch;
+  const end = exit ? `${children && ' → '}${exitWords(exit, design, fields)}` : '';
+  return (
+    <span className="block-mark" data-exit={exit?.kind} title={children + end}>
+      {children && (on === 'time' || on === 'reminder') && <Icon name="clock" size={11} />}
+      <span className="truncate">{children + end}</span>
+    </span>
+  );
+}
+
+function BlockView({ block }: { block: Block }) {
+  const { fields } = useDrawing();
+  const branches = block.custom ? [] : block.branches;
+  const isColumn = ({ on, blocks }: Branch) =>
+    on === 'body' || on === 'case' || (on !== 'reminder' && blocks.length > 0);
+  const marks = branches.filter(
+    (each) => !isColumn(each) && (each.on !== 'otherwise' || each.exit),
+  );
+  const reminders = branches.flatMap(({ on, blocks }) => (on === 'reminder' ? blocks : []));
+  return (
+    <div className="block" data-holds={branches.some(isColumn) || undefined}>
+      <Card block={block}>
+        {marks.length > 0 && (
+          <div className="block-marks">
+            {marks.map((branch, at) => (
+              <Mark key={at} branch={branch}>
+                {branchWords(branch, fields)}
+              </Mark>
+            ))}
+          </div>
+        )}
+      </Card>
+      {reminders.length > 0 && (
+        <div className="block-reminders" role="group" aria-label={`Reminder of ${block.title}`}>
+          {reminders.map((each) => (
+            <BlockView key={each.id} block={each} />
+          ))}
+        </div>
+      )}
+      {branches.some(isColumn) && (
+        <div className="block-branches">
+          {branches.map((branch, at) => {
+            const words = branchWords(branch, fields);
+            const name = `${block.title}, ${words || `branch ${at + 1}`}`;
+            return (
+              isColumn(branch) && (
+                <div key={at} className="block-branch" role="group" aria-label={name}>
+                  {words && <span className="block-label">{words}</span>}
+                  <List blocks={branch.blocks} at={{ block: block.id, branch: at }} name={name} />
+                  {branch.exit && <Mark branch={branch}>{''}</Mark>}
+                </div>
+              )
+            );
+          })}
+        </div>
+      )}
+    </div>
+  );
+}
+
+function List(props: { blocks: Block[]; at: Omit<Slot, 'index'>; name: string }) {
+  const { blocks, at, name } = props;
+  return (
+    <>
+      {blocks.map((block, index) => (
+        <Fragment key={block.id}>
+          <Gap slot={{ ...at, index }} label={`before ${block.title}`} />
+          <BlockView block={block} />
+        </Fragment>
+      ))}
+      <Gap slot={{ ...at, index: blocks.length }} label={`at the end of ${name}`} />
+    </>
+  );
+}
+
+export function Canvas(props: CanvasProps) {
+  const { label, design, selected, onSelect, gestures } = props;
+  const { process } = design;
+  const root = useRef<HTMLDivElement>(null);
+  const hasFocus = useRef(false);
+  const fields = useMemo(() => namedFields(design), [design]);
+  const asked = process.fields.filter(isAsked).map((field) => field.label);
+
+  // A card that moves or is deleted loses the focus, which then goes to the selection.
+  useEffect(() => {
+    const card = root.current?.querySelector<HTMLElement>('[aria-pressed=true]');
+    if (hasFocus.current && document.activeElement === document.body) card?.focus();
+  }, [design, selected]);
+  useEffect(() => {
+    root.current?.querySelector('[aria-pressed=true]')?.scrollIntoView({ block: 'nearest' });
+  }, [selected]);
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    const step = !event.altKey && { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    if (!step) return;
+    event.preventDefault();
+    const items = [...event.currentTarget.querySelectorAll<HTMLElement>('button, [role=button]')];
+    const next = items[items.indexOf(event.target as HTMLElement) + step];
+    next?.focus();
+    if (next?.hasAttribute('aria-pressed')) onSelect(next.dataset.block);
+  };
+  return (
+    <Drawing value={{ ...props, fields }}>
+      <div
+        ref={root}
+        className="block-canvas"
+        role="group"
+        aria-label={label}
+        onKeyDown={onKeyDown}
+        onFocus={() => (hasFocus.current = true)}
+        onBlur={({ relatedTarget }) => (hasFocus.current = relatedTarget === null)}
+        onClick={({ target }) =>
+          (target as Element).matches('.block-canvas, .block-flow') && onSelect()
+        }
+      >
+        <div className="block-flow">
+          <button
+            type="button"
+            className="block-terminal"
+            aria-pressed={gestures !== undefined && selected === undefined}
+            tabIndex={selected === undefined ? 0 : -1}
+            onClick={() => onSelect()}
+          >
+            <Icon name={process.schedule ? 'clock' : 'play'} size={12} />
+            <strong>Start</strong>
+            <span className="truncate muted">
+              {process.schedule ? scheduleWords(process.schedule) : asked.join(', ')}
+            </span>
+          </button>
+          <List blocks={process.blocks} at={{ branch: 0 }} name="the process" />
+          <div className="block-terminal">
+            <Icon name="check" size={12} />
+            <span className="truncate">{withNames(process.outcome, fields)}</span>
+          </div>
+          {gestures && process.blocks.length === 0 && (
+            <p className="block-hint muted">
+              Name the process and list its fields. Then add blocks from the palette.
+            </p>
+          )}
+        </div>
+      </div>
+    </Drawing>
+  );
+}

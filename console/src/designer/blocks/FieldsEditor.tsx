@@ -1,0 +1,315 @@
+// The fields of the request, and the columns of its lists.
+import type { ReactNode } from 'react';
+import { Button } from '../../ui';
+import { respell } from '../model/formula';
+import {
+  FIELD_TYPES,
+  isAsked,
+  isComputed,
+  isNumeric,
+  type Field,
+  type FieldType,
+  type Table,
+} from '../model/process';
+import { newName } from '../model/tree';
+import { useEditing } from './context';
+import {
+  CheckList,
+  ChoiceField,
+  ItemButtons,
+  listOf,
+  NumberField,
+  TextField,
+  Toggle,
+  type Options,
+} from './controls';
+
+interface FieldProps {
+  field: Field;
+  /** The other fields of its record. */
+  others: Field[];
+  change: (more: Partial<Field>) => void;
+}
+
+type Source = 'asked' | 'later' | 'formula' | 'table';
+type Noun = 'field' | 'column';
+
+const sourcesOf = (noun: Noun): Options<Source> => [
+  ['asked', noun === 'field' ? 'Entered on the start form' : 'Comes with the item'],
+  ['later', 'Filled in by a later block'],
+  ['formula', 'A formula'],
+  ['table', 'A decision table'],
+];
+
+const sourceOf = ({ formula, table, later }: Field): Source =>
+  formula !== undefined ? 'formula' : table ? 'table' : later ? 'later' : 'asked';
+
+function TableEditor({ field, others, change, table }: FieldProps & { table: Table }) {
+  const { inputs, rows, otherwise } = table;
+  const set = (more: Partial<Table>) => change({ table: { ...table, ...more } });
+  const labels = inputs.map((key) => others.find((each) => each.key === key)?.label ?? key);
+  const chooseInputs = (next: string[]) => {
+    const moved = (cells: string[]) => next.map((key) => cells[inputs.indexOf(key)] ?? '');
+    set({ inputs: next, rows: rows.map((row) => ({ ...row, cells: moved(row.cells) })) });
+  };
+  const result = (label: string, value: string, onChange: (value: string) => void) => {
+    const options = field.type === 'boolean' ? ['Yes', 'No'] : field.options;
+    const props = { label, value, onChange, isBare: true };
+    if (!options) return <TextField {...props} />;
+    return <ChoiceField {...props} options={options.map((each) => [each, each])} />;
+  };
+  const usable = others.filter(({ type }) => type !== 'list' && type !== 'file');
+  return (
+    <>
+      <CheckList
+        label="It depends on"
+        value={inputs}
+        options={usable.map(({ key, label }) => [key, label])}
+        onChange={chooseInputs}
+      />
+      <table className="decision-table">
+        <thead>
+          <tr>
+            {[...labels, field.label].map((label, at) => (
+              <th key={at}>{at < labels.length ? `If ${label}` : `Then ${label}`}</th>
+            ))}
+            <td />
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row, index) => {
+            const setRow = (more: object) => set({ rows: rows.with(index, { ...row, ...more }) });
+            const name = `row ${index + 1}`;
+            return (
+              <tr key={index}>
+                {row.cells.map((cell, at) => (
+                  <td key={at}>
+                    <TextField
+                      isBare
+                      label={`${labels[at]} in ${name}`}
+                      placeholder="Any"
+                      value={cell}
+                      onChange={(text) => setRow({ cells: row.cells.with(at, text) })}
+                    />
+                  </td>
+                ))}
+                <td>{result(`Result of ${name}`, row.value, (value) => setRow({ value }))}</td>
+                <td>
+                  <ItemButtons
+                    name={name}
+                    list={rows}
+                    at={index}
+                    onChange={(next) => set({ rows: next })}
+                  />
+                </td>
+              </tr>
+            );
+          })}
+          <tr>
+            {inputs.length > 0 && <th colSpan={inputs.length}>Otherwise</th>}
+            <td>{result('Otherwise', otherwise, (value) => set({ otherwise: value }))}</td>
+            <td />
+          </tr>
+        </tbody>
+      </table>
+      <p className="field-hint">
+        The first row that matches decides. A cell is “&gt; 1000”, “10 to 20” or “red, green”.
+      </p>
+      <Button
+        small
+        icon="plus"
+        onClick={() => set({ rows: [...rows, { cells: inputs.map(() => ''), value: '' }] })}
+      >
+        Add a row
+      </Button>
+    </>
+  );
+}
+
+function FormulaField({ field, others, change }: FieldProps) {
+  const names = others.flatMap(({ label, columns }) =>
+    columns
+      ? [`count(${label})`, ...columns.filter(isNumeric).map((c) => `sum(${label}.${c.label})`)]
+      : [label],
+  );
+  return (
+    <TextField
+      label="Formula"
+      hint="Use + - * / on numbers and dates, & to join texts, and sum, count, min, max or today()."
+      value={respell(field.formula ?? '', others, 'label')}
+      insertions={names.map((name) => [name, name])}
+      onChange={(text) => change({ formula: respell(text, others, 'key') })}
+    />
+  );
+}
+
+function FormOptions({ field, others, change }: FieldProps) {
+  const { type, askIf } = field;
+  const unit = isNumeric(field) ? '' : type === 'list' ? ' number of items' : ' length';
+  const hasLimits = isNumeric(field) || ['list', 'text', 'paragraph'].includes(type);
+  const conditions = others.flatMap(({ key, label, type, options = [] }) =>
+    (type === 'boolean' ? ['Yes', 'No'] : options).map(
+      (value) => [`${key} ${value}`, `Only if ${label} is ${value}`] as const,
+    ),
+  );
+  const setCondition = (text: string) => {
+    const [, key, value = ''] = /^(\w+) (.*)$/.exec(text) ?? [];
+    change({ askIf: key ? { key, value } : undefined });
+  };
+  return (
+    <details>
+      <summary className="muted small">Limits and help</summary>
+      <div className="stack">
+        <Toggle
+          label="Optional"
+          value={field.optional}
+          onChange={(optional) => change({ optional })}
+        />
+        {hasLimits && (
+          <div className="field-pair">
+            <NumberField
+              label={`Minimum${unit}`}
+              value={field.min}
+              onChange={(min) => change({ min })}
+            />
+            <NumberField
+              label={`Maximum${unit}`}
+              value={field.max}
+              onChange={(max) => change({ max })}
+            />
+          </div>
+        )}
+        <TextField
+          label="Help"
+          value={field.help ?? ''}
+          onChange={(help) => change({ help: help || undefined })}
+        />
+        {(conditions.length > 0 || askIf) && (
+          <ChoiceField
+            label="Ask for it"
+            value={askIf ? `${askIf.key} ${askIf.value}` : ''}
+            options={[['', 'Always'], ...conditions]}
+            onChange={setCondition}
+          />
+        )}
+      </div>
+    </details>
+  );
+}
+
+const currencyIn = (fields: Field[]): string | undefined =>
+  fields.map((each) => each.currency ?? currencyIn(each.columns ?? [])).find(Boolean);
+
+function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
+  const { field, change, noun, buttons } = props;
+  const { process } = useEditing();
+  const setType = (type: FieldType) =>
+    change({
+      type,
+      currency: type === 'money' ? (currencyIn(process.fields) ?? 'EUR') : undefined,
+      options: type === 'choice' ? [] : undefined,
+      columns: type === 'list' ? [] : undefined,
+      min: undefined,
+      max: undefined,
+      ...((type === 'list' || type === 'file') && { formula: undefined, table: undefined }),
+    });
+  const setSource = (source: Source) =>
+    change({
+      later: source === 'later' || undefined,
+      formula: source === 'formula' ? '' : undefined,
+      table: source === 'table' ? { inputs: [], rows: [], otherwise: '' } : undefined,
+    });
+  const isComputable = field.type !== 'list' && field.type !== 'file';
+  return (
+    <div className="part" role="group" aria-label={`Field ${field.label}`}>
+      <div className="part-row">
+        <TextField
+          isBare
+          label="Label"
+          value={field.label}
+          onChange={(label) => label.trim() && change({ label: label.trim() })}
+        />
+        <ChoiceField
+          isBare
+          label="Type"
+          value={field.type}
+          options={Object.entries(FIELD_TYPES) as [FieldType, string][]}
+          onChange={setType}
+        />
+        {buttons}
+      </div>
+      <div className="part-row">
+        <ChoiceField
+          isBare
+          label="Value"
+          value={sourceOf(field)}
+          options={sourcesOf(noun).slice(0, isComputable ? undefined : 2)}
+          onChange={setSource}
+        />
+        {field.type === 'money' && (
+          <TextField
+            isBare
+            label="Currency"
+            value={field.currency ?? ''}
+            onChange={(text) => change({ currency: text.trim().toUpperCase() })}
+          />
+        )}
+      </div>
+      {field.options && (
+        <TextField
+          label="Options"
+          hint="Separate them with commas."
+          value={field.options.join(', ')}
+          onChange={(text) => change({ options: [...new Set(listOf(text))] })}
+        />
+      )}
+      {field.formula !== undefined && <FormulaField {...props} />}
+      {field.table && <TableEditor {...props} table={field.table} />}
+      {!isComputed(field) && <FormOptions {...props} others={props.others.filter(isAsked)} />}
+      {field.columns && (
+        <FieldsEditor
+          noun="column"
+          fields={field.columns}
+          onChange={(columns) => change({ columns })}
+        />
+      )}
+    </div>
+  );
+}
+
+interface FieldsProps {
+  noun: Noun;
+  fields: Field[];
+  onChange: (fields: Field[]) => void;
+}
+
+export function FieldsEditor({ noun, fields, onChange }: FieldsProps) {
+  const { process } = useEditing();
+  const add = (label: string) => {
+    // A column needs a name of its own only in its list, which keeps it that of the database.
+    const key = newName({ ...process, fields }, label);
+    const later = noun === 'field' && process.schedule && { later: true };
+    if (label !== '') onChange([...fields, { key, label, type: 'text', ...later }]);
+  };
+  return (
+    <>
+      {fields.map((field, at) => (
+        <FieldEditor
+          key={field.key}
+          noun={noun}
+          field={field}
+          others={fields.toSpliced(at, 1)}
+          change={(more) => onChange(fields.with(at, { ...field, ...more }))}
+          buttons={<ItemButtons name={field.label} list={fields} at={at} onChange={onChange} />}
+        />
+      ))}
+      <TextField
+        isBare
+        label={`New ${noun}`}
+        placeholder={`New ${noun}: type its name and press Enter`}
+        value=""
+        onChange={(label) => add(label.trim())}
+      />
+    </>
+  );
+}

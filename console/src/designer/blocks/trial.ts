@@ -1,0 +1,161 @@
+// The scenario of a test run, from what the analyst has chosen for each block.
+import { isObject, tryParseJson } from '../../lib/json';
+import {
+  isAsked,
+  isNumeric,
+  type Block,
+  type Branch,
+  type Field,
+  type Results,
+} from '../model/process';
+import { senderName } from '../model/stages';
+import { allBlocks, endingsOf, writtenBy } from '../model/tree';
+import { EMPTY_SETUP, type TestSetup } from '../testing/setup';
+import type { Design } from './context';
+
+type Data = Record<string, unknown>;
+
+// With one item, an exit that ends all items would look like one that ends only its own.
+const EXAMPLE_ITEMS = 2;
+
+export const SUCCEEDS = 'Succeeds';
+const HANGS = 'Never answers';
+
+function exampleOf(field: Field): unknown {
+  const { type, min = 1, max = Infinity } = field;
+  if (isNumeric(field)) return Math.min(min, max);
+  if (type === 'list')
+    return Array<Data>(Math.min(Math.max(EXAMPLE_ITEMS, min), max)).fill(
+      examplesOf(field.columns?.filter(isAsked) ?? []),
+    );
+  const examples: Data = {
+    email: 'someone@example.com',
+    date: '2030-01-01',
+    boolean: true,
+    choice: field.options?.[0],
+    file: {
+      $file: `default/${'0'.repeat(64)}`,
+      name: 'example.pdf',
+      type: 'application/pdf',
+      size: 1,
+    },
+  };
+  return examples[type] ?? 'Example'.padEnd(min, '.').slice(0, max);
+}
+
+export function examplesOf(fields: Field[]): Data {
+  const all = Object.fromEntries(fields.map((field) => [field.key, exampleOf(field)]));
+  const isShown = ({ askIf }: Field) =>
+    !askIf ||
+    !(askIf.key in all) ||
+    [askIf.value, askIf.value === 'Yes'].includes(all[askIf.key] as string);
+  return Object.fromEntries(fields.filter(isShown).map(({ key }) => [key, all[key]]));
+}
+
+export function fieldsWrittenBy(
+  block: Block,
+  { records, places }: Design,
+  keys = writtenBy(block),
+) {
+  const fields = records.get(places.get(block.id)?.records.at(-1) ?? '') ?? [];
+  return fields.filter(({ key }) => keys.includes(key));
+}
+
+/** Returns what can happen at a block. The first is the default. */
+export function turnsOf(block: Block): string[] {
+  const endings = endingsOf(block).filter(({ on }) => block.kind !== 'group' || on === 'signal');
+  const labels = endings.map(({ label }) => label);
+  if (block.kind === 'wait') return labels;
+  if (block.kind === 'group') return labels.length > 0 ? [SUCCEEDS, ...labels] : [];
+  if (block.kind !== 'ask' && block.kind !== 'step') return [];
+  const has = (trigger: Branch['on']) => endings.some(({ on }) => on === trigger);
+  return [...(has('answer') ? [] : [SUCCEEDS]), ...labels, ...(has('time') ? [] : [HANGS])];
+}
+
+export function turnOf(block: Block, { turns }: TestSetup): string {
+  const all = turnsOf(block);
+  return all.find((each) => each === turns?.[block.id]?.turn) ?? all[0] ?? '';
+}
+
+export function dataOf(text: string | undefined): Data | undefined {
+  const { value } = tryParseJson(text ?? '');
+  return isObject(value) ? value : undefined;
+}
+
+export const inputOf = ({ process }: Design, { input }: TestSetup) =>
+  (input !== EMPTY_SETUP.input && dataOf(input)) || examplesOf(process.fields.filter(isAsked));
+
+/** Puts each value where the block expects it in a result. */
+function resultOf(results: Results, data: Data): unknown {
+  const put = (into: unknown, [key, ...rest]: string[], value: unknown): unknown => {
+    if (key === undefined) return value;
+    const copy = /^\d+$/.test(key)
+      ? [...(Array.isArray(into) ? (into as unknown[]) : [])]
+      : { ...(into as Data) };
+    return Object.assign(copy, { [key]: put((copy as Data)[key], rest, value) });
+  };
+  return Object.entries(results).reduce<unknown>(
+    (result, [key, path]) => put(result, path.split('.').filter(Boolean), data[key] ?? null),
+    {},
+  );
+}
+
+/** The person keeps what the form is prefilled with, unless the analyst has entered something. */
+function formOutput(fields: Field[], entered: Data | undefined, answer: Data): unknown {
+  if (entered) return { ...entered, ...answer };
+  const kept = `.defaults // {} | {${fields.map(({ key }) => key).join(', ')}}`;
+  const filled = `${kept} | with_entries(select(.value != null and .value != []))`;
+  const examples = examplesOf(fields.filter(({ askIf }) => !askIf));
+  return `\${ ${JSON.stringify(examples)} + (${filled}) + ${JSON.stringify(answer)} }`;
+}
+
+function responseOf(block: Block, turn: string, design: Design, entered?: Data): Data {
+  const branch = block.branches.find(({ label }) => label === turn);
+  const fields = fieldsWrittenBy(block, design);
+  if (turn === HANGS || branch?.on === 'time') return { after: 'never' };
+  if (branch?.on === 'error')
+    return {
+      error: { type: 'communication', status: branch.status ?? 400, effect: 'none', final: true },
+    };
+  if (block.kind !== 'step') {
+    const reason = branch?.on === 'answer' && branch.needsReason && { reason: 'A reason' };
+    const answer = branch ? { answer: turn, ...reason } : {};
+    const isSecond = block.kind === 'ask' && block.except.some((who) => who !== 'requester');
+    const by = isSecond && { by: `${block.id}-approver` };
+    return { after: 'PT1M', ...by, output: formOutput(fields, entered, answer) };
+  }
+
+  const data = entered ?? examplesOf(fields);
+  const output = resultOf(block.results, data);
+  if (block.action.type !== 'sql') return { after: 'PT1S', output };
+  const list = fields.find(({ type }) => type === 'list');
+  return { after: 'PT1S', output: { results: [{ rows: list ? data[list.key] : [output] }] } };
+}
+
+export function scenarioOf(design: Design, setup: TestSetup) {
+  const steps: Data = {};
+  const events: Data[] = [];
+  for (const block of allBlocks(design.process.blocks)) {
+    const turn = turnOf(block, setup);
+    const entered = dataOf(setup.turns?.[block.id]?.data);
+    const branch = block.branches.find(({ label }) => label === turn);
+    if (block.kind === 'ask' || block.kind === 'step') {
+      // A request that is always sent back would never end.
+      const second = branch?.exit?.kind === 'back' ? (turnsOf(block)[0] ?? turn) : turn;
+      const rest = { ...responseOf(block, second, design, entered), times: 0 };
+      steps[block.id] = [responseOf(block, turn, design, entered), rest];
+    } else if (branch?.on === 'signal') {
+      const values = entered ?? examplesOf(fieldsWrittenBy(block, design));
+      const data = resultOf(branch.results ?? {}, values);
+      events.push({ after: 'PT0.5S', with: { type: branch.signal, data } });
+    }
+
+    block.branches.forEach(({ exit }, at) => {
+      if (exit?.kind !== 'back' || !exit.correct) return;
+      const fields = fieldsWrittenBy(block, design, exit.correct);
+      const output = formOutput(fields, undefined, { answer: 'Submit again' });
+      steps[senderName(block, at).replace('-', '_')] = { after: 'PT1M', output };
+    });
+  }
+  return { input: inputOf(design, setup), steps, events };
+}

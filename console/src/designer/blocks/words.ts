@@ -1,0 +1,113 @@
+// Blocks and their parts as an analyst reads them.
+import type { Kind } from '../../diagram/graph';
+import { plural } from '../../lib/format';
+import type { Offered } from '../model/palette';
+import type { Block, Branch, Comparison, Exit, Template, Time } from '../model/process';
+import { partsOf } from '../model/values';
+import type { Design, Named } from './context';
+
+export const ICONS: Record<Offered | 'Custom', { kind: Kind; role?: 'human' | 'mail' }> = {
+  Approval: { kind: 'call', role: 'human' },
+  Form: { kind: 'call', role: 'human' },
+  Mail: { kind: 'call', role: 'mail' },
+  Service: { kind: 'call' },
+  SQL: { kind: 'run' },
+  Worker: { kind: 'call' },
+  Choice: { kind: 'switch' },
+  Parallel: { kind: 'fork' },
+  'For each': { kind: 'for' },
+  Group: { kind: 'do' },
+  Wait: { kind: 'wait' },
+  Event: { kind: 'listen' },
+  Update: { kind: 'set' },
+  Custom: { kind: 'unknown' },
+};
+
+export const COMPARISONS: Record<Comparison, string> = {
+  '=': 'is',
+  '!=': 'is not',
+  '>': 'is above',
+  '>=': 'is at least',
+  '<': 'is below',
+  '<=': 'is at most',
+  empty: 'is empty',
+  filled: 'is not empty',
+};
+
+const nameOf = (ref: string, fields: Named[]) =>
+  fields.find((each) => each.ref === ref)?.name ?? ref;
+
+/** Shows a template with the names of its fields in braces. */
+export const withNames = (template: Template, fields: Named[]) =>
+  partsOf(template)
+    .map((part, at) => (at % 2 ? `{${nameOf(part, fields)}}` : part))
+    .join('');
+
+export const withRefs = (text: string, fields: Named[]): Template =>
+  text.replace(/\{([^{}]+)\}/g, (whole, typed: string) => {
+    const found = fields.find(({ name }) => name.toLowerCase() === typed.trim().toLowerCase());
+    return found ? `{${found.ref}}` : whole;
+  });
+
+const plainText = (template: Template, fields: Named[]) =>
+  partsOf(template)
+    .map((part, at) => (at % 2 ? `‹${nameOf(part, fields)}›` : part))
+    .join('');
+
+export function timeWords({ amount, unit, from }: Time, fields: Named[]): string {
+  const span = plural(Math.abs(amount), unit.slice(0, -1));
+  if (!from) return span;
+  const date = nameOf(from, fields);
+  return amount === 0 ? `on ${date}` : `${span} ${amount < 0 ? 'before' : 'after'} ${date}`;
+}
+
+export function branchWords(branch: Branch, fields: Named[]): string {
+  if (branch.on === 'reminder') return `Every ${timeWords(branch.time, fields)}`;
+  if (branch.on === 'time')
+    return `${branch.time.from ? 'At' : 'After'} ${timeWords(branch.time, fields)}`.replace(
+      /^At on/,
+      'On',
+    );
+  if (branch.on !== 'case') return branch.label;
+
+  const { any, tests } = branch.when;
+  const words = tests.map(({ field, is, value }) => {
+    const other = is === 'empty' || is === 'filled' ? '' : ` ${plainText(value, fields)}`;
+    return `${nameOf(field, fields)} ${COMPARISONS[is]}${other}`;
+  });
+  return words.join(any ? ' or ' : ' and ') || 'No condition yet';
+}
+
+export function exitWords(exit: Exit, { places }: Design, fields: Named[]): string {
+  if (exit.kind !== 'back')
+    return `${exit.kind === 'stop' ? 'Stop' : 'Finish'}: ${plainText(exit.outcome, fields)}`;
+  const target = places.get(exit.to)?.block.title ?? 'a removed block';
+  return `${exit.correct ? 'Correct, then back' : 'Back'} to ${target}`;
+}
+
+/** Returns the line below the title of a card. */
+export function summaryOf(block: Block, { places, records }: Design, fields: Named[]): string {
+  const record = places.get(block.id)?.records.at(-1) ?? '';
+  const labelOf = (key: string) => records.get(record)?.find((each) => each.key === key)?.label;
+  if (block.custom) return 'Written in YAML';
+  switch (block.kind) {
+    case 'ask': {
+      const people = [...(block.requester ? ['The requester'] : []), ...block.groups];
+      return plainText([...people, ...block.users].join(', '), fields);
+    }
+    case 'step': {
+      const { action } = block;
+      if (action.type === 'mail') return action.to && `To ${plainText(action.to, fields)}`;
+      return action.call.replace(/^(api|sql)\./, '') + (block.undo ? ' · can be undone' : '');
+    }
+    case 'each':
+      return (
+        (labelOf(block.list) ?? '') +
+        ((block.atATime ?? 1) > 1 ? `, ${block.atATime} at a time` : '')
+      );
+    case 'set':
+      return Object.keys(block.values).map(labelOf).join(', ');
+    default:
+      return '';
+  }
+}
