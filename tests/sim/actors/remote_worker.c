@@ -42,6 +42,7 @@ struct remote_task {
     struct id128 run;
     uint32_t step;
     struct step_script script;
+    bool is_turn;
     char effect[257]; /* the idempotency key, if the step returns it; else empty */
     char key[256];    /* of a step that it detaches; else empty */
     bool is_revoked;
@@ -88,6 +89,18 @@ static uint32_t count(const struct polling_worker *worker, enum task_state state
     for (size_t i = 0; i < worker->task_count; i++)
         found += worker->tasks[i].state == state;
     return found;
+}
+
+/* A turn step needs no free slot, and can overtake a step that was dispatched before it. */
+static bool is_full(const struct polling_worker *worker, bool is_for_turn)
+{
+    uint32_t open = 0;
+    for (size_t i = 0; i < worker->task_count; i++) {
+        const struct remote_task *task = &worker->tasks[i];
+        open += (is_for_turn || !task->is_turn) &&
+                (task->state == TASK_WAITS || task->state == TASK_RUNS);
+    }
+    return open >= worker->slots * (is_for_turn ? 2 : 1);
 }
 
 /* The fences of the tasks from this state on that are not dropped. */
@@ -361,8 +374,7 @@ static void step_take(struct polling_worker *worker, struct bytes step)
         sim_fail(sim, "P4", "host %u receives a malformed step", (unsigned)host->index);
     /* A new leader that first sees a delayed poll cannot know of every revoked step that runs. */
     if (sim->plan.is_calm && !sim->plan.has_mover && !sim->plan.is_enabled[FAULT_WORKER_STOP] &&
-        count(worker, TASK_WAITS) + count(worker, TASK_RUNS) >=
-            worker->slots * (functions_is_turn(&handout) ? 2 : 1))
+        is_full(worker, functions_is_turn(&handout)))
         sim_fail(sim, "credit", "host %u has no free slot, and receives a step",
                  (unsigned)host->index);
     ledger_handout(sim, host->index,
@@ -380,6 +392,7 @@ static void step_take(struct polling_worker *worker, struct bytes step)
                                  .run = handout.run,
                                  .step = handout.step,
                                  .script = step_script_of(&sim->root, &sim->plan, &handout),
+                                 .is_turn = functions_is_turn(&handout),
                                  .exchange = NONE};
     if (sim->plan.has_functions)
         functions_script(sim, &handout, &task->script);

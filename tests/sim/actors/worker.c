@@ -38,6 +38,7 @@ struct task_held {
     uint32_t step;
     uint64_t late_at_ms;
     struct step_script script;
+    bool is_turn;
     char effect[257]; /* the idempotency key, if the step returns it; else empty */
     uint8_t outcome;  /* that it reports */
     bool is_withdrawn, is_reported_twice;
@@ -89,6 +90,17 @@ static uint32_t count(const struct worker *worker, enum task_state state)
     uint32_t found = 0;
     for (size_t i = 0; i < worker->task_count; i++)
         found += worker->tasks[i].life == worker->host->life && worker->tasks[i].state == state;
+    return found;
+}
+
+static uint32_t open_turns(const struct worker *worker)
+{
+    uint32_t found = 0;
+    for (size_t i = 0; i < worker->task_count; i++) {
+        const struct task_held *task = &worker->tasks[i];
+        found += task->is_turn && task->life == worker->host->life &&
+                 (task->state == TASK_WAITS || task->state == TASK_RUNS);
+    }
     return found;
 }
 
@@ -250,7 +262,9 @@ static void handout(void *self, const struct client_output *output)
                  (unsigned)host->index, (int)worker->namespace_name.size,
                  (const char *)worker->namespace_name.data, (int)handout->namespace_name.size,
                  (const char *)handout->namespace_name.data);
-    if (open >= worker->credit * (functions_is_turn(handout) ? 2 : 1))
+    /* A turn step needs no free slot, and can overtake a step that was dispatched before it. */
+    if (functions_is_turn(handout) ? open >= 2 * worker->credit
+                                   : open - open_turns(worker) >= worker->credit)
         sim_fail(sim, "credit", "host %u has %u steps at once, and is handed another one",
                  (unsigned)host->index, (unsigned)open);
     if (happens(host, FAULT_HANDOUT_DROP, 20000)) {
@@ -267,6 +281,7 @@ static void handout(void *self, const struct client_output *output)
                                .run = handout->run,
                                .step = handout->step,
                                .late_at_ms = output->late_at_ms,
+                               .is_turn = functions_is_turn(handout),
                                .script = step_script_of(&sim->root, &sim->plan, handout)};
     if (sim->plan.has_functions)
         functions_script(sim, handout, &task->script);

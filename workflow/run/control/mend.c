@@ -408,6 +408,19 @@ static bool has_failed_to_start(const struct token *token)
     return wf_token_state(token).tag == BRANCH_FAILED && token->row.state == TOKEN_ENTER;
 }
 
+/* Only the row of a function's compensation has the name of its step. */
+static enum pawl_error pointer_find(struct decide *decide, const struct run *run,
+                                    const struct token *token, struct bytes *pointer_out)
+{
+    struct undo_row undo;
+    *pointer_out = task_of(run, token)->pointer;
+    if (!run->definition->is_code || wf_undo_task(run, token->row.undoing.undo) == NULL)
+        return PAWL_OK;
+    TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
+    *pointer_out = undo.pointer;
+    return PAWL_OK;
+}
+
 enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct token *token)
 {
     const enum branch_tag tag = wf_token_state(token).tag;
@@ -422,8 +435,10 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
     if (tag == BRANCH_FAILED || tag == BRANCH_BACKOFF)
         wf_token_unhalt(token);
     TRY(wf_child_at_work(decide, run, &token->row.awaited, &child));
+    struct bytes pointer;
+    TRY(pointer_find(decide, run, token, &pointer));
     const struct journal_event event = {.kind = EV_STEP_SKIPPED,
-                                        .task = task_of(run, token)->pointer,
+                                        .task = pointer,
                                         .step = token->row.step,
                                         .session = child,
                                         .value = decide->command->control.output};

@@ -390,7 +390,7 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     if (value_map_get(event->value, BYTES_LITERAL("incident"), &named) &&
         value_integer(named, &incident))
         control.incident = (uint32_t)incident;
-    else if (control.task.size == 0)
+    else if (control.task.size == 0 && !replay->run->definition->is_code)
         control.task = task_helped(replay, lived, control.act);
     for (const struct journal_event *next = event + 1; next < lived->record_end; next++)
         if (next->kind == EV_STEP_SKIPPED)
