@@ -49,6 +49,8 @@ const char *text(const char *format, ...)
 const char *json_text(const char *source)
 {
     char *copy = arena_alloc(&driven.lasting, strlen(source) + 1);
+    if (copy == NULL)
+        abort();
     for (char *at = copy; *source != '\0'; source++)
         if (*source != ',' || source[1] != ']')
             *at++ = *source == '\'' ? '"' : *source;

@@ -13,7 +13,7 @@ static const char *status_of(const char *id)
 static const char *sleep_for(uint32_t id, uint64_t ms)
 {
     return text("{'command': 'sleep', 'id': %u, 'until': %llu},", id,
-                (unsigned long long)(driven.now_us / 1000 + ms));
+                (unsigned long long)driven.now_us / 1000 + ms);
 }
 
 static const char *newest_type(void)
