@@ -1,4 +1,4 @@
 # A file for each kind of task.
 pawl_room(tasks
   FOLDERS code .
-  ROOMS run definition schema expression rows proto)
+  ROOMS run definition expression rows proto)

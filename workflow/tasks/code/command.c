@@ -10,7 +10,7 @@
 #include "workflow/definition/read/version.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/quota.h"
-#include "workflow/schema/schema.h"
+#include "workflow/run/forms/form_schema.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/time/duration.h"
 
@@ -366,13 +366,12 @@ static enum pawl_error event_type_check(struct decide *decide, struct bytes type
 static enum pawl_error form_check(struct decide *decide, struct bytes arguments)
 {
     const struct bytes form = value_map_part(arguments, BYTES_LITERAL("form"));
-    uint64_t fuel = EXPRESSION_FUEL;
-    const struct schema_means means = {.arena = decide->arena, .fuel = &fuel};
     struct pawl_diag diag = {.text = "it is too large"};
     if (value_kind_of(arguments) != VALUE_MAP)
         return code_turn_reject(decide, "the arguments of a human task must be an object");
 
-    const enum pawl_error error = form.size > 0 ? schema_check(form, &means, &diag) : PAWL_OK;
+    const enum pawl_error error =
+        form.size > 0 ? wf_form_schema_check(decide->arena, form, &diag) : PAWL_OK;
     if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
         return error;
     return code_turn_reject(decide, "the form of a human task is invalid: %s", diag.text);
