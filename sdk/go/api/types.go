@@ -265,6 +265,20 @@ type FeedPage struct {
 	RestoredToIndex string `json:"restoredToIndex"`
 }
 
+// FileReference is a schema of the HTTP API. Stands for a file in the data of a run. Pass it
+// on unchanged.
+type FileReference struct {
+	// The namespace, a slash, and the ID of the file.
+	File string `json:"$file"`
+	Name string `json:"name"`
+	// The hash of the content, in hexadecimal.
+	Sha256 string `json:"sha256"`
+	// In bytes.
+	Size int64 `json:"size"`
+	// The media type.
+	Type string `json:"type"`
+}
+
 // FinishedStep is a schema of the HTTP API.
 type FinishedStep struct {
 	// The step was already completed with this output.
@@ -439,6 +453,7 @@ type HumanTask struct {
 	ID        string          `json:"id"`
 	Namespace string          `json:"namespace"`
 	OpenedAt  *time.Time      `json:"openedAt"`
+	Request   *RequestDetails `json:"request,omitempty"`
 	// Replaces the form's "required" if "approved" is false. A list omits it.
 	RequiredToReject []string `json:"requiredToReject,omitempty"`
 	// The data to show. A list omits it.
@@ -591,6 +606,44 @@ type Repair struct {
 	Request json.RawMessage `json:"request"`
 	// "always", "happened", "not-happened", or "corrected" if you have changed the data.
 	When string `json:"when"`
+}
+
+// RequestDecision is a schema of the HTTP API.
+type RequestDecision struct {
+	Actor string `json:"actor"`
+	// The value of the field with "x-buttons", or of "approved".
+	Answer    json.RawMessage `json:"answer,omitempty"`
+	DecidedAt *time.Time      `json:"decidedAt"`
+	// The title of that answer.
+	Label string `json:"label,omitempty"`
+	// The value of the field "reason".
+	Reason string `json:"reason,omitempty"`
+	// From 1; it rises when a task is decided again.
+	Round int64 `json:"round"`
+	// The title of the human task.
+	Title string `json:"title"`
+}
+
+// RequestDetails is a schema of the HTTP API. A request, as far as the caller may see it.
+type RequestDetails struct {
+	// The completed human tasks, oldest first. A list omits it.
+	Decisions  []RequestDecision `json:"decisions,omitempty"`
+	Definition string            `json:"definition"`
+	// The JSON Schema of each of those fields, in order.
+	FieldSchemas json.RawMessage `json:"fieldSchemas,omitempty"`
+	// The current values of the declared fields. A list omits it.
+	Fields     json.RawMessage `json:"fields,omitempty"`
+	FinishedAt *time.Time      `json:"finishedAt,omitempty"`
+	ID         string          `json:"id"`
+	Namespace  string          `json:"namespace"`
+	// The declared fields of the output of a completed run.
+	Outcome     json.RawMessage `json:"outcome,omitempty"`
+	RequestedBy string          `json:"requestedBy,omitempty"`
+	Status      string          `json:"status"`
+	SubmittedAt *time.Time      `json:"submittedAt"`
+	Title       string          `json:"title"`
+	// The fields were too large, or earlier decisions are missing.
+	Truncated bool `json:"truncated,omitempty"`
 }
 
 // RetryRequest is a schema of the HTTP API.
@@ -874,9 +927,10 @@ type Workflow struct {
 	Positions []Position `json:"positions,omitempty"`
 	Priority  int64      `json:"priority,omitempty"`
 	// The run ahead, while this run is queued.
-	QueuedBehind string     `json:"queuedBehind,omitempty"`
-	Run          string     `json:"run"`
-	StartedAt    *time.Time `json:"startedAt"`
+	QueuedBehind string          `json:"queuedBehind,omitempty"`
+	Request      *RequestDetails `json:"request,omitempty"`
+	Run          string          `json:"run"`
+	StartedAt    *time.Time      `json:"startedAt"`
 	// What a function exposes.
 	State  json.RawMessage `json:"state,omitempty"`
 	Status WorkflowStatus  `json:"status"`
@@ -987,15 +1041,19 @@ type WorkflowSummary struct {
 	// With "details", the first 500 bytes of the error of a faulted run, or of an open incident.
 	ErrorMessage string `json:"errorMessage,omitempty"`
 	// Null while the run is open.
-	FinishedAt *time.Time     `json:"finishedAt"`
-	Namespace  string         `json:"namespace"`
-	Run        string         `json:"run"`
-	StartedAt  *time.Time     `json:"startedAt"`
-	Status     WorkflowStatus `json:"status"`
+	FinishedAt *time.Time `json:"finishedAt"`
+	Namespace  string     `json:"namespace"`
+	// With "details", the title of a request.
+	RequestTitle string `json:"requestTitle,omitempty"`
+	// With "details", the name of its requester.
+	RequestedBy string         `json:"requestedBy,omitempty"`
+	Run         string         `json:"run"`
+	StartedAt   *time.Time     `json:"startedAt"`
+	Status      WorkflowStatus `json:"status"`
 	// With "details", the paths of the tasks that the run is at, or failed at.
 	Tasks []string `json:"tasks,omitempty"`
 	// With "details", up to 4,096 idempotency keys of steps with unknown outcomes, including those
-	// of its descendants in this namespace.
+	// of its descendants in this namespace, and of its own failed compensations.
 	UnknownKeys []string `json:"unknownKeys,omitempty"`
 	Version     string   `json:"version"`
 	WorkflowID  string   `json:"workflowId"`

@@ -152,6 +152,9 @@ public final class Api {
   public record FeedPage(List<FeedEvent> events, String next, boolean hasMore,
       @Nullable String missingUpToIndex, @Nullable String restoredToIndex) {}
 
+  /** The schema FileReference. */
+  public record FileReference(String $file, String name, String type, long size, String sha256) {}
+
   /** The schema FinishedStep. */
   public record FinishedStep(String run, String workflowId, boolean repeated) {}
 
@@ -192,12 +195,20 @@ public final class Api {
   /** The schema HumanTask. */
   public record HumanTask(String id, String namespace, String title, Instant openedAt,
       @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
-      @Nullable Object form, @Nullable List<String> requiredToReject) {
+      @Nullable Object form, @Nullable List<String> requiredToReject,
+      @Nullable RequestDetails request) {
     /** Sets the components of later releases to null or false. */
     public HumanTask(String id, String namespace, String title, Instant openedAt,
         @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
         @Nullable Object form) {
-      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null);
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public HumanTask(String id, String namespace, String title, Instant openedAt,
+        @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
+        @Nullable Object form, @Nullable List<String> requiredToReject) {
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, null);
     }
   }
 
@@ -263,6 +274,16 @@ public final class Api {
   /** The schema Repair. */
   public record Repair(String operation, String when, @Nullable String needs,
       @Nullable Object request) {}
+
+  /** The schema RequestDecision. */
+  public record RequestDecision(String title, String actor, Instant decidedAt, long round,
+      @Nullable Object answer, @Nullable String label, @Nullable String reason) {}
+
+  /** The schema RequestDetails. */
+  public record RequestDetails(String id, String namespace, String definition, String title,
+      String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
+      @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
+      @Nullable List<RequestDecision> decisions, boolean truncated) {}
 
   /** The schema SetWarning. */
   public record SetWarning(String reason, String message) {}
@@ -333,7 +354,7 @@ public final class Api {
       List<Compensation> compensations, List<WorkflowIncident> incidents,
       @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
-      @Nullable String continuedAs, @Nullable Object state) {
+      @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -348,7 +369,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null, null);
+          incidents, omitted, null, null, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -366,7 +387,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null);
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null);
     }
   }
 
@@ -401,14 +422,15 @@ public final class Api {
   public record WorkflowSummary(String namespace, String workflowId, String run, String definition,
       String version, String status, Instant startedAt, @Nullable Instant finishedAt,
       @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
-      @Nullable String errorMessage, @Nullable List<String> unknownKeys) {
+      @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
+      @Nullable List<String> unknownKeys) {
     /** Sets the components of later releases to null or false. */
     public WorkflowSummary(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
         @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
         @Nullable String errorMessage) {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
-          attributes, tasks, errorMessage, null);
+          attributes, tasks, errorMessage, null, null, null);
     }
   }
 }
