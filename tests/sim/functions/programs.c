@@ -91,8 +91,8 @@ static void step_add(struct program *program)
         "\"book\", \"call\": \"book\"",
         "\"book\", \"type\": \"d.reserve\", \"compensate\": \"undo.release\"",
         "\"special\", \"call\": \"special\"",
-        "\"special\", \"type\": \"c.flaky\", \"compensate\": \"undo.refund\","
-        " \"retry\": {\"retries\": 2, \"delayMs\": 50}, \"timeoutMs\": 3000",
+        ("\"special\", \"type\": \"c.flaky\", \"compensate\": \"undo.refund\","
+         " \"retry\": {\"retries\": 2, \"delayMs\": 50}, \"timeoutMs\": 3000"),
     };
     const size_t count = program->is_entity ? 2 : sizeof steps / sizeof *steps;
 
