@@ -1,7 +1,5 @@
 #include "workflow/rows/state.h"
 
-#include "workflow/rows/code_state.h"
-
 #include <assert.h>
 
 #include "proto/codec/codec_delta.h"

@@ -3,7 +3,6 @@
 #ifndef PAWL_WORKFLOW_ROWS_CODE_ROW_H
 #define PAWL_WORKFLOW_ROWS_CODE_ROW_H
 
-#include "workflow/rows/code_state.h"
 #include "workflow/rows/state.h"
 
 /* Returns NULL unless the run follows a function. */
