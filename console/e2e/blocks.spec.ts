@@ -364,7 +364,9 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
   await step(page, 'renewal-run', async () => {
     await page.goto(`/n/trading/workflow?run=${run}`);
     await expect(card(page, 'Confirm')).toHaveAttribute('data-state', 'visited');
-    await expect(page.getByRole('region', { name: 'Activity' })).toContainText(/legal\s*decided by/);
+    await expect(page.getByRole('region', { name: 'Activity' })).toContainText(
+      /legal\s*decided by/,
+    );
     await expect(card(page, 'Reminder')).not.toHaveAttribute('data-state');
   });
 });

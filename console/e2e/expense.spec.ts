@@ -168,6 +168,8 @@ test('a query, a loop, a wait and a request body are built from picked fields', 
   await type(page, 'SQL', 'select total from invoices where due = $1', 'Tab');
   await pick(picker(page, 'Parameters 1'), 'Start form', 'Due');
   await addField(page, 'total', 'Number');
+  await expect(problems(page)).toContainText('fails if it is a decimal column');
+  await type(page, 'SQL', 'select total::float from invoices where due = $1', 'Tab');
   await screenshot(page, 'expense-sql-task');
   await add(page, 'For each');
   await pick(picker(page, 'List'), 'Result of query', 'Results › Item 1 › Rows');

@@ -20,7 +20,16 @@ import { newBlock, PALETTE, type Offered } from '../model/palette';
 import { isAsked, isComputed, REQUEST, type Block, type Process } from '../model/process';
 import { blockAt, remember } from '../model/read';
 import { rewrite } from '../model/text';
-import { copyOf, insertBlock, moveBlock, newName, removeBlock, replaceBlock, withIds, type Slot } from '../model/tree';
+import {
+  copyOf,
+  insertBlock,
+  moveBlock,
+  newName,
+  removeBlock,
+  replaceBlock,
+  withIds,
+  type Slot,
+} from '../model/tree';
 import { write } from '../model/write';
 import { AddTaskDialog, Palette } from '../Palette';
 import { Problems } from '../Problems';
@@ -200,9 +209,9 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
             snapshot={snapshot}
             draft={draft}
             onDeployed={(basedOn) => {
- undeployed.current.clear();
- save({ basedOn });
-}}
+              undeployed.current.clear();
+              save({ basedOn });
+            }}
             namespace={namespace}
             lint={lint}
             blankReason={process.blocks.length === 0 ? 'Add a block first.' : undefined}
@@ -251,7 +260,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
                   place={place}
                   onAdd={setAdding}
                   onRename={(title) => retitle(place.block, title)}
- onCopy={() => insert(copyOf(process, place.block), after)}
+                  onCopy={() => insert(copyOf(process, place.block), after)}
                   onRemove={() => gestures.onRemove(place.block.id)}
                 />
               ) : (

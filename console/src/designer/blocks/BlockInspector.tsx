@@ -74,7 +74,9 @@ function AskSettings({ block, change }: Props<Ask>) {
         onChange={(except) => change({ except })}
       />
       <CheckList
-        label={process.request ? 'Besides the page of the request, the person sees' : 'The person sees'}
+        label={
+          process.request ? 'Besides the page of the request, the person sees' : 'The person sees'
+        }
         value={block.show}
         options={readable
           .filter(

@@ -128,7 +128,9 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
           <Toggle
             label="It shows who decided what, and why"
             value={!request.hidesDecisions}
-            onChange={(on) => change({ request: { ...request, hidesDecisions: on ? undefined : true } })}
+            onChange={(on) =>
+              change({ request: { ...request, hidesDecisions: on ? undefined : true } })
+            }
           />
           <Toggle
             label="The requester can withdraw it, which undoes its steps"

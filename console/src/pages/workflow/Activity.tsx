@@ -34,7 +34,9 @@ const RunCanvas = lazy(() => import('../../designer/blocks/RunCanvas'));
 
 /** The tasks by which a block stores a result or takes a branch are named `ID-PART`. */
 const isBookkeeping = ({ kind, state, first }: Span) =>
-  kind === 'task' && state === 'completed' && /-(open|result|switch|won\d+|clear)$/.test(first.task ?? '');
+  kind === 'task' &&
+  state === 'completed' &&
+  /-(open|result|switch|won\d+|clear)$/.test(first.task ?? '');
 
 function RunDiagram(props: DiagramProps) {
   if (!isDesigned(props.document)) return <Diagram {...props} />;
