@@ -189,7 +189,9 @@ static bool is_deadline_branch(const struct compile *compile, const struct task 
     const struct task *first = branch;
     while (first->first != 0 && first->condition == NULL && !first->kind->has_rounds)
         first = compile->tasks[first->first];
-    if (strcmp(first->kind->key, "wait") != 0 || first->condition != NULL)
+    /* A built-in function, such as pawl.compensate, has no key. */
+    const char *key = first->kind->key;
+    if (key == NULL || strcmp(key, "wait") != 0 || first->condition != NULL)
         return false;
 
     for (uint32_t i = branch->index; i <= branch->last; i++) {
