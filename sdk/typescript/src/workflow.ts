@@ -141,7 +141,7 @@ export class WorkflowHandle<Output = unknown> {
 
   /** Returns what a function has published with `ctx.expose`, or undefined. It needs no worker. */
   async state<State = unknown>(options: ReadOptions = {}): Promise<State | undefined> {
-    return ((await this.show(options)) as { state?: State }).state;
+    return (await this.show(options)).state as State | undefined;
   }
 
   /** Sends a declared signal to a function. */

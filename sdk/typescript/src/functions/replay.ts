@@ -12,7 +12,7 @@ async function turnsOf(client: BaseClient, workflowId: string, run: string): Pro
   try {
     const history = await client.workflow(workflowId, run).history();
     return history
-      .filter(({ event }) => (event as string) === 'turn-accepted')
+      .filter(({ event }) => event === 'turn-accepted')
       .map(({ value }) => value as Turn);
   } catch (error) {
     if (error instanceof PawlError && error.code === 'NOT_FOUND') return []; // deleted meanwhile

@@ -6,7 +6,6 @@ import { createInterface } from 'node:readline';
 import { PawlError, type Problem } from '../errors.js';
 import { parse } from '../json.js';
 import type { Schemas } from '../types.js';
-import type { Assignment } from './protocol.js';
 
 export interface OpenedTask {
   id: string;
@@ -17,7 +16,7 @@ export interface OpenedTask {
 /** What has happened in the engine since the previous response. */
 export interface News {
   now: number;
-  steps: (Schemas['AssignedStep'] & Assignment)[];
+  steps: Schemas['AssignedStep'][];
   revoked: string[];
   tasks: OpenedTask[];
 }

@@ -336,8 +336,7 @@ export class Session {
     try {
       const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
       const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
-      for (const result of results) {
-        const { fence, retryable, turn } = result as typeof result & { turn?: string };
+      for (const { fence, retryable, turn } of results) {
         if (!retryable) this.#release(fence, turn === 'accepted');
       }
       return undefined;
