@@ -9,7 +9,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/world/places.h"
 
-enum task {
+enum chore {
     TASK_DONE,
     TASK_JOIN,
     TASK_LOSE,
@@ -31,7 +31,7 @@ enum task {
 
 enum { TASKS_MAX = 12 };
 
-static const enum task tasks_of[][TASKS_MAX] = {
+static const enum chore tasks_of[][TASKS_MAX] = {
     [CHANGE_NONE] = {TASK_DONE},
     [CHANGE_GROW] = {TASK_JOIN, TASK_JOIN, TASK_FIVE_VOTERS},
     [CHANGE_REMOVE] = {TASK_JOIN, TASK_REMOVE},
@@ -61,7 +61,7 @@ struct operator_actor {
     bool is_asking;
 };
 
-static enum task task_of(const struct operator_actor *operator)
+static enum chore task_of(const struct operator_actor *operator)
 {
     return tasks_of[operator->host->sim->plan.change][operator->at];
 }
@@ -161,7 +161,7 @@ static uint32_t any_member(struct operator_actor *operator)
 
 static void choose_leavers(struct operator_actor *operator)
 {
-    const enum task task = task_of(operator);
+    const enum chore task = task_of(operator);
     struct host *host = operator->host;
     if (task == TASK_REMOVE || task == TASK_FIVE_VOTERS) /* nobody leaves then */
         operator->victim =(uint32_t) random_below(&host->random, host->sim->plan.founder_count);
@@ -201,7 +201,7 @@ static void ask_for_change(struct operator_actor *operator)
 {
     enum { THREE = 3 };
     struct host *host = operator->host;
-    const enum task task = task_of(operator);
+    const enum chore task = task_of(operator);
     char names[2][16];
     if (operator->is_asking)
         return;
