@@ -200,6 +200,8 @@ enum exit_code backup_create(const struct arguments *arguments)
     if (code != EXIT_OK)
         return code;
     const enum pawl_error error = is_stream ? copy_stream(&copy) : copy_all(&copy, path);
+    if (error == PAWL_OK)
+        mirror_warn_of_remote(arguments, copy.session.pawl);
     if (error == PAWL_E_NOT_FOUND && is_stream)
         code = session_fail(&copy.session, error,
                             "the cluster no longer has the log that this backup needs; discard the "

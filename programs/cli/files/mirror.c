@@ -13,16 +13,19 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "client/pawl_admin.h"
 #include "programs/cli/files/local.h"
 #include "programs/cli/files/setup.h"
 #include "proto/text/file_id.h"
 #include "proto/text/json.h"
 #include "runtime/file.h"
 
-#define DRAFT_PREFIX ".tmp-"
+#define DRAFT_PREFIX             ".tmp-"
+#define KEEPER_CREDENTIAL_PREFIX "serve.files."
 
 enum { CHUNK_BYTES = 8 << 20, CLUSTER_DIGITS = 36, CLOCK_SKEW_S = 3600 };
 enum { SCHEDULED_PREFIX_BYTES = sizeof "pawl-" - 1 + CLUSTER_DIGITS };
+enum { PAGE_CREDENTIALS = 1000, CURSOR_BYTES = 256 };
 
 struct walk {
     struct arena arena;
@@ -304,6 +307,43 @@ static enum pawl_error file_count(struct walk *walk, const char *key)
 {
     walk->count += file_id_is_valid(bytes_string(name_of(key)));
     return PAWL_OK;
+}
+
+/* The part `files` has a credential only in a cluster whose store is in use. */
+static bool cluster_has_files(struct pawl *pawl)
+{
+    char after[CURSOR_BYTES] = "";
+    bool has_files = false;
+    do {
+        const struct pawl_list list = {.size = sizeof list,
+                                       .limit = PAGE_CREDENTIALS,
+                                       .after = after[0] != '\0' ? after : NULL,
+                                       .after_bytes = strlen(after)};
+        struct pawl_answer *answer = NULL;
+        struct pawl_diag ignored = {0};
+        struct bytes page = {NULL, 0}, credential;
+        const char *next = NULL;
+        if (pawl_credential_list(pawl, &list, &answer, &ignored) == PAWL_OK) {
+            page.data = pawl_answer_msgpack(answer, &page.size);
+            next = pawl_answer_text(answer, "next");
+            EACH_ELEMENT (credential, member_of(page, "credentials"))
+                has_files |= bytes_have_prefix(value_map_string(credential, BYTES_LITERAL("name")),
+                                               BYTES_LITERAL(KEEPER_CREDENTIAL_PREFIX));
+        }
+
+        snprintf(after, sizeof after, "%s", next != NULL ? next : "");
+        pawl_answer_free(answer);
+    } while (!has_files && after[0] != '\0');
+    return has_files;
+}
+
+void mirror_warn_of_remote(const struct arguments *arguments, struct pawl *pawl)
+{
+    struct arena arena = {0};
+    if (local_files_find(arguments, &arena) == NULL && cluster_has_files(pawl))
+        fprintf(stderr, "warning: this backup does not contain the stored files; copy the file "
+                        "store too, or take the backup with a node's socket as the connection\n");
+    arena_done(&arena);
 }
 
 void mirror_warn_of_stream(const struct arguments *arguments)

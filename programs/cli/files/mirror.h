@@ -8,10 +8,14 @@
 
 #include "programs/common/shell/command.h"
 
+struct pawl;
+
 /* Call this after the snapshot, and before it gets its name `backup`. `snapshot_fd` is touched
  * meanwhile, so that other machines see progress. Does nothing without a local directory. */
 MUST_USE enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,
                                        int snapshot_fd, struct pawl_diag *diag);
+/* Warns that a backup lacks the files, if the cluster has a store that this command cannot find. */
+void mirror_warn_of_remote(const struct arguments *arguments, struct pawl *pawl);
 /* Warns that a backup on standard output lacks the files, if the store has any. */
 void mirror_warn_of_stream(const struct arguments *arguments);
 /* Copies the files of the command's backup, if it has any, into the store of the restored node. */

@@ -120,6 +120,12 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
                               check=True)
     assert b'does not contain the stored files' in streamed.stderr
 
+    admin = test.path('remote.pawl')
+    machine.pawl('auth', 'create', 'remote', '--can', 'admin', '--out', admin)
+    wait_until('the part', (machine.data / 'files/shop/.sweep').exists)
+    remote = test.pawl_ok('--connection', admin, 'backup', 'create', test.path('remote'))
+    assert 'does not contain the stored files' in remote.err
+
     site.settings['backup'] = {'every': '1d', 'keep': 2, 'to': str(backups)}
     site.write()
     machine.reload()
