@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -26,6 +27,7 @@
 enum { CHUNK_BYTES = 8 << 20, CLUSTER_DIGITS = 36, CLOCK_SKEW_S = 3600 };
 enum { SCHEDULED_PREFIX_BYTES = sizeof "pawl-" - 1 + CLUSTER_DIGITS };
 enum { PAGE_CREDENTIALS = 1000, CURSOR_BYTES = 256 };
+enum { FREE_MIB_MIN = 256 }; /* a node rejects new work below 128 MiB */
 
 struct walk {
     struct arena arena;
@@ -121,12 +123,28 @@ static enum pawl_error folder_make(struct walk *walk, const char *path)
     return owner_inherit(path) ? PAWL_OK : fail(walk, "set the owner of", path);
 }
 
-static enum pawl_error content_copy(struct walk *walk, int source, const char *target)
+/* Backups often share the node's disk, and their copies stay after a failure. */
+static enum pawl_error room_check(struct walk *walk, const char *folder, uint64_t size)
+{
+    struct statvfs disk;
+    if (statvfs(folder, &disk) != 0 || disk.f_blocks == 0 || /* some mounts report no size */
+        (uint64_t)disk.f_bavail * disk.f_frsize >= size + ((uint64_t)FREE_MIB_MIN << 20))
+        return PAWL_OK;
+    return diag_fail(walk->diag, PAWL_E_IO,
+                     "the stored files would leave less than %d MiB free on the disk of %s; no "
+                     "backup was made; free some space, or use another disk",
+                     FREE_MIB_MIN, walk->to);
+}
+
+static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size,
+                                    const char *target)
 {
     char copy[PATH_MAX], draft[PATH_MAX];
     const char *folder = dirname(path_join("", target, copy));
     TRY(folder_make(walk, walk->to));
     TRY(folder_make(walk, folder));
+    if (walk->snapshot_fd >= 0)
+        TRY(room_check(walk, folder, size));
     const int fd = mkostemp(path_join(folder, DRAFT_PREFIX "XXXXXX", draft), O_CLOEXEC);
     if (fd < 0)
         return fail(walk, "write to", folder);
@@ -162,7 +180,7 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     if (fd < 0)
         return diag_fail(walk->diag, PAWL_E_IO, "cannot read %s: %s", source, reason.text);
 
-    const enum pawl_error error = content_copy(walk, fd, target);
+    const enum pawl_error error = content_copy(walk, fd, size, target);
     close(fd);
     return error;
 }
