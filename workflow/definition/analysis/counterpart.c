@@ -282,6 +282,7 @@ bool listen_is_same(const struct counterparts *found, const struct task *task)
     const struct task *other = found->to->tasks[found->there[task->index]];
     return bytes_equal(part_of(task, "listen"), part_of(other, "listen")) &&
            bytes_equal(gather_of(task), gather_of(other)) &&
+           task->takes_only_signals == other->takes_only_signals &&
            bytes_equal(consume_of(found->from, task), consume_of(found->to, other));
 }
 
