@@ -358,6 +358,20 @@ static void test_a_page_has_only_what_the_definition_offers(void **state)
     assert_string_equal(shown(ADA, id, ".status"), "\"running\"");
 }
 
+static void test_a_table_has_only_its_declared_columns(void **state)
+{
+    (void)state;
+    driver_deploy(
+        ORDER("record: order, fields: { rows: { items: { properties: { a: {} } } }, whole: {} }"));
+    const char *id = accepted(ADA, submission("order", "{\"n\": 1}"));
+    review("{\"answer\": \"back\"}");
+
+    const struct bytes task = unquoted(shown(ADA, id, ".tasks[0].id"));
+    const char *data = "{\"rows\": [{\"a\": 1, \"b\": 2}], \"whole\": {\"b\": 3}}";
+    assert_int_equal(act(ADA, VERB_REQUEST, TASK_COMPLETE, task, data), PAWL_OK);
+    assert_string_equal(shown(ADA, id, ".fields | [.rows, .whole]"), "[[{\"a\":1}],{\"b\":3}]");
+}
+
 static void test_a_withdrawal_cancels_unless_an_operator_has_paused(void **state)
 {
     (void)state;
@@ -404,6 +418,7 @@ int main(void)
         TEST(test_a_requester_corrects_and_sees_each_round),
         TEST(test_a_requester_cannot_answer_for_a_group_or_a_namesake),
         TEST(test_a_page_has_only_what_the_definition_offers),
+        TEST(test_a_table_has_only_its_declared_columns),
         TEST(test_a_withdrawal_cancels_unless_an_operator_has_paused),
         TEST(test_a_request_is_found_by_title_requester_or_id),
         TEST(test_a_requester_sees_the_status_and_the_declared_outcome),
