@@ -91,16 +91,15 @@ static bool is_read_of(const struct review *review, const struct logged_read *re
     return origin->index > task->index && !replaces && !shape_holds(review, read->context, source);
 }
 
-static struct datum_source answer_of(const struct task *human)
+struct bytes decision_field(const struct task *human)
 {
-    const struct bytes form = member_of(member_of(human->source, "with"), "form");
-    return (struct datum_source){human, wf_task_answer_field(form).key};
+    return wf_task_answer_field(member_of(member_of(human->source, "with"), "form")).key;
 }
 
 bool read_tests_answer(const struct review *review, const struct logged_read *read,
-                       const struct task *human)
+                       const struct task *human, struct bytes field)
 {
-    const struct datum_source answer = answer_of(human);
+    const struct datum_source answer = {human, field};
     return read->is_condition && answer.name.size > 0 && is_read_of(review, read, answer);
 }
 
@@ -196,7 +195,7 @@ static enum pawl_error corrections_check(const struct review *review, const stru
 
 enum pawl_error decision_check(const struct review *review, const struct task *human)
 {
-    const struct datum_source answer = answer_of(human);
+    const struct datum_source answer = {human, decision_field(human)};
     const struct task *step = later_step(review, human);
     TRY(corrections_check(review, human));
     if (answer.name.size == 0 || step == NULL || has_consequence(review, answer))

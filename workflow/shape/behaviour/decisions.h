@@ -4,9 +4,11 @@
 
 #include "workflow/shape/behaviour/review.h"
 
-/* Returns whether a condition can depend on the answer to a human task. */
+/* Returns the name of the field that holds a human task's answer, or no bytes. It reads the form. */
+struct bytes decision_field(const struct task *human);
+/* Returns whether a condition can depend on that field of a human task. */
 bool read_tests_answer(const struct review *review, const struct logged_read *read,
-                       const struct task *human);
+                       const struct task *human, struct bytes field);
 MUST_USE enum pawl_error decision_check(const struct review *review, const struct task *human);
 
 #endif

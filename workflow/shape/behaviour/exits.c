@@ -180,8 +180,9 @@ static enum pawl_error rejection_check(const struct review *review, const struct
 
 enum pawl_error exits_check(const struct review *review, const struct task *human)
 {
+    const struct bytes field = decision_field(human);
     for (const struct logged_read *read = review->reads; read != NULL; read = read->next)
-        if (read->task->index > human->index && read_tests_answer(review, read, human))
+        if (read->task->index > human->index && read_tests_answer(review, read, human, field))
             TRY(rejection_check(review, human, read->task));
     if (!human->timeout.is_given)
         return PAWL_OK;
