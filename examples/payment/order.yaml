@@ -9,7 +9,8 @@ do:
   - payment:
       try:
         - paid:
-            listen: { to: { one: { with: { type: paid }, correlate: {} } } }
+            listen: { to: { one: { with: { type: paid } } } }
+            metadata: { pawl: { signalsOnly: true } }
             timeout: { after: P3D }
         - compare:
             set:

@@ -93,8 +93,8 @@ do:
             if: $workflow.input.total > 1000
             do:
               - approval:
-                  listen: { to: { one: { with: { type: order.approval }, correlate: {} } } }
-                  metadata: { pawl: { since: run } }
+                  listen: { to: { one: { with: { type: order.approval } } } }
+                  metadata: { pawl: { signalsOnly: true } }
                   timeout: { after: P7D }
               - reject:
                   if: .[0].approved != true
