@@ -171,6 +171,26 @@ def test_a_loop_continues_with_a_fresh_history(client):
     assert client.count("definition = laps") == 5
 
 
+def test_the_handle_of_a_start_reaches_the_runs_that_continue_it(client, wait_until):
+    visit = pawl.signal("visit")
+
+    @pawl.function("visits", "1.0.0")
+    async def visits(ctx, count: int) -> None:
+        ctx.expose(lambda: count)
+        await visit()
+        ctx.continue_with(count + 1)
+
+    with serving(visits):
+        handle = client.start(visits, 0)
+        handle.signal(visit)
+        wait_until(lambda: handle.state() == 1)
+        handle.signal(visit)
+        wait_until(lambda: handle.state() == 2)
+        handle.cancel()
+        with pytest.raises(pawl.WorkflowFailed):
+            handle.result()
+
+
 def test_a_schedule_starts_the_function(client):
     @pawl.function("digest", "1.0.0", schedule=pawl.Schedule(
         cron="* * * * *", time_zone="Europe/Oslo", overlap="skip", catch_up=90,

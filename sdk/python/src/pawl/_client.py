@@ -207,6 +207,8 @@ class Client:
         workflow = Workflow(self, answer["workflowId"], answer["run"], answer["existing"])
         workflow.status, workflow.error = answer["status"], answer.get("error")
         workflow._output_type = types_of(definition)[1]
+        if getattr(definition, "_can_continue", False):  # Signals must reach its later runs.
+            workflow._path = f"workflows/{segment(workflow.id)}"
         return workflow
 
     @overload
@@ -495,6 +497,7 @@ class Workflow(Generic[_Output]):
         self._client = client
         self._output_type: Any = Any
         self._path = f"runs/{segment(run)}" if run else f"workflows/{segment(id)}"
+        self._result_path = self._path
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}(id={self.id!r}, run={self.run!r})"
@@ -522,7 +525,7 @@ class Workflow(Generic[_Output]):
         return convert(output, self._output_type if type is Any else type, "output")
 
     def _wait(self, deadline: float, timeout: float | None, is_patient: bool) -> Any:
-        path, query = self._path, {"waitThroughIncidents": is_patient or None}
+        path, query = self._result_path, {"waitThroughIncidents": is_patient or None}
         pacer: Pacer | None = None
         while True:
             remaining = deadline - time.monotonic()

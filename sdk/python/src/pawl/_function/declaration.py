@@ -47,6 +47,8 @@ class Schedule:
 class Function(Definition[Input, Output]):
     """A workflow that is written as code. Pass it to `Worker`, `Client.start` or `child`."""
 
+    _can_continue = True
+
     def __init__(
         self, function: Callable[[Context, Input], Coroutine[Any, Any, Output]], *, name: str,
         version: str, also: Sequence[str], schedule: Schedule | None,
