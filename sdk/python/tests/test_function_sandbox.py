@@ -1,5 +1,6 @@
 """What `pawl.function` does over time and on failure paths, on the engine in virtual time."""
 import asyncio
+import gc
 import random
 from datetime import timedelta
 
@@ -108,6 +109,28 @@ def test_a_saga_compensates_an_unknown_outcome_and_fails():
                                   ("free", {"input": 1, "output": 1})]
 
 
+def test_a_task_group_stops_its_branches_before_the_compensation(caplog):
+    async def branch():
+        for number in range(3):
+            await hold(number)
+
+    async def flow(ctx, _):
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(note(None))
+                group.create_task(branch())
+        except* pawl.StepFailed:
+            await ctx.compensate()
+            raise
+
+    with sandbox(flow, mocks={note: failing(status=402)}) as box:
+        with pytest.raises(pawl.WorkflowFailed):
+            box.start("flow").result()
+        assert names(box) == ["note", "hold", "free"]
+    gc.collect()
+    assert "never retrieved" not in caplog.text
+
+
 def test_an_error_that_escapes_after_finally_names_the_remedy():
     async def flow(ctx, _):
         try:
@@ -180,6 +203,37 @@ def test_a_run_waits_for_its_handlers_before_it_continues():
         box.skip(5)
         run.signal(go, 2)  # The first run no longer takes it.
         assert run.result() == 3
+
+
+def test_a_function_continues_from_within_a_task_group():
+    async def flow(ctx, lap: int):
+        async with asyncio.TaskGroup() as group:
+            waiting = group.create_task(go())
+            await note(lap)
+            if lap < 2:
+                ctx.continue_with(lap + 1)
+            waiting.cancel()
+        return lap
+
+    with sandbox(flow) as box:
+        assert box.start("flow", 0).result() == 2
+
+
+def test_a_handler_whose_condition_cannot_come_true_does_not_block_the_end():
+    async def flow(ctx, _):
+        async def answer(number):
+            await ctx.until(lambda: False)
+            return number
+
+        ctx.on(ask, answer)
+        await ctx.sleep(60)
+        return "expired"
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        with pytest.raises(pawl.Rejected, match="cancelled"):
+            run.update(ask, 1)
+        assert run.result() == "expired"
 
 
 def test_a_handler_can_feed_a_queue_across_runs():

@@ -122,9 +122,13 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
                     for generator in generators:
                         self.create_task(generator.aclose())
                     self.run_until_idle()
-                for task in list(self._tasks):
+                tasks = self.tasks()
+                for task in tasks:
                     task.cancel()
                 self.run_until_idle()
+                for task in tasks:
+                    if task.done() and not task.cancelled():
+                        task.exception()  # The run has not met this error, so it is not logged.
         _unclosable.append(self)
 
     def _keep_generator(self, generator: Any) -> None:

@@ -39,6 +39,11 @@ class Operations:
         self._armed: dict[_Timer, int] = {}
         self._have_timers_changed = False
 
+    @property
+    def has_open(self) -> bool:
+        """Whether a result or a timer is still to come."""
+        return bool(self._timers) or any(entry.operation for entry in self.open.values())
+
     def send(self, members: Json, passed: Any = None) -> None:
         self.outbox.append(Command(members, passed))
 

@@ -231,6 +231,8 @@ class Program:
         if not (root.done() or self._handler_error) or self.is_finished:
             return
         error = self._handler_error or (None if root.cancelled() else root.exception())
+        if error and all(isinstance(leaf, _Continuation) for leaf in leaves(error)):
+            error = leaves(error)[0]  # A TaskGroup wraps it.
         if error and not isinstance(error, _Continuation):
             self._check_failure(error)
         elif root.cancelled() and not self._is_cancelled:
@@ -242,6 +244,11 @@ class Program:
             for task in self.loop.tasks():
                 if not task.cancelling() and task not in self._running_handlers:
                     task.cancel()
+            self._run_until_idle()
+        if self._running_handlers and not (self.operations.has_open or self._waiters):
+            # No further input arrives, so the conditions of these handlers cannot come true.
+            for task in self._running_handlers:
+                task.cancel()
             self._run_until_idle()
         if self._running_handlers or any(task.cancelling() for task in self.loop.tasks()):
             return
