@@ -125,6 +125,27 @@ describe.each([0, 10])('with a cache of %d', (cacheSize) => {
     await expect(run.result()).rejects.toThrow('is cancelled');
     expect(names()).toEqual(['hold', 'tidy', 'echo', 'undo']);
   });
+
+  test('a branch finishes its clean-up after Promise.all has rejected', async () => {
+    const { run, names } = await start(
+      async (ctx) => {
+        const branch = async () => {
+          try {
+            await go();
+          } finally {
+            await ctx.step('tidy', () => undefined);
+            await echo('bye');
+          }
+        };
+        await hold(1);
+        await Promise.all([branch(), ctx.sleep(DAY)]);
+      },
+      { cacheSize },
+    );
+    await run.cancel();
+    await expect(run.result()).rejects.toThrow('is cancelled');
+    expect(names()).toEqual(['hold', 'tidy', 'echo', 'undo']);
+  });
 });
 
 test('more commands and bytes than one turn holds', async () => {

@@ -403,7 +403,10 @@ export class Execution {
       throw new WorkflowCodeError(`${this.workflow['~function'].source}: ${FOREIGN}`);
     }
 
-    if (this.#isCancelled) return { command: 'return', value: null };
+    if (this.#isCancelled) {
+      // Promise.all rejects with its first branch, while the others may still be cleaning up.
+      return this.operations.size > 0 ? undefined : { command: 'return', value: null };
+    }
     if (ending.kind === 'throw') return { command: 'fail', error: failure };
     this.#checkAwaited();
     try {
