@@ -428,10 +428,27 @@ static size_t mask_size(const struct masks *masks, struct bytes text)
     return longest;
 }
 
+/* Returns true if `text` has one of the masks in a spelling that starts with the byte `first`. */
+static bool masks_occur_from(const struct masks *masks, struct bytes text, uint8_t first)
+{
+    for (const uint8_t *at; text.size > 0 && (at = memchr(text.data, first, text.size)) != NULL;) {
+        const size_t left = text.size - (size_t)(at - text.data);
+        if (mask_size(masks, bytes_of(at, left)) > 0)
+            return true;
+        text = bytes_of(at + 1, left - 1);
+    }
+    return false;
+}
+
+/* Whole files pass through here, so it looks only where a spelling can start. */
 bool masks_occur(const struct masks *masks, struct bytes text)
 {
-    for (size_t at = 0; at < text.size && masks->count > 0; at++)
-        if (mask_size(masks, bytes_of(text.data + at, text.size - at)) > 0)
+    for (size_t i = 0; i < masks->count; i++)
+        if (masks->texts[i].size > 0 && masks_occur_from(masks, text, masks->texts[i].data[0]))
+            return true;
+
+    for (const char *escape = "%+\\"; *escape != '\0' && masks->count > 0; escape++)
+        if (masks_occur_from(masks, text, (uint8_t)*escape))
             return true;
     return false;
 }

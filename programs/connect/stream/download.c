@@ -4,6 +4,8 @@
 
 #include "programs/connect/stream/upload.h"
 
+enum { ESCAPE_BYTES_MAX = 6 }; /* for one byte of a secret, as JSON can spell it */
+
 void download_done(struct download *download)
 {
     file_writer_close(download->writer);
@@ -40,15 +42,15 @@ static enum pawl_error secrets_check(struct download *download, struct bytes chu
     if (tail->is_failed)
         return PAWL_E_NO_MEMORY;
 
-    for (size_t i = 0; i < download->secrets->count; i++) {
-        const struct bytes secret = download->secrets->texts[i];
-        if (memmem(tail->data, tail->size, secret.data, secret.size) != NULL)
-            return diag_fail(&download->diag, PAWL_E_FORBIDDEN,
-                             "the response contains a secret of the service's login, so it is not "
-                             "stored as a file");
-        kept = secret.size > kept ? secret.size : kept;
-    }
+    if (masks_occur(download->secrets, buffer_bytes(tail)))
+        return diag_fail(&download->diag, PAWL_E_FORBIDDEN,
+                         "the response contains a secret of the service's login, so it is not "
+                         "stored as a file");
 
+    for (size_t i = 0; i < download->secrets->count; i++) {
+        const size_t longest = ESCAPE_BYTES_MAX * download->secrets->texts[i].size;
+        kept = longest > kept ? longest : kept;
+    }
     kept = kept < tail->size ? kept : tail->size;
     memmove(tail->data, tail->data + tail->size - kept, kept);
     tail->size = kept;

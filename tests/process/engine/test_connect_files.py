@@ -123,7 +123,9 @@ def case_a_request_sends_files_only_where_the_definition_says(test):
 
 
 def case_a_response_becomes_a_file(test):
-    other = serve(test, {'/echo': lambda asked: (200, {}, asked.headers)})
+    escaped = ''.join(f'\\u{ord(letter):04x}' for letter in SECRET).encode()
+    other = serve(test, {'/echo': lambda asked: (200, {}, asked.headers),
+                         '/escaped': raw(BYTES + escaped, 'a/b')})
     shop, store = start(test, {'api': {'crm': {'url': other.at(''), 'key': {'env': 'SECRET'}}}})
     stub = shop.stub
 
@@ -148,6 +150,8 @@ def case_a_response_becomes_a_file(test):
         assert (file['name'], file['type'], store.read(file)) == (name, kind, content)
 
     before = store.listing()
+    error = shop.error(call('api.crm', method='get', path='/escaped', output='file', redact=True))
+    assert 'not stored' in error['detail'], error
     error = shop.error(only(http('get', stub.at('/no'), output='file')))
     assert 'nothing is here' in error['detail']
     error = shop.error(retried(http('get', stub.at('/large'), output='file')))
