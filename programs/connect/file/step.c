@@ -37,6 +37,24 @@ struct source {
     uint64_t offset;            /* of the reader */
 };
 
+/* The first page reads its first rows several times. A reader verifies the file only if it reads
+ * every byte from the start, so it reads up to `offset`, into `scratch`, instead of jumping. */
+static enum pawl_error source_move(struct source *source, uint64_t offset, void *scratch,
+                                   size_t capacity, struct pawl_diag *diag)
+{
+    if (offset < source->offset) {
+        file_reader_seek(source->reader, 0);
+        source->offset = 0;
+    }
+
+    for (size_t count = 1; source->offset < offset && count > 0; source->offset += count) {
+        const uint64_t left = offset - source->offset;
+        TRY(file_reader_read(source->reader, scratch, left < capacity ? left : capacity, &count,
+                             diag));
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error source_read(void *user, uint64_t offset, void *data, size_t capacity,
                                    size_t *size_out, struct pawl_diag *diag)
 {
@@ -57,8 +75,8 @@ static enum pawl_error source_read(void *user, uint64_t offset, void *data, size
     if (source->reader == NULL)
         TRY(file_reader_open(source->call->connector->store, upload_space(source->call),
                              &upload->file, offset, &source->reader, diag));
-    else if (offset != source->offset)
-        file_reader_seek(source->reader, offset);
+    else
+        TRY(source_move(source, offset, data, capacity, diag));
     TRY(file_reader_read(source->reader, data, capacity, size_out, diag));
     source->offset = offset + *size_out;
     return PAWL_OK;

@@ -296,9 +296,13 @@ def case_files_are_read_and_written(test):
 
     damaged = store.plant(b'a,b\n' + b'1,2\n' * 50_000)
     (store.folder / damaged['$file']).write_bytes(b'a,b\n' + b'1,2\n' * 49_999 + b'1,3\n')
+    wide = b'\xef\xbb\xbfa,b\n' + (b'1,' + b'x' * 900 + b'\n') * 300
+    damaged_wide = store.plant(wide)
+    (store.folder / damaged_wide['$file']).write_bytes(wide.replace(b'1', b'9', 1))
     for step, file, arguments, kind, text in (
             ('rows', store.plant(b'a,b\n1,2\n3'), {'limit': 1}, 'validation', 'a.bin: line 3'),
             ('rows', damaged, {}, 'runtime', ''),
+            ('rows', damaged_wide, {}, 'runtime', ''),
             ('rows', written, {'encoding': 'ansi'}, 'configuration', "unknown encoding 'ansi'"),
             ('read', store.plant(b'\xe4'), {}, 'validation', 'not UTF-8'),
             ('read', store.plant(b'<!DOCTYPE a><a/>'), {'format': 'xml'}, 'validation', 'DTD')):
