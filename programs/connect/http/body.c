@@ -1,6 +1,5 @@
 #include "programs/connect/http/body.h"
 
-#include "programs/common/files/reference.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/binary.h"
 #include "programs/connect/http/charset.h"
@@ -9,6 +8,7 @@
 #include "programs/connect/http/url.h"
 #include "programs/connect/stream/stream.h"
 #include "proto/base/array.h"
+#include "proto/text/file_id.h"
 #include "proto/text/json.h"
 
 static enum pawl_error form_reject(struct call *call)
@@ -125,6 +125,13 @@ static bool form_convert(struct bytes form, struct bytes charset, struct buffer 
 
 /* ---- multipart/form-data ---- */
 
+/* A service's own data can have a member named $file too. */
+static bool is_reference(struct bytes value)
+{
+    struct bytes space, id;
+    return file_path_split(value_map_string(value, KEY(FILE_MEMBER)), &space, &id);
+}
+
 static enum pawl_error part_add(struct call *call, struct request *request, struct bytes name,
                                 struct bytes value, struct bytes options)
 {
@@ -133,7 +140,7 @@ static enum pawl_error part_add(struct call *call, struct request *request, stru
     const bool is_marked = binary_is_marked(value);
     struct part part = {.name = arena_string(&call->arena, name),
                         .is_file = is_marked || value_map_is_true(options, KEY("isFile"))};
-    if (file_reference_is(value) && !content_is_json(type))
+    if (is_reference(value) && !content_is_json(type))
         return call_refuse(call, "configuration",
                            "the field '%s' is a file reference; move it to 'files' to send the "
                            "file; no request was sent",
@@ -289,7 +296,7 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
     /* A service would accept the reference in place of the file, and the run would not notice. */
     const struct header *given = request_find_header(request, "content-type");
-    if (file_reference_is(value) && (given == NULL || !content_is_json(bytes_string(given->value))))
+    if (is_reference(value) && (given == NULL || !content_is_json(bytes_string(given->value))))
         return call_refuse(call, "configuration",
                            "the body is a file reference; pass it as 'file' to send the file, or "
                            "set a JSON Content-Type to send the reference; no request was sent");

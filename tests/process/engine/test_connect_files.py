@@ -102,6 +102,8 @@ def case_a_request_sends_files_only_where_the_definition_says(test):
     shop.result(only(http('post', url, body='${ . }',
                           headers={'Content-Type': 'application/json'})), file)
     assert json.loads(stub.asked[-1].body) == file
+    shop.result(only(http('post', url, body='${ . }')), {'$file': 'notes.txt'})
+    assert json.loads(stub.asked[-1].body) == {'$file': 'notes.txt'}
 
     stub.asked.clear()
     for arguments, given, kind, text in (
