@@ -263,6 +263,7 @@ static enum pawl_error names_set(const struct record *header, int64_t wish, stru
     if (count > COLUMNS_MAX)
         return diag_fail(diag, PAWL_E_INVALID, "it has more than %d columns", COLUMNS_MAX);
 
+    layout->padded_count = header->size.count;
     for (uint32_t i = 0; i < count; i++)
         TRY(name_add(layout, wish == HEADER_NONE ? BYTES_LITERAL("") : cell_next(&cells),
                      wish != HEADER_UNKNOWN, diag));

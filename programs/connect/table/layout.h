@@ -18,6 +18,7 @@ struct layout {
     /* A string value for each column. An empty one has no name, and can have no values. */
     struct buffer names;
     uint32_t count;
+    uint32_t padded_count; /* with the empty cells after the last name; 0: unknown */
 };
 
 /* Leaves `lines` at the first row. Free `names` whatever the result. */

@@ -10,6 +10,11 @@
 /* A definition can hold a page twice in one value, and add to it. */
 enum { PAGE_BYTES_MAX = VALUE_BYTES_MAX / 4, PAGE_NODES_MAX = VALUE_NODES_MAX / 4 };
 
+struct row_width {
+    uint64_t line;
+    uint32_t count; /* of its cells, also the empty ones */
+};
+
 struct reader {
     const struct page_request *request;
     struct pawl_diag *diag;
@@ -17,6 +22,7 @@ struct reader {
     struct layout layout;
     uint32_t named_count; /* of the columns */
 
+    struct row_width first; /* of the file; zeroed until that row is read */
     struct record record;
     struct buffer row; /* the latest; empty at the end of the file */
     size_t row_nodes;
@@ -29,10 +35,9 @@ struct reader {
 
 /* ---- a row ---- */
 
-static enum pawl_error ragged_reject(const struct reader *reader, uint32_t count)
+static enum pawl_error ragged_reject(const struct reader *reader, uint64_t line, uint32_t count)
 {
     const struct layout *layout = &reader->layout;
-    const uint64_t line = reader->record.start.count + 1;
     if (layout->header_line == 0)
         return diag_fail(reader->diag, PAWL_E_INVALID,
                          "line %" PRIu64 " has %u cells, but the first row has %u", line, count,
@@ -43,6 +48,20 @@ static enum pawl_error ragged_reject(const struct reader *reader, uint32_t count
                      line, count, count == 1 ? "" : "s", layout->header_line, layout->count);
 }
 
+/* Some programs end every row with a delimiter. If only some rows are wider than the header, a
+ * delimiter without quotes may have shifted their values into an empty last column. */
+static enum pawl_error shift_check(struct reader *reader, struct row_width row)
+{
+    if (reader->first.count == 0)
+        reader->first = row;
+
+    const uint32_t padded_count = reader->layout.padded_count;
+    const struct row_width wider = row.count > reader->first.count ? row : reader->first;
+    if (row.count == reader->first.count || padded_count == 0 || wider.count <= padded_count)
+        return PAWL_OK;
+    return ragged_reject(reader, wider.line, wider.count);
+}
+
 static enum pawl_error csv_row_read(struct reader *reader)
 {
     const struct layout *layout = &reader->layout;
@@ -50,8 +69,11 @@ static enum pawl_error csv_row_read(struct reader *reader)
     const struct record_size size = reader->record.size;
     if (size.count == 0)
         return PAWL_OK;
+
+    const uint64_t line = reader->record.start.count + 1;
     if (size.count < layout->count || size.extent > layout->count)
-        return ragged_reject(reader, size.count < layout->count ? size.count : size.extent);
+        return ragged_reject(reader, line, size.count < layout->count ? size.count : size.extent);
+    TRY(shift_check(reader, (struct row_width){line, size.count}));
 
     struct value_cursor names = value_cursor_of(buffer_bytes(&layout->names));
     struct value_cursor cells = value_cursor_of(buffer_bytes(&reader->record.cells));
@@ -63,7 +85,7 @@ static enum pawl_error csv_row_read(struct reader *reader)
                              "line %" PRIu64 " has a value in column %u, which has no name in line "
                              "%" PRIu64 "; set 'header' to the line of the names, and such a "
                              "column is named by its letter",
-                             reader->record.start.count + 1, i + 1, layout->header_line);
+                             line, i + 1, layout->header_line);
         if (name.size > 0) {
             pack_string(&reader->row, name);
             pack_string(&reader->row, cell);

@@ -136,6 +136,7 @@ static void test_unusual_tables(void **state)
         const char *rows;
     } cases[] = {
         {"a,b", 0, "[]"},
+        {"a,b\n1,2,\n3,4,", 0, "[{\"a\":\"1\",\"b\":\"2\"},{\"a\":\"3\",\"b\":\"4\"}]"},
         {"a\n1\nb, c\n2\n3", 0, "[{\"a\":\"1\"},{\"a\":\"b, c\"},{\"a\":\"2\"},{\"a\":\"3\"}]"},
         {"a,2024\n5\" disk,\" 007\"", 0, "[{\"a\":\"5\\\" disk\",\"2024\":\" 007\"}]"},
         {"a, b;c\nd, e;1", 0, "[{\"a, b\":\"d, e\",\"c\":\"1\"}]"},
@@ -162,6 +163,8 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {formatted("a,b\n1\n%s", rows), "line 2 has 1 cell, but the header in line 1 has 2"},
         {formatted("a,b\n%s1,2,3\n%s", rows, rows), "line 152 has 3 cells"},
         {formatted("a,b\n%s1", rows), "line 152 has 1 cell"},
+        {"a,b,c\n1,Bob,\n2,Smith, Ann,", "line 3 has 4 cells"},
+        {"a,b,c\n1,Smith, Ann,\n2,Bob,", "line 2 has 4 cells"},
         {"a,b\n1,\"2\n3,4\n", "line 2 has a quote that is not closed"},
         {"a,b\n1,\"2\" x\n3,\"4\"\n", "line 2 has text after a closing quote"},
         {"a,a\n1,2", "two columns named \"a\""},
