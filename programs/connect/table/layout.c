@@ -54,6 +54,21 @@ static void cells_classify(const struct record *record, uint64_t *numbers_out, u
     }
 }
 
+/* A service's error, or its list in one line, would pass for a header without rows. */
+static enum pawl_error json_check(struct lines *lines, struct pawl_diag *diag)
+{
+    const struct line_position start = lines->next;
+    struct bytes line;
+    TRY(lines_next(lines, &line, diag));
+    lines->next = start;
+
+    if (!bytes_have_prefix(line, BYTES_LITERAL("{\"")) &&
+        !bytes_have_prefix(line, BYTES_LITERAL("[{\"")))
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "it is JSON; read it with pawl.file.read, or set 'format: jsonl'");
+}
+
 /* Excel takes the delimiter from a first line such as "sep=;". */
 static enum pawl_error declaration_read(struct lines *lines, char *delimiter,
                                         struct pawl_diag *diag)
@@ -313,6 +328,8 @@ enum pawl_error layout_find(struct lines *lines, struct layout_wishes wishes,
 {
     struct reading reading;
     *layout_out = (struct layout){0};
+    if (wishes.header == HEADER_UNKNOWN)
+        TRY(json_check(lines, diag));
     TRY(declaration_read(lines, &wishes.delimiter, diag));
 
     /* What precedes a known header need not be CSV. */

@@ -1,6 +1,7 @@
 #include "programs/connect/table/lines.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <strings.h>
@@ -9,7 +10,7 @@
 #include "programs/connect/table/western.h"
 #include "proto/base/utf8.h"
 
-enum { CHUNK_BYTES = 64 << 10, HEAD_BYTES = 16 };
+enum { CHUNK_BYTES = 64 << 10, HEAD_BYTES = 256 };
 
 /* ---- bytes ---- */
 
@@ -56,6 +57,11 @@ static enum pawl_error kind_check(struct bytes head, struct pawl_diag *diag)
         {"<!DOCTYPE", "a web page, such as a login page"},
         {"<html", "a web page, such as a login page"},
         {"<?xml", "XML; read it with pawl.file.read"}};
+
+    if (bytes_have_prefix(head, BYTES_LITERAL("\xef\xbb\xbf")))
+        head = bytes_of(head.data + 3, head.size - 3);
+    while (head.size > 0 && isspace(head.data[0]))
+        head = bytes_of(head.data + 1, head.size - 1);
 
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
         if (head.size >= strlen(kinds[i][0]) &&
