@@ -49,6 +49,19 @@ static void a_turn_of_another_history_is_stale(void **state)
     assert_string_equal(offered("w"), "result 1");
 }
 
+static void endless_stale_turns_are_an_incident(void **state)
+{
+    (void)state;
+    const struct msg_report wrong[] = {{.turn = json("{'number': 7, 'events': [" START "]}")},
+                                       {.turn = next_turn("w", START RESULT(1), "")}};
+    for (size_t i = 0; i < 65; i++)
+        assert_string_equal(report(assigned("w", 0), wrong[i % 2]), "stale");
+    assert_incident("w", "keeps sending stale turns");
+
+    control("w", CONTROL_RETRY);
+    turn("w", START RETURN(1), "");
+}
+
 static void a_worker_that_was_ahead_needs_no_turn(void **state)
 {
     (void)state;
@@ -281,6 +294,7 @@ int main(void)
         FUNCTION_TEST(sequential_steps_take_one_entry_each),
         FUNCTION_TEST(a_stale_turn_leaves_its_result_pending),
         FUNCTION_TEST(a_turn_of_another_history_is_stale),
+        FUNCTION_TEST(endless_stale_turns_are_an_incident),
         FUNCTION_TEST(a_worker_that_was_ahead_needs_no_turn),
         FUNCTION_TEST(an_invalid_turn_is_an_incident),
         FUNCTION_TEST(a_turn_schedules_only_what_its_credential_allows),

@@ -25,6 +25,7 @@ enum {
     FORWARDED_BYTES_MAX = 2 << 20, /* of the signals that a continuation passes on */
     PAGE_TURNS_MAX = 256,
     PAGE_BYTES_MAX = 1 << 20,
+    SPARE_STEPS_MAX = 64,
 };
 
 /* A member that is absent is empty. */
@@ -316,7 +317,7 @@ static void head_pack(const struct code_row *code, const struct turn *turn, stru
     member_pack(out, "memo", turn->memo);
 }
 
-enum pawl_error code_turn_accept(struct decide *decide, struct run *run, struct bytes value)
+static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct bytes value)
 {
     struct code_row *code = run_code(&run->row);
     struct turn turn = {.number = {NULL, 0}};
@@ -352,6 +353,33 @@ enum pawl_error code_turn_accept(struct decide *decide, struct run *run, struct 
                         key_code_turn(decide->arena, run->id, code->turn_count), row));
 
     return rest_apply(decide, run, &turn);
+}
+
+/* An operation needs a step and a compensation at most. A turn needs one turn step, and a second
+ * one if the worker's cache was outdated. Further steps are turn steps that have achieved nothing. */
+static bool is_spinning(const struct run *run)
+{
+    const struct code_row *code = run_code(&run->row);
+    const uint64_t needed = 2 * ((uint64_t)code->operation_last + code->turn_count);
+    return run->reliving == NULL && code->offered_count == code->turn_count &&
+           run->row.step_last > needed + SPARE_STEPS_MAX;
+}
+
+enum pawl_error code_turn_accept(struct decide *decide, struct run *run, struct bytes value)
+{
+    const struct code_row *code = run_code(&run->row);
+    const uint32_t count_before = code->turn_count;
+    const bool must_succeed = is_spinning(run);
+
+    const enum pawl_error error = turn_apply(decide, run, value);
+    const bool is_stale =
+        error == PAWL_OK ? code->turn_count == count_before : error == PAWL_E_STALE;
+    if (!must_succeed || !is_stale)
+        return error;
+    return code_turn_reject(decide,
+                            "the worker keeps sending stale turns; turn %u must follow the last "
+                            "accepted one, and consume only pending inputs",
+                            count_before + 1);
 }
 
 /* ---- the report ---- */
