@@ -159,6 +159,29 @@ static void a_parent_follows_the_continuations_of_its_child(void **state)
     assert_json(driver_show(children[1], ".status"), "'terminated'");
 }
 
+static const char *newest_workflow(void)
+{
+    return arena_string(&driven.lasting,
+                        driven.handouts[driven.handout_count - 1].handout.workflow_id);
+}
+
+static void a_schedule_waits_for_the_continuations_of_its_run(void **state)
+{
+    (void)state;
+    driver_deploy(FUNCTION("2.0.0", "") "schedule: { after: PT1M }\n");
+    driver_advance_ms(61000);
+    const char *id = newest_workflow();
+    assert_string_not_equal(id, "w");
+
+    turn(id, START CONTINUE, "");
+    driver_advance_ms(120000);
+    assert_string_equal(newest_workflow(), id);
+
+    turn(id, START RETURN(1), "");
+    driver_advance_ms(61000);
+    assert_string_not_equal(newest_workflow(), id);
+}
+
 static void a_reply_follows_a_signal_with_start_to_the_next_run(void **state)
 {
     (void)state;
@@ -184,6 +207,7 @@ int main(void)
         FUNCTION_TEST(a_continuation_takes_over_signals_state_and_waiting_clients),
         FUNCTION_TEST(a_continuation_with_compensations_is_an_incident),
         FUNCTION_TEST(a_parent_follows_the_continuations_of_its_child),
+        FUNCTION_TEST(a_schedule_waits_for_the_continuations_of_its_run),
         FUNCTION_TEST(a_reply_follows_a_signal_with_start_to_the_next_run),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

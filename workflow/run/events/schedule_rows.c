@@ -1,5 +1,6 @@
 #include "workflow/run/events/schedule_rows.h"
 
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/time/time.h"
@@ -54,8 +55,9 @@ enum pawl_error wf_schedule_fill_arm(struct decide *decide, const struct schedul
                            &schema_timer_row, &timer, false);
 }
 
-enum pawl_error wf_schedule_open_runs(struct decide *decide, const struct schedule_row *row,
-                                      struct list *runs_out)
+/* Leaves out the run `closing`, whose header is still open, or is not stored yet. */
+static enum pawl_error open_runs_find(struct decide *decide, const struct schedule_row *row,
+                                      struct id128 closing, struct list *runs_out)
 {
     const struct id128 *overlapped = row->overlapped.elements;
     struct id128 *runs = arena_array(decide->arena, row->overlapped.count + 1, sizeof *runs);
@@ -64,6 +66,9 @@ enum pawl_error wf_schedule_open_runs(struct decide *decide, const struct schedu
     *runs_out = (struct list){runs, 0};
     for (size_t i = 0; i <= row->overlapped.count && !id128_is_none(row->last_run); i++) {
         const struct id128 run = i < row->overlapped.count ? overlapped[i] : row->last_run;
+        if (id128_equal(run, closing))
+            continue;
+
         struct ending ending;
         const enum pawl_error error = find_ending(&decide->changes, run, &ending);
         if (error != PAWL_E_NOT_FOUND)
@@ -74,6 +79,12 @@ enum pawl_error wf_schedule_open_runs(struct decide *decide, const struct schedu
     return PAWL_OK;
 }
 
+enum pawl_error wf_schedule_open_runs(struct decide *decide, const struct schedule_row *row,
+                                      struct list *runs_out)
+{
+    return open_runs_find(decide, row, (struct id128){{0}}, runs_out);
+}
+
 enum pawl_error wf_schedule_is_running(struct decide *decide, const struct schedule_row *row,
                                        bool *is_running_out)
 {
@@ -81,6 +92,24 @@ enum pawl_error wf_schedule_is_running(struct decide *decide, const struct sched
     TRY(wf_schedule_open_runs(decide, row, &runs));
     *is_running_out = runs.count > 0;
     return PAWL_OK;
+}
+
+/* The schedule waits for the continuation instead of the run. */
+static enum pawl_error continuation_follow(struct decide *decide,
+                                           const struct schedule_place *place,
+                                           struct schedule_row *row, const struct run *run)
+{
+    const struct id128 next = run_code(&run->row)->next, *before = row->overlapped.elements;
+    struct id128 *runs = arena_array(decide->arena, row->overlapped.count + 1, sizeof *runs);
+    if (runs == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    for (size_t i = 0; i < row->overlapped.count; i++)
+        runs[i] = id128_equal(before[i], run->id) ? next : before[i];
+    row->overlapped.elements = runs;
+    if (id128_equal(row->last_run, run->id))
+        row->last_run = next;
+    return wf_schedule_put(decide, place, row);
 }
 
 enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run)
@@ -93,13 +122,15 @@ enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
+    if (run_has_continued(&run->row))
+        return continuation_follow(decide, &place, &row, run);
+
     const bool is_waiting = row.next_us == 0 && row.interval_us != 0;
     if (!is_waiting && !row.is_fill_blocked)
         return PAWL_OK;
-    TRY(wf_schedule_open_runs(decide, &row, &open));
-    for (size_t i = 0; i < open.count; i++) /* the stored header of this run is still open */
-        if (!id128_equal(((const struct id128 *)open.elements)[i], run->id))
-            return PAWL_OK;
+    TRY(open_runs_find(decide, &row, run->id, &open));
+    if (open.count > 0)
+        return PAWL_OK;
     if (is_waiting)
         TRY(wf_schedule_arm(decide, &place, &row, now_us + row.interval_us));
     if (row.is_fill_blocked)

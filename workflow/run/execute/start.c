@@ -462,6 +462,7 @@ static enum pawl_error continuation_inherit(struct decide *decide,
     const struct run_row *continued = succession->continued;
     run->row.parent = continued->parent;
     run->row.work = continued->work;
+    run->row.is_scheduled = continued->is_scheduled;
     run->row.started_by = continued->started_by;
     run->row.starter_subject = continued->starter_subject;
     if (!run->definition->is_code)
