@@ -374,7 +374,8 @@ $defs:
       call:
         description: >-
           A type of steps that workers serve, one of use.functions, a connector, or the built-in
-          pawl.attributes, pawl.compensate, pawl.commit, pawl.human or pawl.reply.
+          pawl.attributes, pawl.code, pawl.compensate, pawl.commit, pawl.file.read, pawl.file.rows,
+          pawl.file.write, pawl.human or pawl.reply.
         examples: [pawl.attributes, pawl.compensate, pawl.commit, pawl.human, pawl.reply]
         type: string
         minLength: 1

@@ -106,8 +106,8 @@ static enum pawl_error built_in_reject(struct compile *compile, struct bytes nod
     return compile_fail(compile, node, PAWL_E_INVALID,
                         FINDING(compile, UNKNOWN_FUNCTION, named_text("name", name)),
                         "'%.*s' is not a built-in function; those are pawl.attributes, "
-                        "pawl.compensate, pawl.commit, pawl.file.read, pawl.file.rows, "
-                        "pawl.file.write, pawl.human and pawl.reply",
+                        "pawl.code, pawl.compensate, pawl.commit, pawl.file.read, "
+                        "pawl.file.rows, pawl.file.write, pawl.human and pawl.reply",
                         TEXT_OF(name));
 }
 
