@@ -165,6 +165,19 @@ static const char *newest_workflow(void)
                         driven.handouts[driven.handout_count - 1].handout.workflow_id);
 }
 
+static void a_retry_reaches_a_child_that_has_continued(void **state)
+{
+    (void)state;
+    turn("w", START COMMAND("'child', 'id': 1, 'workflow': 'fn', 'arguments': 1"), "");
+    const char *child = newest_workflow();
+    turn(child, START CONTINUE, "");
+    turn(child, START COMMAND("'fail'"), "");
+    turn("w", "", ", 'uncaught': 1");
+
+    control("w", CONTROL_RETRY);
+    assert_string_equal(offered("w"), "error 1");
+}
+
 static void a_schedule_waits_for_the_continuations_of_its_run(void **state)
 {
     (void)state;
@@ -207,6 +220,7 @@ int main(void)
         FUNCTION_TEST(a_continuation_takes_over_signals_state_and_waiting_clients),
         FUNCTION_TEST(a_continuation_with_compensations_is_an_incident),
         FUNCTION_TEST(a_parent_follows_the_continuations_of_its_child),
+        FUNCTION_TEST(a_retry_reaches_a_child_that_has_continued),
         FUNCTION_TEST(a_schedule_waits_for_the_continuations_of_its_run),
         FUNCTION_TEST(a_reply_follows_a_signal_with_start_to_the_next_run),
     };

@@ -267,6 +267,22 @@ static enum pawl_error doubt_check(struct decide *decide, const struct step_row 
     return PAWL_OK;
 }
 
+/* Returns the input with which the child has started, before any continuation. Leaves `input` as it
+ * is if that run was deleted. */
+static enum pawl_error first_input_get(struct decide *decide, struct run *child,
+                                       struct bytes *input)
+{
+    const struct code_row *code = run_code(&child->row);
+    struct run first;
+    if (code == NULL || id128_is_none(code->first))
+        return wf_value_get(decide, child, child->row.input, input);
+
+    const enum pawl_error error = wf_run_load(decide, code->first, &first);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return wf_value_get(decide, &first, first.row.input, input);
+}
+
 static enum pawl_error going_on_check(struct decide *decide, struct run *run,
                                       const struct step_row *step, struct id128 id)
 {
@@ -279,7 +295,8 @@ static enum pawl_error going_on_check(struct decide *decide, struct run *run,
                             "without it, move to its task does all of it again");
     if (step->arguments_value != 0)
         TRY(wf_value_get(decide, run, step->arguments_value, &given));
-    TRY(wf_value_get(decide, &child, child.row.input, &taken));
+    taken = given;
+    TRY(first_input_get(decide, &child, &taken));
     if (!bytes_equal(given, taken))
         return refuse_child(decide, step,
                             "has begun with another input: cancel that workflow first, or move to "
