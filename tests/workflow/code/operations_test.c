@@ -156,6 +156,19 @@ static void a_cancelled_operation_gives_no_input(void **state)
     assert_string_equal(offered("w"), "result 5");
 }
 
+static void a_compensation_waits_until_an_earlier_error_is_consumed(void **state)
+{
+    (void)state;
+    turn("w",
+         START WORK(1, UNDOABLE ", 'compensateUnknown': true") COMMAND("'compensate', 'id': 2"),
+         "");
+    fail_step("w", 1, (struct msg_fault){.is_final = true, .effect = EFFECT_UNKNOWN});
+    assert_string_equal(running("w"), "fn:1.0.0");
+
+    turn("w", ERROR(1), "");
+    assert_string_equal(running("w"), "undo");
+}
+
 static void a_commit_discards_compensations(void **state)
 {
     (void)state;
@@ -332,6 +345,7 @@ int main(void)
         FUNCTION_TEST(a_return_drains_steps_that_have_a_compensation),
         FUNCTION_TEST(a_failure_keeps_its_compensations_for_a_cancel),
         FUNCTION_TEST(a_cancelled_operation_gives_no_input),
+        FUNCTION_TEST(a_compensation_waits_until_an_earlier_error_is_consumed),
         FUNCTION_TEST(a_commit_discards_compensations),
         FUNCTION_TEST(a_cancel_drains_then_cleans_up_then_compensates),
         FUNCTION_TEST(nothing_holds_up_a_cancel_for_long),

@@ -104,6 +104,15 @@ static enum pawl_error undo_supersede(struct decide *decide, struct run *run,
     return wf_undo_put(decide, run, pending->number, &undo);
 }
 
+/* A lane of a function can compensate a failed step before its error becomes an incident. */
+static bool is_undone_by_other(const struct run *run, const struct token *token, uint32_t number)
+{
+    for (const struct token *other = run->tokens; other != NULL; other = other->next)
+        if (other != token && other->row.undoing.undo == number)
+            return true;
+    return false;
+}
+
 static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, struct token *token,
                                        const struct undo_row *fresh)
 {
@@ -112,6 +121,8 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
         return PAWL_OK;
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > mark;) {
         const struct pending_undo pending = run->undos[i];
+        if (run->definition->is_code && is_undone_by_other(run, token, pending.number))
+            continue;
         if (pending.task == fresh->task && bytes_equal(pending.visit, fresh->visit))
             return undo_supersede(decide, run, &run->undos[i], fresh);
     }

@@ -334,6 +334,11 @@ static enum pawl_error deferred_open(struct decide *decide, struct run *run, boo
     struct code_operation *operations = code->operations.elements;
     for (size_t i = 0; i < code->operations.count; i++) {
         const uint32_t id = operations[i].id;
+
+        /* Until a turn consumes the error, it can become an incident, whose retry repeats the step
+         * under its old key. That must not happen during or after the step's compensation. */
+        if (operations[i].state == OPERATION_FAILED && is_queued_kind(&operations[i]))
+            break;
         if (operations[i].state != OPERATION_DEFERRED)
             continue;
         if ((code->queue.count > 0 && code->queue.first_id < id) ||
