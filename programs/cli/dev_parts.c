@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "programs/cli/admin/pawld.h"
+#include "programs/cli/process/pawld.h"
 #include "programs/cli/serve/load.h"
 #include "proto/text/json.h"
 #include "runtime/file.h"

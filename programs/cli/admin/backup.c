@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/commands.h"
-#include "programs/cli/admin/pawld.h"
 #include "programs/cli/files/mirror.h"
+#include "programs/cli/process/pawld.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
 

@@ -1,6 +1,6 @@
 /* pawl offline ...: with the data directory of a node that is stopped. */
 #include "programs/cli/admin/commands.h"
-#include "programs/cli/admin/pawld.h"
+#include "programs/cli/process/pawld.h"
 #include "programs/common/shell/print.h"
 
 static enum exit_code ask(const struct arguments *arguments, const char *what, const char *file)

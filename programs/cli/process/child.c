@@ -14,8 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "programs/cli/admin/pawld.h"
 #include "programs/cli/process/broker.h"
+#include "programs/cli/process/pawld.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/sibling.h"
 #include "runtime/clock.h"

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "programs/cli/admin/pawld.h"
+#include "programs/cli/process/pawld.h"
 #include "programs/cli/process/systemd.h"
 #include "proto/messages/redact.h"
 #include "proto/reasons/reasons.h"

@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "programs/cli/admin/pawld.h"
+#include "programs/cli/process/pawld.h"
 #include "programs/cli/serve/endpoint.h"
 #include "runtime/clock.h"
 #include "tests/programs/serve/fakes.h"

@@ -1,4 +1,4 @@
-#include "programs/cli/admin/pawld.h"
+#include "programs/cli/process/pawld.h"
 
 #include <errno.h>
 #include <signal.h>
