@@ -3,8 +3,8 @@ document: { dsl: '1.0.3', namespace: patterns, name: debounce, version: '1.0.0',
             metadata: { pawl: { defaults: safe } } }
 do:
   - changes:
-      listen: { to: { any: [ { with: { type: customer.changed }, correlate: {} } ] } }
-      metadata: { pawl: { gather: { quiet: PT2S, max: PT5S, count: 100 } } }
+      listen: { to: { any: [ { with: { type: customer.changed } } ] } }
+      metadata: { pawl: { signalsOnly: true, gather: { quiet: PT2S, max: PT5S, count: 100 } } }
       timeout: { after: P1D }
   - push:
       call: crm.sync

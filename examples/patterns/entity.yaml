@@ -10,7 +10,8 @@ do:
   - serve:
       try:
         - next:
-            listen: { to: { one: { with: { type: deposited }, correlate: {} } } }
+            listen: { to: { one: { with: { type: deposited } } } }
+            metadata: { pawl: { signalsOnly: true } }
             timeout: { after: P1D }
             export: { as: '{ balance: ($context.balance + .[0].amount) }' }
             then: next
