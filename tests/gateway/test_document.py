@@ -72,6 +72,8 @@ COMMANDS = {
     'cluster init': "needs the node's local socket, before any credential exists",
     'cluster join': "needs the new node's local socket",
     'stats': ['getNamespaceStatistics', 'getDefinitionStatistics'],
+    'file put': ['uploadFile'], 'file get': ['downloadFile'], 'file rm': ['deleteFile'],
+    'def simulate': LOCAL,
     'sql serve': 'is a worker program', 'sql schema': LOCAL,
     'sso': ['listSsoProviders', 'startSsoLogin', 'finishSsoLogin', 'startSsoLogout'],
     'traces': 'is a reader of the event feed',

@@ -87,13 +87,13 @@ def check_the_deepest_signal_can_be_refused(carts, pool):
         event = {'type': 'add', 'data': nested(depth)}
         if carts.request('POST', path, json=event).status == 200:
             break
-    carts.answer(command='refuse', message='too deep')
+    carts.answer(command='reject', message='too deep')
 
     update = pool.submit(carts.request, 'POST', f'{path}?reply=true', json={'type': 'add'},
                          headers=WAIT)
-    carts.answer({'command': 'step', 'id': 1}, command='refuse', message='no amount')
+    carts.answer({'command': 'step', 'id': 1}, command='reject', message='no amount')
     refusal = update.result()
-    assert (refusal.status, refusal.json['reason']) == (409, 'signal-refused')
+    assert (refusal.status, refusal.json['reason']) == (409, 'signal-rejected')
     assert 'no amount' in refusal.json['detail']
 
     turns = carts.post('turns', **held(carts.take()))

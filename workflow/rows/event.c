@@ -53,7 +53,7 @@ static const char *const event_names[EV_COUNT] = {
     [EV_EVENT_FORWARDED] = "event-forwarded",
     [EV_DRAIN_STARTED] = "drain-started",
     [EV_TURN_ACCEPTED] = "turn-accepted",
-    [EV_SIGNAL_REFUSED] = "signal-refused",
+    [EV_SIGNAL_REJECTED] = "signal-rejected",
 };
 
 const char *event_name(uint8_t kind)

@@ -57,7 +57,7 @@ enum event_kind {
     EV_DRAIN_STARTED, /* `detail` says what follows it */
     EV_HUMAN_TASK_REASSIGNED,
     EV_TURN_ACCEPTED, /* `attempt` is its number; its row has the rest (rows/code/code_row.h) */
-    EV_SIGNAL_REFUSED,
+    EV_SIGNAL_REJECTED,
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

@@ -439,7 +439,7 @@ const (
 	HistoryEventTypeEventForwarded            HistoryEventType = "event-forwarded"
 	HistoryEventTypeDrainStarted              HistoryEventType = "drain-started"
 	HistoryEventTypeTurnAccepted              HistoryEventType = "turn-accepted"
-	HistoryEventTypeSignalRefused             HistoryEventType = "signal-refused"
+	HistoryEventTypeSignalRejected            HistoryEventType = "signal-rejected"
 )
 
 // HumanTask is a schema of the HTTP API.

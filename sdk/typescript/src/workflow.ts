@@ -51,7 +51,7 @@ function typeOf(message: string | Message<unknown, unknown>, data: unknown): str
 }
 
 function throwRefusal(error: unknown): never {
-  if (!(error instanceof PawlError && error.reason === 'signal-refused')) throw error;
+  if (!(error instanceof PawlError && error.reason === 'signal-rejected')) throw error;
   throw new RejectedError(error.response?.detail, { cause: error });
 }
 

@@ -68,13 +68,13 @@ static void a_refused_signal_does_not_stop_the_function(void **state)
     assert_int_equal(ask(REQUEST_REPLY, run, "bad", &found, NULL), PAWL_E_NOT_READY);
 
     turn("w",
-         text("%s%s", answer("w", 0, "'refuse', 'message': 'no amount'"),
+         text("%s%s", answer("w", 0, "'reject', 'message': 'no amount'"),
               answer("w", 1, "'reply', 'value': 3")),
          "");
     assert_int_equal(ask(REQUEST_REPLY, run, "bad", &found, &diag), PAWL_E_CONFLICT);
     assert_string_equal(diag.text, "no amount");
     assert_reply(run, "good", "3");
-    assert_json(driver_history("w", "[.events[] | select(.event == \"signal-refused\").detail]"),
+    assert_json(driver_history("w", "[.events[] | select(.event == \"signal-rejected\").detail]"),
                 "['no amount']");
     assert_json(driver_show("w", ".status"), "'waiting'");
 }

@@ -98,7 +98,7 @@ enum pawl_error wf_reply_refuse(struct decide *decide, struct run *run, struct b
 {
     const struct bytes key = key_taken(decide->arena, run->id, sum);
     const struct journal_event refused = {
-        .kind = EV_SIGNAL_REFUSED, .task = pointer, .detail = message};
+        .kind = EV_SIGNAL_REJECTED, .task = pointer, .detail = message};
     struct bytes id;
     TRY(awaited_find(decide, key, &id));
     TRY(wf_journal(decide, run, &refused));

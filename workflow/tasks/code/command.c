@@ -109,7 +109,7 @@ static const struct command_rule {
     [COMMAND_COMMIT] = {"commit", 0, 0, HAS(SOURCE)},
     [COMMAND_ATTRIBUTES] = {"attributes", 0, HAS(VALUES), HAS(SOURCE)},
     [COMMAND_REPLY] = {"reply", 0, HAS(SIGNAL), HAS(SOURCE) | HAS(VALUE)},
-    [COMMAND_REFUSE] = {"refuse", 0, HAS(SIGNAL) | HAS(MESSAGE), HAS(SOURCE)},
+    [COMMAND_REJECT] = {"reject", 0, HAS(SIGNAL) | HAS(MESSAGE), HAS(SOURCE)},
     [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE)},
     [COMMAND_FAIL] = {"fail", 0, 0, HAS(SOURCE) | HAS(ERROR)},
     [COMMAND_CONTINUE] = {"continue", 0, 0, HAS(SOURCE) | HAS(VALUE)},
@@ -435,7 +435,7 @@ bool code_signal_parse(struct bytes text, uint64_t sum_out[2])
 static enum pawl_error answer_read(struct decide *decide, const struct members *members,
                                    struct code_command *command)
 {
-    if (command->kind == COMMAND_REFUSE)
+    if (command->kind == COMMAND_REJECT)
         command->value = utf8_cut(text_of(members, MEMBER_MESSAGE), CONTROL_TEXT_BYTES_MAX);
     if (!code_signal_parse(text_of(members, MEMBER_SIGNAL), command->signal))
         return code_turn_reject(decide, "'signal' must be the `signal` of an input");
@@ -471,7 +471,7 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
         command->value = members->of[MEMBER_VALUES];
         return PAWL_OK;
     case COMMAND_REPLY:
-    case COMMAND_REFUSE:
+    case COMMAND_REJECT:
         return answer_read(decide, members, command);
     case COMMAND_FAIL:
         command->value =
@@ -553,7 +553,7 @@ enum pawl_error code_command_permit(struct decide *decide, const struct run *run
 {
     const struct code_operation *operation = &command->operation;
     const struct bytes none = {NULL, 0};
-    if (command->kind != COMMAND_REFUSE) /* its value is text */
+    if (command->kind != COMMAND_REJECT) /* its value is text */
         TRY(payload_check(decide, run, command->value));
 
     switch (operation->task) {

@@ -18,7 +18,7 @@ enum code_command_kind {
     COMMAND_COMMIT,
     COMMAND_ATTRIBUTES,
     COMMAND_REPLY,
-    COMMAND_REFUSE,
+    COMMAND_REJECT,
     /* These end the function. */
     COMMAND_RETURN,
     COMMAND_FAIL,

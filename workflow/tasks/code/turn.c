@@ -205,7 +205,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
         return attributes_change(decide, run, command.value);
     case COMMAND_REPLY:
         return wf_reply_answer(decide, run, run->tokens, command.signal, command.value);
-    case COMMAND_REFUSE:
+    case COMMAND_REJECT:
         return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value);
     case COMMAND_RETURN:
         return ending_ask(decide, run, ENDING_RETURN, command.value);

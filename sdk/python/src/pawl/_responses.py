@@ -60,7 +60,7 @@ def _is_problem(value: Any) -> bool:
 
 
 def error_class(problem: dict[str, Any]) -> type[PawlError]:
-    if problem.get("reason") == "signal-refused":
+    if problem.get("reason") == "signal-rejected":
         return Rejected
     return WorkflowFailed if problem["code"] == "WORKFLOW_FAILED" else PawlError
 

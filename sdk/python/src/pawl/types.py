@@ -198,7 +198,7 @@ HistoryEventType = Literal[
     "incident-resolved", "operator-request", "listen-started", "event-received",
     "event-consumed", "event-dropped", "event-emitted", "start-rejected",
     "definition-deployed", "clock-jumped", "reply-sent", "event-forwarded", "drain-started",
-    "turn-accepted", "signal-refused",
+    "turn-accepted", "signal-rejected",
 ]
 
 

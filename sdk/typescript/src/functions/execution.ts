@@ -195,7 +195,7 @@ export class Execution {
         const value = hasReply ? checked(`the reply to ${type}`, result) : null;
         if (hasReply) this.issue({ command: 'reply', signal, value });
       } catch (error) {
-        this.issue({ command: 'refuse', signal, message: messageOf(error) });
+        this.issue({ command: 'reject', signal, message: messageOf(error) });
         const isRefusal = error instanceof RejectedError || error instanceof CancelledError;
         if (!isRefusal) this.end({ kind: 'throw', error });
       }
@@ -311,7 +311,7 @@ export class Execution {
     const result = parsed(receiver.schema, copied(data));
     if ('value' in result) return receiver.take(result.value, signal);
 
-    this.issue({ command: 'refuse', signal, message: result.problem });
+    this.issue({ command: 'reject', signal, message: result.problem });
     if (this.isReplaying) return;
     const subject = `the signal ${type} of ${this.workflow.name}`;
     this.warnings.add(subject, 'malformed data was dropped; the history of its run shows why');

@@ -12,7 +12,7 @@ const SHOWN_CHARACTERS_MAX = 200;
 /** What a replay must repeat. Durations, options, replies and outputs can change freely. */
 function essenceOf(given: Command): Command {
   const { command, id, name, type, call, workflow, workflowId, correlate, signal } = given;
-  if (command === 'reply' || command === 'refuse') return { command: 'answer', signal };
+  if (command === 'reply' || command === 'reject') return { command: 'answer', signal };
   const input = command === 'human' ? undefined : given.arguments;
   return { command, id, name, type, call, workflow, workflowId, correlate, input } as Command;
 }

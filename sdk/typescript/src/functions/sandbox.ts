@@ -274,7 +274,7 @@ export class Sandbox {
       });
       return reply ?? null;
     } catch (cause) {
-      if (!(cause instanceof PawlError && cause.reason === 'signal-refused')) throw cause;
+      if (!(cause instanceof PawlError && cause.reason === 'signal-rejected')) throw cause;
       throw new RejectedError(cause.response?.detail, { cause });
     }
   }

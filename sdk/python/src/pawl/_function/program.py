@@ -206,7 +206,7 @@ class Program:
                 self._handler_error = self._handler_error or error
 
     def _refuse(self, input: Json, message: str) -> None:
-        self.operations.send({"command": "refuse", "signal": input["signal"],
+        self.operations.send({"command": "reject", "signal": input["signal"],
                               "message": str(message)[:_MESSAGE_CHARACTERS_MAX] or "rejected"})
 
     def _run_until_idle(self) -> None:
