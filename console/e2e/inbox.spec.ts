@@ -204,7 +204,8 @@ test('a nested form starts an expense of the demo, and its login rejects it', as
   await expect(page.getByRole('heading', { name: 'Expenses of 70 for a fair' })).toBeVisible();
   await page.getByLabel('Pay on').fill('2030-01-31');
   await button(page, 'Reject').click();
-  await expect(page.getByLabel('Comment')).toHaveAccessibleDescription(/^This field is required/);
+  await expect(page.getByLabel('Comment (required for Reject)')).toBeFocused();
+  await expect(page.getByLabel('Comment')).toHaveJSProperty('validity.valueMissing', true);
   await page.getByLabel('Comment').fill('No receipt');
   await button(page, 'Reject').click();
   await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('a trade fair');

@@ -45,6 +45,7 @@ ASKING = {
     'task release': ('any', 'control'), 'task reassign': ('any --to bob', 'control'),
     'request forms': ('', 'request'), 'request submit': ('hold', 'request'),
     'request ls': ('', 'request'), 'request show': ('any', 'request'),
+    'request complete': ('any', 'request'), 'request withdraw': ('any', 'request'),
     'wf move': ('kept --by id --to approve', 'control'), 'wf count': ('', 'read'),
     'wf migrate': ('kept --by id --to 2.0.0', 'control'),
     'wf fork': ('kept --by id --from charge', 'control'),
@@ -83,7 +84,7 @@ OTHERS = {'cluster prepare', 'sql serve', 'sql schema',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
           'def types', 'health', 'sso', 'stats', 'traces', 'kafka', 'hooks', 'init', 'serve',
-          'secret create', 'secret rotate', 'file put', 'file get', 'file rm'}
+          'secret create', 'secret rotate', 'file put', 'file get', 'file rm', 'def simulate'}
 
 
 def _create(test, name, *words, namespace):

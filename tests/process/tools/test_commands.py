@@ -24,10 +24,10 @@ class Story:
         self.told.add(name)
         return name
 
-    def __call__(self, line, pattern='', at=None, namespace='shop'):
+    def __call__(self, line, pattern='', at=None, namespace='shop', stdin=''):
         """It works, and prints that."""
         words = shlex.split(line)
-        outcome = self.test.pawl(*words, at=at, namespace=namespace)
+        outcome = self.test.pawl(*words, at=at, namespace=namespace, stdin=stdin)
         self.test.check(self.tell(words), outcome.code == 0 and re.search(pattern, outcome.out),
                         f'wanted {pattern!r}: {outcome}')
         return outcome
@@ -82,6 +82,7 @@ def _definitions_and_workflows(story):
     hold = os.path.join(SUPPORT, 'hold.yaml')
     story(f'def lint {hold}')
     story(f'def test {os.path.join(ORDER, "order.test.yaml")}', 'ok .*shipped')
+    story('def simulate', '"idle":true', stdin='{"request": "advance"}\n')
     story(f'def types {hold} --lang python --out -', 'PAYMENT_CHARGE')
     story(f'def graph {hold}', 'charge')
     story('def schema', 'json-schema.org')
@@ -155,6 +156,19 @@ def _tasks(story):
     story(f'task complete {task} --data 7', 'now completed')
     story(f'task complete {second}')
     story(f'request show {request}', 'status: completed')
+
+    own = story.test.write('plea.yaml', '''
+document: {dsl: '1.0.3', namespace: shop, name: plea, version: '1.0.0',
+           metadata: {pawl: {request: {withdraw: true}}}}
+do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy }']}, then: fix}}]
+''')
+    story(f'def deploy {own}')
+    request = story('request submit plea').out.split()[1]
+    [task] = story.test.pawl_ok('-o', 'json', 'request', 'show', request,
+                                namespace='shop').json['tasks']
+    story(f'request complete {task["id"]}', 'completed')
+    story(f'request withdraw {request}')
+    story(f'request show {request}', 'status: cancelled')
 
 
 def _events(story):
