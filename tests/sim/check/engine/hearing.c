@@ -145,6 +145,8 @@ static void order_check(const struct page *page, struct id128 run, const struct 
     struct event_id_row known;
     if (!id_before(page, event, &known))
         return; /* it was for this run alone */
+
+    size_t timely_count = 0, late_count = 0;
     for (size_t i = 0; i < row->tokens.count; i++) {
         const struct task_frame *frame = token_row_top(&tokens[i]);
         struct listening listening;
@@ -152,10 +154,12 @@ static void order_check(const struct page *page, struct id128 run, const struct 
             codec_decode(&schema_listening, frame->listening, page->arena, &listening, NULL) !=
                 PAWL_OK)
             continue;
-        if (!is_there_for(&known, frame))
-            sim_fail(page->sim, "P7", "entry %llu: %.*s takes an event whose time was over",
-                     (ull)page->index, (int)row->workflow_id.size,
-                     (const char *)row->workflow_id.data);
+        if (!is_there_for(&known, frame)) {
+            late_count++;
+            continue;
+        }
+
+        timely_count++;
         const struct listening_filter *filters = listening.filters.elements;
         for (size_t k = 0; k < listening.filters.count; k++)
             if (event_number_is_before(oldest_at(page, run, frame, filters[k].topic), known.number))
@@ -163,6 +167,12 @@ static void order_check(const struct page *page, struct id128 run, const struct 
                          (ull)page->index, (int)row->workflow_id.size,
                          (const char *)row->workflow_id.data);
     }
+
+    /* A function can begin a second listen while its first has yet to get the event. */
+    const bool has_timely_taker = row->code.count > 0 && timely_count > 0;
+    if (late_count > 0 && !has_timely_taker)
+        sim_fail(page->sim, "P7", "entry %llu: %.*s takes an event whose time was over",
+                 (ull)page->index, (int)row->workflow_id.size, (const char *)row->workflow_id.data);
 }
 
 static void taken(const struct page *page, struct id128 run, const struct journal_event *told)
