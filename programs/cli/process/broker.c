@@ -5,7 +5,6 @@
 #include <limits.h>
 #include <linux/seccomp.h>
 #include <poll.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
@@ -14,6 +13,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "programs/cli/process/thread.h"
 #include "runtime/file.h"
 
 /* The kernel's interface, which is newer than the headers of the oldest supported system. */
@@ -167,7 +167,6 @@ static void *broker_run(void *self)
 
 int broker_open(const char *directory, const struct texts *files)
 {
-    pthread_t thread;
     int ends[2];
     struct broker *broker = calloc(1, sizeof *broker);
     if (broker == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
@@ -181,10 +180,8 @@ int broker_open(const char *directory, const struct texts *files)
     for (size_t i = 0; i < files->count; i++)
         TEXTS_ADD(&broker->arena, &broker->files, "%s", files->at[i]);
 
-    if (pthread_create(&thread, NULL, broker_run, broker) == 0) {
-        (void)pthread_detach(thread);
+    if (thread_start_detached(broker_run, broker) == 0)
         return ends[1];
-    }
     broker_free(broker);
     close(ends[1]);
     return -1;

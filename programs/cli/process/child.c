@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -16,6 +15,7 @@
 
 #include "programs/cli/process/broker.h"
 #include "programs/cli/process/pawld.h"
+#include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/sibling.h"
 #include "runtime/clock.h"
@@ -70,17 +70,14 @@ static void *relay_run(void *self)
 /* Returns the descriptor to write to, or -1. */
 static int relay_open(const char *name)
 {
-    pthread_t thread;
     int ends[2];
     struct relay *relay = malloc(sizeof *relay);
     if (relay != NULL && pipe2(ends, O_CLOEXEC) == 0) {
         relay->fd = ends[0];
         snprintf(relay->name, sizeof relay->name, "%s", name);
         relay_count++;
-        if ((errno = pthread_create(&thread, NULL, relay_run, relay)) == 0) {
-            (void)pthread_detach(thread);
+        if ((errno = thread_start_detached(relay_run, relay)) == 0)
             return ends[1];
-        }
         relay_count--;
         close(ends[0]);
         close(ends[1]);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "programs/cli/process/systemd.h"
+#include "programs/cli/process/thread.h"
 #include "programs/common/admin/report.h"
 #include "programs/common/shell/session.h"
 #include "runtime/clock.h"
@@ -142,12 +143,10 @@ static void *probes_run(void *self)
 
 enum pawl_error status_open(struct status *status, struct pawl_diag *diag)
 {
-    pthread_t thread;
     status->health_fd = parts_open();
     if (status->health_fd < 0 || pthread_mutex_init(&status->mutex, NULL) != 0 ||
-        pthread_create(&thread, NULL, probes_run, status) != 0)
+        thread_start_detached(probes_run, status) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread or a file in memory");
-    (void)pthread_detach(thread);
     return PAWL_OK;
 }
 
