@@ -22,6 +22,7 @@ WITHOUT_KEY = {'logIn', 'logOut', 'pollSteps', 'reportSteps', 'leaveWorker', 're
                'saveCheckpoint', 'readTurns'}
 WITHOUT_KEY |= {'sendCalls'}  # each call has its own; see test_calls.py
 WITHOUT_KEY |= {'sendMcpMessage'}  # MCP has no keys; mcp/test_definitions.py repeats its starts
+WITHOUT_KEY |= {'uploadFile', 'deleteFile'}  # a file is named by its content
 IN_A_CLUSTER = {'drainNode', 'transferLeadership'}  # need several nodes
 
 
@@ -158,6 +159,19 @@ def repeat_on_versions(repeat, api):
     repeat('deleteDefinitionVersion', name='unused', version='1.0.0')
 
 
+def repeat_as_requester(repeat, api):
+    api.deploy("""
+document: {dsl: '1.0.3', namespace: shop, name: plea, version: '1.0.0',
+           metadata: {pawl: {request: {decisions: true, withdraw: true}}}}
+do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy }']}, then: fix}}]
+""")
+    own = {'id': api.submitRequest({'definition': 'plea'})['id']}
+    [task] = api.getRequest(**own)['tasks']
+    repeat('completeRequestTask', {'data': DATA}, observe=lambda: api.getRequest(**own),
+           taskId=task['id'])
+    repeat('withdrawRequest', observe=lambda: api.getRequest(**own), **own)
+
+
 def test_every_change_is_applied_once(test):
     repeat = Retrier(test)
     api = repeat.api
@@ -220,6 +234,7 @@ def test_every_change_is_applied_once(test):
     created = repeat('createJoinToken', {'nodes': ['n9'], 'ttlMs': 3600000})
     repeat('revokeJoinToken', name=created['name'])
 
+    repeat_as_requester(repeat, api)
     repeat_on_versions(repeat, api)
     repeat_administration(repeat, api)
 
