@@ -458,6 +458,22 @@ $defs:
         then:
           properties: { metadata: { properties: { pawl: { $ref: '#/$defs/listenMetadata' } } } }
       - if:
+          required: [listen, metadata]
+          properties:
+            metadata:
+              required: [pawl]
+              properties:
+                pawl: { required: [signalsOnly], properties: { signalsOnly: { const: true } } }
+        then:
+          properties:
+            listen:
+              properties:
+                to:
+                  properties:
+                    one: { $ref: '#/$defs/signalFilter' }
+                    any: { minItems: 1, items: { $ref: '#/$defs/signalFilter' } }
+                    all: { items: { $ref: '#/$defs/signalFilter' } }
+      - if:
           not:
             anyOf:
               - { required: [call] }
@@ -598,6 +614,10 @@ $defs:
     additionalProperties: false
     properties:
       keep: { description: For whoever comes to listen later., $ref: '#/$defs/duration' }
+  signalFilter:
+    required: [with]
+    properties:
+      with: { required: [type], properties: { type: { not: { pattern: '\$\{' } } } }
   listenMetadata:
     type: object
     additionalProperties: false
