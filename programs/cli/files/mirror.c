@@ -151,7 +151,8 @@ static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size
 
     ssize_t count;
     while ((count = sendfile(fd, source, NULL, CHUNK_BYTES)) > 0)
-        (void)futimens(walk->snapshot_fd, NULL);
+        if (walk->snapshot_fd >= 0)
+            (void)futimens(walk->snapshot_fd, NULL);
     const bool is_copied =
         count == 0 && fsync(fd) == 0 && owner_inherit(draft) && rename(draft, target) == 0;
     const enum pawl_error error = is_copied ? PAWL_OK : fail(walk, "write", target);
