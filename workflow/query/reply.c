@@ -55,8 +55,8 @@ enum pawl_error query_reply(struct query *query, struct query_run *run,
         return query_fail(query, PAWL_E_CONFLICT, REASON(REPLY_NOT_REQUESTED),
                           "the signal with that ID was first sent without asking for a reply");
     if (row.data[0] == REPLY_REFUSED)
-        return query_fail(query, PAWL_E_CONFLICT, REASON(SIGNAL_REJECTED), "%.*s", (int)row.size - 1,
-                          (const char *)row.data + 1);
+        return query_fail(query, PAWL_E_CONFLICT, REASON(SIGNAL_REJECTED), "%.*s",
+                          (int)row.size - 1, (const char *)row.data + 1);
 
     const bool has_reply = row.data[0] == REPLY_SENT;
     if (!has_reply && !run_status_is_open(run->row.status))

@@ -4,7 +4,7 @@
 
 #include "workflow/shape/behaviour/review.h"
 
-/* Returns the name of the field that holds a human task's answer, or no bytes. It reads the form. */
+/* Reads a human task's form, and returns the name of the answer's field, or no bytes. */
 struct bytes decision_field(const struct task *human);
 /* Returns whether a condition can depend on that field of a human task. */
 bool read_tests_answer(const struct review *review, const struct logged_read *read,

@@ -356,7 +356,7 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
 }
 
 /* An operation needs a step and a compensation at most. A turn needs one turn step, and a second
- * one if the worker's cache was outdated. Further steps are turn steps that have achieved nothing. */
+ * one if the worker's cache was outdated. Further steps are turns that have achieved nothing. */
 static bool is_spinning(const struct run *run)
 {
     const struct code_row *code = run_code(&run->row);
