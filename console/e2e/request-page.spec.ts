@@ -44,7 +44,7 @@ do:
       call: pawl.human
       with:
         title: Approve the purchase
-        users: [ lead ]
+        users: [ supervisor ]
         form:
           required: [ answer ]
           properties:
@@ -102,7 +102,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await button(page, 'Submit').click();
   await expect(page.getByRole('link', { name: 'Order from Acme' })).toBeVisible();
 
-  await enter('lead', 'work');
+  await enter('supervisor', 'work');
   await open('Approve the purchase');
   await expect(line).toHaveText('Laptop10€1,250.50');
   await expect(page.getByRole('form')).toContainText('Total€12,505.00');
@@ -127,7 +127,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await expect(line).toHaveText('Laptop1€1,250.50');
   const own = page.url();
 
-  await enter('lead', 'work');
+  await enter('supervisor', 'work');
   await open('Approve the purchase');
   await expect(line).toHaveText('Laptop1€1,250.50');
   await look('approval');
@@ -148,7 +148,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await look('search');
   await open('Order from Acme');
   await page.getByRole('tab', { name: 'Request' }).click();
-  await expect(page.getByRole('region', { name: 'Round 2' })).toContainText(/Approvelead/);
+  await expect(page.getByRole('region', { name: 'Round 2' })).toContainText(/Approvesupervisor/);
   await look('operator');
 
   await enter('orderer', 'request', own);
