@@ -7,7 +7,14 @@
 
 #define SHOWN(text) (int)utf8_cut(text, 60).size, (const char *)(text).data
 
-enum { SAMPLE_ROWS = 100, COLUMNS_MAX = 2000 };
+enum { SAMPLE_ROWS = 100, COLUMNS_MAX = 2000, TITLE_ROWS_MAX = 2, LABELLED_ROWS_MAX = 10 };
+
+/* Each set has a bit for each of the first cells of a row. */
+struct cell_kinds {
+    uint64_t numbers, words;
+    uint64_t names;  /* the words without a digit or an @ */
+    uint64_t labels; /* the words that end with a colon */
+};
 
 /* The first rows, as one delimiter divides them. */
 struct sample {
@@ -15,7 +22,7 @@ struct sample {
         struct record_size size;
         struct line_position start;
         bool follows_gap;
-        uint64_t numbers, words; /* a bit for each of the first cells that has one */
+        struct cell_kinds kinds;
     } rows[SAMPLE_ROWS];
     size_t count;
 };
@@ -42,16 +49,29 @@ static bool is_numeric(struct bytes text)
     return has_digit;
 }
 
-static void cells_classify(const struct record *record, uint64_t *numbers_out, uint64_t *words_out)
+static bool is_plain_name(struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (isdigit(text.data[i]) || text.data[i] == '@')
+            return false;
+    return true;
+}
+
+static struct cell_kinds cells_classify(const struct record *record)
 {
     struct value_cursor cells = value_cursor_of(buffer_bytes(&record->cells));
-    *numbers_out = *words_out = 0;
+    struct cell_kinds kinds = {0};
 
     for (uint64_t bit = 1; bit != 0 && cells.at != cells.end; bit <<= 1) {
         const struct bytes cell = cell_next(&cells);
-        if (cell.size > 0)
-            *(is_numeric(cell) ? numbers_out : words_out) |= bit;
+        if (cell.size == 0)
+            continue;
+
+        *(is_numeric(cell) ? &kinds.numbers : &kinds.words) |= bit;
+        kinds.names |= is_plain_name(cell) ? bit : 0;
+        kinds.labels |= cell.data[cell.size - 1] == ':' ? bit : 0;
     }
+    return kinds;
 }
 
 /* A service's error, or its list in one line, would pass for a header without rows. */
@@ -106,8 +126,7 @@ static enum pawl_error sample_take(struct lines *lines, char delimiter, struct s
         sample->rows[sample->count].size = record.size;
         sample->rows[sample->count].start = record.start;
         sample->rows[sample->count].follows_gap = record.follows_gap;
-        cells_classify(&record, &sample->rows[sample->count].numbers,
-                       &sample->rows[sample->count].words);
+        sample->rows[sample->count].kinds = cells_classify(&record);
     }
 
     buffer_done(&record.cells);
@@ -153,10 +172,46 @@ static bool is_second_header(const struct sample *sample, size_t at)
 {
     uint64_t numbers = UINT64_MAX;
     for (size_t i = at + 1; i < sample->count; i++)
-        numbers &= sample->rows[i].numbers;
+        numbers &= sample->rows[i].kinds.numbers;
 
-    return at + 2 < sample->count && sample->rows[at].numbers == 0 &&
-           (sample->rows[at].words & numbers) != 0;
+    return at + 2 < sample->count && sample->rows[at].kinds.numbers == 0 &&
+           (sample->rows[at].kinds.words & numbers) != 0;
+}
+
+/* Returns true if a row has a plain name above a column of numbers, codes or mail addresses. */
+static bool is_above_data(const struct sample *sample, size_t at)
+{
+    uint64_t columns = sample->rows[at].kinds.names, filled_once = 0, filled_twice = 0;
+
+    for (size_t i = at + 1; i < sample->count; i++) {
+        const struct cell_kinds kinds = sample->rows[i].kinds;
+        columns &= ~kinds.names;
+        filled_twice |= filled_once & (kinds.numbers | kinds.words);
+        filled_once |= kinds.numbers | kinds.words;
+    }
+    return (columns & filled_twice) != 0;
+}
+
+/* A title such as "Account:;Main" is as wide as a table of two columns, so it passes for the
+ * header. Returns the line of a row below `title` that may be the real one, or 0. */
+static uint64_t header_below_title(const struct sample *sample, size_t title)
+{
+    const struct cell_kinds above = sample->rows[title].kinds;
+    const bool is_labelled = above.labels != 0 && above.labels != (above.numbers | above.words);
+    const size_t last = title + (is_labelled ? LABELLED_ROWS_MAX : TITLE_ROWS_MAX);
+
+    for (size_t at = title + 1; at < sample->count && at <= last; at++) {
+        const struct cell_kinds kinds = sample->rows[at].kinds;
+        const bool has_two_names = __builtin_popcountll(kinds.names & ~kinds.labels) == 2;
+
+        /* Some files have an empty line after every row. */
+        const bool starts_block = sample->rows[at].follows_gap && at + 1 < sample->count &&
+                                  !sample->rows[at + 1].follows_gap;
+        const bool changes_kind = at == title + 1 && is_above_data(sample, at);
+        if (has_two_names && (is_labelled || starts_block || changes_kind))
+            return sample->rows[at].start.count + 1;
+    }
+    return 0;
 }
 
 static struct reading reading_of(const struct sample *sample, char delimiter, int64_t wish)
@@ -180,6 +235,8 @@ static struct reading reading_of(const struct sample *sample, char delimiter, in
     reading.header = sample->rows[at].start;
     if (is_second_header(sample, at + 1))
         reading.second_header_line = sample->rows[at + 1].start.count + 1;
+    else if (width == 2)
+        reading.second_header_line = header_below_title(sample, at);
     reading.is_doubtful =
         at > 0 && sample->rows[at - 1].size.count == 1 && !sample->rows[at].follows_gap;
     return reading;

@@ -136,6 +136,10 @@ static void test_unusual_tables(void **state)
         const char *rows;
     } cases[] = {
         {"a,b", 0, "[]"},
+        {"a:,b:\nc,d", 0, "[{\"a:\":\"c\",\"b:\":\"d\"}]"},
+        {"a,b\n\nc,d\n\ne,f", 0, "[{\"a\":\"c\",\"b\":\"d\"},{\"a\":\"e\",\"b\":\"f\"}]"},
+        {"a,b\n\n1,d\n2,f", 0, "[{\"a\":\"1\",\"b\":\"d\"},{\"a\":\"2\",\"b\":\"f\"}]"},
+        {"Report:,Staff\n\na,b\nc,d", 3, "[{\"a\":\"c\",\"b\":\"d\"}]"},
         {"a,b\n1,2,\n3,4,", 0, "[{\"a\":\"1\",\"b\":\"2\"},{\"a\":\"3\",\"b\":\"4\"}]"},
         {"a\n1\nb, c\n2\n3", 0, "[{\"a\":\"1\"},{\"a\":\"b, c\"},{\"a\":\"2\"},{\"a\":\"3\"}]"},
         {"a,2024\n5\" disk,\" 007\"", 0, "[{\"a\":\"5\\\" disk\",\"2024\":\" 007\"}]"},
@@ -174,6 +178,10 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {"a,a\n1,2", "two columns named \"a\""},
         {",a,b\n1,2,3", "column 1, which has no name"},
         {"item,weight\n,kg\na,1\nb,2", "line 2 looks like a second header"},
+        {"Report;Staff\n;\nname;city\nAnn;Rome", "line 3 looks like a second header"},
+        {"Report;Staff\nYear;2024\n\nid;name\n1;Ann", "line 4 looks like a second header"},
+        {"Report:;Staff\nBy:;Bob\nname;city\nAnn;Rome", "line 3 looks like a second header"},
+        {"Report;Staff\nname;mail\nAnn;a@b.c\nBob;\nEve;e@b.c", "line 2 looks like a second"},
         {"1,Ann\n2,Bob", "looks like data"},
         {"ann@example.com\nbob@example.com", "looks like data"},
         {"name\nSmith, Ann\nJones, Bob", "line 2 may or may not be the header"},
