@@ -8,7 +8,7 @@ enum { COLUMNS_MAX = 20, ROWS_MAX = 1000, BODY_BYTES_MAX = 4 << 20 };
 
 struct table_column {
     struct bytes field, title, currency;
-    bool is_numeric;
+    bool is_numeric, is_in_a_row;
 };
 
 struct table {
@@ -68,10 +68,21 @@ static enum pawl_error table_read(struct call *call, struct bytes given, struct 
     for (struct value_cursor at = elements_of(table->rows); element_next(&at, &each);) {
         if (value_kind_of(each) != VALUE_MAP)
             return call_refuse(call, "configuration", "each row of 'table' must be an object");
-        for (uint32_t i = 0; i < table->count; i++)
-            table->columns[i].is_numeric |=
-                is_number(value_map_part(each, table->columns[i].field));
+        for (uint32_t i = 0; i < table->count; i++) {
+            const struct bytes cell = value_map_part(each, table->columns[i].field);
+            table->columns[i].is_numeric |= is_number(cell);
+            table->columns[i].is_in_a_row |= cell.size > 0;
+        }
     }
+
+    /* A misspelt field would give an empty column. */
+    const bool has_rows = element_count(table->rows) > 0;
+    for (uint32_t i = 0; i < table->count; i++)
+        if (has_rows && !table->columns[i].is_in_a_row)
+            return call_refuse(call, "configuration",
+                               "no row of 'table' has the field '%s'; no mail was sent; correct "
+                               "the column, or set the field to null in the rows",
+                               call_quote(call, table->columns[i].field));
     return PAWL_OK;
 }
 

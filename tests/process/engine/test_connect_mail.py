@@ -68,8 +68,13 @@ def case_a_table_keeps_text_as_text(test):
         'A &lt;b&gt;', 'price', '&lt;script&gt;&amp;', '12505.50 EUR', '', '3.00 EUR', 'Yes',
         '0.125 EUR']
 
+    for empty in ([], [{'item': None, 'price': None}]):
+        shop.result(only(mail('a@example.com', table={'columns': columns, 'rows': empty})))
+        assert len(server.take()) == 1
+
     for wrong, why in (({'html': 'x'}, 'both'), ({'table': {'columns': columns}}, "'rows'"),
                        ({'table': {'columns': [{'feld': 'a'}], 'rows': []}}, "'feld'"),
+                       ({'table': {'columns': [{'field': 'cost'}], 'rows': rows}}, "'cost'"),
                        ({'table': {'columns': columns, 'rows': [{}, 1]}}, 'an object')):
         arguments = {'table': {'columns': columns, 'rows': []}, **wrong}
         assert why in shop.error(only(mail('a@example.com', **arguments)))['detail']
