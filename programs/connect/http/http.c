@@ -168,6 +168,31 @@ static enum pawl_error answer_mask(struct call *call, const struct named_service
     return answer->body.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+/* Slack, and services modelled on it, report a failure with status 200. The result of any other
+ * `output` than the content has neither of these members. */
+static enum pawl_error verdict_check(struct call *call, const struct request *request,
+                                     const struct answer *answer, const struct buffer *output)
+{
+    const struct bytes result = buffer_bytes(output);
+    struct bytes reason;
+    bool is_ok;
+    const bool has_failed = !output->is_failed &&
+                            value_boolean(value_map_part(result, KEY("ok")), &is_ok) && !is_ok &&
+                            value_string(value_map_part(result, KEY("error")), &reason);
+    if (!has_failed)
+        return PAWL_OK;
+
+    /* Such an answer also reports an internal error, after which a part of the work can be done. */
+    if (request->is_write)
+        effect_answer(&call->effect, PAWL_EFFECT_UNKNOWN);
+    call->has_succeeded = false;
+    return call_refuse(call, "communication",
+                       "%s %s answers %ld with 'ok: false' and the error '%s'; set 'output: "
+                       "response' to get such an answer as a result",
+                       request->method, request_place(call, request), answer->status,
+                       call_quote(call, reason));
+}
+
 /* ---- the step ---- */
 
 static enum pawl_error request_send(struct call *call, struct request *request,
@@ -199,7 +224,11 @@ static enum pawl_error request_send(struct call *call, struct request *request,
     if (request->service != NULL)
         TRY(answer_mask(call, request->service, &answer));
     TRY(answer_pack(call, request, &answer, output));
-    return request->service != NULL ? result_check(call, output) : result_fit(call, output);
+    if (request->service == NULL)
+        return result_fit(call, output);
+
+    TRY(verdict_check(call, request, &answer, output));
+    return result_check(call, output);
 }
 
 enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,

@@ -102,6 +102,23 @@ def case_a_response_keeps_its_text_or_fails_the_step(test):
         rows[0], {'place': 'main ***'}, rows[2]]
 
 
+def case_an_error_with_status_200_fails_the_step(test):
+    failure, data = {'ok': False, 'error': 'channel_not_found'}, {'ok': False, 'stock': 0}
+    stub = serve(test, {'/failure': lambda _: (200, {}, failure),
+                        '/data': lambda _: (200, {}, data)})
+    shop = connect(test, {'chat': {'url': stub.at('')}})
+
+    for method, effect in (('get', 'none'), ('post', 'unknown')):
+        error = shop.error(call('chat', method, '/failure'))
+        assert 'channel_not_found' in error['detail']
+        assert error['type'].endswith('/communication')
+        events = json.loads(history(shop))['events']
+        assert [event['effect'] for event in events if 'effect' in event] == [effect]
+
+    assert shop.result(call('chat', 'post', '/failure', output='response'))['content'] == failure
+    assert shop.result(call('chat', 'post', '/data')) == data
+
+
 def case_a_post_is_repeated_only_under_a_key(test):
     stub = serve(test, {'/lost': hang_up, '/down': lambda _: (503, {}, ''),
                         '/busy': lambda _: (429, {}, ''),
