@@ -13,7 +13,9 @@
 #include "node/offline/soundness.h"
 #include "node/storage/storage.h"
 #include "node/storage/takeover.h"
+#include "proto/messages/issued.h"
 #include "proto/messages/key_text.h"
+#include "proto/text/files_credential.h"
 #include "proto/value/value.h"
 
 enum { PATH_BYTES = 4096, RECEIPT_BYTES = 512 };
@@ -92,10 +94,40 @@ void offline_put_credential_warning(struct buffer *out)
                                    "pawl cluster token ls, and delete them again"));
 }
 
-/* The caller appends `more` pairs. */
-static void put_content(struct buffer *out, const struct backup_content *content, uint32_t more)
+static bool is_files_credential(const struct row *row, struct arena *arena)
 {
-    pack_map(out, 8 + more);
+    struct credential_row credential;
+
+    return issued_kind_of(row->key) == ISSUED_NONE &&
+           codec_decode(&schema_credential_row, row->value, arena, &credential, NULL) == PAWL_OK &&
+           bytes_have_prefix(credential.name, BYTES_LITERAL(FILES_CREDENTIAL_PREFIX));
+}
+
+static enum pawl_error file_use_find(const struct rows_port *rows, struct arena *arena,
+                                     bool *uses_files_out)
+{
+    const struct bytes all = {NULL, 0};
+    struct row *found = arena_array(arena, CREDENTIALS_MAX, sizeof *found);
+    struct rows_snapshot *snapshot;
+    size_t count = 0;
+    if (found == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(rows->snapshot_open(rows->self, 0, &snapshot));
+    const enum pawl_error error = rows->scan(rows->self, snapshot, TABLE_CREDENTIAL, all, all,
+                                             false, CREDENTIALS_MAX, found, &count);
+    *uses_files_out = false;
+    for (size_t i = 0; error == PAWL_OK && i < count; i++)
+        *uses_files_out |= is_files_credential(&found[i], arena);
+    rows->snapshot_close(rows->self, snapshot);
+    return error;
+}
+
+/* `uses_files` is known only if the rows were loaded. The caller appends `more` pairs. */
+static void put_content(struct buffer *out, const struct backup_content *content, bool uses_files,
+                        uint32_t more)
+{
+    pack_map(out, 8 + more + uses_files);
     pack_pair_id(out, "cluster", content->head.cluster);
     pack_text(out, "clusterVersion");
     if (content->mark.version != 0)
@@ -107,6 +139,10 @@ static void put_content(struct buffer *out, const struct backup_content *content
     pack_pair_unsigned(out, "runs", content->sums[TABLE_INSTANCE].count);
     pack_pair_unsigned(out, "rows", rows_in(content));
     pack_pair_unsigned(out, "bytes", content->file_bytes);
+    if (uses_files) {
+        pack_text(out, "usesFiles");
+        pack_bool(out, true);
+    }
     put_members(out, content);
 }
 
@@ -120,7 +156,7 @@ enum pawl_error offline_inspect(const struct offline_options *options, struct bu
     const enum pawl_error error = backup_load(fd, NULL, &arena, &content, diag);
     close(fd);
     if (error == PAWL_OK)
-        put_content(answer_out, &content, 0);
+        put_content(answer_out, &content, false, 0);
     arena_done(&arena);
     return error;
 }
@@ -151,13 +187,16 @@ static enum pawl_error try_file(void *user, struct looking *looking)
     struct arena arena = {0};
     struct backup_content content;
     struct rows_lmdb *store;
+    bool uses_files = false;
     TRY(rows_lmdb_open(&options, &store, &looking->diag));
     forget_folder(trial->folder);
     const struct rows_port rows = rows_lmdb_port(store);
     enum pawl_error error = backup_load(trial->fd, &rows, &arena, &content, &looking->diag);
+    if (error == PAWL_OK)
+        error = file_use_find(&rows, &arena, &uses_files);
     if (error == PAWL_OK) {
         struct buffer answer = {0};
-        put_content(&answer, &content, 0);
+        put_content(&answer, &content, uses_files, 0);
         looking_answer(looking, &answer);
         error = runs_check(&rows, looking);
     }
@@ -190,6 +229,7 @@ struct restoring {
     const struct offline_options *options;
     struct arena arena;
     struct backup_content content;
+    bool uses_files;
 };
 
 static enum pawl_error fill(void *self, const struct rows_port *rows, struct origin *origin_out,
@@ -199,6 +239,7 @@ static enum pawl_error fill(void *self, const struct rows_port *rows, struct ori
     struct backup_content *content = &restoring->content;
     char cluster[37];
     TRY(backup_load(restoring->fd, rows, &restoring->arena, content, diag));
+    TRY(file_use_find(rows, &restoring->arena, &restoring->uses_files));
     id128_format(content->head.cluster, cluster);
     *origin_out = (struct origin){.cluster = content->head.cluster,
                                   .mark = {.index = content->mark.index,
@@ -317,7 +358,7 @@ static enum pawl_error restore_into(const struct data_dir *dir,
                  : receipt_check(&restoring, diag);
     close(restoring.fd);
     if (error == PAWL_OK) {
-        put_content(answer_out, &restoring.content, 2);
+        put_content(answer_out, &restoring.content, restoring.uses_files, 2);
         put_next(answer_out, &restoring);
         if (is_empty && options->is_copy)
             pack_pair_string(answer_out, "warning",

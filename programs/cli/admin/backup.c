@@ -141,7 +141,8 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
         error = copy_once(copy);
     if (error == PAWL_OK)
-        error = mirror_update(copy->session.arguments, path, copy->fd, &copy->session.diag);
+        error = mirror_update(copy->session.arguments, path, copy->index, copy->fd,
+                              &copy->session.diag);
     if (error == PAWL_OK)
         error = name_file(copy, path);
     if (error != PAWL_OK)
@@ -232,21 +233,36 @@ enum exit_code backup_inspect(const struct arguments *arguments)
 enum exit_code backup_verify(const struct arguments *arguments)
 {
     const bool must_run = arguments->values[OPTION_BOOT] != NULL;
-    const struct pawld_words words = {
-        .word = {must_run ? "--trial" : "--verify", arguments->words[0]}};
-    return pawld_ask(arguments, &words);
-}
-
-static enum exit_code node_restore(const struct arguments *arguments,
-                                   const struct pawld_words *words)
-{
     struct pawl_diag diag = {0};
-    const enum exit_code code = pawld_ask(arguments, words);
-    const enum pawl_error error = code == EXIT_OK ? mirror_restore(arguments, &diag) : PAWL_OK;
+    struct buffer summary = {0};
+    const struct pawld_words words = {
+        .word = {must_run ? "--trial" : "--verify", arguments->words[0]}, .answer_out = &summary};
+    const enum exit_code code = pawld_ask(arguments, &words);
+
+    /* The answer of a trial does not describe the backup. */
+    const bool has_summary = code == EXIT_OK && !must_run;
+    const enum pawl_error error =
+        has_summary ? mirror_verify(arguments, buffer_bytes(&summary), &diag) : PAWL_OK;
+    buffer_done(&summary);
     return error == PAWL_OK ? code : error_print(arguments, error, diag.text, NULL);
 }
 
-enum exit_code backup_restore(const struct arguments *arguments)
+static enum exit_code node_restore(const struct arguments *arguments, struct pawld_words words,
+                                   bool *has_node_out)
+{
+    struct pawl_diag diag = {0};
+    struct buffer summary = {0};
+    words.answer_out = &summary;
+    const enum exit_code code = pawld_ask(arguments, &words);
+    *has_node_out = code == EXIT_OK;
+
+    const enum pawl_error error =
+        *has_node_out ? mirror_restore(arguments, buffer_bytes(&summary), &diag) : PAWL_OK;
+    buffer_done(&summary);
+    return error == PAWL_OK ? code : error_print(arguments, error, diag.text, NULL);
+}
+
+enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_out)
 {
     static const enum option passed[] = {OPTION_DATA,    OPTION_NAME, OPTION_PEER,   OPTION_CLIENT,
                                          OPTION_NEW_KEY, OPTION_ONCE, OPTION_PAUSED, OPTION_COPY};
@@ -260,7 +276,9 @@ enum exit_code backup_restore(const struct arguments *arguments)
                                       .passed = passed,
                                       .passed_count = sizeof passed / sizeof passed[0]};
     if (arguments->values[OPTION_DATA] != NULL)
-        return node_restore(arguments, &words);
+        return node_restore(arguments, words, has_node_out);
+
+    *has_node_out = false;
     (void)error_print(arguments, PAWL_E_INVALID,
                       "missing data directory of the new node; pass --data DIR", NULL);
     return EXIT_USAGE;

@@ -22,7 +22,8 @@ enum exit_code cluster_token(const struct arguments *arguments);
 enum exit_code backup_create(const struct arguments *arguments);
 enum exit_code backup_inspect(const struct arguments *arguments);
 enum exit_code backup_verify(const struct arguments *arguments);
-enum exit_code backup_restore(const struct arguments *arguments);
+/* The node can be restored although the command fails, because its files come afterwards. */
+enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_out);
 enum exit_code cluster_voters(const struct arguments *arguments);
 enum exit_code cluster_resume(const struct arguments *arguments);
 enum exit_code cluster_standby(const struct arguments *arguments);

@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
@@ -18,15 +19,17 @@
 #include "programs/cli/files/local.h"
 #include "programs/cli/files/setup.h"
 #include "proto/text/file_id.h"
+#include "proto/text/files_credential.h"
 #include "proto/text/json.h"
 #include "runtime/file.h"
 
-#define DRAFT_PREFIX             ".tmp-"
-#define KEEPER_CREDENTIAL_PREFIX "serve.files."
+#define DRAFT_PREFIX ".tmp-"
+#define LIST_NAME    ".list"
+#define LIST_END     "entry %" PRId64 "\n"
 
 enum { CHUNK_BYTES = 8 << 20, CLUSTER_DIGITS = 36, CLOCK_SKEW_S = 3600 };
 enum { SCHEDULED_PREFIX_BYTES = sizeof "pawl-" - 1 + CLUSTER_DIGITS };
-enum { PAGE_CREDENTIALS = 1000, CURSOR_BYTES = 256 };
+enum { PAGE_CREDENTIALS = 1000, CURSOR_BYTES = 256, LIST_BYTES_MAX = 1 << 30 };
 enum { FREE_MIB_MIN = 256 }; /* a node rejects new work below 128 MiB */
 
 struct walk {
@@ -36,6 +39,8 @@ struct walk {
     enum pawl_error (*visit)(struct walk *walk, const char *key);
     int snapshot_fd; /* -1: none */
     uint64_t count, oldest_s;
+    uint64_t size;      /* of the file that is being visited */
+    struct buffer list; /* of the files that `to` has by now */
     struct pawl_diag *diag;
 };
 
@@ -72,9 +77,13 @@ static enum pawl_error folder_walk(struct walk *walk, const char *space, struct 
     assert(fd >= 0);
     for (errno = 0; error == PAWL_OK && (entry = readdir(folder)) != NULL; errno = 0) {
         const char *name = entry->d_name;
-        if (fstatat(fd, name, &file, AT_SYMLINK_NOFOLLOW) != 0)
+        if (fstatat(fd, name, &file, AT_SYMLINK_NOFOLLOW) != 0) {
             error = errno == ENOENT ? PAWL_OK : fail(walk, "read a file in", path);
-        else if (S_ISREG(file.st_mode))
+            continue;
+        }
+
+        walk->size = (uint64_t)file.st_size;
+        if (S_ISREG(file.st_mode))
             error = walk->visit(walk, path_join(space, name, key));
         else if (S_ISDIR(file.st_mode) && spaces_out != NULL &&
                  file_space_is_valid(bytes_string(name)))
@@ -136,6 +145,20 @@ static enum pawl_error room_check(struct walk *walk, const char *folder, uint64_
                      FREE_MIB_MIN, walk->to);
 }
 
+/* Closes a draft, and either renames or deletes it. */
+static enum pawl_error draft_finish(struct walk *walk, int fd, bool is_written, const char *draft,
+                                    const char *target)
+{
+    const bool is_renamed =
+        is_written && fsync(fd) == 0 && owner_inherit(draft) && rename(draft, target) == 0;
+    const enum pawl_error error = is_renamed ? PAWL_OK : fail(walk, "write", target);
+
+    if (!is_renamed)
+        (void)unlink(draft);
+    close(fd);
+    return error;
+}
+
 static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size,
                                     const char *target)
 {
@@ -153,13 +176,23 @@ static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size
     while ((count = sendfile(fd, source, NULL, CHUNK_BYTES)) > 0)
         if (walk->snapshot_fd >= 0)
             (void)futimens(walk->snapshot_fd, NULL);
-    const bool is_copied =
-        count == 0 && fsync(fd) == 0 && owner_inherit(draft) && rename(draft, target) == 0;
-    const enum pawl_error error = is_copied ? PAWL_OK : fail(walk, "write", target);
-    if (!is_copied)
-        (void)unlink(draft);
-    close(fd);
-    return error;
+    return draft_finish(walk, fd, count == 0, draft, target);
+}
+
+static bool is_complete(const char *path, uint64_t size)
+{
+    struct stat file;
+    return lstat(path, &file) == 0 && (uint64_t)file.st_size >= size;
+}
+
+static void list_add(struct walk *walk, const char *key)
+{
+    char size[32];
+    snprintf(size, sizeof size, "%" PRIu64 " ", walk->size);
+
+    buffer_append(&walk->list, size, strlen(size));
+    buffer_append(&walk->list, key, strlen(key));
+    buffer_append(&walk->list, "\n", 1);
 }
 
 static enum pawl_error file_copy(struct walk *walk, const char *key)
@@ -170,10 +203,13 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     if (!is_lasting(key))
         return PAWL_OK;
 
-    if (walk->count++ % 1000 == 0)
+    if (walk->count++ % 1000 == 0 && walk->snapshot_fd >= 0)
         (void)futimens(walk->snapshot_fd, NULL);
-    if (utimensat(AT_FDCWD, path_join(walk->to, key, target), NULL, AT_SYMLINK_NOFOLLOW) == 0)
+    if (is_complete(path_join(walk->to, key, target), walk->size) &&
+        utimensat(AT_FDCWD, target, NULL, AT_SYMLINK_NOFOLLOW) == 0) {
+        list_add(walk, key);
         return PAWL_OK;
+    }
 
     const int fd = file_open_no_link(path_join(walk->from, key, source), &size, &reason);
     if (fd < 0 && access(source, F_OK) != 0 && errno == ENOENT)
@@ -183,15 +219,38 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
 
     const enum pawl_error error = content_copy(walk, fd, size, target);
     close(fd);
+    if (error == PAWL_OK)
+        list_add(walk, key);
     return error;
 }
 
-static enum pawl_error store_copy(struct walk *walk)
+static enum pawl_error list_write(struct walk *walk, const char *path, int64_t index)
+{
+    const char *end = texts_format(&walk->arena, LIST_END, index);
+    char draft[PATH_MAX];
+    buffer_append(&walk->list, end, strlen(end));
+    if (walk->list.is_failed)
+        return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
+
+    const int fd = mkostemp(path_join(walk->to, DRAFT_PREFIX "XXXXXX", draft), O_CLOEXEC);
+    if (fd < 0)
+        return fail(walk, "write to", walk->to);
+
+    errno = ENOSPC; /* a short write sets none */
+    const bool is_written = write(fd, walk->list.data, walk->list.size) == (ssize_t)walk->list.size;
+    return draft_finish(walk, fd, is_written, draft, path);
+}
+
+/* Writes no list if `list_path` is NULL. */
+static enum pawl_error store_copy(struct walk *walk, const char *list_path, int64_t index)
 {
     walk->visit = file_copy;
+    walk->list.limit = LIST_BYTES_MAX;
     TRY(store_walk(walk));
     if (walk->count == 0)
         return PAWL_OK;
+    if (list_path != NULL)
+        TRY(list_write(walk, list_path, index));
 
     /* The contents are durable, but not yet their names. */
     const int fd = open(walk->to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -227,6 +286,15 @@ static const char *mirror_path(struct arena *arena, const char *backup)
     const size_t size = scheduled_time(name) != 0 ? (size_t)(name - backup) + SCHEDULED_PREFIX_BYTES
                                                   : strlen(backup);
     return texts_format(arena, "%.*s.files", (int)size, backup);
+}
+
+/* A shared folder has a list for each backup, which is pruned like a copy. */
+static const char *list_path_of(struct arena *arena, const char *backup, int64_t index)
+{
+    const char *folder = mirror_path(arena, backup);
+    if (scheduled_time(name_of(backup)) == 0)
+        return texts_format(arena, "%s/" LIST_NAME, folder);
+    return texts_format(arena, "%s/" LIST_NAME "-%" PRId64, folder, index);
 }
 
 static enum pawl_error copy_prune(struct walk *walk, const char *key)
@@ -306,14 +374,15 @@ static enum pawl_error store_find(const struct arguments *arguments, struct walk
     return PAWL_OK;
 }
 
-enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,
+enum pawl_error mirror_update(const struct arguments *arguments, const char *backup, int64_t index,
                               int snapshot_fd, struct pawl_diag *diag)
 {
     struct walk walk = {.snapshot_fd = snapshot_fd, .diag = diag};
     walk.to = mirror_path(&walk.arena, backup);
     enum pawl_error error = store_find(arguments, &walk);
     if (error == PAWL_OK && walk.from != NULL)
-        error = store_copy(&walk);
+        error = store_copy(&walk, list_path_of(&walk.arena, backup, index), index);
+    buffer_done(&walk.list);
 
     walk.diag = NULL;
     if (error == PAWL_OK && walk.from != NULL)
@@ -328,7 +397,6 @@ static enum pawl_error file_count(struct walk *walk, const char *key)
     return PAWL_OK;
 }
 
-/* The part `files` has a credential only in a cluster whose store is in use. */
 static bool cluster_has_files(struct pawl *pawl)
 {
     char after[CURSOR_BYTES] = "";
@@ -347,7 +415,7 @@ static bool cluster_has_files(struct pawl *pawl)
             next = pawl_answer_text(answer, "next");
             EACH_ELEMENT (credential, member_of(page, "credentials"))
                 has_files |= bytes_have_prefix(value_map_string(credential, BYTES_LITERAL("name")),
-                                               BYTES_LITERAL(KEEPER_CREDENTIAL_PREFIX));
+                                               BYTES_LITERAL(FILES_CREDENTIAL_PREFIX));
         }
 
         snprintf(after, sizeof after, "%s", next != NULL ? next : "");
@@ -375,6 +443,102 @@ void mirror_warn_of_stream(const struct arguments *arguments)
     arena_done(&walk.arena);
 }
 
+/* ---- verifying ---- */
+
+/* Returns whether the backup has a folder. Streams and remote backups have none, and their files
+ * can be safe elsewhere, so that is no error. */
+static bool folder_find(struct walk *walk, const char *backup)
+{
+    walk->from = mirror_path(&walk->arena, backup);
+    return access(walk->from, F_OK) == 0 || errno != ENOENT;
+}
+
+static bool uses_files(struct bytes summary)
+{
+    return value_map_is_true(summary, BYTES_LITERAL("usesFiles"));
+}
+
+static void absence_warn(const struct walk *walk, const char *backup)
+{
+    const bool is_stream = strcmp(backup, "-") == 0;
+    fprintf(stderr,
+            "warning: this backup does not contain the cluster's stored files, because %s %s; "
+            "unless the file store still has them, copy them there before you start a restored "
+            "node\n",
+            is_stream ? "it" : walk->from, is_stream ? "is a stream" : "does not exist");
+}
+
+/* `lines` is a list without its last line. */
+static enum pawl_error listed_check(struct walk *walk, char *lines, const char *store)
+{
+    const char *example = NULL;
+    uint64_t count = 0, missing_count = 0;
+    char path[PATH_MAX], *rest = NULL, *key;
+
+    for (char *line = strtok_r(lines, "\n", &rest); line != NULL;
+         line = strtok_r(NULL, "\n", &rest)) {
+        const uint64_t size = strtoull(line, &key, 10);
+        key += strspn(key, " ");
+        count++;
+        if (!is_complete(path_join(store, key, path), size)) {
+            missing_count++;
+            example = key;
+        }
+    }
+
+    if (example == NULL)
+        return PAWL_OK;
+    return diag_fail(walk->diag, PAWL_E_CORRUPT,
+                     "%" PRIu64 " of the backup's %" PRIu64
+                     " files are missing or truncated, such as %s",
+                     missing_count, count, example);
+}
+
+/* Checks that `store` has every file in the backup's list. */
+static enum pawl_error list_check(struct walk *walk, const char *backup, struct bytes summary,
+                                  const char *store)
+{
+    struct buffer list = {.limit = LIST_BYTES_MAX};
+    struct pawl_diag ignored = {0};
+    int64_t index = 0;
+    (void)value_integer(member_of(summary, "entry"), &index);
+
+    const char *path = list_path_of(&walk->arena, backup, index);
+    const char *end = texts_format(&walk->arena, LIST_END, index);
+    const size_t end_size = strlen(end);
+    const bool has_list = file_read(path, LIST_BYTES_MAX, &list, &ignored) == PAWL_OK &&
+                          list.size >= end_size &&
+                          memcmp(list.data + list.size - end_size, end, end_size) == 0;
+
+    enum pawl_error error = PAWL_OK;
+    if (has_list) {
+        list.data[list.size - end_size] = '\0';
+        error = listed_check(walk, (char *)list.data, store);
+    } else {
+        fprintf(stderr,
+                "warning: stored files may be missing, because %s cannot be read or is not this "
+                "backup's list; copy its folder again, including the names that start with a dot\n",
+                path);
+    }
+    buffer_done(&list);
+    return error;
+}
+
+enum pawl_error mirror_verify(const struct arguments *arguments, struct bytes summary,
+                              struct pawl_diag *diag)
+{
+    const char *backup = arguments->words[0];
+    struct walk walk = {.diag = diag};
+    enum pawl_error error = PAWL_OK;
+
+    if (folder_find(&walk, backup))
+        error = list_check(&walk, backup, summary, walk.from);
+    else if (uses_files(summary))
+        absence_warn(&walk, backup);
+    arena_done(&walk.arena);
+    return error;
+}
+
 /* ---- restoring ---- */
 
 static enum pawl_error target_find(const struct arguments *arguments, struct walk *walk)
@@ -394,21 +558,41 @@ static enum pawl_error target_find(const struct arguments *arguments, struct wal
                                                                       : PAWL_OK;
 }
 
-enum pawl_error mirror_restore(const struct arguments *arguments, struct pawl_diag *diag)
+static enum pawl_error files_restore(const struct arguments *arguments, struct bytes summary,
+                                     struct walk *walk)
+{
+    const char *backup = arguments->words[0];
+    if (!folder_find(walk, backup)) {
+        /* No backup contains a bucket. */
+        if (uses_files(summary) && target_find(arguments, walk) != PAWL_E_UNSUPPORTED)
+            absence_warn(walk, backup);
+        return PAWL_OK;
+    }
+
+    TRY(target_find(arguments, walk));
+    TRY(store_copy(walk, NULL, 0));
+
+    /* A shared store that has survived can have what the folder is missing. */
+    return list_check(walk, backup, summary, walk->to);
+}
+
+enum pawl_error mirror_restore(const struct arguments *arguments, struct bytes summary,
+                               struct pawl_diag *diag)
 {
     struct pawl_diag why = {0};
     struct walk walk = {.snapshot_fd = -1, .diag = &why};
-    walk.from = mirror_path(&walk.arena, arguments->words[0]);
-    const bool has_files = access(walk.from, F_OK) == 0 || errno != ENOENT;
+    enum pawl_error error = files_restore(arguments, summary, &walk);
 
-    enum pawl_error error = has_files ? target_find(arguments, &walk) : PAWL_OK;
-    if (has_files && error == PAWL_OK)
-        error = store_copy(&walk);
-    if (error != PAWL_OK)
+    if (error == PAWL_E_CORRUPT)
+        error = diag_fail(diag, error,
+                          "the node is restored, but %s; repair the folder, and repeat with --once",
+                          why.text);
+    else if (error != PAWL_OK)
         error = diag_fail(diag, PAWL_E_IO,
                           "the node is restored, but not its files: %s; copy the contents of %s "
                           "into the file store before you start the node",
                           why.text, walk.from);
+    buffer_done(&walk.list);
     arena_done(&walk.arena);
     return error;
 }

@@ -52,14 +52,16 @@ enum exit_code restore_run(const struct arguments *given)
     struct arguments arguments = *given;
     struct config config = {0};
     struct pawl_diag diag = {0};
+    bool has_node = false;
     if (given->values[OPTION_CONFIG] == NULL)
-        return backup_restore(given);
+        return backup_restore(given, &has_node);
 
     enum pawl_error error = options_fill(&arguments, &config, &diag);
-    const enum exit_code code = error == PAWL_OK ? backup_restore(&arguments) : EXIT_USAGE;
-    if (code == EXIT_OK)
+    const enum exit_code code =
+        error == PAWL_OK ? backup_restore(&arguments, &has_node) : EXIT_USAGE;
+    if (has_node)
         error = secret_restore_own(&config, given->values[OPTION_DATA], &diag);
-    if (code == EXIT_OK && error == PAWL_OK)
+    if (has_node && error == PAWL_OK)
         error = owner_spread(texts_format(&config.arena, "%s", given->values[OPTION_DATA]), &diag);
     arena_done(&config.arena);
     if (error == PAWL_OK)

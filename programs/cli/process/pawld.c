@@ -142,7 +142,7 @@ static enum exit_code failure_print(const struct arguments *arguments, struct by
 }
 
 static enum exit_code outcome_print(const struct arguments *arguments, struct bytes text,
-                                    const char *next)
+                                    const struct pawld_words *words)
 {
     struct buffer value = {0};
     struct bytes answer, failure;
@@ -151,8 +151,11 @@ static enum exit_code outcome_print(const struct arguments *arguments, struct by
         code = error_print(arguments, PAWL_E_INTERNAL, "pawld exited without reporting a result",
                            NULL);
     } else {
-        if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer))
-            answer_print_with_next(arguments, answer, next);
+        if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer)) {
+            answer_print_with_next(arguments, answer, words->next);
+            if (words->answer_out != NULL)
+                pack_value(words->answer_out, answer);
+        }
         if (value_map_get(buffer_bytes(&value), BYTES_LITERAL("error"), &failure))
             code = failure_print(arguments, failure);
     }
@@ -170,7 +173,7 @@ enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_w
     else if (status == EXIT_USAGE) /* it has said why */
         code = EXIT_USAGE;
     else
-        code = outcome_print(arguments, buffer_bytes(&output), words->next);
+        code = outcome_print(arguments, buffer_bytes(&output), words);
     buffer_done(&output);
     return code;
 }

@@ -13,7 +13,8 @@ struct pawld_words {
     const char *word[PAWLD_WORDS_MAX]; /* NULL-terminated */
     const enum option *passed;
     size_t passed_count;
-    const char *next; /* replaces the next step that pawld recommends; may be NULL */
+    const char *next;          /* replaces the next step that pawld recommends; may be NULL */
+    struct buffer *answer_out; /* receives a copy of the answer; may be NULL */
 };
 
 /* Run it to its end and print what it says. */

@@ -126,6 +126,7 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
     remote = test.pawl_ok('--connection', admin, 'backup', 'create', test.path('remote'))
     assert 'does not contain the stored files' in remote.err
 
+    assert file_command(machine, 'rm', expired['$file']).code == 0
     site.settings['backup'] = {'every': '1d', 'keep': 2, 'to': str(backups)}
     site.write()
     machine.reload()
@@ -133,10 +134,10 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
     [mirror] = backups.glob('*.files')
 
     # A copy stays while a backup from its lifetime does.
+    (mirror / expired['$file']).write_text('expired')
     for reference, days in ((kept, 9), (erased, 2), (expired, 4)):
         age(mirror / reference['$file'], days)
-    for reference in (erased, expired):
-        assert file_command(machine, 'rm', reference['$file']).code == 0
+    assert file_command(machine, 'rm', erased['$file']).code == 0
     stamp = time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(time.time() - 3 * DAY_S))
     older = first.rename(backups / re.sub(r'\d{8}T\d{6}Z', stamp, first.name))
     wait_until('the next backup', lambda: len(list(backups.glob('*.backup'))) == 2)
@@ -145,10 +146,50 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
 
     machine.stop()
     shutil.rmtree(machine.data)
-    test.pawl_ok('backup', 'restore', older, '--data', machine.data, '--config', site.file)
+    ran = test.pawl_ok('backup', 'restore', older, '--data', machine.data, '--config', site.file)
+    assert 'stored files' not in ran.err
     machine.start().wait_ready()
     assert (get(machine, kept), get(machine, erased)) == ('kept', 'erased')
     assert put(machine, 'kept') == kept
+
+
+def test_a_restore_reports_the_files_that_are_missing(test):
+    site = Site(test)
+    [machine] = site.start()
+    backup, folder = test.path('manual'), Path(test.path('manual.files'))
+    create = ('--connection', machine.data / 'pawl.sock', 'backup', 'create', backup)
+    verify = ('backup', 'verify', backup)
+    restore = ('backup', 'restore', backup, '--data', machine.data, '--config', site.file)
+    test.pawl_ok(*create)
+    assert 'stored files' not in test.pawl_ok(*verify).err
+
+    lost, truncated = put(machine, 'lost'), put(machine, 'truncated')
+    wait_until('the part', (machine.data / 'files/shop/.sweep').exists)
+    test.pawl_ok(*create)
+    assert 'stored files' not in test.pawl_ok(*verify).err
+    machine.stop()
+
+    intact = folder.rename(test.path('intact'))
+    shutil.rmtree(machine.data)
+    for command in (verify, restore):
+        assert f'{folder} does not exist' in test.pawl_ok(*command).err
+    folder.mkdir()
+    assert 'stored files may be missing' in test.pawl_ok(*verify).err
+
+    shutil.copytree(intact, folder, dirs_exist_ok=True)
+    (folder / lost['$file']).unlink()
+    os.truncate(folder / truncated['$file'], 3)
+    shutil.rmtree(machine.data)
+    for command in (verify, restore):
+        ran = test.pawl(*command)
+        assert ran.code != 0
+        assert "2 of the backup's 3 files are missing or truncated" in ran.err
+    assert 'repeat with --once' in ran.err
+
+    shutil.copytree(intact, folder, dirs_exist_ok=True)
+    test.pawl_ok(*restore, '--once')
+    machine.start().wait_ready()
+    assert (get(machine, lost), get(machine, truncated)) == ('lost', 'truncated')
 
 
 def test_uploads_stop_before_the_disk_is_full(test):
