@@ -6,6 +6,7 @@
 
 #include "programs/common/files/upkeep.h"
 #include "programs/common/monitor/skeleton.h"
+#include "programs/common/resources/document.h"
 #include "programs/connect/store/mentions.h"
 #include "proto/base/array.h"
 #include "runtime/clock.h"
@@ -102,6 +103,36 @@ static enum pawl_error sweep_run(const struct space *space, struct sweep *sweep,
     return error;
 }
 
+static enum pawl_error kept_events_count(const struct space *space, int64_t *count_out,
+                                         struct pawl_diag *diag)
+{
+    struct pawl_answer *answer = NULL;
+    struct bytes quotas = {NULL, 0}, usage;
+    const enum pawl_error error = pawl_quotas(keeper.pawl, space->name, &answer, diag);
+
+    if (error == PAWL_OK) {
+        quotas.data = pawl_answer_msgpack(answer, &quotas.size);
+        EACH_ELEMENT (usage, member_of(quotas, "events"))
+            (void)value_integer(member_of(usage, "count"), count_out);
+    }
+    pawl_answer_free(answer);
+    return error;
+}
+
+/* The events are counted first, so that one which goes meanwhile is already in its runs. */
+static enum pawl_error sweep_try(const struct space *space, struct sweep *sweep,
+                                 struct pawl_diag *diag)
+{
+    int64_t event_count = 0;
+    if (sweep_depends_on_events(sweep))
+        TRY(kept_events_count(space, &event_count, diag));
+    if (event_count == 0)
+        return sweep_run(space, sweep, diag);
+
+    log_print("info", "the sweep of the files of %s waits for kept events to expire", space->name);
+    return PAWL_OK;
+}
+
 static enum pawl_error space_sweep(const struct space *space, struct pawl_diag *diag)
 {
     struct pawl_answer *status = NULL;
@@ -116,7 +147,7 @@ static enum pawl_error space_sweep(const struct space *space, struct pawl_diag *
 
     if (error == PAWL_OK) {
         sweep_init(&sweep, cluster, buffer_bytes(&note), now_s());
-        error = sweep_is_due(&sweep) ? sweep_run(space, &sweep, diag) : PAWL_OK;
+        error = sweep_is_due(&sweep) ? sweep_try(space, &sweep, diag) : PAWL_OK;
     }
     sweep_done(&sweep);
     buffer_done(&note);

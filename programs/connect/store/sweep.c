@@ -5,9 +5,12 @@
 #include <stdlib.h>
 
 #include "proto/base/array.h"
+#include "proto/base/limits.h"
 
 /* A note is the line "CLUSTER SINCE FINISHED", and a line for each ID that was not seen. */
 enum { LINE_BYTES = FILE_ID_DIGITS + 1, HEAD_BYTES = 128 };
+/* A file becomes a suspect up to this long before it is old enough to be deleted. */
+enum { LEAD_S = 2 * SWEEP_DAY_S };
 
 static int id_compare(const void *a, const void *b)
 {
@@ -57,12 +60,19 @@ bool sweep_is_due(const struct sweep *sweep)
     return sweep->started_s >= sweep->previous_s + SWEEP_DAY_S;
 }
 
+bool sweep_depends_on_events(const struct sweep *sweep)
+{
+    /* The extra day is for late timers and slow listeners. */
+    const uint64_t expired_s = sweep->previous_s + LEAD_S + EVENT_KEPT_MS_MAX / 1000 + SWEEP_DAY_S;
+    return sweep->suspects.size > 0 && sweep->started_s < expired_s;
+}
+
 void sweep_add(struct sweep *sweep, struct bytes id, uint64_t stored_s)
 {
     assert(file_id_is_valid(id) && !sweep->is_sorted);
 
     /* The next sweep could not delete it either, so it is no reason to read any run. */
-    if (stored_s > sweep_cutoff_s(sweep) + 2 * (uint64_t)SWEEP_DAY_S)
+    if (stored_s > sweep_cutoff_s(sweep) + LEAD_S)
         return;
     if (!ARRAY_RESERVE(&sweep->files, &sweep->capacity, sweep->count + 1)) {
         sweep_fail(sweep);

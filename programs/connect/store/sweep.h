@@ -8,6 +8,7 @@
  * 3. Every read of this sweep has succeeded.
  * 4. This cluster has swept the namespace for eight days. A restored cluster has a new ID, and a
  *    second cluster that uses the store keeps starting that time again.
+ * 5. The namespace keeps no event, or those of the previous sweep have had their time to live.
  *
  * A sweep leaves a note in the store for the next one, on whichever machine that runs. */
 #ifndef PAWL_CONNECT_STORE_SWEEP_H
@@ -38,6 +39,9 @@ struct sweep {
 void sweep_init(struct sweep *sweep, const char *cluster, struct bytes note, uint64_t now_s);
 void sweep_done(struct sweep *sweep);
 bool sweep_is_due(const struct sweep *sweep);
+/* Returns true if an event that is still kept could mention a file that this sweep would delete.
+ * Clients cannot read kept events, so the caller then sweeps only if the namespace has none. */
+bool sweep_depends_on_events(const struct sweep *sweep);
 
 /* Add all files before the first sweep_see. */
 void sweep_add(struct sweep *sweep, struct bytes id, uint64_t stored_s);

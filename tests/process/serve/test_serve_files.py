@@ -53,14 +53,19 @@ def age(path, days):
     os.utime(path, (time.time() - days * DAY_S,) * 2)
 
 
-def sweep(machine, folder):
-    """Lets a day pass for a cluster that has swept for a month, and waits for the next sweep."""
-    note = folder / '.sweep'
+def days_pass(machine, note, days):
+    """Dates back the last sweep of a cluster that has swept for a month, and returns the note."""
     head, _, rest = note.read_text().partition('\n')
     now = int(time.time())
-    earlier = f'{head.split()[0]} {now - 30 * DAY_S} {now - DAY_S - 1}\n{rest}'
+    earlier = f'{head.split()[0]} {now - 30 * DAY_S} {now - days * DAY_S - 1}\n{rest}'
     note.write_text(earlier)
     os.kill(machine.pids()['files'], signal.SIGKILL)
+    return earlier
+
+
+def sweep(machine, folder, days=1):
+    note = folder / '.sweep'
+    earlier = days_pass(machine, note, days)
     wait_until('the sweep', lambda: note.read_text() != earlier)
 
 
@@ -105,6 +110,25 @@ def test_only_files_that_no_run_mentions_are_swept(test):
     page = machine.request('monitor', '/metrics')[1]
     assert re.search(r'^pawl_files_deleted_total\S* 2$', page, re.M)
     assert re.search(r'^pawl_files_bytes\S*shop\S* [1-9]', page, re.M)
+
+
+def test_a_file_outlasts_a_kept_event(test):
+    [machine] = Site(test).start()
+    reference = put(machine, 'scan')
+    stored = machine.data / 'files' / reference['$file']
+    note = stored.parent / '.sweep'
+    machine.pawl('-n', 'shop', 'event', 'publish', 'scanned', '--data', json.dumps(reference))
+    wait_until('the first sweep', note.exists)
+    age(stored, 9)
+    sweep(machine, stored.parent)
+
+    days_pass(machine, note, 9)
+    machine.wait_log('waits for kept events')
+    assert stored.exists()
+
+    # Any event that is kept by then is a later one.
+    sweep(machine, stored.parent, 10)
+    assert not stored.exists()
 
 
 def test_a_backup_restores_its_files_onto_an_empty_machine(test):
