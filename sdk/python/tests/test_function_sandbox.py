@@ -131,6 +131,72 @@ def test_a_task_group_stops_its_branches_before_the_compensation(caplog):
     assert "never retrieved" not in caplog.text
 
 
+def outliving(wait, remedy=None):
+    """Return a function with a branch that holds something after the compensation."""
+    async def flow(ctx, _):
+        compensated = []
+
+        async def branch():
+            await wait(ctx, compensated)
+            await hold(1)
+
+        try:
+            await asyncio.gather(branch(), note(None))
+        except pawl.StepFailed:
+            await ctx.compensate()
+        compensated.append(True)
+
+        await ctx.sleep(60)
+        if remedy:
+            await getattr(ctx, remedy)()
+
+    return flow
+
+
+@pytest.mark.parametrize("wait", [
+    lambda ctx, _: asyncio.sleep(1),
+    lambda ctx, _: go(),
+    lambda ctx, _: book(0),
+    lambda ctx, compensated: ctx.until(lambda: compensated),
+], ids=["timer", "signal", "step", "condition"])
+def test_a_branch_that_outlives_the_compensation_stops_the_return(wait):
+    async def after_the_failure(ctx, compensated):
+        await wait(ctx, compensated)
+        await ctx.sleep(1)
+
+    with sandbox(outliving(after_the_failure), mocks={note: failing(status=402)}) as box:
+        run = box.start("flow")
+        run.signal(go, 1)
+        with pytest.raises(pawl.WorkflowCodeError, match=r"outlived.*has started hold"):
+            run.result()
+
+        run.cancel()
+        assert names(box)[-2:] == ["hold", "free"]
+
+
+@pytest.mark.parametrize(("remedy", "last"), [("compensate", "free"), ("commit", "hold")])
+def test_a_corrected_function_decides_about_late_work(remedy, last):
+    flow = outliving(lambda ctx, _: ctx.sleep(1), remedy)
+
+    with sandbox(flow, mocks={note: failing(status=402)}) as box:
+        box.start("flow").result()
+        assert names(box)[-1] == last
+
+
+def test_an_alternative_after_the_compensation_is_kept():
+    async def flow(ctx, _):
+        try:
+            await asyncio.gather(note(None), hold(1), ctx.sleep(1))
+        except pawl.StepFailed:
+            await ctx.compensate()
+        await ctx.sleep(60)
+        return await hold(2)
+
+    with sandbox(flow, mocks={note: failing(status=402)}) as box:
+        assert box.start("flow").result() == 2
+        assert names(box) == ["note", "hold", "free", "hold"]
+
+
 def test_an_error_that_escapes_after_finally_names_the_remedy():
     async def flow(ctx, _):
         try:

@@ -196,6 +196,56 @@ test('a step that times out is compensated if its outcome is unknown', async () 
   expect(names()).toEqual(['slow', 'undo']);
 });
 
+describe('a branch that outlives the compensation', () => {
+  type Pause = (ctx: Context, isCompensated: () => boolean) => Promise<unknown>;
+  const pauses = {
+    timer: (ctx) => ctx.sleep(1000),
+    signal: () => go(),
+    result: (ctx) => ctx.sleep(1000).then(() => echo(0)),
+    error: (ctx) => ctx.sleep(1000).then(() => refuse().catch(() => null)),
+    condition: (ctx, isCompensated) => ctx.until(isCompensated),
+  } satisfies Record<string, Pause>;
+
+  async function outlive(ctx: Context, pause: Pause): Promise<void> {
+    let isCompensated = false;
+    const branch = pause(ctx, () => isCompensated).then(() => hold(1));
+    await Promise.all([branch, refuse()]).catch(() => ctx.compensate());
+    isCompensated = true;
+    await ctx.sleep(DAY);
+  }
+
+  test.each(Object.entries(pauses))('stops the return after its %s', async (_, pause) => {
+    const { run, names } = await start((ctx) => outlive(ctx, pause));
+    await run.signal(go);
+    await expect(run.result()).rejects.toMatchObject(incident(/outlived.*has started hold/));
+
+    await run.cancel();
+    expect(names().slice(-2)).toEqual(['hold', 'undo']);
+  });
+
+  test.each([
+    ['compensate', 'undo'],
+    ['commit', 'hold'],
+  ] as const)('is settled by %s', async (remedy, last) => {
+    const { run, names } = await start(async (ctx) => {
+      await outlive(ctx, pauses.timer);
+      await ctx[remedy]();
+    });
+    await run.result();
+    expect(names().at(-1)).toBe(last);
+  });
+
+  test('does not affect an alternative that follows the compensation', async () => {
+    const { run, names } = await start(async (ctx) => {
+      await Promise.all([refuse(), hold(1), ctx.sleep(1000)]).catch(() => ctx.compensate());
+      await ctx.sleep(DAY);
+      return hold(2);
+    });
+    expect(await run.result()).toBe(2);
+    expect(names()).toEqual(['refuse', 'hold', 'undo', 'hold']);
+  });
+});
+
 test('commit discards the compensations', async () => {
   const { run, box } = await start(async (ctx) => {
     await hold(1);

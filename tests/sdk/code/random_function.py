@@ -47,7 +47,7 @@ async def decline(step):
 async def concurrent(ctx, seed):
     choose, numbers, seen = random.Random(seed), itertools.count(), []
     slots, lock = asyncio.Semaphore(2), asyncio.Lock()
-    kept, noted = [], []
+    kept, noted, is_over = [], [], False
 
     def arguments():
         return {'name': next(numbers), 'seen': zlib.crc32(repr(seen).encode())}
@@ -70,7 +70,8 @@ async def concurrent(ctx, seed):
     async def leaf(kind):
         if kind == 0:
             async with slots:
-                kept.append(await book(arguments()))
+                if not is_over:
+                    kept.append(await book(arguments()))
         elif kind == 1:
             async with lock:
                 await note()
@@ -108,6 +109,7 @@ async def concurrent(ctx, seed):
     ctx.on(poke, answer)
     await asyncio.gather(node(2), note('gate'), node(2))
     await asyncio.gather(node(2), finish())
+    is_over = True  # The tasks of a cancelled asyncio.wait are still running.
     if seed % 2:
         await ctx.compensate()
     return {'kept': [] if seed % 2 else kept, 'noted': noted}

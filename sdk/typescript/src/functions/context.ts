@@ -36,7 +36,8 @@ function step<Output>(
   const source = sourceOf(execution, name, step);
   const command = { command: 'step', name, source, ...membersOf(name, options) };
   const handler = withCheckedResult(name, closure as WorkerHandler);
-  return execution.operate(scope, command, { closure: handler }) as Promise<Output>;
+  const isReversible = options.compensate !== undefined;
+  return execution.operate(scope, command, { closure: handler, isReversible }) as Promise<Output>;
 }
 
 function sleep(duration: number | Date): Promise<void> {
@@ -113,7 +114,9 @@ function compensate(): Promise<void> {
 }
 
 function commit(): void {
-  Scope.current('ctx.commit').execution.issue({ command: 'commit' });
+  const { execution } = Scope.current('ctx.commit');
+  execution.lateWork.noteCommit();
+  execution.issue({ command: 'commit' });
 }
 
 function continueWith(input: unknown): Promise<never> {

@@ -191,7 +191,7 @@ export function child(
     const source = sourceOf(scope.execution, name, call);
     const given = checked(`the input of ${name}`, input);
     const command = { command: 'child', name, source, arguments: given, ...members };
-    return scope.execution.operate(scope, command, { read });
+    return scope.execution.operate(scope, command, { read, isReversible: wait });
   };
   return call;
 }

@@ -7,6 +7,7 @@ import type { Schema, WorkerHandler } from '../worker/step.js';
 import { Context } from './context.js';
 import { CancelledError, problemOf, StepFailedError, WorkflowCodeError } from './errors.js';
 import { isUnhandled, whenDrained, whenIdle } from './idle.js';
+import { LateWork } from './late-work.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { Scope, Wait } from './scope.js';
@@ -27,6 +28,7 @@ export interface Operation {
   /** The handler of an inline step. */
   readonly closure?: WorkerHandler | undefined;
   readonly finish: (value: unknown) => void;
+  readonly fail: (error: StepFailedError) => void;
 }
 
 /** The timeout of a wait, and the line that has set it. */
@@ -41,6 +43,8 @@ export interface OperationOptions {
   /** When it fires, the operation is cancelled and its result is undefined. */
   timer?: Timer | undefined;
   closure?: WorkerHandler;
+  /** Whether `ctx.compensate` reverses its work. */
+  isReversible?: boolean;
 }
 
 type Ending =
@@ -59,6 +63,7 @@ export class Execution {
   readonly version: string;
   readonly warnings: Warnings;
   readonly mailbox = new Mailbox();
+  readonly lateWork = new LateWork();
   readonly operations = new Map<number, Operation>();
   now = 0;
   startedBy = '';
@@ -109,6 +114,7 @@ export class Execution {
     this.now = Math.max(this.now, input.at);
     this.#inputs++;
     this.#unchecked = undefined;
+    this.lateWork.beginInput();
 
     let error: StepFailedError | undefined;
     await this.#run(() => (error = this.#apply(input)));
@@ -135,11 +141,12 @@ export class Execution {
 
   /** Issues a command that has a result. */
   operate(scope: Scope, command: Command, options: OperationOptions = {}): Promise<unknown> {
-    const { read, timer, closure } = options;
+    const { read, timer, closure, isReversible } = options;
     return this.#wait(scope, timer, undefined, (wait) => {
       const finish = (value: unknown): void => wait.resolve(read ? read(value) : value);
       const { name = command.command, source } = command;
       const hasEffect = command.command !== 'sleep';
+      if (isReversible) this.lateWork.noteReversible(command);
       this.#open(command, { name, source, wait, hasEffect, closure, finish });
     });
   }
@@ -164,7 +171,7 @@ export class Execution {
         );
       }
       // A signal without data must differ from a timeout in a condition.
-      const take = (data: unknown): void => wait.resolve(data ?? true);
+      const take = this.lateWork.bind((data: unknown) => wait.resolve(data ?? true));
       const waiter = { schema, since: this.#inputs, take };
       wait.onEnd.push(this.mailbox.addWaiter(type, waiter));
     });
@@ -172,7 +179,7 @@ export class Execution {
 
   until(scope: Scope, predicate: () => unknown, timer: Timer | undefined): Promise<unknown> {
     return this.#wait(scope, timer, false, (wait) => {
-      this.#conditions.set(wait, predicate);
+      this.#conditions.set(wait, this.lateWork.bind(predicate));
       wait.onEnd.push(() => this.#conditions.delete(wait));
     });
   }
@@ -330,11 +337,11 @@ export class Execution {
     return operation;
   }
 
-  #fail({ name, wait }: Operation, problem: Problem): StepFailedError {
+  #fail({ name, wait, fail }: Operation, problem: Problem): StepFailedError {
     const error = new StepFailedError(name, problem);
     this.#uncompensated.add(error);
     if (!wait.promise.isAwaited) this.#overlook(error, () => !wait.promise.isAwaited);
-    wait.reject(error);
+    fail(error);
     return error;
   }
 
@@ -374,9 +381,14 @@ export class Execution {
   }
 
   /** The operation is cancelled if its wait ends before its result arrives. */
-  #open(command: Command, operation: Operation): void {
+  #open(command: Command, operation: Omit<Operation, 'fail'>): void {
+    const isCompensation = command.command === 'compensate';
+    const finish = isCompensation ? operation.finish : this.lateWork.bind(operation.finish);
+    const fail = this.lateWork.bind((error: StepFailedError) => operation.wait.reject(error));
+    if (isCompensation) this.lateWork.noteCompensation();
+
     const id = (command.id = ++this.#lastId);
-    this.operations.set(id, operation);
+    this.operations.set(id, { ...operation, finish, fail });
     this.#issued.set(id, command);
     operation.wait.onEnd.push(() => this.#withdraw(id));
   }
@@ -409,6 +421,7 @@ export class Execution {
     }
     if (ending.kind === 'throw') return { command: 'fail', error: failure };
     this.#checkAwaited();
+    if (ending.kind === 'return') this.lateWork.checkReturn(this.workflow['~function'].source);
     try {
       const subject = `the ${ending.kind === 'return' ? 'output' : 'next input'}`;
       return { command: ending.kind, value: checked(subject, ending.value()) };

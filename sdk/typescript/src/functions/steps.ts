@@ -184,13 +184,14 @@ export function step(
     const { execution } = scope;
     const isListed = execution.workflow['~function'].calls.includes(declared);
     checkServed(execution, declared, options.compensate);
-    return execution.operate(scope, {
+    const command = {
       command: 'step',
       name,
       source: sourceOf(execution, name, call),
       arguments: checked(`the input of ${name}`, input),
       ...(isListed ? { call: name, ...limitsOf(options) } : { type, ...membersOf(name, options) }),
-    });
+    };
+    return execution.operate(scope, command, { isReversible: options.compensate !== undefined });
   };
   const wrapped = handler && withCheckedResult(name, handler);
   const declared: DeclaredStep<unknown, unknown> = Object.assign(call, {

@@ -26,6 +26,7 @@ from pawl._function.commands import describe
 from pawl._function.context import Context
 from pawl._function.declaration import Function
 from pawl._function.errors import CODE_ERROR_TYPE, Uncaught, defect, leaves, problem_of
+from pawl._function.late_work import LateWork
 from pawl._function.loop import Loop
 from pawl._function.operations import Open, Operations
 from pawl._logs import log
@@ -35,7 +36,7 @@ from pawl._values.defaults import Defaults
 _CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
 _MESSAGE_CHARACTERS_MAX = 256
 _MALFORMED = object()
-_Waiter = tuple["asyncio.Future[Any]", Operation[Any]]
+_Waiter = tuple["asyncio.Future[Any]", Operation[Any], Callable[[Any], None]]
 
 
 class _Continuation(BaseException):
@@ -84,6 +85,7 @@ class Program:
         self._handler_error: BaseException | None = None
         self._delivered_error: tuple[StepFailed, int] | None = None  # by the current input
         self._uncompensated: weakref.WeakSet[StepFailed] = weakref.WeakSet()
+        self._late_work = LateWork()
 
         self._variables = contextvars.Context()
         self._variables.run(performer.set, self)
@@ -115,6 +117,7 @@ class Program:
         self.loop.now_ms = max(self.loop.now_ms, input["at"])
         self._place = str(input.get("id") or input.get("signal") or "")
         self._delivered_error = None
+        self._late_work.begin_input()
         if input["input"] == "start":
             self._context = Context(self._version, input["workflowId"], input["run"])
         self._context._time = self.loop.time()
@@ -156,7 +159,7 @@ class Program:
         assert self._root
         self._is_cancelled, self.is_finished = True, False
         ended = self.operations.forget_all()
-        waiters = [future for queue in self._waiters.values() for future, _ in queue]
+        waiters = [future for queue in self._waiters.values() for future, _, _ in queue]
 
         # A task that got the error twice, here and from its parent, could not clean up.
         for task in (self._root, *self._running_handlers):
@@ -182,7 +185,8 @@ class Program:
             return
 
         if queue:
-            queue[0][0].set_result(data)
+            _, _, resume = queue[0]
+            resume(data)
             return
         task = self.loop.create_task(self._handle(input, data), context=self._variables.copy())
         self._running_handlers[task] = None
@@ -253,6 +257,9 @@ class Program:
         if self._running_handlers or any(task.cancelling() for task in self.loop.tasks()):
             return
 
+        if not error and not self._is_cancelled:
+            self._late_work.check_return()
+
         self.is_finished = True
         try:
             self._send_end(error)
@@ -300,18 +307,23 @@ class Program:
             return await self._wait(self.loop.create_future(), operation.arguments,
                                     operation.source)
         if not use and operation.name == "commit":
+            self._late_work.note_commit()
             return self.operations.send({"command": "commit"})
-        if not use and operation.name == "compensate":
+
+        is_compensation = not use and operation.name == "compensate"
+        if is_compensation:
             self._uncompensated.clear()
+            self._late_work.note_compensation()
+        self._late_work.note_operation(operation)
 
         command, deadline = self._checked_command(operation), None
         if use.get("kind") in ("event", "human") and "timeoutMs" in operation.arguments:
             deadline = self.loop.now_ms + operation.arguments["timeoutMs"]
         while True:
             future = self.loop.create_future()
-            id = self.operations.start(
-                command, Open(functools.partial(self._complete, operation, future), operation)
-            )
+            complete = functools.partial(self._complete, operation, future)
+            finish = complete if is_compensation else self._late_work.bind(complete)
+            id = self.operations.start(command, Open(finish, operation))
             try:
                 timeout_ms = deadline and deadline - self.loop.now_ms
                 result = await self._wait(future, timeout_ms, operation.source)
@@ -366,12 +378,12 @@ class Program:
         type = operation.declaration._use["type"]
         if type in self._handlers:
             self.loop.reject(f"{type} has a handler, so the function cannot also await it")
-        waiter = self.loop.create_future(), operation
+        future = self.loop.create_future()
+        waiter = future, operation, self._late_work.bind(future.set_result)
         queue = self._waiters.setdefault(type, collections.deque())
         queue.append(waiter)
         try:
-            return await self._wait(waiter[0], operation.arguments.get("timeoutMs"),
-                                    operation.source)
+            return await self._wait(future, operation.arguments.get("timeoutMs"), operation.source)
         finally:
             queue.remove(waiter)
             if not queue:
@@ -393,7 +405,8 @@ class Program:
         self, duration_ms: int, action: Callable[[], None], source: str | None = None
     ) -> Callable[[], None]:
         until_ms = self.loop.now_ms + max(duration_ms, 0)
-        return self.operations.start_timer(until_ms, action, source or caller())
+        resume = self._late_work.bind(action)
+        return self.operations.start_timer(until_ms, resume, source or caller())
 
     def report_unawaited(self, operation: Operation[Any]) -> None:
         self.loop.defects.append(f"{operation.source}: {operation.name} is not awaited; add await, "
@@ -405,7 +418,7 @@ class Program:
         if condition():
             return True
         future = self.loop.create_future()
-        self._conditions[future] = condition
+        self._conditions[future] = self._late_work.bind(condition)
         try:
             return bool(await self._wait(future, timeout_ms))
         finally:

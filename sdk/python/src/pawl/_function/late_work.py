@@ -1,0 +1,57 @@
+"""Finds the work of a branch that has outlived a `ctx.compensate()`.
+
+The cluster cannot tell such work from an alternative that the function starts on purpose. Here,
+running code has a generation: the number of compensations that it follows. A wait passes its
+generation on to the code that it resumes, so a branch that was already waiting keeps an older one.
+"""
+
+from collections.abc import Callable
+from typing import Any, ParamSpec, TypeVar
+
+from pawl._declared.operations import Operation, WorkflowCodeError
+
+_Parameters = ParamSpec("_Parameters")
+_Result = TypeVar("_Result")
+
+
+class LateWork:
+    def __init__(self) -> None:
+        self._generation = 0
+        self._compensations = 0
+        self._first: Operation[Any] | None = None
+
+    def begin_input(self) -> None:
+        """Code follows all compensations, unless a wait then restores its own generation."""
+        self._generation = self._compensations
+
+    def bind(self, resume: Callable[_Parameters, _Result]) -> Callable[_Parameters, _Result]:
+        """Return a function that restores the current generation before it calls `resume`."""
+        generation = self._generation
+
+        def bound(*args: _Parameters.args, **kwargs: _Parameters.kwargs) -> _Result:
+            self._generation = generation
+            return resume(*args, **kwargs)
+
+        return bound
+
+    def note_compensation(self) -> None:
+        self._compensations += 1
+        self._first = None
+
+    def note_commit(self) -> None:
+        self._first = None
+
+    def note_operation(self, operation: Operation[Any]) -> None:
+        use = operation.use or {}
+        is_reversible = use.get("compensate") or (use.get("kind") == "child" and use["wait"])
+        if is_reversible and self._generation < self._compensations and self._first is None:
+            self._first = operation
+
+    def check_return(self) -> None:
+        """A return discards the pending compensations, and would keep late work in silence."""
+        if self._first is not None:
+            raise WorkflowCodeError(
+                f"{self._first.source}: a branch that outlived ctx.compensate() has started "
+                f"{self._first.name}; before the return, wait for all branches and call "
+                "ctx.compensate() to reverse that work, or ctx.commit() to keep it"
+            )

@@ -1,0 +1,57 @@
+/**
+ * Finds the work of a branch that has outlived a `ctx.compensate()`.
+ *
+ * The cluster cannot tell such work from an alternative that the function starts on purpose. Here,
+ * running code has a generation: the number of compensations that it follows. A wait passes its
+ * generation on to the code that it resumes, so a branch that was already waiting keeps an older
+ * one.
+ */
+import { WorkflowCodeError } from './errors.js';
+import type { Command } from './protocol.js';
+
+export class LateWork {
+  #generation = 0;
+  #compensations = 0;
+  #first: Command | undefined;
+
+  /** Code follows all compensations, unless a wait then restores its own generation. */
+  beginInput(): void {
+    this.#generation = this.#compensations;
+  }
+
+  /** Returns a function that restores the current generation before it calls `resume`. */
+  bind<Arguments extends unknown[], Result>(
+    resume: (...given: Arguments) => Result,
+  ): (...given: Arguments) => Result {
+    const generation = this.#generation;
+    return (...given) => {
+      this.#generation = generation;
+      return resume(...given);
+    };
+  }
+
+  noteCompensation(): void {
+    this.#compensations++;
+    this.#first = undefined;
+  }
+
+  noteCommit(): void {
+    this.#first = undefined;
+  }
+
+  noteReversible(command: Command): void {
+    if (this.#generation < this.#compensations) this.#first ??= command;
+  }
+
+  /** A return discards the pending compensations, and would keep late work in silence. */
+  checkReturn(fallbackSource: string): void {
+    if (!this.#first) return;
+
+    const { name, source = fallbackSource } = this.#first;
+    throw new WorkflowCodeError(
+      `${source}: a branch that outlived ctx.compensate() has started ${name}; before the ` +
+        'return, wait for all branches and call ctx.compensate() to reverse that work, or ' +
+        'ctx.commit() to keep it',
+    );
+  }
+}
