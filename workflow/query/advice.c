@@ -107,6 +107,28 @@ static enum pawl_error is_replaced(struct adviser *adviser, bool *is_so_out)
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
+/* No function continues without its turn, so a skip would only dispatch the turn again. */
+static void turn_skip_omit(const struct adviser *adviser, const struct token_row *token,
+                           struct wait *wait)
+{
+    if (adviser->run->row.tokens.count == 0 || !step_is_turn(&adviser->run->row, &token->awaited))
+        return;
+
+    if (wait->help == HELP_SKIP) {
+        wait->help = HELP_OTHER;
+        wait->accepted = ACCEPTS_RETRY | ACCEPTS_CANCEL;
+    }
+    wait->accepted &= (uint8_t)~ACCEPTS_SKIP;
+}
+
+/* The definition or its function has asked for the failure. */
+static bool is_raising(const struct adviser *adviser, const struct task *task)
+{
+    const struct code_row *code = run_code(&adviser->run->row);
+    return code != NULL ? code->ending == ENDING_FAIL
+                        : bytes_equal(bytes_string(task->kind->key), BYTES_LITERAL("raise"));
+}
+
 /* Where a run has failed it is at all its places; the one that failed is at the task of the error.
  */
 static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
@@ -146,7 +168,7 @@ static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
         wait->help = HELP_MOVE;
     else if (task_at(adviser, failed) == adviser->definition->tasks[0])
         wait->help = HELP_SET;
-    else if (bytes_equal(bytes_string(task_at(adviser, failed)->kind->key), BYTES_LITERAL("raise")))
+    else if (is_raising(adviser, task_at(adviser, failed)))
         wait->help = HELP_RAISE;
     else
         wait->help = HELP_DATA;
@@ -226,6 +248,7 @@ enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait,
     const struct token_row *failed;
     TRY(rescue_find(adviser, wait, &failed));
     TRY(rescue_confirm(adviser, wait));
+    turn_skip_omit(adviser, failed, wait);
     *failed_out = failed;
     if (wait->help != HELP_MOVE && wait->help != HELP_DATA && wait->help != HELP_RAISE)
         return PAWL_OK;
@@ -282,5 +305,6 @@ enum pawl_error advice_for_incident(struct adviser *adviser, const struct token_
     wait->obstacle = retry.reason;
     wait->obstacle_reason = retry.reason_name;
     wait->help = is_doubtful ? HELP_NAMED : retry.fails_again ? HELP_DATA : HELP_OTHER;
+    turn_skip_omit(adviser, token, wait);
     return wait->help == HELP_DATA ? move_confirm(adviser, task, wait) : PAWL_OK;
 }

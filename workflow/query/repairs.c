@@ -455,7 +455,10 @@ static enum pawl_error plan_make(struct plan *plan)
 
     const bool is_confirmed =
         (wait->accepted & ACCEPTS_RETRY) != 0 || wait->help == HELP_SKIP || wait->help == HELP_MOVE;
-    if (wf_step_has_outcome(&token->awaited))
+
+    /* A turn has no effect to settle, and no service knows its key. */
+    const bool is_turn = step_is_turn(&plan->adviser->run->row, &token->awaited);
+    if (wf_step_has_outcome(&token->awaited) && !is_turn)
         return step_plan(plan, is_confirmed || wait->help == HELP_NONE);
     if (is_confirmed)
         retry_add(plan, "always");

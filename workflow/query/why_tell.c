@@ -350,8 +350,11 @@ static void undo_tell(struct teller *teller, const struct wait *wait)
 
 static void accepted_tell(struct teller *teller, const struct wait *wait)
 {
+    const bool is_turn =
+        wait->items.count == 0 && bytes_equal(wait->task, BYTES_LITERAL("/do/0/function/turn"));
     if ((wait->accepted & ACCEPTS_RETRY) != 0) {
-        say(teller, "; retry continues from there");
+        say(teller, is_turn ? "; retry runs the function again, once you have corrected it"
+                            : "; retry continues from there");
     } else {
         say(teller, "; retry is rejected (");
         say_bytes(teller, wait->obstacle);

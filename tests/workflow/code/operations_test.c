@@ -287,6 +287,34 @@ static void a_child_is_compensated_with_its_parent(void **state)
 
 /* ---- operators ---- */
 
+static void why_offers_only_a_retry_for_a_failed_turn(void **state)
+{
+    (void)state;
+    const char *const advice = ".waits[0] | [.keys, [.repairs[] | [.operation, .when, .request]]]";
+    turn("w", START WORK(1, UNDOABLE), "");
+    complete("w", 1);
+    fail_step("w", 0, declined);
+    assert_json(driver_why("w", advice), "[[],[['retry','always',{'incident':1}]]]");
+    assert_null(strstr(driver_why("w", ".waits[0].says"), "skip"));
+    assert_non_null(strstr(driver_why("w", ".waits[0].says"), "runs the function again"));
+
+    control("w", CONTROL_GIVE_UP);
+    assert_json(driver_why("w", advice), "[[],[['retry','always',{}]]]");
+    assert_null(strstr(driver_why("w", ".waits[0].says"), "skip"));
+
+    control("w", CONTROL_RETRY);
+    turn("w", RESULT(1) RETURN(1), "");
+}
+
+static void why_offers_no_retry_after_a_function_has_failed_its_run(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE), "");
+    carry("w", 1, RESULT(1) COMMAND("'fail', 'error': {'detail': 'no stock'}"));
+    assert_json(driver_why("w", ".waits[0] | [.repairs, .says]"),
+                "[null,'it faulted 0 s ago: no stock; cancel runs its compensations']");
+}
+
 static void only_the_code_decides_where_the_run_goes(void **state)
 {
     (void)state;
@@ -352,6 +380,8 @@ int main(void)
         FUNCTION_TEST(waits_do_not_queue_behind_steps),
         FUNCTION_TEST(a_listen_takes_the_published_event_that_correlates),
         FUNCTION_TEST(a_child_is_compensated_with_its_parent),
+        FUNCTION_TEST(why_offers_only_a_retry_for_a_failed_turn),
+        FUNCTION_TEST(why_offers_no_retry_after_a_function_has_failed_its_run),
         FUNCTION_TEST(only_the_code_decides_where_the_run_goes),
         FUNCTION_TEST(a_fork_replays_the_recorded_turns),
     };
