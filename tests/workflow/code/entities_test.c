@@ -79,6 +79,29 @@ static void a_refused_signal_does_not_stop_the_function(void **state)
     assert_json(driver_show("w", ".status"), "'waiting'");
 }
 
+static void a_signal_of_a_batch_wakes_the_function(void **state)
+{
+    (void)state;
+    const struct msg_batch batch = {.namespace_name = BYTES_INITIAL("test"),
+                                    .act = BATCH_BEGIN,
+                                    .query = BYTES_INITIAL("definition = fn"),
+                                    .event = json("{'type': 'add'}")};
+    turn("w", START, ACCEPTS_ADD);
+    assert_int_equal(driver_decide((struct command){.kind = CMD_BATCH, .batch = batch}), PAWL_OK);
+
+    struct list steps;
+    const struct view view = world_view(&driven);
+    assert_int_equal(wf_batch_plan(driven.engine, &view, driven.now_us, (struct list){NULL, 0},
+                                   &(struct id128){{0}}, &driven.lasting, &steps),
+                     PAWL_OK);
+    assert_true(steps.count > 0);
+
+    const struct batch_step *first = steps.elements;
+    assert_int_equal(driver_decide((struct command){.kind = CMD_BATCH_STEP, .batch_step = *first}),
+                     PAWL_OK);
+    assert_string_equal(offered("w"), "signal add");
+}
+
 static void a_function_signals_another_workflow(void **state)
 {
     (void)state;
@@ -122,6 +145,49 @@ static void a_continuation_takes_over_signals_state_and_waiting_clients(void **s
     assert_true(bytes_equal(found, json("9")));
     assert_int_equal(ask(REQUEST_SHOW, first, NULL, &found, NULL), PAWL_OK);
     assert_int_equal(value_map_string(found, BYTES_LITERAL("continuedAs")).size, 36);
+}
+
+static void a_continuation_recognises_a_repeated_signal(void **state)
+{
+    (void)state;
+    const struct msg_publish request = {.wants_reply = true};
+    const struct id128 first = world_run(&driven, "test", "w");
+    signal_send("w", "a", request);
+    turn("w", START, ACCEPTS_ADD);
+    turn("w", text("%s" CONTINUE, answer("w", 0, "'reply', 'value': 1")), "");
+    turn("w", START CONTINUE, "");
+
+    /* The answer names the run that has the reply. */
+    char expected[37];
+    id128_format(first, expected);
+    signal_send("w", "a", request);
+    assert_true(bytes_equal(value_map_string(driven.decision.answer, BYTES_LITERAL("run")),
+                            bytes_string(expected)));
+    assert_reply(first, "a", "1");
+    assert_json(driver_show("w", "[.pendingEvents[]?.id]"), "[]");
+
+    /* A later run of the ID starts a chain of its own. */
+    turn("w", START RETURN(0), "");
+    driver_start("fn", "w", "null");
+    turn("w", START CONTINUE, "");
+    signal_send("w", "a", request);
+    assert_json(driver_show("w", "[.pendingEvents[].id]"), "['a']");
+
+    driver_advance_ms(2 * 3600 * 1000);
+    assert_null(world_first(&driven, TABLE_EVENT_ID));
+}
+
+static void a_skipped_signal_can_be_sent_again_to_a_continuation(void **state)
+{
+    (void)state;
+    const struct msg_publish plain = {.wants_reply = false};
+    const struct msg_control skip = {.act = CONTROL_SKIP, .signals = BYTES_INITIAL("add")};
+    signal_send("w", "a", plain);
+    turn("w", START CONTINUE, "");
+    assert_int_equal(driver_control("w", skip), PAWL_OK);
+
+    signal_send("w", "a", plain);
+    assert_json(driver_show("w", "[.pendingEvents[].id]"), "['a']");
 }
 
 static void a_continuation_with_compensations_is_an_incident(void **state)
@@ -216,8 +282,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
         FUNCTION_TEST(only_awaited_signals_are_offered_in_their_order),
         FUNCTION_TEST(a_refused_signal_does_not_stop_the_function),
+        FUNCTION_TEST(a_signal_of_a_batch_wakes_the_function),
         FUNCTION_TEST(a_function_signals_another_workflow),
         FUNCTION_TEST(a_continuation_takes_over_signals_state_and_waiting_clients),
+        FUNCTION_TEST(a_continuation_recognises_a_repeated_signal),
+        FUNCTION_TEST(a_skipped_signal_can_be_sent_again_to_a_continuation),
         FUNCTION_TEST(a_continuation_with_compensations_is_an_incident),
         FUNCTION_TEST(a_parent_follows_the_continuations_of_its_child),
         FUNCTION_TEST(a_retry_reaches_a_child_that_has_continued),

@@ -12,6 +12,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/state/visit.h"
 
@@ -62,6 +63,8 @@ static enum pawl_error run_signal(struct decide *decide)
     if (control->reason.size > 0)
         TRY(wf_journal(decide, &run, &sent));
     TRY(wf_signal_settle(decide, &run, asked->event));
+    if (run.row.code.count > 0) /* its function may wait for the signal */
+        TRY(wf_advance(decide, &run));
     return wf_run_finish(decide, &run);
 }
 

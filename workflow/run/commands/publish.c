@@ -86,7 +86,7 @@ static enum pawl_error signal_at(struct decide *decide, struct run *run, struct 
                                  const struct journal_event *sent, bool *is_known_out)
 {
     struct token *token;
-    TRY(wf_event_is_had(decide, run, event, is_known_out));
+    TRY(wf_signal_is_known(decide, run, event, is_known_out));
     if (*is_known_out)
         return PAWL_OK;
     TRY(wf_precondition_check(decide, run, decide->command->publish.visit, &token));

@@ -19,17 +19,42 @@
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/id_queue.h"
 
-enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
-                          const struct journal_event *sent, bool *is_known_out)
+enum pawl_error wf_signal_is_known(struct decide *decide, struct run *run, struct bytes event,
+                                   bool *is_known_out)
 {
     TRY(wf_event_is_had(decide, run, event, is_known_out)); /* also by one that has ended since */
     if (*is_known_out)
         return PAWL_OK;
+
+    struct id128 recipient;
+    const enum pawl_error error = wf_chain_signal_find(decide, run, event, &recipient);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+
+    *run = (struct run){.id = recipient, .row.workflow_id = run->row.workflow_id};
+    *is_known_out = true;
+    return PAWL_OK;
+}
+
+static enum pawl_error signal_receive(struct decide *decide, struct run *run, struct bytes event,
+                                      const struct journal_event *sent, bool *is_known_out)
+{
     if (!run_status_is_open(run->row.status))
         return wf_refuse_ended(decide, run);
     TRY(wf_id_queue_reject(decide, run, true));
     TRY(wf_run_define(decide, run));
     return wf_event_receive_unbounded(decide, run, event, sent, is_known_out);
+}
+
+enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
+                          const struct journal_event *sent, bool *is_known_out)
+{
+    TRY(wf_signal_is_known(decide, run, event, is_known_out));
+    if (*is_known_out)
+        return PAWL_OK;
+
+    TRY(signal_receive(decide, run, event, sent, is_known_out));
+    return wf_chain_signal_keep(decide, run, event);
 }
 
 static bool may_listen_for(const struct definition *definition, struct bytes type)
@@ -197,9 +222,11 @@ static enum pawl_error open_run_signal(struct decide *decide, struct bytes event
                                        const struct journal_event *sent, struct run *run,
                                        bool *is_known_out)
 {
-    TRY(wf_signal(decide, run, event, sent, is_known_out));
+    TRY(wf_event_is_had(decide, run, event, is_known_out));
     if (*is_known_out)
         return PAWL_OK;
+
+    TRY(signal_receive(decide, run, event, sent, is_known_out));
     wf_signal_mark(decide, run, event, SIGNAL_STARTING);
     TRY(wf_signal_id_keep(decide, run, event));
     return open_run_check(decide, run);

@@ -4,6 +4,10 @@
 
 #include "workflow/run/eval/run.h"
 
+/* Finds whether the run, or one that it continues, has received the plain signal. In the second
+ * case, `run` keeps only the IDs of that recipient, where the sender finds its reply. */
+MUST_USE enum pawl_error wf_signal_is_known(struct decide *decide, struct run *run,
+                                            struct bytes event, bool *is_known_out);
 /* Checks the permission to start in the namespace. */
 MUST_USE enum pawl_error wf_signal_start_permit(struct decide *decide, struct bytes namespace_name);
 /* Gives the event to the open run of the command's workflow ID, or to a new one, which has

@@ -54,6 +54,8 @@ static enum pawl_error arrival_skip(struct decide *decide, struct run *run, size
     if (!*is_skipped_out)
         return PAWL_OK;
     TRY(receipt_delete(decide, run, event, arrivals[index].mode));
+    if (arrivals[index].mode < SIGNAL_STARTING)
+        TRY(wf_chain_signal_delete(decide, run, event));
     return wf_signal_drop(decide, run, index);
 }
 

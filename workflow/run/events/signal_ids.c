@@ -53,14 +53,13 @@ enum pawl_error wf_signal_id_find(struct decide *decide, struct bytes namespace_
     return PAWL_OK;
 }
 
-enum pawl_error wf_signal_id_keep(struct decide *decide, const struct run *run, struct bytes event)
+static enum pawl_error id_put(struct decide *decide, const struct run *run, struct id128 digest)
 {
     const struct bytes namespace_name = run->row.namespace_name;
     uint64_t dedup_us;
     if (!is_enabled(decide))
         return PAWL_OK;
     TRY(wf_event_dedup_get(decide, namespace_name, &dedup_us));
-    const struct id128 digest = digest_of(namespace_name, run->row.workflow_id, event);
     const struct event_id_row id = {.until_us =
                                         wf_expiry_tick_us(decide->context->now_us + dedup_us),
                                     .is_over = true,
@@ -70,6 +69,19 @@ enum pawl_error wf_signal_id_keep(struct decide *decide, const struct run *run, 
     TRY(changes_put_row(&decide->changes, TABLE_EVENT_ID, expired.key, &schema_event_id_row, &id,
                         true));
     return wf_timer_row_put(decide, id.until_us, digest, REQUEST_TIMER_NUMBER, &timer);
+}
+
+static enum pawl_error id_delete(struct decide *decide, struct bytes namespace_name,
+                                 struct id128 digest, uint64_t until_us)
+{
+    TRY(changes_delete(&decide->changes, TABLE_TIMER,
+                       key_timer(decide->arena, until_us, digest, REQUEST_TIMER_NUMBER)));
+    return changes_delete(&decide->changes, TABLE_EVENT_ID, key_of(decide, namespace_name, digest));
+}
+
+enum pawl_error wf_signal_id_keep(struct decide *decide, const struct run *run, struct bytes event)
+{
+    return id_put(decide, run, digest_of(run->row.namespace_name, run->row.workflow_id, event));
 }
 
 void wf_signal_mark(const struct decide *decide, struct run *run, struct bytes event,
@@ -96,10 +108,7 @@ enum pawl_error wf_signal_id_delete(struct decide *decide, struct run_row *row, 
     arrivals[index].digest = (struct id128){{0}};
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    TRY(changes_delete(&decide->changes, TABLE_TIMER,
-                       key_timer(decide->arena, id.until_us, digest, REQUEST_TIMER_NUMBER)));
-    return changes_delete(&decide->changes, TABLE_EVENT_ID,
-                          key_of(decide, row->namespace_name, digest));
+    return id_delete(decide, row->namespace_name, digest, id.until_us);
 }
 
 enum pawl_error wf_signal_drop(struct decide *decide, struct run *run, size_t index)
@@ -112,4 +121,51 @@ enum pawl_error wf_signal_drop(struct decide *decide, struct run *run, size_t in
                                           .type = value_map_string(event, BYTES_LITERAL("type")),
                                           .detail = value_map_string(event, BYTES_LITERAL("id"))};
     return wf_journal(decide, run, &dropped);
+}
+
+/* ---- plain signals to a function ---- */
+
+static bool is_continuation(const struct run *run)
+{
+    const struct code_row *code = run_code(&run->row);
+    return code != NULL && !id128_is_none(code->first);
+}
+
+static struct id128 chain_digest_of(const struct run *run, struct bytes event)
+{
+    const struct id128 first = is_continuation(run) ? run_code(&run->row)->first : run->id;
+    return digest_of(run->row.namespace_name, id128_bytes(&first), event);
+}
+
+enum pawl_error wf_chain_signal_find(struct decide *decide, const struct run *run,
+                                     struct bytes event, struct id128 *run_out)
+{
+    struct event_id_row id;
+    if (!is_continuation(run))
+        return PAWL_E_NOT_FOUND;
+
+    TRY(id_get(decide, run->row.namespace_name, chain_digest_of(run, event), &id));
+    *run_out = id.run;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_chain_signal_keep(struct decide *decide, const struct run *run,
+                                     struct bytes event)
+{
+    return run->row.code.count > 0 ? id_put(decide, run, chain_digest_of(run, event)) : PAWL_OK;
+}
+
+enum pawl_error wf_chain_signal_delete(struct decide *decide, const struct run *run,
+                                       struct bytes event)
+{
+    /* The replay of a fork has stored no IDs. */
+    if (run->row.code.count == 0 || run->reliving != NULL)
+        return PAWL_OK;
+
+    struct event_id_row id;
+    const struct id128 digest = chain_digest_of(run, event);
+    const enum pawl_error error = id_get(decide, run->row.namespace_name, digest, &id);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return id_delete(decide, run->row.namespace_name, digest, id.until_us);
 }
