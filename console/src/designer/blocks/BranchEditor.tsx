@@ -1,6 +1,7 @@
 // The branches of a block: when each is taken, and how it ends.
 import type { ReactNode } from 'react';
 import { Button } from '../../ui';
+import { isAtMostOnce } from '../model/calls';
 import {
   isAsked,
   isNumeric,
@@ -30,6 +31,9 @@ import {
 import { COMPARISONS } from './words';
 
 const UNITS = ['minutes', 'hours', 'days', 'working days'] as const;
+
+const REFUSAL_HINT = 'A refusal is 400, 402, 404, 410 or 422. Other errors go to an operator.';
+const DOUBT_HINT = 'With this exit, a call that may have taken effect is not retried.';
 
 function comparisonsFor(field?: Field): Comparison[] {
   if (field?.type === 'list' || field?.type === 'file') return ['filled', 'empty'];
@@ -276,7 +280,7 @@ export function BranchEditor({ place, branch, name, buttons, onChange, onAdd }: 
         <NumberField
           label="Status"
           placeholder="Any refusal"
-          hint="A refusal is 400, 402, 404, 410 or 422. Other errors go to an operator."
+          hint={isAtMostOnce(place.block) ? `${REFUSAL_HINT} ${DOUBT_HINT}` : REFUSAL_HINT}
           value={branch.status}
           onChange={(status) => change({ status })}
         />

@@ -1,6 +1,7 @@
 // The tasks by which a block calls a person or a system, or waits.
 import {
   isAsked,
+  isRead,
   REQUEST,
   type Action,
   type Ask,
@@ -117,7 +118,20 @@ function argumentsOf(action: Action, reader: Reader): Members {
   }
 }
 
-export function stepCall({ action, undo, results }: Step, scope: Scope): Members {
+/**
+ * A refusal of a second attempt says nothing about a first one whose answer was lost, and only the
+ * error of an at-most-once step shows such a doubt to a `catch`. A SQL step finds out by itself
+ * whether it has committed, and a mail may always repeat.
+ */
+export function isAtMostOnce(block: Block): boolean {
+  if (block.kind !== 'step' || isRead(block.action)) return false;
+
+  const hasErrorExit = block.branches.some(({ on }) => on === 'error');
+  return hasErrorExit && (block.action.type === 'service' || block.action.type === 'worker');
+}
+
+export function stepCall(block: Block & Step, scope: Scope): Members {
+  const { action, undo, results } = block;
   const reader = readerOf(scope.records);
 
   // The arguments of an undo are computed before the record has the result of its step.
@@ -132,6 +146,7 @@ export function stepCall({ action, undo, results }: Step, scope: Scope): Members
   const pawl = {
     ...(undo && { compensate: { call: undo.call, with: argumentsOf(undo, undoReader) } }),
     ...(action.type === 'mail' && { atMostOnce: false }),
+    ...(isAtMostOnce(block) && { atMostOnce: true }),
   };
   return {
     call: action.call,

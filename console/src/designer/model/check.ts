@@ -6,6 +6,7 @@ import {
   isAsked,
   isComputed,
   isNumeric,
+  isRead,
   REQUEST,
   type Action,
   type Block,
@@ -327,11 +328,8 @@ function checkStage(stage: Block[], { mistakes }: Checker): void {
     if (block.kind === 'each' && block.final)
       report('Its items cannot be final, because the request can be sent back to before them.');
     if (block.kind !== 'step' || block.undo || block.mayRepeat) continue;
-    const { action } = block;
-    const isRead =
-      (action.type === 'service' && action.method === 'get') ||
-      (action.type === 'sql' && /^\s*select\b/i.test(action.sql));
-    if (!isRead) report('It runs again after "Send back". Give it an undo, or allow it to repeat.');
+    if (!isRead(block.action))
+      report('It runs again after "Send back". Give it an undo, or allow it to repeat.');
   }
 }
 
@@ -414,12 +412,12 @@ function checkList(blocks: Block[], before: Filled, checker: Checker): Filled | 
 
 /** Every answer is stored and tested, so the linter cannot see that two have the same effect. */
 function ignoredAnswers({ places, reads }: Checker, read: Set<Ref>): Mistake[] {
-  const isRead = (ref: Ref) => read.has(ref) || [...reads.values()].some((each) => each.has(ref));
+  const isUsed = (ref: Ref) => read.has(ref) || [...reads.values()].some((each) => each.has(ref));
   return [...places.values()].flatMap(({ block, records }) => {
     const [one, other] = endingsOf(block).filter(
       ({ blocks, exit }) => blocks.length === 0 && !exit,
     );
-    if (one?.on !== 'answer' || !other || isRead(`${records.at(-1)}.${block.id}.answer`)) return [];
+    if (one?.on !== 'answer' || !other || isUsed(`${records.at(-1)}.${block.id}.answer`)) return [];
     const message = `The same happens after "${other.label}" as after "${one.label}". Choose under "Then" how one of them ends.`;
     return { block: block.id, message, isWarning: true };
   });

@@ -27,7 +27,7 @@ import {
   update,
   when,
 } from './models/kit';
-import type { Block, Field } from './process';
+import type { Action, Block, Field } from './process';
 import { definitionOf, findingsOf, verdictsOf } from './proof/engine';
 import { read } from './read';
 import { render } from './text';
@@ -195,6 +195,31 @@ test('an error exit takes a refusal, but no conflict and no missing permission',
     [],
     [],
   ]);
+});
+
+test('an error exit takes no refusal of a write that may have taken effect', () => {
+  const failure = (status: number, effect: string) => ({
+    error: { type: 'communication', status, effect },
+  });
+  const [lost, unsent] = [failure(503, 'unknown'), failure(503, 'none')];
+  const refusal = failure(404, 'none');
+  const incident = { incident: 'call' };
+  const exit = { output: { outcome: 'Refused', call: { answer: 'Refused' } } };
+  const trial = (action: Action, responses: object[], expect: object) => ({
+    definition: definitionOf(
+      processOf([], [service('call', { action }, refused(stop('Refused')))], 'Done'),
+    ),
+    scenarios: { only: { input: {}, steps: { call: responses }, expect } },
+  });
+
+  const verdicts = verdictsOf([
+    trial(request('x'), [failure(404, 'unknown')], incident),
+    trial(request('x', {}, 'delete'), [lost, refusal], incident),
+    trial({ type: 'worker', call: 'bank.pay', values: {} }, [lost, refusal], incident),
+    trial(request('x'), [unsent, refusal], exit),
+    trial(request('x', {}, 'get'), [lost, refusal], exit),
+  ]);
+  expect(verdicts.map(({ failures }) => failures)).toEqual(Array(5).fill([]));
 });
 
 test('a deadline counts working days, or from a date, in the zone of the process', () => {

@@ -176,3 +176,8 @@ export const isComputed = ({ formula, table }: Field) =>
   formula !== undefined || table !== undefined;
 export const isAsked = (field: Field) => !field.later && !isComputed(field);
 export const isNumeric = ({ type }: Field) => ['integer', 'number', 'money'].includes(type);
+
+/** Reports whether the action is known to change nothing. A worker's step can do anything. */
+export const isRead = (action: Action) =>
+  (action.type === 'service' && action.method === 'get') ||
+  (action.type === 'sql' && /^\s*select\b/i.test(action.sql));
