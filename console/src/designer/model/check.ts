@@ -1,5 +1,6 @@
 // The mistakes that show only in the tree: an incomplete block, or a record that would be wrong.
 // What a definition does is the linter's business.
+import { deadlineWarnings } from './deadlines';
 import { FormulaError, formulaJq, inputsOf } from './formula';
 import {
   DONE,
@@ -444,5 +445,9 @@ export function mistakesOf(process: Process): Mistake[] {
   const end = checkList(process.blocks, start, checker);
   if (end) checkTemplate(process.outcome, end, at);
   mistakes.push(...ignoredAnswers(checker, at.reads));
+  for (const [block, place] of checker.places)
+    for (const message of deadlineWarnings(place, checker.places, process.blocks))
+      mistakes.push({ block, message, isWarning: true });
+
   return [...new Map(mistakes.map((each) => [`${each.block} ${each.message}`, each])).values()];
 }

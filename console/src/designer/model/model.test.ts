@@ -5,6 +5,7 @@ import {
   after,
   answer,
   back,
+  body,
   choice,
   each,
   EMAIL,
@@ -12,6 +13,7 @@ import {
   finish,
   first,
   gives,
+  group,
   later,
   lookup,
   mail,
@@ -27,7 +29,7 @@ import {
   update,
   when,
 } from './models/kit';
-import type { Action, Block, Field } from './process';
+import type { Action, Block, Exit, Field } from './process';
 import { definitionOf, findingsOf, verdictsOf } from './proof/engine';
 import { read } from './read';
 import { render } from './text';
@@ -116,6 +118,33 @@ test('answers with the same effect get a warning, unless a later block reads the
     const paying = choice('c', when('a.answer = Yes', service('pay')));
     expect(mistakesOf(designOf(block, paying))).toEqual([]);
   }
+});
+
+const UNDO = { undo: request('refund') };
+const AGAIN = service('again');
+const overdue = (...content: (Block | Exit)[]) => after('1 hours', ...content);
+const payment = (...content: (Block | Exit)[]) => service('pay', UNDO, overdue(...content));
+
+test.each<[string, Block[]]>([
+  ['in its branch', [payment(AGAIN, finish('Paid'))]],
+  ['after it', [payment(), AGAIN]],
+  ['after the choice around it', [choice('c', when('price > 5', payment())), AGAIN]],
+  ['before a person checks', [payment(AGAIN, approval('a'))]],
+  ['after a group', [group('g', body(service('pay')), overdue(AGAIN))]],
+])('a deadline warns of a second payment %s', (_, blocks) => {
+  const mistakes = mistakesOf(designOf(...blocks));
+  expect(mistakes).toMatchObject([{ isWarning: true }]);
+  expect(mistakes[0]?.message).toContain('"again" runs although "pay" may have taken effect');
+});
+
+test.each<[string, Block[]]>([
+  ['it stops', [payment(mail('m', 'Sorry'), stop('Late')), AGAIN]],
+  ['its case ends', [choice('c', when('price > 5', payment(), finish('Over'))), AGAIN]],
+  ['a person checks first', [payment(approval('a'), AGAIN)]],
+  ['its step only reads', [lookup('l', [], overdue()), AGAIN]],
+  ['its group is undone', [group('g', body(service('pay', UNDO)), overdue(AGAIN))]],
+])('a deadline gets no warning if %s', (_, blocks) => {
+  expect(mistakesOf(designOf(...blocks))).toEqual([]);
 });
 
 test('rows of a database may have nulls, decimals as text and other spellings', () => {
@@ -209,7 +238,7 @@ test('an error exit takes no refusal of a write that may have taken effect', () 
     definition: definitionOf(
       processOf([], [service('call', { action }, refused(stop('Refused')))], 'Done'),
     ),
-    scenarios: { only: { input: {}, steps: { call: responses }, expect } },
+    scenarios: { only: { input: {}, steps: { [action.call]: responses }, expect } },
   });
 
   const verdicts = verdictsOf([
