@@ -127,6 +127,17 @@ test.each(cookbook('n').filter(({ isProcess }) => isProcess))(
   },
 );
 
+test.each(['complaint', 'expense-claim', 'onboarding'])(
+  'the template %s calls a named service, which its user has to choose',
+  (name) => {
+    const text = cookbook('n').find((each) => each.name === name)?.text ?? '';
+    const messages = review(parseSource(text).value).map(({ message }) => message);
+
+    expect(text).not.toContain('call: http');
+    expect(messages).toContain('Replace the example service.');
+  },
+);
+
 test('a renamed option changes only the conditions on its own field', () => {
   const when = (kind: string, item: string, answer: string) =>
     `$workflow.input.kind == "${kind}" or $item.kind != "${item}" or $context.ask.value.kind == "${answer}"`;

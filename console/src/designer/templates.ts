@@ -2,7 +2,7 @@
 import { stringAt, valueAt, type Kind, type Members, type Task } from '../diagram/graph';
 import { capitalize } from '../lib/format';
 import { dateOf, momentFrom, momentText } from './data/moments';
-import { resourceOf, resourceOfType, type Resource } from './data/resources';
+import { isServiceRequest, resourceOf, resourceOfType, type Resource } from './data/resources';
 import { FIELD_TYPES, objectSchema } from './data/schemas';
 import { isApproval, isOutcome } from './edit/waiting';
 
@@ -38,6 +38,8 @@ const PLACEHOLDERS: [key: RegExp, value: RegExp, name: string][] = [
   [/^sql$/, /^select 1$/, 'statement'],
   [/^content$/, /^Question$/, 'message'],
   [/^call$/, /^step\.type$/, 'step type'],
+  [/^call$/, /^api\.example$/, 'service'],
+  [/^path$/, /^\/example-path/, 'path'],
   [/^type$/, /^event\.type$/, 'event type'],
   [/^command$/, /^echo hello$/, 'command'],
   [/^name$/, /^example-workflow$/, 'definition'],
@@ -121,6 +123,10 @@ export function undoCalls(body: Members, stepTypes: readonly string[]): Record<s
   const authentication = origin && valueAt(endpoint, ['authentication']);
   const mail = resourceTemplate('mail', types).body;
   return {
+    service: {
+      call: isServiceRequest(body) ? body.call : 'api.example',
+      with: { method: 'delete', path: '/example-path' },
+    },
     http: {
       call: 'http',
       with: { method: 'delete', endpoint: authentication ? { uri, authentication } : uri },
@@ -141,6 +147,7 @@ export function labelOf(task: Task): string {
   const resource = resourceOf(body);
   if (resource) return RESOURCES[resource].label;
   if (body.call === 'http') return 'HTTP';
+  if (isServiceRequest(body)) return 'Service';
   if (body.call === 'pawl.human') return isApproval(task) ? 'Approval' : 'Form';
   if (isOutcome(task)) return 'Outcome';
   if (dateOf(task)) return 'Date';

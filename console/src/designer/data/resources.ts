@@ -17,6 +17,12 @@ export function resourceOf(body: Members): Resource | undefined {
   return Array.isArray(list) ? resource : undefined;
 }
 
+/** Reports whether the call is a request to a named service. */
+export function isServiceRequest(body: Members): boolean {
+  const isNamed = /^api\.[\w-]+$/.test(stringAt(body, ['call']) ?? '');
+  return isNamed && stringAt(body, ['with', 'method']) !== undefined;
+}
+
 export const SQL_RESULT = objectSchema({
   results: {
     type: 'array',

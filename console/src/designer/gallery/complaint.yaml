@@ -101,12 +101,11 @@ do:
         - undo: { call: pawl.compensate, then: end }
       then: end
   - refund:
-      call: http
+      call: api.example
       with:
         method: post
-        endpoint: https://example.com/refunds
+        path: /refunds
         body:
           order: ${ $workflow.input.order }
           amount: ${ $workflow.input.amount }
-      metadata: { pawl: { atMostOnce: true } }
   - done: { set: { outcome: Refunded }, then: end }

@@ -62,12 +62,11 @@ do:
               - undo: { call: pawl.compensate, then: end }
             then: end
   - pay:
-      call: http
+      call: api.example
       with:
         method: post
-        endpoint: https://example.com/payments
+        path: /payments
         body:
           employee: ${ $workflow.input.employee }
           amount: ${ $workflow.input.amount }
-      metadata: { pawl: { atMostOnce: true } }
   - done: { set: { outcome: Paid }, then: end }

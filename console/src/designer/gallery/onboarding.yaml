@@ -20,17 +20,17 @@ input:
         firstDay: { type: string, format: date }
 do:
   - create account:
-      call: http
+      call: api.example
       with:
         method: put
-        endpoint: https://example.com/accounts/${ $workflow.input.login | @uri }
+        path: /accounts/${ $workflow.input.login | @uri }
       metadata:
         pawl:
           compensate:
-            call: http
+            call: api.example
             with:
               method: delete
-              endpoint: https://example.com/accounts/${ $workflow.input.login | @uri }
+              path: /accounts/${ $workflow.input.login | @uri }
   - with deadline:
       try:
         - approval:

@@ -1,4 +1,4 @@
-// The fields of `call: http`.
+// The fields of `call: http`, and of a request to a named service.
 import { stringAt, valueAt, type Members, type Path } from '../../diagram/graph';
 import { isObject } from '../../lib/json';
 import { useDesigner } from '../context';
@@ -141,9 +141,11 @@ const inUrl = ({ path }: DataField, before: string) => (before === '' ? path : `
 export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
   const { value } = useDesigner().source;
   const base = [...path, 'with'];
+  // The resource of a named service has its address and login, and decides what may be repeated.
+  const isNamed = body.call !== 'http';
   const method =
     stringAt(body, ['with', 'method'])?.replace(/^\w+$/, (word) => word.toLowerCase()) ?? '';
-  const extra = secretsOf(value).map((name) => ({
+  const extra = (isNamed ? [] : secretsOf(value)).map((name) => ({
     path: `$secrets.${name}`,
     group: 'Secrets',
     label: name,
@@ -159,24 +161,36 @@ export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
         value={method}
         options={METHODS.map((each) => [each, each.toUpperCase()])}
         toAction={(chosen) =>
-          place === 'task' ? setMethod(value, path, chosen) : setValue([...base, 'method'], chosen)
+          place === 'task' && !isNamed
+            ? setMethod(value, path, chosen)
+            : setValue([...base, 'method'], chosen)
         }
       />
-      <ValueField
-        label="URL"
-        base={base}
-        path={isObject(valueAt(body, ['with', 'endpoint'])) ? ['endpoint', 'uri'] : ['endpoint']}
-        type="url"
-        isRequired
-        place={place}
-        picking={{ toExpression: inUrl, types: ['string', 'number', 'boolean'] }}
-      />
+      {isNamed ? (
+        <ValueField
+          label="Path"
+          base={base}
+          path={['path']}
+          place={place}
+          picking={{ toExpression: inUrl, types: ['string', 'number', 'boolean'] }}
+        />
+      ) : (
+        <ValueField
+          label="URL"
+          base={base}
+          path={isObject(valueAt(body, ['with', 'endpoint'])) ? ['endpoint', 'uri'] : ['endpoint']}
+          type="url"
+          isRequired
+          place={place}
+          picking={{ toExpression: inUrl, types: ['string', 'number', 'boolean'] }}
+        />
+      )}
       <MapField {...map} label="Query" path={['query']} entries="text" />
       <MapField {...map} label="Headers" path={['headers']} entries="text" />
       {(!['get', 'head'].includes(method) || valueAt(body, ['with', 'body']) !== undefined) && (
         <MapField {...map} label="Body" path={['body']} />
       )}
-      <Authentication endpoint={[...base, 'endpoint']} />
+      {!isNamed && <Authentication endpoint={[...base, 'endpoint']} />}
     </>
   );
 }

@@ -2,7 +2,7 @@
 import { stringAt, valueAt, type Members, type Task } from '../../diagram/graph';
 import { isObject } from '../../lib/json';
 import { useDesigner } from '../context';
-import { resourceOf } from '../data/resources';
+import { isServiceRequest, resourceOf } from '../data/resources';
 import { clearValue, setValue, type Action } from '../edit/actions';
 import { applyToValue } from '../edit/changes';
 import { undoCalls } from '../templates';
@@ -12,13 +12,17 @@ import { RetryFields } from './policies';
 
 const KINDS = [
   ['', 'Nothing'],
+  ['service', 'A named service'],
   ['http', 'An HTTP request'],
   ['mail', 'A mail'],
   ['sql', 'SQL'],
   ['step', 'A step of a worker'],
 ] as const;
 
-const kindOf = (call: Members) => (call.call === 'http' ? 'http' : (resourceOf(call) ?? 'step'));
+function kindOf(call: Members): string {
+  if (call.call === 'http') return 'http';
+  return isServiceRequest(call) ? 'service' : (resourceOf(call) ?? 'step');
+}
 
 export function UndoSection({ task }: { task: Task }) {
   const { source, stepTypes } = useDesigner();
@@ -48,7 +52,7 @@ export function UndoSection({ task }: { task: Task }) {
         <div className="stack" role="group" aria-label="Undo">
           {stringAt(body, ['call']) !== 'http' && (
             <ValueField
-              label="Step type"
+              label={isServiceRequest(body) ? 'Service' : 'Step type'}
               base={base}
               path={['call']}
               suggestions={stepTypes}

@@ -9,7 +9,7 @@ import { ConditionField } from '../controls/ConditionField';
 import { SchemaField } from '../controls/SchemaField';
 import { childPath } from '../data/literals';
 import { dateOf } from '../data/moments';
-import { resourceOf } from '../data/resources';
+import { isServiceRequest, resourceOf } from '../data/resources';
 import { addCase, clearValue, renameCase, setValue, type Action } from '../edit/actions';
 import { isOutcome, waitingOf, type Waiting } from '../edit/waiting';
 import { STANDARD_ERRORS } from '../templates';
@@ -57,7 +57,8 @@ function ResultFields({ task }: FormProps) {
 export function Arguments({ task, place = 'task' }: CallProps) {
   const resource = resourceOf(task.body);
   const member = { label: 'Arguments', base: task.path, path: ['with'], place } as const;
-  if (task.body.call === 'http') return <HttpForm task={task} place={place} />;
+  if (task.body.call === 'http' || isServiceRequest(task.body))
+    return <HttpForm task={task} place={place} />;
   if (task.body.call === 'pawl.attributes')
     return (
       <MapField
@@ -106,7 +107,7 @@ function CallForm({ task }: FormProps) {
     <>
       {type === 'http' && known.includes(type) ? null : (
         <ValueField
-          label={RESOURCE_LABELS[resourceOf(body) ?? 'step']}
+          label={isServiceRequest(body) ? 'Service' : RESOURCE_LABELS[resourceOf(body) ?? 'step']}
           base={base}
           path={['call']}
           isRequired
