@@ -12,13 +12,20 @@ import { yaml } from '@codemirror/lang-yaml';
 import { indentService } from '@codemirror/language';
 import { lintGutter, lintKeymap } from '@codemirror/lint';
 import { search, searchKeymap } from '@codemirror/search';
-import { Annotation, StateEffect, StateField, type Extension } from '@codemirror/state';
+import {
+  Annotation,
+  Compartment,
+  StateEffect,
+  StateField,
+  type Extension,
+} from '@codemirror/state';
 import { Decoration, EditorView, keymap, lineNumbers, type DecorationSet } from '@codemirror/view';
 import { buildGraph, type Graph } from '../diagram/graph';
 import { createStore, type Store } from '../lib/store';
 import { editorAppearance } from '../ui/codemirror';
 import type { Action } from './edit/actions';
 import { applyChanges } from './edit/changes';
+import { difference } from './edit/difference';
 import { rangeOf, taskAt, type Range } from './edit/positions';
 import { EditError, parseSource, type Source } from './edit/source';
 
@@ -48,8 +55,12 @@ export interface Editor {
   select: (pointer: string | null) => void;
   /** Puts the cursor at an offset and selects the task there. */
   goTo: (offset: number) => void;
+  /** CodeMirror parses the text after each edit to highlight it, which a hidden text can skip. */
+  setVisible: (isVisible: boolean) => void;
 }
 
+const YAML = yaml();
+const language = new Compartment();
 const byDesigner = Annotation.define<boolean>();
 const highlight = StateEffect.define<Range | undefined>();
 const selectedLine = Decoration.line({ class: 'cm-selected-task' });
@@ -78,15 +89,6 @@ const indentTaskBody = indentService.of((context, position) => {
     ? dash.length + context.unit
     : undefined;
 });
-
-/** Returns the one replacement that turns `before` into `after` and keeps their common ends. */
-function difference(before: string, after: string) {
-  const shorter = Math.min(before.length, after.length);
-  let [head, tail] = [0, 0];
-  while (head < shorter && before[head] === after[head]) head++;
-  while (tail < shorter - head && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
-  return { from: head, to: before.length - tail, insert: after.slice(head, after.length - tail) };
-}
 
 export function createEditor(
   text: string,
@@ -136,7 +138,7 @@ export function createEditor(
     doc: text,
     extensions: [
       editorAppearance,
-      yaml(),
+      language.of([]),
       indentTaskBody,
       lineNumbers(),
       lintGutter(),
@@ -207,6 +209,8 @@ export function createEditor(
       write(next);
       publish(store.get().selected);
     },
+    setVisible: (isVisible) =>
+      view.dispatch({ effects: language.reconfigure(isVisible ? YAML : []) }),
     goTo(offset) {
       const anchor = Math.min(offset, view.state.doc.length);
       view.focus();

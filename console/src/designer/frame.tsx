@@ -124,6 +124,9 @@ export function Notices({ editor, source, text, attempts, children }: NoticesPro
 
 export function TextPane({ editor, text: { size, setSize } }: { editor: Editor; text: TextSize }) {
   const isExpanded = size === 'expanded';
+  const isVisible = size !== 'hidden';
+  useEffect(() => editor.setVisible(isVisible), [editor, isVisible]);
+
   const mountEditor = useCallback(
     (parent: HTMLElement | null) => parent?.append(editor.view.dom),
     [editor],

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo } from 'react';
 import { api } from '../api/client';
 import { drawnTask } from '../diagram/cards';
-import { buildGraph, valueAt } from '../diagram/graph';
+import { buildGraph, valueAt, type Graph } from '../diagram/graph';
 import type { Mark } from '../diagram/overlay';
 import { capitalize } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
@@ -38,10 +38,11 @@ export interface Lint {
 async function lint(source: Source, signal: AbortSignal) {
   const { text } = source;
   const { findings } = await api.post('/v1/authoring/lint', { body: { source: text }, signal });
-  const graph = buildGraph(source.value);
+  let graph: Graph | undefined;
   const problems = findings.map((finding): Problem => {
     const { severity, message, line, column } = finding;
     const range = tokenAt(text, line, column);
+    graph ??= buildGraph(source.value);
     const found = taskAt(source, graph, range.from);
     const waiting = waitingOf(found);
     // The wrappers of a task have no cards.

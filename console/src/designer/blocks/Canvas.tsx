@@ -3,21 +3,24 @@
 import {
   createContext,
   Fragment,
+  memo,
   useContext,
   useEffect,
+  useLayoutEffect,
   useMemo,
   useRef,
   useState,
   type DragEvent,
   type KeyboardEvent,
-  type ReactNode,
+  type RefObject,
 } from 'react';
 import '../../diagram/diagram.css';
 import { KindIcon } from '../../diagram/KindIcon';
 import { NEW_TASK_TYPE } from '../../diagram/useDragging';
 import { Icon } from '../../ui';
-import { offerOf } from '../model/palette';
-import { isAsked, type Block, type Branch } from '../model/process';
+import { isEqual } from '../edit/changes';
+import { offerOf, type Offered } from '../model/palette';
+import { isAsked, type Block, type Branch, type Exit } from '../model/process';
 import { scheduleWords } from '../model/schedule';
 import type { Slot } from '../model/tree';
 import './canvas.css';
@@ -56,10 +59,21 @@ interface CanvasProps {
 const Drawing = createContext<(CanvasProps & { fields: Named[] }) | undefined>(undefined);
 const useDrawing = () => useContext(Drawing) as CanvasProps & { fields: Named[] };
 
-function Gap({ slot, label }: { slot: Slot; label: string }) {
-  const { gestures } = useDrawing();
+// An edit changes few cards and gaps. They take plain data, so that the others are not rendered
+// again, and their event handlers find the canvas's current props here.
+const Latest = createContext<RefObject<CanvasProps> | undefined>(undefined);
+const useLatest = () => useContext(Latest) as RefObject<CanvasProps>;
+
+interface GapProps {
+  slot: Slot;
+  label: string;
+  isEditable: boolean;
+}
+
+const Gap = memo(function Gap({ slot, label, isEditable }: GapProps) {
+  const latest = useLatest();
   const [isOver, setOver] = useState(false);
-  if (!gestures) return <div className="block-gap" />;
+  if (!isEditable) return <div className="block-gap" />;
 
   const onDragOver = (event: DragEvent) => {
     if (!event.dataTransfer.types.some((type) => [BLOCK_TYPE, NEW_TASK_TYPE].includes(type)))
@@ -70,8 +84,8 @@ function Gap({ slot, label }: { slot: Slot; label: string }) {
   const onDrop = ({ dataTransfer }: DragEvent) => {
     const moved = dataTransfer.getData(BLOCK_TYPE);
     setOver(false);
-    if (moved) gestures.onMove(moved, slot);
-    else gestures.onDrop(dataTransfer.getData(NEW_TASK_TYPE), slot);
+    if (moved) latest.current.gestures?.onMove(moved, slot);
+    else latest.current.gestures?.onDrop(dataTransfer.getData(NEW_TASK_TYPE), slot);
   };
   return (
     <button
@@ -80,7 +94,7 @@ function Gap({ slot, label }: { slot: Slot; label: string }) {
       data-over={isOver || undefined}
       aria-label={`Add a block ${label}`}
       tabIndex={-1}
-      onClick={() => gestures.onAdd(slot)}
+      onClick={() => latest.current.gestures?.onAdd(slot)}
       onDragOver={onDragOver}
       onDragLeave={() => setOver(false)}
       onDrop={onDrop}
@@ -88,13 +102,45 @@ function Gap({ slot, label }: { slot: Slot; label: string }) {
       <Icon name="plus" size={12} />
     </button>
   );
+}, isEqual);
+
+interface MarkProps {
+  text: string;
+  exit?: Exit['kind'];
+  hasClock: boolean;
 }
 
-function Card({ block, children }: { block: Block; children?: ReactNode }) {
-  const { design, fields, states, selected, onSelect, gestures } = useDrawing();
-  const { id, title } = block;
-  const state = states.get(id);
+function markOf({ exit, on }: Branch, words: string, design: Design, fields: Named[]): MarkProps {
+  const end = exit ? `${words && ' → '}${exitWords(exit, design, fields)}` : '';
+  const hasClock = words !== '' && (on === 'time' || on === 'reminder');
+  return { text: words + end, exit: exit?.kind, hasClock };
+}
+
+function Mark({ text, exit, hasClock }: MarkProps) {
+  return (
+    <span className="block-mark" data-exit={exit} title={text}>
+      {hasClock && <Icon name="clock" size={11} />}
+      <span className="truncate">{text}</span>
+    </span>
+  );
+}
+
+interface CardProps {
+  id: string;
+  title: string;
+  offer: Offered | 'Custom';
+  summary: string;
+  marks: MarkProps[];
+  state?: State;
+  isSelected: boolean;
+  isEditable: boolean;
+}
+
+const Card = memo(function Card(props: CardProps) {
+  const { id, title, offer, summary, marks, state, isSelected, isEditable } = props;
+  const latest = useLatest();
   const onKeyDown = (event: KeyboardEvent) => {
+    const { design, onSelect, gestures } = latest.current;
     const slot = design.places.get(id)?.slot;
     const step = event.altKey && { ArrowUp: -1, ArrowDown: 2 }[event.key];
     if (event.key === 'Enter' || event.key === ' ') onSelect(id);
@@ -109,38 +155,32 @@ function Card({ block, children }: { block: Block; children?: ReactNode }) {
       role="button"
       data-block={id}
       data-state={state}
-      aria-pressed={id === selected}
-      tabIndex={id === selected ? 0 : -1}
-      draggable={gestures !== undefined}
+      aria-pressed={isSelected}
+      tabIndex={isSelected ? 0 : -1}
+      draggable={isEditable}
       onDragStart={({ dataTransfer }) => dataTransfer.setData(BLOCK_TYPE, id)}
-      onClick={() => onSelect(id)}
+      onClick={() => latest.current.onSelect(id)}
       onKeyDown={onKeyDown}
     >
       <div className="block-head">
-        <KindIcon {...ICONS[offerOf(block)]} />
+        <KindIcon {...ICONS[offer]} />
         <strong className="truncate">{title}</strong>
-        <span className="grow truncate muted">{summaryOf(block, design, fields)}</span>
+        <span className="grow truncate muted">{summary}</span>
         {state && <span className="block-state">{STATES[state]}</span>}
       </div>
-      {children}
+      {marks.length > 0 && (
+        <div className="block-marks">
+          {marks.map((mark, at) => (
+            <Mark key={at} {...mark} />
+          ))}
+        </div>
+      )}
     </div>
   );
-}
-
-function Mark({ branch, children }: { branch: Branch; children: string }) {
-  const { design, fields } = useDrawing();
-  const { exit, on } = branch;
-  const end = exit ? `${children && ' → '}${exitWords(exit, design, fields)}` : '';
-  return (
-    <span className="block-mark" data-exit={exit?.kind} title={children + end}>
-      {children && (on === 'time' || on === 'reminder') && <Icon name="clock" size={11} />}
-      <span className="truncate">{children + end}</span>
-    </span>
-  );
-}
+}, isEqual);
 
 function BlockView({ block }: { block: Block }) {
-  const { fields } = useDrawing();
+  const { design, fields, states, selected, gestures } = useDrawing();
   const branches = block.custom ? [] : block.branches;
   const isColumn = ({ on, blocks }: Branch) =>
     on === 'body' || on === 'case' || (on !== 'reminder' && blocks.length > 0);
@@ -150,17 +190,16 @@ function BlockView({ block }: { block: Block }) {
   const reminders = branches.flatMap(({ on, blocks }) => (on === 'reminder' ? blocks : []));
   return (
     <div className="block" data-holds={branches.some(isColumn) || undefined}>
-      <Card block={block}>
-        {marks.length > 0 && (
-          <div className="block-marks">
-            {marks.map((branch, at) => (
-              <Mark key={at} branch={branch}>
-                {branchWords(branch, fields)}
-              </Mark>
-            ))}
-          </div>
-        )}
-      </Card>
+      <Card
+        id={block.id}
+        title={block.title}
+        offer={offerOf(block)}
+        summary={summaryOf(block, design, fields)}
+        marks={marks.map((branch) => markOf(branch, branchWords(branch, fields), design, fields))}
+        state={states.get(block.id)}
+        isSelected={block.id === selected}
+        isEditable={gestures !== undefined}
+      />
       {reminders.length > 0 && (
         <div className="block-reminders" role="group" aria-label={`Reminder of ${block.title}`}>
           {reminders.map((each) => (
@@ -178,7 +217,7 @@ function BlockView({ block }: { block: Block }) {
                 <div key={at} className="block-branch" role="group" aria-label={name}>
                   {words && <span className="block-label">{words}</span>}
                   <List blocks={branch.blocks} at={{ block: block.id, branch: at }} name={name} />
-                  {branch.exit && <Mark branch={branch}>{''}</Mark>}
+                  {branch.exit && <Mark {...markOf(branch, '', design, fields)} />}
                 </div>
               )
             );
@@ -191,15 +230,20 @@ function BlockView({ block }: { block: Block }) {
 
 function List(props: { blocks: Block[]; at: Omit<Slot, 'index'>; name: string }) {
   const { blocks, at, name } = props;
+  const isEditable = useDrawing().gestures !== undefined;
   return (
     <>
       {blocks.map((block, index) => (
         <Fragment key={block.id}>
-          <Gap slot={{ ...at, index }} label={`before ${block.title}`} />
+          <Gap slot={{ ...at, index }} label={`before ${block.title}`} isEditable={isEditable} />
           <BlockView block={block} />
         </Fragment>
       ))}
-      <Gap slot={{ ...at, index: blocks.length }} label={`at the end of ${name}`} />
+      <Gap
+        slot={{ ...at, index: blocks.length }}
+        label={`at the end of ${name}`}
+        isEditable={isEditable}
+      />
     </>
   );
 }
@@ -211,6 +255,11 @@ export function Canvas(props: CanvasProps) {
   const hasFocus = useRef(false);
   const fields = useMemo(() => namedFields(design), [design]);
   const asked = process.fields.filter(isAsked).map((field) => field.label);
+
+  const latest = useRef(props);
+  useLayoutEffect(() => {
+    latest.current = props;
+  });
 
   // A card that moves or is deleted loses the focus, which then goes to the selection.
   useEffect(() => {
@@ -258,7 +307,9 @@ export function Canvas(props: CanvasProps) {
               {process.schedule ? scheduleWords(process.schedule) : asked.join(', ')}
             </span>
           </button>
-          <List blocks={process.blocks} at={{ branch: 0 }} name="the process" />
+          <Latest value={latest}>
+            <List blocks={process.blocks} at={{ branch: 0 }} name="the process" />
+          </Latest>
           <div className="block-terminal">
             <Icon name="check" size={12} />
             <span className="truncate">{withNames(process.outcome, fields)}</span>

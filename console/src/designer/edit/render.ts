@@ -52,6 +52,10 @@ export function quoted(text: string): string {
 }
 
 function renderString(text: string, isInFlow: boolean): string {
+  // Most texts are names, for which the parser need not be asked.
+  const isName = /^[a-z][\w.-]*$/i.test(text) && !/^(null|true|false)$/i.test(text);
+  if (isName) return text;
+
   const isSafe =
     (isInFlow ? /^[\w$./][\w$./ -]*$/ : /^[\w$./]/).test(text) && !UNPRINTABLE.test(text);
   return isSafe && parseSource(text).value === text ? text : quoted(text);

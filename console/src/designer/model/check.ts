@@ -122,7 +122,8 @@ function checkFields(fields: Field[], zone: string, outer: Report): void {
 /** Adds fields of a record, and those that can then be computed. */
 function filling(filled: Filled, record: string, keys: string[], records: Records): Filled {
   const fields = records.get(record) ?? [];
-  const all = new Set([...filled, ...keys.map((key) => `${record}.${key}`)]);
+  const all = new Set(filled);
+  for (const key of keys) all.add(`${record}.${key}`);
   for (const field of computedInOrder(fields))
     if (inputsOf(field, fields).every((key) => all.has(`${record}.${key}`)))
       all.add(`${record}.${field.key}`);
@@ -295,6 +296,8 @@ function checkExit({ exit }: Branch, targets: Block[], filled: Filled, at: At): 
 
 /** Timing must not change the record, so no branch may touch what another one writes. */
 function checkSiblings(lists: Block[][], at: At): void {
+  if (lists.length < 2) return;
+
   const record = at.records.at(-1) ?? REQUEST;
   const fields = at.checker.records.get(record) ?? [];
   const uses = lists.map((list) => {
@@ -335,8 +338,8 @@ function checkStage(stage: Block[], { mistakes }: Checker): void {
 }
 
 const common = (paths: Filled[]): Filled | undefined =>
-  paths.length === 0
-    ? undefined
+  paths.length <= 1
+    ? paths[0]
     : new Set([...(paths[0] ?? [])].filter((ref) => paths.every((path) => path.has(ref))));
 
 /** Returns what is filled after the block, or undefined if every path leaves by an exit. */

@@ -24,7 +24,7 @@ function blocksAfter({ slot }: Place, places: Map<string, Place>, top: Block[]):
   return owner && !branch?.exit ? [...rest, ...blocksAfter(owner, places, top)] : rest;
 }
 
-/** Returns the first step that changes a system once the branch is taken, unless a person checks. */
+/** Returns the first write in or after the branch, unless a person checks before it. */
 function nextChange({ blocks, exit }: Branch, later: Block[]): Block | undefined {
   const askedAt = blocks.findIndex(({ kind }) => kind === 'ask');
   const unchecked = askedAt >= 0 ? blocks.slice(0, askedAt) : [...blocks, ...(exit ? [] : later)];

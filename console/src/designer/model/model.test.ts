@@ -277,6 +277,23 @@ test('a deadline counts working days, or from a date, in the zone of the process
   expect(verdicts.map(({ failures }) => failures)).toEqual([[], [], []]);
 });
 
+test('texts that look like other values stay texts', () => {
+  const texts = [
+    'null',
+    'NULL',
+    'True',
+    'false',
+    'no',
+    'e3',
+    '1e3',
+    '0x1f',
+    '.inf',
+    'a.b-1',
+    'a\n',
+  ];
+  expect(parseSource(render({ texts })).value).toEqual({ texts });
+});
+
 test('only the block that was changed by hand becomes custom, and nothing is lost', () => {
   const text = render(
     definitionOf(designOf(choice('c', when('price > 5', service('a'), service('b'))))),

@@ -343,7 +343,7 @@ function stageTask(target: Block, stage: Block[], scope: Scope): Task {
 }
 
 function listTasks(blocks: Block[], scope: Scope): Task[] {
-  const exits = ownBlocks(scope.blocks).flatMap(({ branches }) => branches.map(({ exit }) => exit));
+  const exits = ownBlocks(blocks).flatMap(({ branches }) => branches.map(({ exit }) => exit));
   const targets = new Set(exits.map((exit) => exit?.kind === 'back' && exit.to));
   const tasks: Task[] = [];
   let end = 0;
