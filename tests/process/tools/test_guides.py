@@ -4,7 +4,8 @@ import pytest
 from cluster import Failed
 from reader import Reader, read
 
-GUIDES = ('definitions', 'starting', 'signals', 'errors', 'schedules', 'testing', 'releasing')
+GUIDES = ('definitions', 'starting', 'signals', 'errors', 'timers', 'schedules', 'testing',
+          'releasing')
 
 
 @pytest.mark.parametrize('guide', GUIDES)
