@@ -38,6 +38,11 @@ def test_it_answers_common_questions() -> None:
     assert len(questions) == 30 and len(unanswered) <= 3, unanswered
 
 
+def test_it_knows_other_words_for_a_subject() -> None:
+    assert misses({'cleanup': ['guides/patterns.html#clean-up'],
+                   'tenancy': ['operating/quotas.html']}) == {}
+
+
 def test_it_finds_every_name_that_pawl_prints() -> None:
     # Other tests compare the generated pages with the programs' tables.
     codes = [f'PAWL_{code}' for code in find_all(r'^\| `([A-Z_]+)`', 'docs/reference/errors.md')]

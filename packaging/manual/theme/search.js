@@ -19,19 +19,26 @@ const FILLERS = new Set(
 // The words of other engines and of everyday speech, and the manual's words for them.
 const SYNONYMS = {
   activity: 'step',
+  another: 'other',
   authenticate: 'credential',
   big: 'large size',
   bulk: 'batch many',
+  cleanup: 'clean-up',
   cron: 'schedule',
   db: 'database',
   delay: 'wait',
+  email: 'mail',
   execution: 'workflow run',
   instance: 'workflow run',
   job: 'step workflow',
+  llm: 'model',
   maximum: 'limit',
   message: 'signal event',
+  parallel: 'concurrent',
   password: 'secret',
+  postgres: 'postgresql',
   rerun: 'retry',
+  rest: 'http',
   rollback: 'compensation',
   saga: 'compensation',
   server: 'node',
@@ -39,10 +46,13 @@ const SYNONYMS = {
   stop: 'cancel',
   stuck: 'progress',
   subworkflow: 'child',
+  tenancy: 'tenant',
+  throw: 'raise',
   timer: 'wait',
   trigger: 'start',
   ui: 'console',
   undo: 'compensation',
+  username: 'user',
   variable: 'data',
 };
 
@@ -76,6 +86,7 @@ function parse(query) {
 /** Readers mostly ask how to do something, which the guides answer. */
 function weightOf(location) {
   if (/^(internals|source)\/|^index|http-api|upgrading|alerts/.test(location)) return 0.5;
+  if (/legacy-names|workflow-uses/.test(location)) return 0.5; // these have successors
   return location.startsWith('reference/') ? 0.8 : 1;
 }
 
