@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
@@ -97,9 +98,8 @@ static void *scans_run(void *self)
 
 enum pawl_error backups_open(struct backups *backups, struct pawl_diag *diag)
 {
-    pthread_t thread;
     return pthread_mutex_init(&backups->mutex, NULL) == 0 &&
-                   pthread_create(&thread, NULL, scans_run, backups) == 0
+                   thread_start_detached(scans_run, backups) == 0
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
 }

@@ -8,6 +8,6 @@ foreach(call endpoint_open sigtimedwait
   serve_record_ask credential_extend_ask pawl_change_members sandbox_can_renew
   pawl_retention pawl_retention_set pawl_quota pawl_limit clock_gettime randombytes_random
   randombytes_buf geteuid sandbox_confines_signals sandbox_problem log_print log_plain
-  pthread_create pause_ms child_start kill waitpid tcp_reserve tcp_connect tcp_listen)
+  thread_start_detached pause_ms child_start kill waitpid tcp_reserve tcp_connect tcp_listen)
   target_link_options(serve_transcript_test PRIVATE -Wl,--wrap=${call})
 endforeach()

@@ -82,21 +82,15 @@ WRAP(__attribute__((format(printf, 2, 3))) void, log_plain, const char *level, c
 static jmp_buf round_end;
 static bool is_in_round;
 
-static void *nothing_run(void *self)
-{
-    return self;
-}
-
-WRAP(int, pthread_create, pthread_t *thread, const pthread_attr_t *options, void *(*run)(void *),
-     void *self)
+WRAP(int, thread_start_detached, void *(*run)(void *), void *self)
 {
     if (!fakes.holds_threads)
-        return __real_pthread_create(thread, options, run, self);
+        return __real_thread_start_detached(run, self);
 
     assert(fakes.thread_count <= THREAD_PROBES);
     fakes.threads[fakes.thread_count].run = run;
     fakes.threads[fakes.thread_count++].self = self;
-    return __real_pthread_create(thread, options, nothing_run, NULL);
+    return 0;
 }
 
 /* A background thread pauses after each round, and holds no lock then. */
@@ -241,7 +235,7 @@ WRAP(int, tcp_connect, struct addrinfo *addresses, uint32_t timeout_ms, int *fd_
     (void)timeout_ms;
     freeaddrinfo(addresses);
     if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0 ||
-        __real_pthread_create(&thread, NULL, part_answer, &ends[1]) != 0)
+        pthread_create(&thread, NULL, part_answer, &ends[1]) != 0)
         abort();
 
     *fd_out = ends[0];
