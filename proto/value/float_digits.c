@@ -13,8 +13,9 @@ enum {
     EXPONENT_MIN = DBL_MIN_EXP - DBL_MANT_DIG, /* of the lowest bit of a subnormal float */
     SCALED_DIGITS_MIN = DBL_DECIMAL_DIG + 1,
     LIMB_BITS = 32,
-    LIMBS_MAX = 28,      /* 55 bits times 5^341, for the smallest float, are 847 bits */
-    FIVES_PER_LIMB = 13, /* 5^13 < 2^32 */
+    LIMBS_MAX = 28,             /* 55 bits times 5^341, for the smallest float, are 847 bits */
+    FIVES_PER_LIMB = 13,        /* 5^13 < 2^32 */
+    LIMB_OF_FIVES = 1220703125, /* 5^13 */
 };
 
 /* A natural number, with its least significant limb first. */
@@ -43,14 +44,15 @@ static void natural_multiply(struct natural *number, uint32_t factor)
     }
 }
 
-/* Returns whether the division leaves a remainder. */
-static bool natural_divide(struct natural *number, uint32_t divisor)
+/* Divides by LIMB_OF_FIVES, and returns whether that leaves a remainder. A constant divisor
+ * compiles to a multiplication, which is several times faster than a 64-bit division. */
+static bool natural_divide(struct natural *number)
 {
     uint64_t rest = 0;
     for (int i = number->count - 1; i >= 0; i--) {
         rest = rest << LIMB_BITS | number->limbs[i];
-        number->limbs[i] = (uint32_t)(rest / divisor);
-        rest %= divisor;
+        number->limbs[i] = (uint32_t)(rest / LIMB_OF_FIVES);
+        rest %= LIMB_OF_FIVES;
     }
     if (number->limbs[number->count - 1] == 0)
         number->count--;
@@ -82,7 +84,7 @@ static uint32_t five_to(int exponent)
 {
     static const uint32_t powers[FIVES_PER_LIMB + 1] = {
         1,     5,      25,      125,     625,      3125,      15625,
-        78125, 390625, 1953125, 9765625, 48828125, 244140625, 1220703125};
+        78125, 390625, 1953125, 9765625, 48828125, 244140625, LIMB_OF_FIVES};
     return powers[exponent < FIVES_PER_LIMB ? exponent : FIVES_PER_LIMB];
 }
 
@@ -92,13 +94,15 @@ static struct scaled scale(uint64_t integer, int twos, int fives)
     struct natural number = {{(uint32_t)integer, (uint32_t)(integer >> LIMB_BITS)}, 2};
     bool has_remainder = false;
 
-    for (int left = fives; left > 0; left -= FIVES_PER_LIMB)
+    /* The divisions round a negative exponent down, and further factors make up for that. */
+    const int divisions = fives < 0 ? (FIVES_PER_LIMB - 1 - fives) / FIVES_PER_LIMB : 0;
+    for (int left = fives + divisions * FIVES_PER_LIMB; left > 0; left -= FIVES_PER_LIMB)
         natural_multiply(&number, five_to(left));
     for (int left = twos; left > 0; left -= LIMB_BITS - 1)
         natural_multiply(&number, UINT32_C(1) << (left < LIMB_BITS ? left : LIMB_BITS - 1));
 
-    for (int left = -fives; left > 0; left -= FIVES_PER_LIMB)
-        has_remainder |= natural_divide(&number, five_to(left));
+    for (int i = 0; i < divisions; i++)
+        has_remainder |= natural_divide(&number);
     struct scaled result = natural_shift(&number, twos < 0 ? -twos : 0);
     result.has_fraction |= has_remainder;
     return result;
