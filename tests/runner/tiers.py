@@ -85,7 +85,9 @@ JOBS = {job.name: job for job in (
     _pytest('first-sdk-cases', 'sim', 'first and not integration', 'tests/sdk',
             needs=('build-sdks',)),
     _console('first-browser', Lane.SERIAL, f"e2e -- --grep '{first_tier.BROWSER}'"),
-    _ctest('ctest', 'sim', "-LE 'seeds|search|random|sanitized|style' -E ^architecture_"),
+    # A test that hangs blocks its lane, and ctest would otherwise wait for 25 minutes.
+    _ctest('ctest', 'sim',
+           "--timeout 600 -LE 'seeds|search|random|sanitized|style' -E ^architecture_"),
     _console('console-unit', Lane.COMPUTING, 'test'),
     _ctest('seeds', 'sim', '-L seeds', 'nice '),
 
