@@ -174,6 +174,23 @@ static void isolation_report(const struct machine *machine)
                   "scripts run as root, which owns the system's files; run pawl as another user");
 }
 
+/* A project uses one file for pawl dev and pawl serve, so the key is not a mistake. */
+static void definitions_report(const struct machine *machine)
+{
+    const struct config *config = &machine->plan->config;
+    if (config->is_dev)
+        return;
+
+    struct node_pair pair;
+    EACH_PAIR (pair, config_get(config, "namespaces")) {
+        if (member_of(pair.value, "definitions").size > 0)
+            log_print("warn",
+                      "pawl serve does not deploy the 'definitions' of namespace %.*s; deploy new "
+                      "or changed ones with pawl def deploy",
+                      TEXT_OF(pair.key));
+    }
+}
+
 enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
 {
     machine->sandbox_problem = sandbox_problem();
@@ -183,6 +200,7 @@ enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
     TRY(tcp_reserve("127.0.0.1:0", &machine->sso_port, diag));
     TRY(plan_load(machine, false, diag));
     isolation_report(machine);
+    definitions_report(machine);
     TRY(backups_open(&machine->backups, diag));
     return status_open(&machine->status, diag);
 }
@@ -197,5 +215,6 @@ void machine_reload(struct machine *machine, struct pawl_diag *diag)
         return;
     }
     isolation_report(machine);
+    definitions_report(machine);
     log_print("info", "reloaded %s", machine->file);
 }
