@@ -440,7 +440,12 @@ static enum pawl_error call_cluster_resume(struct session *session)
 
 enum exit_code cluster_resume(const struct arguments *arguments)
 {
-    return ask(arguments, call_cluster_resume);
+    const enum exit_code code = ask(arguments, call_cluster_resume);
+
+    /* The answer does not show whether the cluster was paused before. */
+    if (code == EXIT_OK && !wants_json(arguments))
+        puts("\nthe cluster is now running: it dispatches steps, fires timers and exports events");
+    return code;
 }
 
 /* ---- who leads it ---- */

@@ -66,7 +66,8 @@ def _nodes(story, cluster):
     story('node status', 'commitIndex', at=first)
     story('cluster transfer n2', 'leader')
     story('cluster unblock', 'unblocked: 0')
-    story('cluster resume', 'targetVoters: 3')
+    story('cluster resume', 'the cluster is now running')
+    assert story('cluster resume -o json').json['members']
     story('node drain n1', 'drained: true')
     story('node resume n1', 'drained: false')
     story('node compact n3', 'storeBytes')
