@@ -84,6 +84,7 @@ def fill(test, pawl):
     wait_until('the batch', lambda: 'completed' in pawl('batch', 'ls').out)
     stuck = test.pawl('wf', 'result', 'stuck', namespace='shop')
     assert (stuck.code, stuck.err.split(':')[0]) == (8, 'error[PAWL_INCIDENT_OPEN]')
+    assert 'hint: run pawl wf why' in stuck.err
     failing.terminate()
     failing.wait()
     wait_until('the worker to leave', lambda: 'bank.charge' not in pawl('worker', 'ls').out)

@@ -3,6 +3,7 @@
 #include "proto/reasons/legacy.h"
 
 static const char lift[] = "pawl wf retry lifts the quarantine; pawl wf terminate ends the run";
+static const char why[] = "run pawl wf why ID first, which lists the repairs that apply";
 static const char repeat[] = "--repeat accepts that the work may be done twice";
 static const char input[] = "pass the input with --input";
 static const char earlier[] = "pass --from STEP, or use pawl wf move";
@@ -26,6 +27,7 @@ static const struct {
     {REASON_FORK_ID_IN_USE, NULL, "pass --id ID"},
     {REASON_FORK_STEP_MISSING, NULL, "pass --from STEP"},
     {REASON_FORK_TOO_LARGE, NULL, earlier},
+    {REASON_INCIDENT_OPEN, "incidentKind", why},
     {REASON_INPUT_REQUIRED, NULL, input},
     {REASON_INVALID_CAUSE, NULL, "pawl incident ls lists the causes"},
     {REASON_JOIN_PERMISSION, NULL, token},
@@ -87,7 +89,7 @@ const char *hint_for_reason(struct reason reason)
 const char *hint_for_code(enum pawl_error error)
 {
     if (error == PAWL_E_WAITS_FOR_PERSON)
-        return "pawl incident ls lists it; pawl incident resolve resolves it";
+        return why;
     if (error == PAWL_E_QUOTA)
         return "pawl quota show prints the usage; reduce it, or ask an administrator to raise the "
                "quota";
