@@ -70,6 +70,15 @@ static struct id128 id_of(uint64_t number)
 
 /* ---- what a decision tells ---- */
 
+static const struct step *step_find(const struct play *play, struct id128 run, uint32_t number)
+{
+    static const struct step unknown = {.number = 0};
+    for (size_t i = play->step_count; i > 0; i--)
+        if (play->steps[i - 1].number == number && id128_equal(play->steps[i - 1].run, run))
+            return &play->steps[i - 1];
+    return &unknown;
+}
+
 static enum pawl_error step_note(struct play *play, struct id128 run,
                                  const struct journal_event *event)
 {
@@ -96,7 +105,10 @@ static enum pawl_error journal_note(struct play *play, struct bytes value)
         (void)!find_named(&rows, definition_namespace(play->definition), BYTES_LITERAL("scenario"),
                           &play->run);
     for (size_t i = 0; i < record.events.count; i++) {
-        if (events[i].kind == EV_STEP_SCHEDULED)
+        /* The retry of an at-most-once step gets a new number without being scheduled again. */
+        const bool is_renumbered = events[i].kind == EV_STEP_HANDED_OUT &&
+                                   step_find(play, record.run, events[i].step)->number == 0;
+        if (events[i].kind == EV_STEP_SCHEDULED || is_renumbered)
             TRY(step_note(play, record.run, &events[i]));
         if (id128_equal(record.run, play->run))
             TRY(trail_note(&trail, &events[i]));
@@ -105,15 +117,6 @@ static enum pawl_error journal_note(struct play *play, struct bytes value)
 }
 
 /* ---- calls ---- */
-
-static const struct step *step_find(const struct play *play, struct id128 run, uint32_t number)
-{
-    static const struct step unknown = {.number = 0};
-    for (size_t i = play->step_count; i > 0; i--)
-        if (play->steps[i - 1].number == number && id128_equal(play->steps[i - 1].run, run))
-            return &play->steps[i - 1];
-    return &unknown;
-}
 
 /* A call of a stand-in is one of the workflow that it stands for, by the task that runs that. */
 static enum pawl_error asked_find(struct play *play, const struct msg_handout *handout,

@@ -519,6 +519,22 @@ static void test_safe_defaults(void **state)
     CHECK_ALL(examples);
 }
 
+static void test_the_mock_of_a_task_answers_the_retry_of_an_at_most_once_step(void **state)
+{
+    static const struct example examples[] = {
+        {"document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0',\n"
+         "            metadata: { pawl: { defaults: safe } } }\n"
+         "do: [ pay: { call: x, metadata: { pawl: { atMostOnce: true } } } ]\n",
+         FILE "steps:\n  pay:\n"
+              "  - error: { type: communication, effect: none, retryable: true }\n"
+              "  - output: paid\n"
+              "scenarios: { retried: { expect: { path: [pay, pay], output: paid } } }\n",
+         {NULL}},
+    };
+    (void)state;
+    CHECK_ALL(examples);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -533,6 +549,7 @@ int main(void)
         cmocka_unit_test(test_workflow_that_does_not_end_is_told),
         cmocka_unit_test(test_cancel),
         cmocka_unit_test(test_safe_defaults),
+        cmocka_unit_test(test_the_mock_of_a_task_answers_the_retry_of_an_at_most_once_step),
         cmocka_unit_test(test_open_runs_and_incidents),
         cmocka_unit_test(test_mistyped_cancel_stop_and_status),
         cmocka_unit_test(test_mocks_and_arguments_match_the_schemas_of_steps),
