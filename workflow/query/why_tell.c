@@ -450,7 +450,10 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
         say(teller, "; correct its data with set, then retry");
         break;
     case HELP_DATA:
-        say(teller, "; correct its data with set, then retry%s",
+        say(teller, "; correct its data with set");
+        if (wait->operation == 0) /* a function cannot be migrated */
+            say(teller, " or its definition with migrate (set cannot change a loop's item)");
+        say(teller, ", then retry%s",
             can_move ? ", or continue at another task by a move with a new input" : "");
         break;
     case HELP_RAISE:
@@ -566,11 +569,17 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
     for (size_t i = 0; i < wait->items.count && wait->operation == 0; i++)
         say(teller, "%s%u%s", i == 0 ? "item " : ",", items[i],
             i + 1 < wait->items.count ? "" : ": ");
-    if (is_held_by_cluster(teller, wait))
+
+    const bool is_held = is_held_by_cluster(teller, wait);
+    if (is_held)
         cluster_pause_tell(teller);
     else
         tell[wait->cause](teller, wait);
     say_bytes(teller, wait->signals);
+
+    /* Such a wait keeps its own reason, because resuming the cluster does not end it. */
+    if (teller->workers->is_cluster_paused && !is_held)
+        say(teller, "; the cluster is paused, so no step is dispatched and no timer fires");
 }
 
 /* ---- as a value ---- */

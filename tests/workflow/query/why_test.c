@@ -161,12 +161,28 @@ static void test_everything_else_has_its_sentence(void **state)
            "task, and cancel runs its compensations");
 }
 
+static void test_a_paused_cluster_is_named_whatever_the_run_waits_for(void **state)
+{
+    (void)state;
+    const struct workers_seen paused = {.is_cluster_paused = true};
+    const struct wait for_signal = {
+        .cause = WAIT_FOR_EVENT, .is_for_signal = true, .detail = BYTES_LITERAL("go")};
+
+    expect(for_signal, &paused, "event",
+           "its function accepts a signal of type go; the cluster is paused, so no step is "
+           "dispatched and no timer fires");
+    expect(step(WAIT_FOR_WORKER), &paused, "paused",
+           "the cluster is paused; no step is dispatched and no timer fires until an operator "
+           "resumes the cluster");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_step_with_nobody_says_who_could_do_it),
         cmocka_unit_test(test_a_step_that_is_out_says_who_has_it),
         cmocka_unit_test(test_everything_else_has_its_sentence),
+        cmocka_unit_test(test_a_paused_cluster_is_named_whatever_the_run_waits_for),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

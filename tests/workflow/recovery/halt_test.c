@@ -132,6 +132,35 @@ static void test_an_expression_is_repaired_in_place(void **state)
     DISPATCHED("a");
 }
 
+#define ROWS(amount)                                                                               \
+    DO(TASK("rows", "for: { in: '[\"2\"]' }, "                                                     \
+                    "do: [ a: { call: work, with: { x: '${ " amount " - 1 }' } } ]"))
+
+static void test_a_bad_item_is_repaired_by_a_migration(void **state)
+{
+    (void)state;
+    steps_start(SAFE ROWS("$item"));
+    SAYS("its definition with migrate");
+
+    driver_deploy(SAFE_HEAD("w", "2.0.0") ROWS("($item | tonumber)"));
+    ACCEPTED(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"));
+    ACCEPTED(CONTROL_RETRY);
+    DISPATCHED("a");
+}
+
+static void test_a_migration_also_repairs_the_item_of_a_failed_run(void **state)
+{
+    (void)state;
+    steps_start(PLAIN ROWS("$item"));
+    STATUS("faulted");
+    SAYS("its definition with migrate");
+
+    driver_deploy(DRIVER_HEAD("w", "2.0.0", "") ROWS("($item | tonumber)"));
+    ACCEPTED(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"));
+    ACCEPTED(CONTROL_RETRY);
+    DISPATCHED("a");
+}
+
 static void test_a_migration_keeps_the_incident(void **state)
 {
     (void)state;
@@ -329,6 +358,8 @@ int main(void)
         CASE(test_an_error_stops_only_its_branch),
         CASE(test_give_up_fails_the_run_which_can_still_be_retried),
         CASE(test_an_expression_is_repaired_in_place),
+        CASE(test_a_bad_item_is_repaired_by_a_migration),
+        CASE(test_a_migration_also_repairs_the_item_of_a_failed_run),
         CASE(test_a_migration_keeps_the_incident),
         CASE(test_a_stopped_entity_keeps_its_signals),
         CASE(test_an_escalation_fires_during_an_incident),
