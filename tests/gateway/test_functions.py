@@ -121,6 +121,16 @@ def check_the_command_line_hides_turn_steps(test, carts):
     assert "cart.py:7: no worker serves 'ship'" in why
 
 
+def check_the_note_on_a_signal_names_the_function(test, carts):
+    carts.start('e')
+    assert carts.turn(carts.take(), START, signals=['add']) == 'accepted'
+
+    misspelt, awaited = (test.pawl_ok('wf', 'signal', 'e', name, namespace='shop').err
+                         for name in ('ad', 'add'))
+    assert 'check its type' in misspelt
+    assert '"add" is buffered until the function takes it' in awaited
+
+
 def test_functions(test):
     carts = Carts(test)
     with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -128,6 +138,7 @@ def test_functions(test):
         check_the_deepest_signal_can_be_refused(carts, pool)
     check_a_turn_that_cannot_be_stored_is_an_incident(carts)
     check_the_command_line_hides_turn_steps(test, carts)
+    check_the_note_on_a_signal_names_the_function(test, carts)
 
 
 def test_simulate(test):

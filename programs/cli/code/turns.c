@@ -8,11 +8,25 @@ static bool has_text(struct bytes map, const char *key, const char *expected)
     return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(expected));
 }
 
+static bool is_about_turn(struct bytes step_or_event)
+{
+    return has_text(step_or_event, "task", "/do/0/function/turn") &&
+           value_map_part(step_or_event, BYTES_LITERAL("items")).size == 0;
+}
+
+bool turns_are_listed(struct bytes answer)
+{
+    struct node_elements steps = node_elements_of(value_map_part(answer, BYTES_LITERAL("steps")));
+    for (struct bytes step; node_element_next(&steps, &step);)
+        if (is_about_turn(step))
+            return true;
+    return false;
+}
+
 bool turns_is_routine(struct bytes step_or_event)
 {
     const struct bytes each = step_or_event;
-    return has_text(each, "task", "/do/0/function/turn") &&
-           value_map_part(each, BYTES_LITERAL("items")).size == 0 &&
+    return is_about_turn(each) &&
            (has_text(each, "state", "completed") || has_text(each, "event", "step-scheduled") ||
             has_text(each, "event", "step-handed-out") ||
             has_text(each, "event", "step-completed"));

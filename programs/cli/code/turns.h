@@ -4,6 +4,8 @@
 
 #include "proto/value/value.h"
 
+/* Returns whether an answer of `show` lists a turn step, which only a function has. */
+bool turns_are_listed(struct bytes answer);
 /* Returns whether the step of `show`, or the history event, is about a turn step that went well. */
 bool turns_is_routine(struct bytes step_or_event);
 /* Appends a history event. A turn becomes a line such as "result 1; step 2 ship (FILE:41)". */

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "client/lib/answer.h"
+#include "programs/cli/code/turns.h"
 #include "programs/common/vocabulary/hints.h"
 #include "proto/reasons/legacy.h"
 #include "proto/value/value.h"
@@ -148,9 +149,11 @@ static bool wait_has_type(struct bytes wait, struct bytes type)
 
 /* An event of a type that the run listens for can still be buffered: a later decision consumes it,
  * which a new leader makes only after loading its rows. */
-static const char *buffered_reason(const struct pawl_answer *why, struct bytes type)
+static const char *buffered_reason(const struct pawl_answer *why, struct bytes type,
+                                   bool is_function)
 {
-    const char *reason = "until the workflow reaches a listen task that matches it";
+    const char *reason = is_function ? "until the function takes it"
+                                     : "until the workflow reaches a listen task that matches it";
     size_t size = 0;
     const void *data = why != NULL ? pawl_answer_msgpack(why, &size) : NULL;
     struct node_elements waits =
@@ -190,6 +193,7 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
         const void *data = pawl_answer_msgpack(answer, &size);
         const struct bytes list =
             value_map_part(bytes_of(data, size), BYTES_LITERAL("pendingEvents"));
+        const bool is_function = turns_are_listed(bytes_of(data, size));
         struct node_elements events = node_elements_of(list);
         while (node_element_next(&events, &event)) {
             if (!is_first_of_type(list, event))
@@ -197,7 +201,8 @@ void pending_events_print(struct session *session, const struct pawl_target *tar
             fputs("note: the event \"", file);
             const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
             text_print(file, type);
-            fprintf(file, "\" is buffered %s\n", buffered_reason(has_waits ? why : NULL, type));
+            fprintf(file, "\" is buffered %s\n",
+                    buffered_reason(has_waits ? why : NULL, type, is_function));
         }
     }
     pawl_answer_free(why);
