@@ -268,9 +268,7 @@ static enum exit_code ending_print(struct session *session, const struct pawl_ta
         code = failure_print(session, ending->error,
                              "pawl wf show and pawl wf history print the details", has_started);
     else if (ending->error == PAWL_E_WAITS_FOR_PERSON)
-        code = failure_print(
-            session, ending->error,
-            "pawl incident ls lists the cause; resolve it with pawl incident resolve", has_started);
+        code = failure_print(session, ending->error, NULL, has_started);
     else if (ending->error != PAWL_OK)
         return unheard_print(session, target, ending->error, has_started);
     if (ending->json != NULL) {
