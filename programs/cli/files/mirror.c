@@ -18,6 +18,7 @@
 #include "client/pawl_admin.h"
 #include "programs/cli/files/local.h"
 #include "programs/cli/files/setup.h"
+#include "proto/base/failpoint.h"
 #include "proto/text/file_id.h"
 #include "proto/text/files_credential.h"
 #include "proto/text/json.h"
@@ -176,6 +177,7 @@ static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size
     while ((count = sendfile(fd, source, NULL, CHUNK_BYTES)) > 0)
         if (walk->snapshot_fd >= 0)
             (void)futimens(walk->snapshot_fd, NULL);
+    FAILPOINT("backup-file-drafted");
     return draft_finish(walk, fd, count == 0, draft, target);
 }
 

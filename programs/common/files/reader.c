@@ -6,6 +6,7 @@
 
 #include "programs/common/files/settings.h"
 #include "programs/common/files/upkeep.h"
+#include "proto/base/failpoint.h"
 
 struct file_reader {
     struct file_store *store;
@@ -95,6 +96,8 @@ enum pawl_error file_reader_read(struct file_reader *reader, void *data, size_t 
     assert(capacity > 0);
     if (reader->is_corrupt)
         return corrupt(reader, diag);
+    if (reader->offset > left)
+        FAILPOINT("file-half-read");
 
     const enum pawl_error error =
         left == 0 ? PAWL_OK

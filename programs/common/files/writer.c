@@ -7,6 +7,7 @@
 
 #include "programs/common/files/settings.h"
 #include "programs/common/files/upkeep.h"
+#include "proto/base/failpoint.h"
 #include "runtime/clock.h"
 
 #define KEY_NOTE ".key"
@@ -205,6 +206,7 @@ enum pawl_error file_writer_write(struct file_writer *writer, struct bytes data,
         return PAWL_OK;
 
     TRY(draft_append(draft, data, diag));
+    FAILPOINT("file-partly-written");
     (void)gnutls_hash(writer->hash, data.data, data.size);
     if (!ends_stretch)
         return PAWL_OK;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "programs/common/resources/document.h"
+#include "proto/base/failpoint.h"
 
 enum { PAGE_RUNS = 200, CURSOR_BYTES = 128, RUN_BYTES = 40 };
 
@@ -99,6 +100,7 @@ static enum pawl_error runs_read(struct reading *reading, const char *query)
         if (error == PAWL_OK) {
             cursor_take(answer, "next", after);
             has_more = after[0] != '\0';
+            FAILPOINT("sweep-runs-listed");
             error = page_read(reading, value_of(answer));
         }
         pawl_answer_free(answer);
