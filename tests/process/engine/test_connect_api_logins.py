@@ -1,11 +1,14 @@
 """The logins of named services. The integration cases use the vendors' libraries."""
 import base64
+import ctypes
 import hashlib
 import hmac
 import itertools
 import json
+import struct
 import threading
 import urllib.parse
+from typing import Any
 
 import pytest
 from cryptography.hazmat.primitives import hashes
@@ -26,6 +29,21 @@ def form_of(asked):
 
 def decode(part):
     return base64.urlsafe_b64decode(part + '==')
+
+
+def backup_content(test: Any) -> bytes:
+    """Takes a backup, and returns its blocks without their compression."""
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    zstd, header, content = ctypes.CDLL('libzstd.so.1'), struct.Struct('<8xII8x'), b''
+
+    with open(test.path('backup'), 'rb') as backup:
+        while head := backup.read(header.size):
+            packed_size, size = header.unpack(head)
+            block = ctypes.create_string_buffer(size)
+            assert zstd.ZSTD_decompress(block, ctypes.c_size_t(size), backup.read(packed_size),
+                                        ctypes.c_size_t(packed_size)) == size
+            content += block.raw
+    return content
 
 
 class Issuer:
@@ -75,6 +93,11 @@ def case_each_login_is_cached_and_renewed(test):
             '/token', '/orders', '/orders', '/orders', '/token', '/orders'], name
         asked[name] = stub.of('/token')
     assert 'issued-token' not in shop.connector.log()
+
+    backup = backup_content(test)
+    assert b'Bearer ***' in backup, 'a search finds the results of steps'
+    assert b'issued-token' not in backup
+    assert SECRET.encode() not in backup
 
     assert form_of(asked['client'][0]) == {'grant_type': 'client_credentials', 'scope': 'a b'}
     assert asked['client'][0].headers['authorization'] == basic('shop', SECRET)
