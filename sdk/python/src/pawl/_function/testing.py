@@ -361,6 +361,11 @@ def replay_open_runs(client: Client, *functions: Function[Any, Any]) -> int:
     Raises WorkflowCodeError if the code does not repeat a history, or if none of the functions
     serves the version of a run that has started. Check the runs of `pawl.workflow` with `replay`.
     """
+    # The runs of `pawl.workflow` have no turns, so they would pass without being checked.
+    if not all(isinstance(each, Function) for each in functions):
+        raise TypeError("replay_open_runs takes only functions declared with pawl.function; check "
+                        "the runs of a pawl.workflow with pawl.testing.replay")
+
     served = {(each.name, version): each for each in functions for version in each._versions}
     count, problems = 0, []
     for name in dict.fromkeys(each.name for each in functions):
