@@ -197,6 +197,21 @@ def test_an_alternative_after_the_compensation_is_kept():
         assert names(box) == ["note", "hold", "free", "hold"]
 
 
+@pytest.mark.parametrize("wait", [go, lambda: asyncio.sleep(120)], ids=["signal", "timer"])
+def test_a_timeout_around_the_compensation_is_no_late_branch(wait):
+    async def flow(ctx, _):
+        try:
+            async with asyncio.timeout(60):
+                await hold(1)
+                await ctx.compensate()
+                await wait()
+        except TimeoutError:
+            return await hold(2)
+
+    with sandbox(flow) as box:
+        assert box.start("flow").result() == 2
+
+
 def test_an_error_that_escapes_after_finally_names_the_remedy():
     async def flow(ctx, _):
         try:

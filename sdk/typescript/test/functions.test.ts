@@ -235,6 +235,20 @@ describe('a branch that outlives the compensation', () => {
     expect(names().at(-1)).toBe(last);
   });
 
+  test('is not confused with a timeout around the compensation', async () => {
+    const { run } = await start(async (ctx) => {
+      async function attempt(): Promise<void> {
+        await hold(1);
+        await ctx.compensate();
+        await go();
+      }
+
+      await ctx.scope(attempt, { timeoutMs: DAY }).catch(() => null);
+      return hold(2);
+    });
+    expect(await run.result()).toBe(2);
+  });
+
   test('does not affect an alternative that follows the compensation', async () => {
     const { run, names } = await start(async (ctx) => {
       await Promise.all([refuse(), hold(1), ctx.sleep(1000)]).catch(() => ctx.compensate());

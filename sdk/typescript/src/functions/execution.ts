@@ -369,6 +369,7 @@ export class Execution {
     if (cancellation) {
       wait.reject(cancellation);
     } else {
+      wait.onEnd.push(this.lateWork.beginWait());
       register(wait);
       if (timer) this.#startTimer(wait, timer, () => wait.resolve(expired));
     }

@@ -30,6 +30,17 @@ export class LateWork {
     };
   }
 
+  /**
+   * Returns a function to call when the wait ends. A timeout from before a compensation can end a
+   * later wait, whose code is still not late.
+   */
+  beginWait(): () => void {
+    const generation = this.#generation;
+    return () => {
+      this.#generation = Math.max(this.#generation, generation);
+    };
+  }
+
   noteCompensation(): void {
     this.#compensations++;
     this.#first = undefined;

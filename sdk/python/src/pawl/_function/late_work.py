@@ -34,6 +34,18 @@ class LateWork:
 
         return bound
 
+    def begin_wait(self) -> Callable[[], None]:
+        """Return a function to call when the wait ends.
+
+        A timeout from before a compensation can end a later wait, whose code is still not late.
+        """
+        generation = self._generation
+
+        def end_wait() -> None:
+            self._generation = max(self._generation, generation)
+
+        return end_wait
+
     def note_compensation(self) -> None:
         self._compensations += 1
         self._first = None

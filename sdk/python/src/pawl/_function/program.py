@@ -394,8 +394,9 @@ class Program:
     ) -> Any:
         """Return the result of the future, or None after the timeout."""
         if timeout_ms is None:
-            return await future
-        stop = self._start_timer(timeout_ms, functools.partial(_resolve, future), source)
+            stop = self._late_work.begin_wait()
+        else:
+            stop = self._start_timer(timeout_ms, functools.partial(_resolve, future), source)
         try:
             return await future
         finally:
@@ -406,7 +407,14 @@ class Program:
     ) -> Callable[[], None]:
         until_ms = self.loop.now_ms + max(duration_ms, 0)
         resume = self._late_work.bind(action)
-        return self.operations.start_timer(until_ms, resume, source or caller())
+        stop_timer = self.operations.start_timer(until_ms, resume, source or caller())
+        end_wait = self._late_work.begin_wait()
+
+        def stop() -> None:
+            stop_timer()
+            end_wait()
+
+        return stop
 
     def report_unawaited(self, operation: Operation[Any]) -> None:
         self.loop.defects.append(f"{operation.source}: {operation.name} is not awaited; add await, "
