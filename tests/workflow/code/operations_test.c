@@ -156,6 +156,55 @@ static void a_cancelled_operation_gives_no_input(void **state)
     assert_string_equal(offered("w"), "result 5");
 }
 
+static void assert_only_listed(const char *id, struct bytes key)
+{
+    assert_json(driver_show(id, "[.unknownSteps[]? | [.items, .type, .interrupted, .key]]"),
+                text("[[[2],'work',true,'%s']]", arena_string(&driven.lasting, key)));
+}
+
+static void a_step_that_succeeds_after_its_cancel_is_listed(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, UNDOABLE ", 'retry': {}"), "");
+    fail_step("w", 2, outage);
+    driver_advance_ms(5000);
+    const struct bytes key = assigned("w", 2).handout.idempotency_key;
+
+    carry("w", 1, RESULT(1) COMMAND("'cancel', 'id': 2") WORK(3, ""));
+    complete("w", 2);
+    carry("w", 3, RESULT(3) RETURN(1));
+    assert_json(status_of("w"), "'completed'");
+    assert_only_listed("w", key);
+}
+
+static void a_cancelled_result_is_listed_until_it_is_compensated(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, UNDOABLE), "");
+    const struct bytes key = assigned("w", 2).handout.idempotency_key;
+    complete("w", 1);
+    complete("w", 2);
+    turn("w", RESULT(1) COMMAND("'cancel', 'id': 2") WORK(3, ""), "");
+    assert_only_listed("w", key);
+
+    carry("w", 3, RESULT(3) COMMAND("'compensate', 'id': 4"));
+    driver_complete();
+    assert_json(driver_show("w", "[.unknownSteps[]?]"), "[]");
+}
+
+static void a_return_lists_unconsumed_results_that_have_a_compensation(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, UNDOABLE) WORK(3, ""), "");
+    const struct bytes key = assigned("w", 2).handout.idempotency_key;
+    for (uint32_t id = 1; id <= 3; id++)
+        complete("w", id);
+
+    turn("w", RESULT(1) RETURN(1), "");
+    assert_json(status_of("w"), "'completed'");
+    assert_only_listed("w", key);
+}
+
 static void a_compensation_waits_until_an_earlier_error_is_consumed(void **state)
 {
     (void)state;
@@ -373,6 +422,9 @@ int main(void)
         FUNCTION_TEST(a_return_drains_steps_that_have_a_compensation),
         FUNCTION_TEST(a_failure_keeps_its_compensations_for_a_cancel),
         FUNCTION_TEST(a_cancelled_operation_gives_no_input),
+        FUNCTION_TEST(a_step_that_succeeds_after_its_cancel_is_listed),
+        FUNCTION_TEST(a_cancelled_result_is_listed_until_it_is_compensated),
+        FUNCTION_TEST(a_return_lists_unconsumed_results_that_have_a_compensation),
         FUNCTION_TEST(a_compensation_waits_until_an_earlier_error_is_consumed),
         FUNCTION_TEST(a_commit_discards_compensations),
         FUNCTION_TEST(a_cancel_drains_then_cleans_up_then_compensates),

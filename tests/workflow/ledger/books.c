@@ -1,9 +1,12 @@
 /* Records what workers do, and follows the lives of runs. */
 #include <assert.h>
+#include <stdio.h>
+#include <string.h>
 
 #include "proto/base/random.h"
 #include "proto/messages/remote_messages.h"
 #include "tests/workflow/ledger/entries.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
@@ -128,11 +131,46 @@ static void failure_check(const struct book_page *page)
         book_violation(page->books, "failed: an error has ended a safe run", error.instance);
 }
 
+/* A step whose outcome the function has received is a loser only if a drain has made it one. */
+static void outcome_follow(const struct book_page *page, struct bytes input)
+{
+    char item[24];
+    int64_t id = 0;
+    (void)value_integer(value_map_part(input, BYTES_LITERAL("id")), &id);
+    (void)snprintf(item, sizeof item, "[%lld]", (long long)id);
+
+    for (struct book_assignment *each = page->run->assignments; each != NULL; each = each->next) {
+        const char *key = arena_string(&page->books->scratch, each->entry->key);
+        if (!each->is_compensation && strstr(key, item) != NULL) {
+            each->entry->may_have_lost &= each->may_lose;
+            return;
+        }
+    }
+}
+
+static void turn_follow(const struct book_page *page, uint32_t number)
+{
+    struct changes rows = {.view = page->view, .arena = &page->books->scratch};
+    struct bytes turn, event;
+    const enum pawl_error error =
+        changes_get(&rows, TABLE_TAKEN, key_code_turn(rows.arena, page->run->id, number), &turn);
+    assert(error == PAWL_OK);
+
+    struct node_elements events = node_elements_of(value_map_part(turn, BYTES_LITERAL("events")));
+    while (node_element_next(&events, &event)) {
+        const struct bytes kind = value_map_string(event, BYTES_LITERAL("input"));
+        if (bytes_equal(kind, BYTES_LITERAL("result")) || bytes_equal(kind, BYTES_LITERAL("error")))
+            outcome_follow(page, event);
+    }
+}
+
 static void run_follow(const struct book_page *page, const struct journal_event *event)
 {
     struct book_run *run = page->run;
     run->is_given_up |= book_is_command(event, "give up");
     run->is_migrated |= book_is_command(event, "migrate");
+    if (event->kind == EV_TURN_ACCEPTED)
+        turn_follow(page, event->attempt);
     if (event->kind == EV_WORKFLOW_FAULTED) {
         failure_check(page);
         run->is_given_up = false;

@@ -190,7 +190,9 @@ static void completion_follow(const struct book_page *page, const struct journal
 {
     entry_describe(page, entry, event->task);
     const struct book_assignment *assignment = book_assignment_of(page->run, event->step);
-    entry->may_have_lost = assignment->may_lose;
+
+    /* A function can discard an outcome until one of its turns consumes it (books.c). */
+    entry->may_have_lost = assignment->may_lose || page->definition->is_code;
     entry->has_lost = assignment->loses;
     entry->is_recorded = entry->is_current = true;
     entry->is_doubtful &= event->kind == EV_STEP_FAILED;

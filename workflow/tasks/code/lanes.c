@@ -5,11 +5,13 @@
 #include "proto/base/array.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/unknown.h"
 #include "workflow/tasks/code/tasks.h"
 
 enum {
@@ -72,6 +74,52 @@ void code_operation_remove(struct code_row *code, struct code_operation *operati
     memmove(operation, operation + 1, behind * sizeof *operation);
 }
 
+/* Lists a completed step whose result the function will never receive, as a drain lists the loser
+ * of a race. The step leaves the list when it is compensated or settled. */
+static enum pawl_error unseen_result_list(struct decide *decide, struct run *run,
+                                          struct code_operation *operation)
+{
+    const bool is_completed_step =
+        operation->state == OPERATION_COMPLETED && operation->task >= CODE_STEP;
+    if (!is_completed_step || run->reliving != NULL) /* the original of a fork lists its own keys */
+        return PAWL_OK;
+
+    /* The lane has ended, but these frames are enough to identify its work. */
+    struct task_frame frames[] = {
+        run->tokens->frames[0],
+        {.task = CODE_FUNCTION, .round = operation->id, .item_offset = operation->id},
+        {.task = operation->task}};
+    struct token lane = {.frames = frames, .frame_count = sizeof frames / sizeof *frames};
+    const struct pending_undo *pending;
+    struct undo_row undo;
+    TRY(code_describe(run->definition, operation, decide->arena));
+    TRY(wf_undo_of_work(decide, run, &lane, &undo, &pending));
+    if (pending == NULL || pending->is_unknown)
+        return PAWL_OK;
+
+    uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
+    if (item == NULL)
+        return PAWL_E_NO_MEMORY;
+    *item = operation->id;
+
+    struct unknown_step step = {.task = undo.pointer,
+                                .type = operation->own_task->call_type,
+                                .items = {item, 1},
+                                .is_interrupted = true};
+    TRY(wf_undo_work_key(decide, run, &undo, &step.key));
+    step.covered_by = step.key;
+    return wf_unknown_add(decide, run, &step);
+}
+
+/* Removes an operation that has no lane, without giving the function an input. */
+static enum pawl_error operation_discard(struct decide *decide, struct run *run,
+                                         struct code_operation *operation)
+{
+    TRY(unseen_result_list(decide, run, operation));
+    code_operation_remove(run_code(&run->row), operation);
+    return PAWL_OK;
+}
+
 /* ---- lanes ---- */
 
 /* Appends a token that has only the frames of the workflow and the function. */
@@ -126,12 +174,12 @@ enum pawl_error code_lane_finish(struct decide *decide, struct run *run, struct 
 
     wf_token_wait(token, TOKEN_JOINED);
     token->row.joined_us = decide->context->now_us;
-    if (operation->state == OPERATION_CANCELLED) {
-        code_operation_remove(code, operation);
-        return PAWL_OK;
-    }
 
+    const bool is_cancelled = operation->state == OPERATION_CANCELLED;
     operation->state = (uint8_t)state;
+    if (is_cancelled)
+        return operation_discard(decide, run, operation);
+
     operation->outcome = outcome;
     operation->ended_us = decide->context->now_us;
     if (state == OPERATION_FAILED)
@@ -201,6 +249,11 @@ enum pawl_error code_lanes_sweep(struct decide *decide, struct run *run)
         else
             at = &token->next;
     }
+
+    /* A return consumes no further result, and its drain lists only the steps that still run. */
+    struct code_operation *operations = code->operations.elements;
+    for (size_t i = 0; code->ending == ENDING_RETURN && i < code->operations.count; i++)
+        TRY(unseen_result_list(decide, run, &operations[i]));
     return PAWL_OK;
 }
 
@@ -411,10 +464,8 @@ enum pawl_error code_operation_cancel(struct decide *decide, struct run *run, ui
         return may_be_queued ? queued_cancel(decide, &code->queue, id) : PAWL_OK;
     }
 
-    if (!operation_has_lane(operation)) {
-        code_operation_remove(code, operation);
-        return PAWL_OK;
-    }
+    if (!operation_has_lane(operation))
+        return operation_discard(decide, run, operation);
 
     /* It ends now, so that a later command of the turn can have its lane. One that this turn has
      * opened has done nothing yet. */
