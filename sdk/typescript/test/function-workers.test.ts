@@ -164,6 +164,10 @@ test('an edit needs no version, and the replay check tells which edits are safe'
   expect(await finish('n1')).toBe(102);
   await second.stop();
 
+  const alone = workflow('edited', '2.0.0', (ctx, n: number) => double(n));
+  await expect(replayOpenRuns(client, alone)).rejects.toThrow('no function serves edited 1.0.0');
+  expect(await replayOpenRuns(client, alone, appended)).toBe(2);
+
   const next = declare('2.0.0', (ctx, n) => (ctx.version === '1.0.0' ? n : -n));
   expect(await replayOpenRuns(client, next)).toBe(2);
   await serve(space, { workflows: [next], steps: [double] });

@@ -22,8 +22,8 @@ async function turnsOf(client: BaseClient, workflowId: string, run: string): Pro
 
 /**
  * Replays every open run of these functions, without running a step, and returns their number.
- * Rejects with a `WorkflowCodeError` that names the first run whose history differs. Warns about
- * runs of a version that none of the functions serves.
+ * Rejects with a `WorkflowCodeError` that names the first run whose history differs, or whose
+ * version none of the functions serves.
  */
 export async function replayOpenRuns(
   client: BaseClient,
@@ -38,9 +38,10 @@ export async function replayOpenRuns(
         each['~function'].versions.some((own) => typeOf(each.name, own) === typeOf(name, version)),
       );
       if (!workflow) {
-        const advice = 'declare also, or keep the older function';
-        warnings.add(`${name} ${version}`, `it has open runs, which were not checked; ${advice}`);
-        continue;
+        throw new WorkflowCodeError(
+          `workflow ${workflowId}: no function serves ${name} ${version}; list that version in ` +
+            '`also`, or keep its function',
+        );
       }
 
       const turns = await turnsOf(client, workflowId, run);
