@@ -10,6 +10,7 @@ import pytest
 import first_tier
 from cluster import ROOT, Test
 from namespaces import private_network
+from sharing import SharedServers
 from shipped import is_sanitized
 
 DEFAULT_SEED = 1
@@ -48,7 +49,15 @@ def pytest_collection_modifyitems(items):
             item.add_marker('sanitized')
         if item.nodeid.startswith(first_tier.CASES) or item.get_closest_marker('quick'):
             item.add_marker('first')
-    items.sort(key=lambda item: item.get_closest_marker('slow') is None)
+    items.sort(key=_start_order)
+
+
+def _start_order(item):
+    """Slow cases start first. Those that share servers are adjacent, so the servers start once."""
+    is_shared = item.get_closest_marker('shared') is not None
+    if item.get_closest_marker('slow'):
+        return 1 if is_shared else 0
+    return 2 if is_shared else 3
 
 
 @pytest.hookimpl(optionalhook=True)
@@ -109,26 +118,33 @@ def _cost(request):
     request.node.user_properties.append(('cost', f'{elapsed:.1f} s, {sum(cpu):.1f} s CPU'))
 
 
+@pytest.fixture(scope='session')
+def shared_servers():
+    servers = SharedServers()
+    yield servers
+    servers.stop()
+
+
 @pytest.fixture
-def test(request):
+def test(request, shared_servers):
     """One case: a temporary directory, a private network, and the processes started in them."""
     case = Test(_options(request), re.sub(r'\W+', '_', request.node.name.removeprefix('case_')))
     if request.node.get_closest_marker('integration'):
         network = contextlib.nullcontext(False)
     elif request.node.get_closest_marker('shared'):
-        servers = request.getfixturevalue('shared_servers')
-        network, case.is_shared = servers.serving(case), True
+        network = shared_servers.serving(case)
     else:
+        shared_servers.stop()  # even idle servers take CPU time
         network = private_network()
 
     with network as case.is_isolated:
         yield case
         case.close()
 
-    findings = case.sanitizer_reports()
+    findings = case.sanitizer_reports() + shared_servers.exits()
     has_failed = any(report.failed for report in request.node.stash.get(REPORTS, []))
-    if case.is_shared and (findings or has_failed):
-        servers.stop()  # so that one failure causes no others
+    if findings or has_failed:
+        shared_servers.stop()  # so that one failure causes no others
     if findings:
         pytest.fail('\n'.join(findings), pytrace=False)
     if not has_failed and not request.config.option.keep:

@@ -17,7 +17,7 @@ DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No'
 
 def _released_sdk(test, monkeypatch, tree, language):
     commands = {
-        'python': [sys.executable, '-B', f'{tree}/tests/sdk/drivers/python/driver.py'],
+        'python': [sys.executable, f'{tree}/tests/sdk/drivers/python/driver.py'],
         'typescript': ['node', f'{tree}/tests/sdk/drivers/typescript/driver.mjs'],
         'go': [f'{tree}/{GO_DRIVER}'],
         'java': ['java', *JVM_QUICK_START, '-jar', f'{tree}/{JAVA_DRIVER}'],

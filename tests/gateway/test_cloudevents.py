@@ -4,8 +4,9 @@ import json
 import os
 import subprocess
 
+import pytest
 from cluster import DEADLINE_S, ROOT
-from serving import SHOP, check_problem, open_shop, read_response, send, start
+from serving import check_problem, open_shop, read_response, send, start
 
 SDKS = os.path.join(ROOT, 'build', 'tools', 'cloudevents')
 SENDERS = os.path.join(os.path.dirname(__file__), 'cloudevents')
@@ -26,18 +27,19 @@ EVENTS = [{'type': 'ping', 'source': '/till', **event} for event in (
 
 def open_collector(test):
     gateway = open_shop(test)
-    test.pawl_ok('def', 'deploy', '-', stdin=COLLECT)
+    test.deploy(COLLECT)
     return gateway
 
 
 def collected(gateway, signal):
     """Returns the events that a workflow receives while `signal(path)` runs."""
-    run = f'{SHOP}/runs/{start(gateway, "collect").response().json["run"]}'
+    run = f'{gateway.shop}/runs/{start(gateway, "collect").response().json["run"]}'
     signal(f'{run}/signals')
     gateway.post(f'{run}/signals', {'type': 'end'})
     return gateway.get(f'{run}/result', headers={'Prefer': 'wait=60'}).json['output']
 
 
+@pytest.mark.shared
 def test_the_official_sdks_work_with_their_defaults(test):
     assert os.path.exists(f'{SDKS}/installed'), 'run scripts/install --tests'
     gateway = open_collector(test)
@@ -56,6 +58,7 @@ def test_the_official_sdks_work_with_their_defaults(test):
                 assert received.items() >= sent.items(), (program, words, mode)
 
 
+@pytest.mark.shared
 def test_binary_mode(test):
     gateway = open_collector(test)
     form = {'Content-Type': 'application/x-www-form-urlencoded'}
@@ -91,13 +94,16 @@ def test_binary_mode(test):
             ({'Content-Type': 'application/json; charset=utf-8'}, b'"a', 'line 1'),
             ({'Content-Type': 'application/json; charset=utf-8'}, b'[1', 'line 1'),
             ({'Content-Type': 'application/json; charset=utf-8'}, b'{"a"', 'line 1')):
-        check_problem(gateway.post(f'{SHOP}/events', body=body, headers={**required, **headers}),
+        check_problem(gateway.post(f'{gateway.shop}/events', body=body,
+                                   headers={**required, **headers}),
                       400, 'INVALID', detail)
     check_problem(read_response(send(
-        gateway, f'POST {SHOP}/events HTTP/1.1', 'Host: localhost', 'ce-type: a', 'CE-Type: b',
+        gateway, f'POST {gateway.shop}/events HTTP/1.1', 'Host: localhost',
+        'ce-type: a', 'CE-Type: b',
         f'Authorization: Bearer {gateway.token}')), 400, 'INVALID', 'CE-Type is repeated')
 
 
+@pytest.mark.shared
 def test_untyped_json_beyond_a_limit_is_stored_in_base64(test):
     gateway = open_collector(test)
     nested = [b'[' * depth + b']' * depth for depth in (50, 64, 65, 5000)]
@@ -116,10 +122,11 @@ def test_untyped_json_beyond_a_limit_is_stored_in_base64(test):
     assert [base64.b64decode(event['data_base64']) for event in others] == bodies[1:]
     for body, headers in ((nested[2], {'Content-Type': 'application/json'}),
                           (b'[' + b'0.1,' * 70_000 + b'0]', {})):
-        check_problem(gateway.post(f'{SHOP}/events', body=body,
+        check_problem(gateway.post(f'{gateway.shop}/events', body=body,
                                    headers={'ce-type': 'ping', **headers}), 413, 'LIMIT')
 
 
+@pytest.mark.shared
 def test_a_retry_of_what_release_0_2_0_read_differently_is_replayed(test):
     """Each first request is the structured form of that release's reading."""
     gateway = open_collector(test)
@@ -128,7 +135,7 @@ def test_a_retry_of_what_release_0_2_0_read_differently_is_replayed(test):
              ({'ce-subject': '"a%20b"'}, None, {'subject': '"a b"'}))
 
     def signal(signals):
-        for path in (signals, f'{SHOP}/events'):
+        for path in (signals, f'{gateway.shop}/events'):
             for number, (headers, body, reading) in enumerate(cases):
                 key = {'Idempotency-Key': f'"k{number}"' if number else 'k'}
                 kind = 'ping' if path == signals else 'other'

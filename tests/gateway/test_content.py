@@ -7,7 +7,7 @@ import pytest
 
 from cluster import SUPPORT
 from contract import Api
-from gateway import Gateway
+from gateway import use_gateway
 
 HEAD = "document: { dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0' }\n"
 ECHO = HEAD % 'echo' + '''do:
@@ -18,8 +18,8 @@ FORM = {'Content-Type': 'application/x-www-form-urlencoded'}
 
 @pytest.fixture
 def api(test):
-    test.cluster(1).form()
-    return Api(Gateway(test).start())
+    test.use_node()
+    return Api(use_gateway(test))
 
 
 def test_deploying(api):
@@ -54,6 +54,7 @@ def test_deploying(api):
     assert [each['name'] for each in api.listDefinitions(namespace='-')['definitions']] == ['json']
 
 
+@pytest.mark.shared
 def test_cloudevents(api):
     api.deploy(ECHO)
 
@@ -110,6 +111,7 @@ def test_a_credential_lifetime_cannot_overflow(api):
     assert api.whoami(token=century['token'])['expiresAt'] > '2100'
 
 
+@pytest.mark.shared
 def test_timed_keys_give_ids_in_time_order(api):
     api.deploy(ECHO)
 

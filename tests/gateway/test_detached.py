@@ -2,6 +2,7 @@
 import json
 import uuid
 
+import pytest
 from cluster import wait_until
 from contract import Api
 from http_worker import Worker
@@ -12,7 +13,8 @@ UNDO = {'compensate': {'call': 'file.drop'}, 'compensateOn': ['completed', 'unkn
 
 
 def deploy(api, name, *tasks, version='1.0.0'):
-    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version}
+    document = {'dsl': '1.0.3', 'namespace': api.gateway.test.shop, 'name': name,
+                'version': version}
     api.deploy(json.dumps({'document': document, 'do': list(tasks)}))
 
 
@@ -30,14 +32,14 @@ def rejection(api, key, status, value=1):
 
 def completing(test, api, worker):
     deploy(api, 'one', {'scan': SCAN})
-    test.pawl_ok('limit', 'set', 'file.scan', 'running=1', namespace='shop')
+    test.pawl_ok('limit', 'set', 'file.scan', 'running=1', namespace=test.shop)
     api.start('one', 'first')
     step = worker.take()
     key = step['idempotencyKey']
     assert [worker.report(step, outcome='detached') for _ in range(2)] == ['OK', 'OK']
     assert worker.report(step, output=1) == 'STALE'
     assert api.getWorkflow(workflowId='first')['steps'][0]['state'] == 'detached'
-    assert key in test.pawl_ok('wf', 'why', 'first', namespace='shop').out
+    assert key in test.pawl_ok('wf', 'why', 'first', namespace=test.shop).out
 
     # The slot and the limit are free. This outcome overtakes the worker's report.
     api.start('one', 'second')
@@ -46,13 +48,14 @@ def completing(test, api, worker):
     assert worker.report(early, output=3) == 'STALE'
     assert worker.report(early, outcome='detached') == 'OK'
     assert output(api, 'second') == 2
-    test.pawl_ok('limit', 'rm', 'file.scan', namespace='shop')
+    test.pawl_ok('limit', 'rm', 'file.scan', namespace=test.shop)
 
     for name, can in (('other', 'serve:mail.*,control,signal'), ('scanner', 'serve:file.*')):
         path = test.path(name)
-        test.pawl_ok('auth', 'create', name, '--can', can, '--out', path, namespace='shop')
+        test.pawl_ok('auth', 'create', test.credential_name(name), '--can', can, '--out', path,
+                     namespace=test.shop)
         done = test.pawl('--connection', path, 'step', 'complete', key, '--result', '{"a":1,"b":2}',
-                         namespace='shop')
+                         namespace=test.shop)
         assert (done.code == 0) == (name == 'scanner'), done
         assert ('serve:file.scan' in done.err) == (name == 'other'), done
     assert output(api, 'first') == {'a': 1, 'b': 2}
@@ -88,9 +91,9 @@ def failing(test, api, worker):
     words = ('step', 'fail', worker.detach(), '--reason', 'a virus', '--type', 'urn:virus',
              '--final', '--request', uuid.uuid4())
     for _ in range(2):
-        assert 'recorded the outcome' in test.pawl_ok(*words, namespace='shop').out
+        assert 'recorded the outcome' in test.pawl_ok(*words, namespace=test.shop).out
     assert api.getWorkflow(workflowId='final')['status'] == 'faulted'
-    error = test.pawl('wf', 'result', 'final', '-o', 'json', namespace='shop').json
+    error = test.pawl('wf', 'result', 'final', '-o', 'json', namespace=test.shop).json
     assert (error['type'], error['detail']) == ('urn:virus', 'a virus')
 
 
@@ -103,8 +106,8 @@ def stating_effects(test, api, worker):
     api.start('one', 'stated')
     words = ('step', 'fail', worker.detach(), '--type', 'validation', '--retryable')
     for wrong in (['--final'], ['--effect', 'done'], ['--effect', 'maybe']):
-        assert test.pawl(*words, *wrong, namespace='shop').code != 0
-    test.pawl_ok(*words, '--effect', 'unknown', namespace='shop')
+        assert test.pawl(*words, *wrong, namespace=test.shop).code != 0
+    test.pawl_ok(*words, '--effect', 'unknown', namespace=test.shop)
     assert failure('stated') == ('unknown', True, False)
 
     # Released SDKs send `retryable: true` with a declined card, which must not be retried.
@@ -165,6 +168,7 @@ def repairing(api, worker):
     assert (output(api, 'copy'), output(api, 'two')) == (5, 6)
 
 
+@pytest.mark.shared
 def test_detached_steps(test):
     api = Api(open_shop(test))
     worker = Worker(api, 'file.scan')

@@ -2,8 +2,9 @@
 import uuid
 from typing import Any
 
+import pytest
 from cluster import wait_until
-from gateway import Gateway
+from gateway import use_gateway
 
 PAGE = """
 document: {dsl: 1.0.3, namespace: default, name: page, version: 1.0.0}
@@ -21,10 +22,11 @@ do:
 """
 
 
+@pytest.mark.shared
 def test_the_resolved_count_is_the_number_of_items_that_continue(test: Any) -> None:
-    test.cluster(1).form()
-    gateway = Gateway(test).start()
-    test.pawl_ok('def', 'deploy', '-', stdin=PAGE)
+    test.use_node()
+    gateway = use_gateway(test)
+    test.deploy(PAGE)
     test.pawl_ok('wf', 'start', 'page', '--id', 'p')
 
     def incident(*words: str) -> Any:
@@ -43,7 +45,7 @@ def test_the_resolved_count_is_the_number_of_items_that_continue(test: Any) -> N
     assert test.pawl_ok('incident', *retry).out.startswith('0 resolved, 0 rejected, 3 left open')
     assert open_numbers() == [4, 5, 6]
 
-    skipped = gateway.post(f'/v1/namespaces/default/incidents/{cause}/resolve',
+    skipped = gateway.post(f'/v1/namespaces/{test.namespace}/incidents/{cause}/resolve',
                            {'resolution': 'skip', 'output': 7}, headers={'Idempotency-Key': 'k'})
     assert (skipped.json['resolved'], open_numbers()) == (3, [])
     assert test.pawl_ok('wf', 'result', 'p').out == '[7,7,7]\n'

@@ -3,6 +3,7 @@ import json
 import re
 import socket
 
+import pytest
 from cluster import wait_until
 from gateway import Gateway, token_of
 from serving import SHOP, check_problem, is_closed, open_shop, read_response, send, start
@@ -12,24 +13,26 @@ JSON = {'Content-Type': 'application/json'}
 LIVE = ('GET /livez HTTP/1.1', 'Host: localhost')
 
 
+@pytest.mark.shared
 def test_sizes(test):
     gateway = open_shop(test)
+    shop = gateway.shop
     call = {'method': 'GET', 'path': 'workflows/absent/result'}
-    for path, value, limit, status in ((f'{SHOP}/workflows', {'definition': 'echo'}, 8 * MIB, 201),
-                                       (f'{SHOP}/calls', {'calls': [call]}, 8 * MIB, 200),
+    for path, value, limit, status in ((f'{shop}/workflows', {'definition': 'echo'}, 8 * MIB, 201),
+                                       (f'{shop}/calls', {'calls': [call]}, 8 * MIB, 200),
                                        ('/v1/login', {'token': gateway.token}, 16 * KIB, 204)):
         body = json.dumps(value).encode().ljust(limit)
         # http.client sends an iterator in chunks.
         for framed in (bytes, lambda data: iter([data[:100], data[100:]])):
             assert gateway.post(path, body=framed(body), headers=JSON).status == status
             check_problem(gateway.post(path, body=framed(body + b' '), headers=JSON), 413, 'LIMIT')
-    declared = send(gateway, f'POST {SHOP}/workflows HTTP/1.1', 'Host: localhost',
+    declared = send(gateway, f'POST {shop}/workflows HTTP/1.1', 'Host: localhost',
                     f'Content-Length: {8 * MIB + 1}')
     check_problem(read_response(declared), 413, 'LIMIT')
 
     def nested(depth):
         body = '{"unknown": ' + '[' * (depth - 1) + ']' * (depth - 1) + '}'
-        return gateway.post(f'{SHOP}/workflows', body=body, headers=JSON)
+        return gateway.post(f'{shop}/workflows', body=body, headers=JSON)
     check_problem(nested(128), 400, 'INVALID', 'unknown')
     check_problem(nested(129), 413, 'LIMIT')
 
@@ -49,23 +52,23 @@ def test_sizes(test):
         check_problem(read_response(repeated), 400, 'INVALID', 'repeated')
 
     def start_status(key, workflow_id):
-        return gateway.post(f'{SHOP}/workflows', {'definition': 'echo', 'workflowId': workflow_id},
+        return gateway.post(f'{shop}/workflows', {'definition': 'echo', 'workflowId': workflow_id},
                             headers={'Idempotency-Key': key}).status
     assert [start_status('k' * size, 'w') for size in (0, 1, 255, 256)] == [400, 201, 201, 400]
     assert [start_status('id', 'w' * size) for size in (0, 129, 128)] == [400, 400, 201]
 
     for asked, applied in ((None, None), (299, 'wait=299'), (300, 'wait=300'), (301, 'wait=300')):
-        result = gateway.get(f'{SHOP}/workflows/w/result',
+        result = gateway.get(f'{shop}/workflows/w/result',
                              headers={'Prefer': f'wait={asked}'} if asked else {})
         assert (result.status, result.headers['Preference-Applied']) == (200, applied)
 
     for _ in range(51):
         start(gateway, 'await').response()
     for query, count in (('', 50), ('&limit=1', 1), ('&limit=1000', 51)):
-        page = gateway.get(f'{SHOP}/workflows?definition=await{query}').json
+        page = gateway.get(f'{shop}/workflows?definition=await{query}').json
         assert (len(page['workflows']), page['next'] is None) == (count, count == 51)
     for limit in (0, 1001):
-        check_problem(gateway.get(f'{SHOP}/workflows?limit={limit}'), 400, 'INVALID', 'limit')
+        check_problem(gateway.get(f'{shop}/workflows?limit={limit}'), 400, 'INVALID', 'limit')
 
 
 def test_each_timeout_applies_to_its_own_stage(test):

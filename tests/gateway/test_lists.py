@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from cluster import wait_until
 from contract import Api
-from gateway import Gateway
+from gateway import use_gateway
 
 HEAD = "document: {dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0'}\n"
 BRANCHES = """
@@ -33,8 +33,8 @@ SHIP, REST = '/do/1/both/fork/branches/1/ship', '/do/1/both/fork/branches/2/rest
 
 @pytest.fixture
 def api(test: Any) -> Api:
-    test.cluster(1).form()
-    return Api(Gateway(test).start())
+    test.use_node()
+    return Api(use_gateway(test))
 
 
 def records(api: Api, operation: str) -> list[tuple[object, ...]]:
@@ -45,6 +45,7 @@ def records(api: Api, operation: str) -> list[tuple[object, ...]]:
     ]
 
 
+@pytest.mark.shared
 def test_details_agree_with_the_search_by_task(api: Api) -> None:
     api.deploy(HEAD + BRANCHES)
     for name in ('a', 'b', 'stopped'):
@@ -71,6 +72,7 @@ def test_details_agree_with_the_search_by_task(api: Api) -> None:
     assert 'tasks' not in api.countWorkflows() | api.listWorkflows()['workflows'][0]
 
 
+@pytest.mark.shared
 def test_a_batch_by_run_id_spares_other_runs_of_the_workflow(api: Api) -> None:
     api.deploy(HEAD + BRANCHES)
     first, second = (api.start('order', 'same', {'problem': 'x'}) for _ in range(2))

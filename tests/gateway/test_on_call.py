@@ -7,7 +7,7 @@ import shlex
 import pytest
 from cluster import wait_until
 from contract import Api
-from gateway import Gateway
+from gateway import use_gateway
 from http_worker import Worker
 
 SIZES = pytest.mark.parametrize('size', [6, pytest.param(5000, marks=pytest.mark.integration)])
@@ -33,8 +33,8 @@ def failure(status, title, effect='none'):
 
 class Shop:
     def __init__(self, test):
-        test.cluster(1, worker_lease='10m').form()
-        self.test, self.api = test, Api(Gateway(test).start())
+        test.use_node(worker_lease='10m')
+        self.test, self.api = test, Api(use_gateway(test))
         self.worker = Worker(self.api, 'charge', 'refund')
         self.balances, self.keys, self.command_count = {}, {}, 0
         self.orders, self.some = {}, set()
@@ -46,7 +46,7 @@ class Shop:
         self.api.deploy(source.replace('VERSION', '1.1.0'))
         for order, total in self.orders.items():
             start = {'definition': 'order', 'workflowId': order, 'input': {'n': total // 10}}
-            assert self.api.gateway.post('/v1/namespaces/shop/workflows', start).status == 201
+            assert self.api.gateway.post(f'{self.api.gateway.shop}/workflows', start).status == 201
 
     def book(self, step):
         """The bank ignores idempotency keys, so that a repeated step shows in its balances."""
@@ -72,7 +72,7 @@ class Shop:
             remaining -= len(steps)
 
     def run(self, line, code=0):
-        outcome = self.test.pawl(*shlex.split(line), namespace='shop', deadline_s=300)
+        outcome = self.test.pawl(*shlex.split(line), namespace=self.test.shop, deadline_s=300)
         assert outcome.code == code, outcome
         return outcome.out + (outcome.err if code else '')
 
@@ -82,7 +82,8 @@ class Shop:
         return self.run(line)
 
     def correct(self, source):
-        path = self.test.write('order.yaml', source.replace('VERSION', '1.1.1'))
+        source = self.test.localized(source).replace('VERSION', '1.1.1')
+        path = self.test.write('order.yaml', source)
         self.operator(f'def deploy {path}')
 
     def found(self, query):
@@ -103,6 +104,7 @@ def shop(test):
 
 
 @SIZES
+@pytest.mark.shared
 def test_an_outage_hides_some_declined_cards(shop, size):
     shop.open(ORDER, size)
     shop.serve(lambda step: failure(402, 'declined') if step['workflowId'] in shop.some
@@ -123,6 +125,7 @@ def test_an_outage_hides_some_declined_cards(shop, size):
 
 @pytest.mark.parametrize('ending', ['cancel', 'terminate'])
 @SIZES
+@pytest.mark.shared
 def test_only_the_bank_knows_which_charges_happened(shop, ending, size):
     shop.open(SAGA.replace('$output.paid', '.total'), size)
     shop.serve(shop.lose_answer)
@@ -149,6 +152,7 @@ do:
 
 
 @SIZES
+@pytest.mark.shared
 def test_only_the_bank_knows_which_refunds_happened(shop, size):
     shop.open(SAGA, size)
     shop.serve(shop.book)
@@ -168,6 +172,7 @@ def test_only_the_bank_knows_which_refunds_happened(shop, size):
     assert shop.found('status = cancelled') == set(shop.orders)
 
 
+@pytest.mark.shared
 def test_the_keys_of_a_parent_settle_its_children(shop):
     child = ORDER.replace('name: order', 'name: payment').replace('- ship: {wait: P1D}', '')
     shop.api.deploy(child.replace('VERSION', '1.0.0'))
@@ -195,6 +200,7 @@ def test_the_keys_of_a_parent_settle_its_children(shop):
     wait_until('all runs', lambda: len(shop.found('status = completed')) == 12)
 
 
+@pytest.mark.shared
 def test_the_commands_that_why_prints_repair_a_try_and_a_refund(shop):
     def follow(start):
         [line] = [each for each in shop.run('wf why o1').splitlines() if start in each]
@@ -225,6 +231,7 @@ do:
     assert (shop.found('status = completed'), shop.worker.poll()) == ({'o1'}, [])
 
 
+@pytest.mark.shared
 def test_mistakes_in_a_command_are_reported_as_json(shop):
     missing = shop.test.path('missing.txt')
     for line, code in ((f'batch retry --keys {missing} -o json', 1),
@@ -235,6 +242,7 @@ def test_mistakes_in_a_command_are_reported_as_json(shop):
 
 
 @SIZES
+@pytest.mark.shared
 def test_a_bad_expression(shop, size):
     shop.open(ORDER.replace('.n * 10', '.n | ascii_downcase'), size)
     shop.correct(ORDER)
@@ -245,6 +253,7 @@ def test_a_bad_expression(shop, size):
 
 
 @SIZES
+@pytest.mark.shared
 def test_a_bad_argument(shop, size):
     shop.api.deploy(ORDER.replace('VERSION', '1.0.0'))
     shop.open(ORDER.replace('amount', 'amuont'), size)
@@ -260,6 +269,7 @@ def test_a_bad_argument(shop, size):
 
 
 @SIZES
+@pytest.mark.shared
 def test_bad_compensation_arguments(shop, size):
     shop.open(SAGA.replace("amount: '${ $output", "amuont: '${ $output"), size)
     shop.serve(shop.book)
@@ -275,6 +285,7 @@ def test_bad_compensation_arguments(shop, size):
     assert shop.balances == dict.fromkeys(shop.orders, 0)
 
 
+@pytest.mark.shared
 def test_an_evaluation_covers_all_pages_and_changes_nothing(shop):
     shop.open(ORDER)
     shop.serve(lambda _: failure(503, 'down'))
@@ -291,6 +302,7 @@ def test_an_evaluation_covers_all_pages_and_changes_nothing(shop):
     assert shop.api.listBatches()['batches'] == shop.worker.poll() == []
 
 
+@pytest.mark.shared
 def test_a_list_reaches_only_what_it_names(shop):
     shop.open(ORDER)
     shop.serve(shop.lose_answer)
@@ -320,6 +332,7 @@ def test_a_list_reaches_only_what_it_names(shop):
     assert (problem['reason'], problem['values']) == ('batch-settling', other)
 
 
+@pytest.mark.shared
 def test_rejections_have_stable_reasons(shop):
     shop.open(ORDER)
     assert json.loads(shop.run('-o json wf fork o1 --from ship', 4))['reason'] == 'step-not-reached'

@@ -1,10 +1,10 @@
 """The CLI and the HTTP API name, discard and keep the work that a run owes."""
 from typing import Any
 
+import pytest
 from cluster import wait_until
-from gateway import Gateway
+from gateway import use_gateway
 
-BASE = '/v1/namespaces/default'
 ACCOUNT = """
 document: {dsl: 1.0.3, namespace: default, name: account, version: 1.0.0}
 use: {functions: {reserve: {set: {seat: 1}}}}
@@ -17,9 +17,13 @@ do:
 """
 
 
+def base(test: Any) -> str:
+    return f'/v1/namespaces/{test.namespace}'
+
+
 def check_replacements(test: Any, gateway: Any) -> None:
     def fail() -> str:
-        return str(gateway.post(f'{BASE}/workflows/a/skip', {}).json['run'])
+        return str(gateway.post(f'{base(test)}/workflows/a/skip', {}).json['run'])
 
     signal = 'wf', 'signal', 'a', 'deposited', '--start', 'account'
     assert test.pawl_ok(*signal).err == ''
@@ -37,15 +41,16 @@ def check_skipped_request(test: Any, gateway: Any) -> None:
     test.pawl_ok('wf', 'start', 'account', '--id', 'b')
     waiter = test.spawn('waiter', test.words('wf', 'signal', 'b', 'asked', '--reply'))
     skip = 'wf', 'skip', 'b', '--signals', 'asked'
-    wait_until('the signal', lambda: 'pendingEvents' in gateway.get(f'{BASE}/workflows/b').json)
+    wait_until('the signal',
+               lambda: 'pendingEvents' in gateway.get(f'{base(test)}/workflows/b').json)
     assert 'takes no task' in test.pawl(*skip, '--task', 'rest').err
     assert test.pawl('wf', 'skip', 'b', '--signals', '').code != 0
-    skipped = gateway.post(f'{BASE}/workflows/b/skip', {'signals': 'asked'}).json
+    skipped = gateway.post(f'{base(test)}/workflows/b/skip', {'signals': 'asked'}).json
     assert (skipped['status'], skipped['discardedSignals']) == ('running', 1)
     assert waiter.wait() != 0
     assert 'an operator has discarded it' in waiter.log()
     for _ in range(256):
-        gateway.post(f'{BASE}/workflows/b/signals', {'type': 'asked'})
+        gateway.post(f'{base(test)}/workflows/b/signals', {'type': 'asked'})
     assert 'pawl wf skip ID --signals TYPE' in test.pawl('wf', 'signal', 'b', 'deposited').err
     assert test.pawl_ok(*skip).out == 'b is running\n256 unconsumed signals are discarded\n'
 
@@ -53,17 +58,19 @@ def check_skipped_request(test: Any, gateway: Any) -> None:
 def check_rules(test: Any, gateway: Any) -> None:
     for period, milliseconds in (('2d', 172_800_000), ('forever', None)):
         rule = {'keepMs': 10_000, 'keepFailedMs': milliseconds}
-        gateway.put(f'{BASE}/retention', rule)
+        gateway.put(f'{base(test)}/retention', rule)
         assert f'10s {period}' in ' '.join(test.pawl_ok('retention', 'ls').out.split())
         assert 'FAILED' not in test.pawl_ok('retention', 'set', '1d').out
         test.pawl_ok('retention', 'set', '10s', '--failed', period)
-        assert gateway.get(f'{BASE}/retention').json['rules'] == [{'definition': None, **rule}]
+        rules = gateway.get(f'{base(test)}/retention').json['rules']
+        assert rules == [{'definition': None, **rule}]
 
 
+@pytest.mark.shared
 def test_owed_work_is_visible_in_every_interface(test: Any) -> None:
-    test.cluster(1).form()
-    gateway = Gateway(test).start()
-    test.pawl_ok('def', 'deploy', '-', stdin=ACCOUNT)
+    test.use_node()
+    gateway = use_gateway(test)
+    test.deploy(ACCOUNT)
     check_replacements(test, gateway)
     check_skipped_request(test, gateway)
     check_rules(test, gateway)

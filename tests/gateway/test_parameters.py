@@ -89,6 +89,7 @@ def test_starting(api):
     api.retryWorkflow({'incident': 1}, workflowId='ask')
 
 
+@pytest.mark.shared
 def test_controlling(api):
     api.deploy(HEAD % ('two', '1.0.0') + TWO_STEPS)
     api.deploy(HEAD % ('two', '2.0.0') + TWO_STEPS.replace('first:', 'renamed:'))
@@ -195,6 +196,7 @@ def test_administering(api):
         assert f"'{member}'" in api.backfillSchedule(body, name='yearly', status=400)['detail']
 
 
+@pytest.mark.shared
 def test_events(api):
     gateway = api.gateway
     api.start('echo', 'first')
@@ -209,14 +211,14 @@ def test_events(api):
     assert workflows(definition='echo') == ['first', 'third']
     assert workflows(after=cursor) == ['second', 'third']
     assert workflows(after='now') == workflows(namespace='other') == []
-    stream = EventStream(gateway, f'{SHOP}/events?after=now&definition=echo', cursor)
+    stream = EventStream(gateway, f'{gateway.shop}/events?after=now&definition=echo', cursor)
     assert stream.next_message()['data']['workflowId'] == 'third', 'Last-Event-ID overrides after'
     assert stream.received.headers['X-Accel-Buffering'] == 'no'
     stream.close()
     for accept, expected in (('*/*', 'application/json'),
                              ('text/event-stream;q=0.5, application/json', 'application/json'),
                              ('application/json, text/event-stream', 'text/event-stream')):
-        assert gateway.request('HEAD', f'{SHOP}/events',
+        assert gateway.request('HEAD', f'{gateway.shop}/events',
                                headers={'Accept': accept}).headers['Content-Type'] == expected
 
     # A signal reaches only its workflow. A published event is kept for later listeners.

@@ -79,6 +79,7 @@ def test_a_broken_link_or_anchor_fails_the_build(tmp_path: Path) -> None:
     assert not (tmp_path / 'build/manual').exists()
 
 
+@pytest.mark.shared
 def test_the_gateway_serves_it_with_the_policy_of_the_console(test: Test) -> None:
     gateway = open_shop(test)
     for path in ('/manual', '/manual/'):

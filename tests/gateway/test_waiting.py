@@ -59,6 +59,7 @@ def test_starting_and_waiting(test):
     assert start(gateway, 'echo', key='k', input=2).response().status // 100 == 4
 
 
+@pytest.mark.shared
 def test_archiving_a_history_of_several_pages(test):
     gateway = open_shop(test)
     path = start(gateway, 'await').response().headers['Location']

@@ -25,6 +25,7 @@ def test_signal_with_start_and_reply(sdk):
     assert late.values == {'status': 'completed'}
 
 
+@pytest.mark.shared
 def test_human_tasks(sdk):
     client = sdk.client()
     client.deploy('approve')
@@ -81,6 +82,7 @@ def test_calls(sdk):
         assert (error.code, error.outcome) == (code, 'none')
 
 
+@pytest.mark.shared
 def test_paging_and_the_feed(test, sdk):
     proxy = Proxy(test, [sdk.environment['PAWL_URL']])
     client = sdk.client(PAWL_URL=proxy.url)

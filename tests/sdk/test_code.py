@@ -46,7 +46,7 @@ TOUR = [  # instructions with their results
 
 @pytest.fixture
 def programs(test):
-    test.cluster(1, worker_lease='60s').form()
+    test.use_node(worker_lease='1m')
     return Programs(test)
 
 
@@ -82,6 +82,7 @@ def test_every_operation(test, programs, language):
 
 
 @each_language
+@pytest.mark.shared
 def test_a_worker_outage_moves_no_timer(test, programs, language):
     def seconds(event, key='time'):
         return datetime.datetime.fromisoformat(event[key]).timestamp()
@@ -112,6 +113,7 @@ def test_a_worker_outage_moves_no_timer(test, programs, language):
 
 
 @each_language
+@pytest.mark.shared
 def test_retry_resolves_incidents_and_repeats_no_work(test, programs, language):
     programs.worker(language, 0)
     fixed, edited = test.path('fixed'), test.path('edited')
@@ -149,6 +151,7 @@ def test_retry_resolves_incidents_and_repeats_no_work(test, programs, language):
 
 
 @each_language
+@pytest.mark.shared
 def test_retry_does_not_repeat_an_at_most_once_step(test, programs, language):
     worker = programs.worker(language)
     held = ['once', {'holdsUntil': test.path('never')}]
@@ -166,6 +169,7 @@ def test_retry_does_not_repeat_an_at_most_once_step(test, programs, language):
 
 
 @each_language
+@pytest.mark.shared
 def test_a_saga_compensates_unknown_outcomes_without_an_operator(programs, language):
     charges = [{'id': 'paid'}, {'effect': 'unknown'}, {'effect': 'none'}, {'effect': 'done'}]
     expected = [*(['charge', each] for each in charges),
@@ -181,6 +185,7 @@ def test_a_saga_compensates_unknown_outcomes_without_an_operator(programs, langu
 
 
 @each_language
+@pytest.mark.shared
 def test_retry_does_not_repeat_work_that_was_accepted(programs, language):
     programs.worker(language)
     for step, effect, attempts in (('once', 'done', 1), ('once', 'unknown', 1), ('once', 'none', 2),
@@ -197,6 +202,7 @@ def test_retry_does_not_repeat_work_that_was_accepted(programs, language):
 
 
 @each_language
+@pytest.mark.shared
 def test_finally_and_a_forgotten_helper_raise_incidents(test, programs, language):
     programs.worker(language, 0)
     programs.start('forgotten', ['forget', ['fail']])
@@ -212,6 +218,7 @@ def test_finally_and_a_forgotten_helper_raise_incidents(test, programs, language
     assert programs.output('again') == [{'id': None}]
 
 
+@pytest.mark.shared
 def test_the_connector_serves_a_step_with_a_secret(test, programs):
     class Echo(http.server.BaseHTTPRequestHandler):
         def do_GET(self):

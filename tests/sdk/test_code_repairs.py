@@ -91,8 +91,9 @@ def verdict(programs, name, current, wait, result):
 
 
 @pytest.mark.parametrize('language', COMMANDS)
+@pytest.mark.shared
 def test_each_repair_works_is_rejected_or_raises_an_incident(test, language):
-    test.cluster(1, worker_lease='60s').form()
+    test.use_node(worker_lease='1m')
     programs, kinds = Programs(test), waits(test.path('fixed'))
     programs.worker(language, 1000)
     cases = {f'{wait}-{row}'.replace(' ', '-'): (row, wait) for row in REPAIRS for wait in kinds}

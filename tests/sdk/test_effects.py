@@ -1,6 +1,7 @@
 """Every SDK reports what a failed attempt did, and whether another one can help."""
 import json
 
+import pytest
 from cluster import wait_until
 
 ERROR = {'type': 'https://example.com/no', 'title': 'Not now', 'detail': 'no', 'retryable': True}
@@ -24,6 +25,7 @@ def first_failure(client, workflow):
             any(event['event'] == 'retry-scheduled' for event in events))
 
 
+@pytest.mark.shared
 def test_failures_state_their_effect(sdk):
     client = sdk.client()
     for name in ('throw', 'unserialisable', 'large', 'bytes', 'detach'):

@@ -4,12 +4,12 @@ import json
 import os
 import pathlib
 
+import pytest
 from cluster import wait_until
 from gateway import token_of
 from proxy import Canned, Proxy, script
 
-STRICT = {'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'strict',
-                       'version': '1.0.0'},
+STRICT = {'document': {'dsl': '1.0.3', 'name': 'strict', 'version': '1.0.0'},
           'input': {'schema': {'document': {'type': 'object', 'required': ['sku']}}},
           'do': [{'rest': {'wait': 'PT1H'}}]}
 
@@ -23,9 +23,11 @@ def wait_state(path, state):
     wait_until(f'the state {state}', lambda: pathlib.Path(path).read_text().split()[-1:] == [state])
 
 
+@pytest.mark.shared
 def test_starts_values_middleware_and_failures(sdk):
     worker, client = sdk.worker(concurrency=1, DRIVER_NEW_THREADS='1'), sdk.client()
-    client.call('deploy', source=json.dumps(STRICT))
+    document = STRICT['document'] | {'namespace': client.namespace}
+    client.call('deploy', source=json.dumps(STRICT | {'document': document}))
     for name in ('faulted', 'faulted too'):
         started = client.start('strict', name)
         assert (started['status'], started['existing']) == ('faulted', False)
@@ -70,6 +72,7 @@ def test_starts_values_middleware_and_failures(sdk):
     assert len(detail.encode()) <= 8192
 
 
+@pytest.mark.shared
 def test_health(test, sdk):
     down = Canned(404, 'no route')
     proxy = Proxy(test, [sdk.environment['PAWL_URL']], lambda request: down)
@@ -101,6 +104,7 @@ def test_health(test, sdk):
     wait_state(unstarted, 'failed')
 
 
+@pytest.mark.shared
 def test_a_worker_follows_its_token_file(test, sdk):
     tokens = {name: token_of(test, name, 'admin') for name in ('first', 'second', 'third')}
     tokens['reader'] = token_of(test, 'reader', 'read')
@@ -133,7 +137,7 @@ def test_a_worker_follows_its_token_file(test, sdk):
 
     # Neither a revoked token, nor an empty file, nor a missing permission stops the worker.
     replace(test, 'token', '')
-    test.pawl_ok('auth', 'delete', 'second')
+    test.pawl_ok('auth', 'delete', test.credential_name('second'))
     wait_state(states, 'reconnecting')
     replace(test, 'token', tokens['reader'])
     wait_request('poll', 'reader')
@@ -147,6 +151,7 @@ def test_a_worker_follows_its_token_file(test, sdk):
     assert 'empty-token' in empty.log()
 
 
+@pytest.mark.shared
 def test_a_worker_keeps_its_steps_when_its_jwt_is_renewed(test, sdk):
     """The proxy stands in for single sign-on: it accepts only the JWTs that have not expired."""
     def jwt(subject, expiry):
@@ -179,6 +184,7 @@ def test_a_worker_keeps_its_steps_when_its_jwt_is_renewed(test, sdk):
     assert rotate(other) != polls[0][1]
 
 
+@pytest.mark.shared
 def test_a_client_follows_its_token(test, sdk):
     tokens = [token_of(test, name, 'admin') for name in ('first', 'second')]
     proxy, path = Proxy(test, [sdk.environment['PAWL_URL']]), replace(test, 'token', tokens[0])

@@ -2,7 +2,7 @@
 
 import pytest
 from cluster import Outcome, Test, wait_until
-from databases import SERVERS, CommitCutter, SqlService, sql_task
+from databases import SERVERS, CommitCutter, SqlService, server_start, sql_task
 from releases import VERSION_11, WITH_SERVICES, Programs, Release
 from scenario import ask, metrics_at, upgrade
 
@@ -26,9 +26,10 @@ def effect(name: str, **options: object) -> dict[str, object]:
 
 @pytest.mark.parametrize('dialect', SERVERS)
 @pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.shared
 def test_no_effect_is_repeated(test: Test, today: Programs, release: Release, dialect: str) -> None:
     release.programs().use(test)
-    node, server = test.cluster(1, worker_lease='5s').form().nodes[0], SERVERS[dialect](test)
+    node, server = test.cluster(1, worker_lease='5s').form().nodes[0], server_start(test, dialect)
     server.create_schema()
     server.script(TABLES)
     cutter = CommitCutter(server)
@@ -94,11 +95,12 @@ def test_no_effect_is_repeated(test: Test, today: Programs, release: Release, di
 
 @pytest.mark.parametrize('dialect', SERVERS)
 @pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.shared
 def test_connectors_share_a_table(test: Test, today: Programs, release: Release,
                                   dialect: str) -> None:
     """The table is the release's, and the database user can neither alter nor create one."""
-    test.cluster(1).form()
-    server = SERVERS[dialect](test)
+    test.use_node()
+    server = server_start(test, dialect)
     release.programs().use(test)
     server.create_schema()
     server.script(TABLES)

@@ -20,11 +20,12 @@ SCHEMA = {'$id': 'https://example.com/part', 'type': 'object', 'required': ['n']
 
 
 @pytest.mark.parametrize('client', CLIENTS)
+@pytest.mark.shared
 def test_an_assistant_writes_runs_and_repairs(test, client):
     mcp = Mcp(open_shop(test))
     mcp.deploy('part', schema=SCHEMA)
     mcp.deploy('slow', LISTEN, schema=True)
-    draft = definition('draft')
+    draft = definition('draft', namespace=test.shop)
     calls = {
         'cookbook': ('read_cookbook', {}),
         'lint': ('lint_definition', {'source': draft.replace('set:', 'sett:')}),
@@ -59,6 +60,7 @@ def test_an_assistant_writes_runs_and_repairs(test, client):
     assert results['unknown'] == {'code': -32602}
 
 
+@pytest.mark.shared
 def test_references_in_an_input_schema_keep_their_meaning(test):
     mcp = Mcp(open_shop(test))
     mcp.deploy('part', schema=SCHEMA)
@@ -78,10 +80,11 @@ def test_references_in_an_input_schema_keep_their_meaning(test):
         assert mcp.result('count', {'input': items})['isError'] != is_valid, items
 
 
+@pytest.mark.shared
 def test_the_guide(test):
-    text = pathlib.Path(ROOT, 'docs/guides/mcp.md').read_text()
-    text = re.sub(r'(namespace"?: "?)default', r'\1shop', text)
     mcp = Mcp(open_shop(test))
+    text = pathlib.Path(ROOT, 'docs/guides/mcp.md').read_text()
+    text = re.sub(r'(namespace"?: "?)default', rf'\1{test.shop}', text)
     listed = re.findall(r'^\| `(\w+_\w+)`.*\| (yes|no) \|$', text, re.M)
     assert listed == [(name, 'yes' if tool['annotations']['destructiveHint'] else 'no')
                       for name, tool in mcp.tools().items()]

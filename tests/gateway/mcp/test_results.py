@@ -2,9 +2,10 @@
 import json
 from typing import Any
 
+import pytest
 from cluster import Test
 from mcp_client import RESULT_BYTES_MAX, Mcp, definition
-from serving import SHOP, open_shop, start
+from serving import open_shop, start
 
 INPUTS = {
     'text': {'id': 2**63 + 1, 'a/b~': 'é"\n\1🎉' * 6000},
@@ -53,24 +54,26 @@ class Reader:
         return self.filled(result)
 
 
+@pytest.mark.shared
 def test_the_pages_of_a_shortened_result_add_up_to_the_response(test: Test) -> None:
     gateway = open_shop(test)
     mcp = Mcp(gateway)
     for name, value in INPUTS.items():
         start(gateway, 'echo', name, input=value, wait=60).response()
         assert Reader(mcp, 'show_workflow', workflowId=name).read() == \
-            gateway.get(f'{SHOP}/workflows/{name}').json, name
+            gateway.get(f'{gateway.shop}/workflows/{name}').json, name
     shown = mcp.call('show_workflow', workflowId='text', part='', offset=0)
     assert (shown['status'], shown['input']['id']) == ('completed', 2**63 + 1)
     assert shown['input']['a/b~']['start'].startswith('é"\n')
     mcp.problem('set_workflow_data', 'INVALID', '$omitted', workflowId='text', input=shown['input'])
 
     source = definition('long', json.dumps(
-        [{f'task{i}-{"x" * 40}': {'set': {'note': 'y' * 40}}} for i in range(400)]))
+        [{f'task{i}-{"x" * 40}': {'set': {'note': 'y' * 40}}} for i in range(400)]),
+        namespace=test.shop)
     mcp.call('deploy_definition', source=source)
     assert Reader(mcp, 'get_definition', name='long').read()['source'] == source
     mcp.call('long', workflowId='long', input=INPUTS['rows'])
-    history = gateway.get(f'{SHOP}/workflows/long/history').json
+    history = gateway.get(f'{gateway.shop}/workflows/long/history').json
     assert Reader(mcp, 'get_workflow_history', workflowId='long').read() == history
     events = mcp.call('get_workflow_history', workflowId='long')['events']
     assert events[-1] == history['events'][-1] and len(events) < len(history['events'])

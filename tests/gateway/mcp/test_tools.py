@@ -1,6 +1,7 @@
 """Operations and the manual as MCP tools."""
 import pathlib
 
+import pytest
 from cluster import ROOT, Test, wait_until
 from gateway import segment, token_of
 from mcp_client import Mcp, definition
@@ -67,6 +68,7 @@ def test_tools_answer_as_their_operations(test):
     assert gateway.metric('requests_total{operation="cancelWorkflow"') == 1
 
 
+@pytest.mark.shared
 def test_an_assistant_finishes_a_repair(test: Test) -> None:
     mcp = Mcp(open_shop(test))
     tasks = '[add: {set: {n: "${ .n + 1 }"}}, book: {call: book}, last: {set: "${ . }"}]'
@@ -87,6 +89,7 @@ def test_an_assistant_finishes_a_repair(test: Test) -> None:
         assert mcp.call('show_workflow', workflowId=tool)['output'] == {'booked': 5}
 
 
+@pytest.mark.shared
 def test_bad_arguments_are_errors_of_the_tool(test):
     mcp = Mcp(open_shop(test))
     start(mcp.gateway, 'await', 'w').response()
@@ -151,6 +154,7 @@ def test_the_rate_limit_counts_a_call_once(test):
     check_problem(mcp.send('tools/call', {'name': 'list_incidents'}).response(), 429, 'BUSY')
 
 
+@pytest.mark.shared
 def test_the_manual_is_current(test):
     mcp = Mcp(open_shop(test))
     docs = pathlib.Path(ROOT, 'docs')

@@ -1,4 +1,5 @@
 """Concurrent loops: a restart in the middle, the repair of single items, and outer retries."""
+import pytest
 from cluster import wait_until
 
 DEFINITION = """
@@ -116,10 +117,11 @@ do: [ { charge: { call: charge } } ]
 """
 
 
+@pytest.mark.shared
 def case_why_and_pause_summarise_many_children(test):
-    test.cluster(1).form()
+    test.use_node()
     for source in (CHILD, FAMILY):
-        test.pawl_ok('def', 'deploy', '-', stdin=source)
+        test.deploy(source)
     test.pawl_ok('wf', 'start', 'family', '--id', 'w')
     assert len(_waits(test)) == 20
     why = test.pawl_ok('wf', 'why', 'w').out

@@ -35,6 +35,7 @@ def _get(endpoint, **more):
     return {'call': 'http', 'with': {'method': 'get', 'endpoint': endpoint, **more}}
 
 
+@pytest.mark.shared
 def case_conformance(test):
     shop = Shop(test, {**PET_SHOP, '/basic-auth/ada/secret': lambda asked: (
         (200, {}, {'authenticated': True})
@@ -79,6 +80,7 @@ def case_conformance(test):
 
 
 @pytest.mark.quick
+@pytest.mark.shared
 def case_requests(test):
     shop = Shop(test, {
         '/echo': lambda asked: (200, {}, {'method': asked.method, 'query': asked.query,
@@ -151,6 +153,7 @@ def case_secrets(test):
                                                          for path in files))
 
 
+@pytest.mark.shared
 def case_authentication(test):
     tokens = []
 
@@ -188,6 +191,7 @@ def case_authentication(test):
     test.check('an authority says where it gives them', 'username=ada' in tokens[2], tokens)
 
 
+@pytest.mark.shared
 def case_certificates(test):
     """Of an authority of one's own."""
     both = test.path('certificate')
@@ -214,6 +218,7 @@ def case_certificates(test):
                stranger)
 
 
+@pytest.mark.shared
 def case_redirects(test):
     def to(place, status=302):
         return lambda asked: (status, {'Location': place}, '')
@@ -253,6 +258,7 @@ def case_redirects(test):
                and [asked.method for asked in other.asked] == ['GET'], refused)
 
 
+@pytest.mark.shared
 def case_hostile(test):
     def huge(asked, handler):
         handler.send_response(200)
@@ -305,6 +311,7 @@ def case_hostile(test):
     test.check('the connector has not ended', shop.connector.is_running())
 
 
+@pytest.mark.shared
 def case_inside_is_closed(test):
     shop = Shop(test, {'/': lambda asked: (200, {}, '')}, '--concurrency', 2)
     for host in ('127.0.0.1', 'localhost', '[::ffff:127.0.0.1]', '2130706433', '0.0.0.0'):
@@ -313,6 +320,7 @@ def case_inside_is_closed(test):
     test.check('nothing came', shop.stub.asked == [], shop.stub.asked)
 
 
+@pytest.mark.shared
 def case_killed_in_the_middle(test):
     shop = Shop(test, {})
 
@@ -360,6 +368,7 @@ def case_under_faults(test):
     test.note(f'{len(keys) - len(set(keys))} calls were made again')
 
 
+@pytest.mark.shared
 def case_programs(test):
     shop = Shop(test, {'/script.py': lambda asked: (200, {'Content-Type': 'text/plain'},
                                                     'print("from afar")')},
@@ -433,6 +442,7 @@ components: { parameters: { id: { name: id, in: path, required: true } } }
 '''
 
 
+@pytest.mark.shared
 def case_openapi(test):
     shop = Shop(test, {**PET_SHOP, '/new.yaml': lambda asked: (200, {}, NEW_SHOP), '/v3/pets/a%2Fb':
                        lambda asked: (200, {}, {'method': asked.method, 'whole': asked.whole,
@@ -481,6 +491,7 @@ def case_nobody_connects(test):
                         in test.pawl_ok('wf', 'why', kind).out)
 
 
+@pytest.mark.shared
 def case_containers(test):
     """With a program in the place of docker, which tells what it was asked for."""
     os.mkdir(test.path('bin'))
@@ -513,13 +524,15 @@ case "$*" in *slow*) exec sleep 600 ;; esac
     wait_until('it to be removed', lambda: asked()[-1].startswith('rm -f pawl-'))
 
 
+@pytest.mark.shared
 def case_functions_from_elsewhere(test):
     """What is deployed has them: nobody fetches them again."""
     shop = Shop(test, {'/pet.yaml': lambda asked: (200, {}, {'call': 'http', 'with': {
         'method': 'get', 'endpoint': shop.stub.at('/v2/pet/{id}')}}), **PET_SHOP})
     at = shop.stub.at
     path = test.write('far.json', json.dumps({
-        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'far', 'version': '1.0.0'},
+        'document': {'dsl': '1.0.3', 'namespace': test.namespace, 'name': 'far',
+                     'version': '1.0.0'},
         'do': [{'pet': {'call': at('/pet.yaml'), 'with': {'id': 2}}}]}))
     refused = test.pawl('def', 'deploy', path)
     test.check('without TLS it is not fetched', refused.code == 1 and '--allow' in refused.err,

@@ -1,6 +1,7 @@
 """call: api.NAME: its address, its secrets, its repetition and its responses."""
 import json
 
+import pytest
 from cluster import wait_until
 from connector import echo, http, only
 from machines import Site
@@ -20,6 +21,7 @@ def redirect(location):
     return lambda _: (302, {'Location': location}, '')
 
 
+@pytest.mark.shared
 def case_the_resource_holds_the_address_and_the_secrets(test):
     stub = serve(test, {'/v2/orders': echo,
                         '/v2/denied': lambda asked: (403, {'Set-Cookie': 'a=b'}, asked.headers),
@@ -54,6 +56,7 @@ def case_the_resource_holds_the_address_and_the_secrets(test):
     assert 'fresh' not in json.dumps(shop.result(call('key', 'get', '/cookie', output='response')))
 
 
+@pytest.mark.shared
 def case_a_step_cannot_leave_the_service(test):
     other = serve(test, {'/file': echo}, '127.0.0.2')
     closed = serve(test, {'/file': echo}, '127.0.0.3')
@@ -82,6 +85,7 @@ def case_a_step_cannot_leave_the_service(test):
     assert SECRET not in json.dumps(other.asked[0].headers)
 
 
+@pytest.mark.shared
 def case_a_response_keeps_its_text_or_fails_the_step(test):
     rows = [{'place': 'shop'}, {'place': 'main warehouse'}, {'place': 'van'}]
     stub = serve(test, {'/rows': lambda _: (200, {}, rows),
@@ -102,6 +106,7 @@ def case_a_response_keeps_its_text_or_fails_the_step(test):
         rows[0], {'place': 'main ***'}, rows[2]]
 
 
+@pytest.mark.shared
 def case_an_error_with_status_200_fails_the_step(test):
     failure, data = {'ok': False, 'error': 'channel_not_found'}, {'ok': False, 'stock': 0}
     stub = serve(test, {'/failure': lambda _: (200, {}, failure),
@@ -119,6 +124,7 @@ def case_an_error_with_status_200_fails_the_step(test):
     assert shop.result(call('chat', 'post', '/data')) == data
 
 
+@pytest.mark.shared
 def case_a_post_is_repeated_only_under_a_key(test):
     stub = serve(test, {'/lost': hang_up, '/down': lambda _: (503, {}, ''),
                         '/busy': lambda _: (429, {}, ''),
@@ -146,6 +152,7 @@ def case_a_post_is_repeated_only_under_a_key(test):
     assert count <= 1
 
 
+@pytest.mark.shared
 def case_a_post_is_not_repeated_after_its_connector_is_lost(test):
     stub = serve(test, {'/slow': lambda _asked, _handler: stub.ending.wait()})
     shop = connect(test, {'plain': {'url': stub.at('')}}, '--grace', '1ms')
@@ -163,6 +170,7 @@ def case_a_post_is_not_repeated_after_its_connector_is_lost(test):
         assert len(stub.asked) == count
 
 
+@pytest.mark.shared
 def case_a_cancel_does_not_repeat_a_refund_that_may_have_arrived(test):
     stub = serve(test, {'/charge': echo, '/refund/a': echo, '/refund/b': hang_up,
                         '/refund/c': echo})
@@ -194,6 +202,7 @@ def case_a_cancel_does_not_repeat_a_refund_that_may_have_arrived(test):
     assert refunds() == ['c', 'b', 'a']
 
 
+@pytest.mark.shared
 def case_a_response_keeps_its_digits_and_its_text(test):
     def latin(_asked, handler):
         handler.wfile.write(b'HTTP/1.1 200 OK\r\nContent-Type: text/csv\r\n\r\nK\xf6ln')
@@ -220,6 +229,7 @@ def case_a_response_keeps_its_digits_and_its_text(test):
     assert '/latin is text that cannot be decoded' in shop.connector.log()
 
 
+@pytest.mark.shared
 def case_an_operation_uses_the_address_and_the_login_of_the_resource(test):
     form = {'encoding': {'items': {'style': 'deepObject', 'explode': True}}}
     number = {'name': 'number', 'in': 'path'}

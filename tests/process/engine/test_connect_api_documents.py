@@ -2,6 +2,7 @@
 import json
 import re
 
+import pytest
 from connector import only
 from named_services import connect, serve
 
@@ -14,6 +15,7 @@ def post(name, media_type, required=False, **media):
                      'requestBody': {'required': required, 'content': {media_type: media}}}}
 
 
+@pytest.mark.shared
 def case_bodies_are_sent_as_the_vendors_expect_them(test):
     paths = {
         '/files': post('files', 'multipart/form-data', True,

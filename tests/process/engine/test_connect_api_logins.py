@@ -65,6 +65,7 @@ class Issuer:
         return echo(asked) if is_valid else rejection
 
 
+@pytest.mark.shared
 def case_each_login_is_cached_and_renewed(test):
     issuer = Issuer()
     stub = serve(test, issuer.answers)
@@ -117,6 +118,7 @@ def case_each_login_is_cached_and_renewed(test):
 
 
 @pytest.mark.parametrize(('kind', 'status'), [('login', 401), ('oauth', 400), ('oauth', 200)])
+@pytest.mark.shared
 def case_steps_wait_while_the_login_is_rejected(test, kind, status):
     issuer, are_started = Issuer(), threading.Event()
 
@@ -145,6 +147,7 @@ def case_steps_wait_while_the_login_is_rejected(test, kind, status):
     assert sum('outdated' in asked.body for asked in stub.asked) == 1
 
 
+@pytest.mark.shared
 def case_a_login_page_is_not_a_result(test):
     issuer, to_login = Issuer(), (302, {'Location': '/signin'}, '')
     stub = serve(test, {**issuer.answers, '/page': lambda asked: issuer.check(asked, to_login),
@@ -160,6 +163,7 @@ def case_a_login_page_is_not_a_result(test):
     assert shop.error(call('crm', 'get', '/never'))['type'].endswith('authentication')
 
 
+@pytest.mark.shared
 def case_an_aws_request_is_signed(test):
     stub = serve(test, {'/a%20b': echo})
     shop = connect(test, {'aws': {'url': stub.at(''), 'aws': {**AWS, 'service': 'lambda'}}})

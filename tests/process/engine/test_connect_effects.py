@@ -3,6 +3,7 @@ import itertools
 import json
 import socket
 
+import pytest
 from cluster import wait_until
 from connector import Shop, http, only
 
@@ -30,6 +31,7 @@ def in_turn(*answers):
     return answer
 
 
+@pytest.mark.shared
 def case_an_accepted_write_shows_its_answer_without_secrets(test):
     shop = Shop(test, {
         '/garbled': lambda asked: (201, JSON, f'order 17 for {asked.headers["x-key"]}'),
@@ -45,6 +47,7 @@ def case_an_accepted_write_shows_its_answer_without_secrets(test):
         assert 'swordfish' not in detail
 
 
+@pytest.mark.shared
 def case_reads_and_unsent_writes_have_no_effect(test):
     shop = Shop(test, {'/garbled': in_turn((200, JSON, '{')), '/busy': in_turn((503, {}, '')),
                        '/conflict': in_turn((409, {}, 'the name exists'))})
@@ -68,6 +71,7 @@ def case_reads_and_unsent_writes_have_no_effect(test):
         assert report(shop, task)[:2] == expected, task
 
 
+@pytest.mark.shared
 def case_the_effect_covers_every_request_of_an_attempt(test):
     challenge = (401, {'WWW-Authenticate': 'Digest realm="r", nonce="n", qop="auth"'}, '')
     shop = Shop(test, {
@@ -95,6 +99,7 @@ def case_the_effect_covers_every_request_of_an_attempt(test):
     assert patch('/digest', digest, **ONCE) == ('none', ['/digest'] * 2)
 
 
+@pytest.mark.shared
 def case_a_conflict_has_no_effect_only_if_the_key_cannot_be_in_use(test):
     ordinary = {'/bare': (409, {}, ''), '/exists': (409, {}, {'error': {'code': 'exists'}}),
                 '/prose': (409, {}, 'a shipped order cannot be changed')}
@@ -119,6 +124,7 @@ def case_a_conflict_has_no_effect_only_if_the_key_cannot_be_in_use(test):
     assert report(shop, shared)[:2] == ('unknown', True)
 
 
+@pytest.mark.shared
 def case_a_redirected_write_is_done_unless_it_ends_at_a_login(test):
     pages = {'missing': (404, {}, ''), 'down': (503, {}, ''), 'garbled': (200, JSON, '{'),
              'login': (200, {'Content-Type': 'text/html'}, 'Welcome')}
@@ -137,6 +143,7 @@ def case_a_redirected_write_is_done_unless_it_ends_at_a_login(test):
         assert len(shop.stub.of(f'/pay/{page}')) == 1
 
 
+@pytest.mark.shared
 def case_libcurl_does_not_send_a_compensation_again(test):
     shop = Shop(test, {'/charge': in_turn((200, {}, {})),  # leaves an idle connection
                        '/refund': in_turn(None, (409, {}, 'already refunded'), (200, {}, {}))})
@@ -150,6 +157,7 @@ def case_libcurl_does_not_send_a_compensation_again(test):
     assert attempts == len(shop.stub.of('/refund')) == 3, 'each request is an attempt'
 
 
+@pytest.mark.shared
 def case_a_redirected_compensation_needs_a_confirmation(test):
     html = {'Content-Type': 'text/html'}
     confirming = {'receipt': (200, html, 'Refunded'), 'garbled': (200, JSON, '{'),
@@ -180,6 +188,7 @@ def case_a_redirected_compensation_needs_a_confirmation(test):
         assert len(shop.stub.of(f'/refund/{number}')) == 1
 
 
+@pytest.mark.shared
 def case_a_stopping_connector_does_not_hand_over_an_accepted_write(test):
     shop = Shop(test, {'/pay': in_turn((303, {'Location': '/slow'}, '')),
                        '/slow': lambda _asked, _handler: shop.stub.ending.wait()},
@@ -194,6 +203,7 @@ def case_a_stopping_connector_does_not_hand_over_an_accepted_write(test):
     wait_until('the failure', lambda: 'accepted the call' in test.pawl('wf', 'show', name).out)
 
 
+@pytest.mark.shared
 def case_a_program_can_state_its_effect(test):
     shop = Shop(test, {}, types=('shell',))
 
@@ -211,6 +221,7 @@ def case_a_program_can_state_its_effect(test):
         assert report(shop, task)[:2] == expected, task
 
 
+@pytest.mark.shared
 def case_a_tool_whose_result_the_server_rejects_is_not_called_again(test):
     text = 'Output validation error: id is missing'
     replies = {'/error': {'error': {'code': -32602, 'message': text}},
@@ -225,6 +236,7 @@ def case_a_tool_whose_result_the_server_rejects_is_not_called_again(test):
         assert report(shop, {'call': 'mcp', 'with': arguments})[:2] == ('unknown', False)
 
 
+@pytest.mark.shared
 def case_an_mcp_program_has_an_effect_only_after_the_handshake(test):
     shop = Shop(test, {}, '--mcp-stdio', types=('mcp',))
     greeting = json.dumps({'jsonrpc': '2.0', 'id': 1, 'result': {'protocolVersion': '2025-06-18'}})

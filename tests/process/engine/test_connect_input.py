@@ -4,6 +4,7 @@ import email
 import json
 import pathlib
 
+import pytest
 from connector import Shop, echo, http, only
 
 PDF = b'%PDF-1.7\n' + bytes(range(256)) * 8
@@ -17,6 +18,7 @@ def download(asked, handler):
     handler.wfile.write(PDF)
 
 
+@pytest.mark.shared
 def case_secrets_and_base_urls(test):
     secrets = pathlib.Path(test.path('secrets'))
     secrets.mkdir()
@@ -53,6 +55,7 @@ def case_secrets_and_base_urls(test):
     assert len(shop.stub.asked) == count
 
 
+@pytest.mark.shared
 def case_a_download_is_uploaded_as_the_same_bytes(test):
     shop = Shop(test, {'/invoice': download, '/archive': lambda asked: (200, {}, '')})
 

@@ -8,6 +8,7 @@ from cluster import wait_until
 from connector import Shop, echo, http, only
 
 
+@pytest.mark.shared
 def case_a_response_of_8_mib_is_reduced_by_output_as(test):
     records = [{'id': i, 'state': 'open' if i % 4 else 'paid'} for i in range(240_000)]
     text = json.dumps(records).ljust(8 << 20)
@@ -26,6 +27,7 @@ def case_a_response_of_8_mib_is_reduced_by_output_as(test):
     assert "reads only '.'" in shop.error(call('/large', '[$input, length]'))['detail']
 
 
+@pytest.mark.shared
 def case_a_reduced_response_is_not_taken_for_the_response(test):
     is_migrated = threading.Event()
     test.defer(is_migrated.set)
@@ -34,7 +36,7 @@ def case_a_reduced_response_is_not_taken_for_the_response(test):
     name = shop.deploy(only({**task, 'output': {'as': 'length'}}))
     test.pawl_ok('wf', 'start', name, '--id', 'one')
     wait_until('the request', lambda: shop.stub.asked)
-    head = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '2.0.0'}
+    head = {'dsl': '1.0.3', 'namespace': test.namespace, 'name': name, 'version': '2.0.0'}
     unfiltered = json.dumps({'document': head, 'do': only(task)})
     test.pawl_ok('def', 'deploy', test.write('unfiltered.json', unfiltered))
     test.pawl_ok('wf', 'migrate', 'one', '--to', '2.0.0')
@@ -43,6 +45,7 @@ def case_a_reduced_response_is_not_taken_for_the_response(test):
 
 
 @pytest.mark.parametrize('start', ['', '# YAML\n'], ids=['json', 'yaml'])
+@pytest.mark.shared
 def case_an_openapi_document_may_have_8_mib(test, start):
     paths = {f'/p{i}': {'get': {'operationId': f'o{i}', 'tags': list('abcdefgh')}}
              for i in range(86_000)}

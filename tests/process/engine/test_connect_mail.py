@@ -55,6 +55,7 @@ def kind(error):
     return error['type'].rpartition('/')[2]
 
 
+@pytest.mark.shared
 def case_a_table_keeps_text_as_text(test):
     shop, server = start(test)
     columns = [{'field': 'item', 'title': 'A <b>'}, {'field': 'price', 'currency': 'EUR'}]
@@ -82,6 +83,7 @@ def case_a_table_keeps_text_as_text(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_a_message_arrives_as_it_was_written(test):
     shop, server = start(test)
     text = f'.\n..dot \n--=_alternative\n{"ü" * 3000}\n{"x" * 3000}\n.\na=3D\0 end '
@@ -136,6 +138,7 @@ def case_a_message_arrives_as_it_was_written(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_each_reply_has_its_result(test):
     shop, server = start(test)
     for name, why in (('clear', 'STARTTLS'), ('untrusted', 'certificate')):
@@ -198,6 +201,7 @@ def replace_secret(test, text):
     Path(test.write('next', text)).replace(test.path('secret'))
 
 
+@pytest.mark.shared
 def case_a_rejected_login_pauses_only_its_resource(test):
     server = MailServer()
     server.password, server.mechanisms = 'first-password', 'GSSAPI NTLM LOGIN'
@@ -230,6 +234,7 @@ def case_a_rejected_login_pauses_only_its_resource(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_oauth_logs_in_with_a_cached_token(test):
     def issue(asked):
         if dict(urllib.parse.parse_qsl(asked.body)) != {
@@ -252,6 +257,7 @@ def case_oauth_logs_in_with_a_cached_token(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_other_mail_types_belong_to_workers(test):
     shop, server = start(test)
     test.spawn('worker', test.words('run', '--type', 'mail.send', '--', 'cat'))

@@ -55,6 +55,7 @@ def stop(shop):
     assert 'hidden' not in shop.connector.log()
 
 
+@pytest.mark.shared
 def case_the_official_server_over_http(test):
     address = test.unused_address()
     server = test.spawn('server', [*SERVER, address])
@@ -99,6 +100,7 @@ def case_the_official_server_over_http(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_the_official_server_over_stdio(test):
     shop = start(test, '--mcp-stdio')
     at = over_stdio(*SERVER, environment={'KEY': '${ $secrets.token }'})
@@ -114,6 +116,7 @@ def case_the_official_server_over_stdio(test):
 
 
 @pytest.mark.quick
+@pytest.mark.shared
 def case_only_what_the_operator_allows(test):
     shop = start(test, '--concurrency', '2')
     at, marker = over_http(shop.stub.at('/mcp')), test.path('marker')
@@ -148,6 +151,7 @@ def stream(*chunks, stays_open=True):
     return respond
 
 
+@pytest.mark.shared
 def case_scripted_responses_over_http(test):
     shop = start(test, '--allow', '127.0.0.1')
     at = over_http(shop.stub.at('/mcp'))
@@ -225,6 +229,7 @@ def is_running(pid):
         return False
 
 
+@pytest.mark.shared
 def case_scripted_responses_over_stdio(test):
     shop = start(test, '--mcp-stdio')
     at = over_stdio(sys.executable, test.write('server.py', SCRIPTED),

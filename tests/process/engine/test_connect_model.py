@@ -61,6 +61,7 @@ def tokens(address):
             for way in ('input', 'output')]
 
 
+@pytest.mark.shared
 def case_answers_values_and_usage(test):
     address = test.unused_address()
     shop, provider = start(test, '--listen', address)
@@ -105,6 +106,7 @@ def case_answers_values_and_usage(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_a_reasoning_model_on_azure(test: Test) -> None:
     shop, provider = start(test)
     rejection = failure(400, "Unsupported parameter: 'max_tokens' is not supported with this "
@@ -137,6 +139,7 @@ def case_a_reasoning_model_on_azure(test: Test) -> None:
     stop(shop)
 
 
+@pytest.mark.shared
 def case_steps_wait_after_a_rejected_key(test: Test) -> None:
     address = test.unused_address()
     shop, provider = start(test, '--listen', address)
@@ -167,6 +170,7 @@ def case_steps_wait_after_a_rejected_key(test: Test) -> None:
     stop(shop)
 
 
+@pytest.mark.shared
 def case_tool_calls_are_checked(test):
     shop, provider = start(test)
     reply = tool_calls(('order_get', {'id': 3}), ('now', ''), ('order_get', '{"id": '),
@@ -196,6 +200,7 @@ def case_tool_calls_are_checked(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_a_failure_is_never_data(test):
     shop, provider = start(test)
     for reply, expected, why, attempts in (
@@ -242,6 +247,7 @@ def case_a_failure_is_never_data(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_at_most_once_is_not_retried_after_an_accepted_request(test):
     shop, provider = start(test)
     once = {**ask(schema=QUEUE), 'metadata': {'pawl': {'atMostOnce': True}}}
@@ -261,6 +267,7 @@ def case_at_most_once_is_not_retried_after_an_accepted_request(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_a_lost_or_late_response(test):
     shop, provider = start(test)
     for header, delay_s in (({'Retry-After': '1'}, 1), ({'Retry-After': '0.6'}, 0.6),
@@ -283,6 +290,7 @@ def case_a_lost_or_late_response(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_a_resource_opens_its_address_to_no_other_step(test):
     shop, provider = start(test, types=('http',))
     provider.stub.answers['/admin'] = echo
@@ -298,6 +306,7 @@ def case_a_resource_opens_its_address_to_no_other_step(test):
     stop(shop)
 
 
+@pytest.mark.shared
 def case_the_proxy_applies(test):
     proxy = TunnelProxy(test)
     shop, provider = start(test, sections={'http': {'proxy': {'url': proxy.url}}})

@@ -30,6 +30,7 @@ def hang_up(asked, handler):
     pass
 
 
+@pytest.mark.shared
 def case_an_at_most_once_request_is_never_sent_again(test):
     def half(asked, handler):
         handler.send_response(200)
@@ -65,6 +66,7 @@ def case_an_at_most_once_request_is_never_sent_again(test):
     assert unsent['type'].endswith('communication')
 
 
+@pytest.mark.shared
 def case_a_redirect_changes_the_method_only_with_303(test):
     shop = Shop(test, {'/echo': echo,
                        **{f'/{status}': redirect(status, '/echo') for status in range(301, 309)}})
@@ -80,6 +82,7 @@ def case_a_redirect_changes_the_method_only_with_303(test):
     assert (same['method'], same['body']) == ('POST', '{"a":1}')
 
 
+@pytest.mark.shared
 def case_data_cannot_leave_its_path_segment(test):
     shop = Shop(test, {'/orders/7': echo})
     for template in ('/orders/{id}', '/orders/${ .id }/items'):
@@ -113,6 +116,7 @@ class Authority:
         return 401, {}, ''
 
 
+@pytest.mark.shared
 def case_concurrent_calls_renew_a_rotating_token_once(test):
     authority, calls = Authority(), 6
     shop = Shop(test, {'/oauth2/token': lambda asked: authority.token(asked),
@@ -132,6 +136,7 @@ def case_concurrent_calls_renew_a_rotating_token_once(test):
     assert shop.result(only(call('write'))) == 'ok', 'another scope uses the newest refresh token'
 
 
+@pytest.mark.shared
 def case_a_token_of_another_type_or_issuer_is_not_used(test):
     claims = base64.urlsafe_b64encode(b'{"iss": "https://a.invalid"}').decode().rstrip('=')
     shop = Shop(test, {
@@ -149,6 +154,7 @@ def case_a_token_of_another_type_or_issuer_is_not_used(test):
     shop.result(call('/jwt', 'https://a.invalid'))
 
 
+@pytest.mark.shared
 def case_encoded_secrets_are_masked(test):
     shop = Shop(test, {'/echo': lambda asked: (400, {}, [asked.whole, asked.headers]),
                        '/empty': lambda asked: (200, {}, '')},
@@ -165,6 +171,7 @@ def case_encoded_secrets_are_masked(test):
     assert shop.result(call('/empty'), use=use)['request']['uri'].endswith('?key=***')
 
 
+@pytest.mark.shared
 def case_openapi_uploads_a_file_described_in_two_documents(test):
     body = {'content': {'multipart/form-data': {'schema': {'properties': {
         'file': {'type': 'string', 'format': 'binary'}}}}}}
@@ -184,6 +191,7 @@ def case_openapi_uploads_a_file_described_in_two_documents(test):
                  ('file', 'file', 'a,b'), ('note', None, '')]
 
 
+@pytest.mark.shared
 def case_shell_commands_receive_their_arguments(test):
     shop = Shop(test, {}, types=('shell',))
     for command, expected in (("printf '<%s>'\n", '<a b><;c>'), ('echo "$2"', ';c\n')):
@@ -197,6 +205,7 @@ def case_shell_commands_receive_their_arguments(test):
            '  console.log(process.argv[2], require("fs").readFileSync(0, "utf8"))\n//'),
     ('js', 'import fs from "fs"; console.log(await process.argv[2], fs.readFileSync(0, "utf8"))//'),
 ], ids=['python', 'commonjs', 'module'])
+@pytest.mark.shared
 def case_a_large_script_runs_as_the_main_module(test, language, code):
     shop = Shop(test, {'/script': lambda asked: (200, {}, code + 'x' * 200_000)}, types=('script',))
     script = {'language': language, 'source': {'endpoint': shop.stub.at('/script')},
@@ -204,6 +213,7 @@ def case_a_large_script_runs_as_the_main_module(test, language, code):
     assert shop.result(only({'run': {'script': script}})) == '-a b\n'
 
 
+@pytest.mark.shared
 def case_a_script_that_is_not_awaited_runs(test):
     shop = Shop(test, {}, types=('script',))
     script = {'language': 'python', 'code': 'import os; os.mkdir(input())',
@@ -212,6 +222,7 @@ def case_a_script_that_is_not_awaited_runs(test):
     wait_until('the script to run', lambda: os.path.isdir(test.path('made')))
 
 
+@pytest.mark.shared
 def case_container_variables_do_not_configure_docker(test):
     os.mkdir(test.path('bin'))
     test.write('bin/docker', '''#!/bin/sh

@@ -80,6 +80,7 @@ def identity(name):
     return {'certificate': f'{name}.pem', 'key': f'{name}.key'}
 
 
+@pytest.mark.shared
 def case_client_certificates(test):
     stub = serve_tls(test, 'IP:127.0.0.1', 'DNS:localhost', 'DNS:*.shop.test', 'DNS:a.eu.shop.test')
     for name in ('first', 'second', 'domain', 'region', 'exact'):
@@ -123,6 +124,7 @@ def case_client_certificates(test):
     assert shop.connector.wait() == 0
 
 
+@pytest.mark.shared
 def case_a_proxy(test):
     sealed = serve_tls(test, 'IP:127.0.0.1', 'DNS:named.test')
     certify(test, 'client')
@@ -185,6 +187,7 @@ def case_a_proxy(test):
     assert (proxy.requested, secure.requested) == ([], [plain])
 
 
+@pytest.mark.shared
 def case_srv_records(test):
     names = NameServer(test)
     shop = open_shop(test, {'nameserver': names.address,

@@ -9,6 +9,7 @@ from named_services import call, connect, serve
 
 
 @pytest.mark.parametrize('kind', ['host', 'service'])
+@pytest.mark.shared
 def case_a_silent_service_does_not_stop_the_others(test, kind):
     release = threading.Event()
 
@@ -42,6 +43,7 @@ def case_a_silent_service_does_not_stop_the_others(test, kind):
     assert len(silent.asked) == len(workflows)
 
 
+@pytest.mark.shared
 def case_a_crash_leaves_no_unsent_step_of_a_service_in_doubt(test):
     release = threading.Event()
 

@@ -3,28 +3,31 @@ import json
 import os
 from pathlib import Path
 
+import pytest
 from cluster import SUPPORT
 from connector import Stub, http
 from effects import faults
 from effects.bank import Server, SmtpHandler
 from effects.scenario import ORDER, Scenario
-from gateway import Gateway
+from gateway import use_gateway
 
 CHARGE = Path(SUPPORT) / 'effects/charge.sh'
 
 
 def start(test, *types, has_keys=True):
-    test.cluster(1, worker_lease='1m').form()
+    test.use_node(worker_lease='1m')
     test.spawn('connector', test.words('connect', 'http', *types, '--allow', '127.0.0.1',
                                        '--concurrency', '8'))
-    return Scenario(test, Gateway(test).start(), has_keys=has_keys)
+    return Scenario(test, use_gateway(test), has_keys=has_keys)
 
 
+@pytest.mark.shared
 def case_http(test):
     scenario = start(test)
     scenario.audit(http('post', scenario.url('charge'), body={'amount': 5}), faults.HTTP)
 
 
+@pytest.mark.shared
 def case_openapi(test):
     scenario = start(test, 'openapi')
     operation = {'operationId': 'charge', 'parameters': [{'name': 'order', 'in': 'path'}]}
@@ -37,6 +40,7 @@ def case_openapi(test):
     scenario.audit({'call': 'openapi', 'with': arguments}, faults.OPENAPI)
 
 
+@pytest.mark.shared
 def case_a_named_service_without_a_key(test):
     scenario = start(test, has_keys=False)
     scenario.is_unrepeatable = True
@@ -47,6 +51,7 @@ def case_a_named_service_without_a_key(test):
     scenario.audit({'call': 'api.bank', 'with': arguments}, faults.COMMON)
 
 
+@pytest.mark.shared
 def case_mcp(test):
     scenario = start(test, 'mcp')
     arguments = {'method': 'tools/call', 'parameters': {'name': 'charge'},
@@ -54,6 +59,7 @@ def case_mcp(test):
     scenario.audit({'call': 'mcp', 'with': arguments}, faults.MCP)
 
 
+@pytest.mark.shared
 def case_mail(test):
     scenario = start(test, has_keys=False)
     server = Server(SmtpHandler, scenario.accounts)
@@ -65,6 +71,7 @@ def case_mail(test):
     scenario.audit({'call': 'mail.bank', 'with': arguments}, faults.MAIL)
 
 
+@pytest.mark.shared
 def case_script(test):
     test.environment['PATH'] = os.defpath  # a version manager's python3 starts slowly
     scenario = start(test, 'script')
@@ -73,6 +80,7 @@ def case_script(test):
     scenario.audit({'run': {'script': script}}, faults.SCRIPT)
 
 
+@pytest.mark.shared
 def case_pawl_run(test):
     scenario = start(test)
     test.spawn('worker', test.words('run', '--type', 'charge', '--concurrency', '4', '--', CHARGE))

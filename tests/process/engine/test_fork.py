@@ -2,6 +2,8 @@
 import os
 import uuid
 
+import pytest
+
 ORDER = """
 document: { dsl: '1.0.3', namespace: shop, name: order, version: '%s' }
 do:
@@ -24,7 +26,7 @@ def _serve(test):
         script = (f'answer="{answer}"; echo "$PAWL_WORKFLOW_ID" >>{notes[kind]}; '
                   'echo "$answer" | sed s/amount/paid/')
         test.spawn(kind, test.words('run', '--type', kind, '--', 'sh', '-c', script,
-                                    namespace='shop'))
+                                    namespace=test.shop))
     return notes
 
 
@@ -36,18 +38,18 @@ def _lines(path):
 
 
 def _result(test, name):
-    return test.pawl_ok('wf', 'result', name, namespace='shop').json
+    return test.pawl_ok('wf', 'result', name, namespace=test.shop).json
 
 
 def _fork(test, *words):
-    return test.pawl('wf', 'fork', *words, namespace='shop')
+    return test.pawl('wf', 'fork', *words, namespace=test.shop)
 
 
 def _shop(test, nodes=3):
     cluster = test.cluster(nodes).form()
     notes = _serve(test)
     test.pawl_ok('def', 'deploy', test.write('wrong.yaml', ORDER % ('1.0.0', 200)))
-    test.pawl_ok('wf', 'start', 'order', '--id', 'o-1', namespace='shop')
+    test.pawl_ok('wf', 'start', 'order', '--id', 'o-1', namespace=test.shop)
     test.check('it ends', _result(test, 'o-1') == {'paid': 200})
     return cluster, notes
 
@@ -65,20 +67,20 @@ def case_another_version_from_a_step_on(test):
     test.check('the new one goes on under that version', _result(test, 'o-1') == {'paid': 20})
     test.check('what came before is not done again', _lines(notes['stock.reserve']) == ['o-1'] and
                _lines(notes['payment.charge']) == ['o-1', 'o-1'], notes)
-    events = test.pawl_ok('-o', 'json', 'wf', 'history', 'o-1', namespace='shop').json['events']
+    events = test.pawl_ok('-o', 'json', 'wf', 'history', 'o-1', namespace=test.shop).json['events']
     kinds = [event['event'] for event in events]
     asked = events[kinds.index('asked-for')]
     test.check('it has the past of the other', kinds[0] == 'workflow-started' and
                kinds.index('step-completed') < kinds.index('asked-for'), kinds)
     test.check('and says whose it is, and why', asked['detail'] == 'typed 200' and
                asked['value']['workflowId'] == 'o-1', asked)
-    told = test.pawl_ok('events', '--type', 'step-completed', '-o', 'json', namespace='shop').out
+    told = test.pawl_ok('events', '--type', 'step-completed', '-o', 'json', namespace=test.shop).out
     test.check('nothing is told twice', told.count('"stock.reserve"') == 1, told)
 
 
 def case_beside_one_that_runs(test):
     _, notes = _shop(test, 1)
-    test.pawl_ok('wf', 'start', 'order', '--id', 'o-2', namespace='shop')
+    test.pawl_ok('wf', 'start', 'order', '--id', 'o-2', namespace=test.shop)
     _result(test, 'o-2')
     wrong = _fork(test, 'o-2', '--from', 'chrage')
     test.check('a step that was mistyped is told', wrong.code == 4 and
@@ -91,16 +93,17 @@ def case_beside_one_that_runs(test):
     test.check('the step was done for both', _lines(notes['mail.send']) == ['o-1', 'o-2', 'o-3'])
 
 
+@pytest.mark.shared
 def case_failed_one_whose_id_is_taken(test):
-    test.cluster(1).form()
+    test.use_node()
     notes = _serve(test)
-    test.pawl_ok('def', 'deploy', test.write('o.yaml', ORDER % ('1.0.0', "'${ 1 / .stock }'")))
+    test.deploy(ORDER % ('1.0.0', "'${ 1 / .stock }'"))
     start = ('-o', 'json', 'wf', 'start', 'order', '--id', 'o-1')
-    run = test.pawl_ok(*start, namespace='shop').json['run']
-    test.check('it fails', test.pawl('wf', 'result', 'o-1', namespace='shop').code != 0)
-    test.pawl_ok(*start, namespace='shop')
-    test.pawl_ok('wf', 'cancel', run, namespace='shop')
-    test.pawl('wf', 'result', run, namespace='shop')
-    shown = test.pawl('-o', 'json', 'wf', 'show', run, namespace='shop')
+    run = test.pawl_ok(*start, namespace=test.shop).json['run']
+    test.check('it fails', test.pawl('wf', 'result', 'o-1', namespace=test.shop).code != 0)
+    test.pawl_ok(*start, namespace=test.shop)
+    test.pawl_ok('wf', 'cancel', run, namespace=test.shop)
+    test.pawl('wf', 'result', run, namespace=test.shop)
+    shown = test.pawl('-o', 'json', 'wf', 'show', run, namespace=test.shop)
     test.check('its run id names it still', shown.code == 0 and 'cancelled' in shown.out, shown)
     test.check('and it is undone under that', _lines(notes['stock.release']) == [run], notes)

@@ -29,7 +29,7 @@ def _serve(test, kind, script):
     notes = test.path(f'{kind}.notes')
     test.spawn(kind, test.words('run', '--type', kind, '--', 'sh', '-c',
                                 f'cat >/dev/null; echo "$PAWL_WORKFLOW_ID" >>{notes}; {script}',
-                                namespace='shop'))
+                                namespace=test.shop))
     return notes
 
 
@@ -44,16 +44,16 @@ def _shop(test, nodes=3):
     cluster = test.cluster(nodes).form()
     test.pawl_ok('def', 'deploy', test.write('wrong.yaml', WRONG))
     reserved = _serve(test, 'stock.reserve', 'echo {}')
-    test.pawl_ok('wf', 'start', 'order', '--id', 'o-1', namespace='shop')
+    test.pawl_ok('wf', 'start', 'order', '--id', 'o-1', namespace=test.shop)
     return cluster, reserved
 
 
 def _shown(test, name):
-    return test.pawl_ok('-o', 'json', 'wf', 'show', name, namespace='shop').json
+    return test.pawl_ok('-o', 'json', 'wf', 'show', name, namespace=test.shop).json
 
 
 def _goes_on(test, *words, **named):
-    return test.pawl('wf', 'migrate', 'o-1', '--to', '1.1.0', *words, namespace='shop', **named)
+    return test.pawl('wf', 'migrate', 'o-1', '--to', '1.1.0', *words, namespace=test.shop, **named)
 
 
 def case_a_function_that_nobody_serves(test):
@@ -77,14 +77,14 @@ def case_a_function_that_nobody_serves(test):
     first, again = _goes_on(test, *words), _goes_on(test, *words)
     test.check('the same request is answered the same',
                first.code == 0 and '1.1.0' in first.out and first.out == again.out, (first, again))
-    result = test.pawl_ok('wf', 'result', 'o-1', namespace='shop').json
+    result = test.pawl_ok('wf', 'result', 'o-1', namespace=test.shop).json
     test.check('it ends as the other version says', result == {'paid': 7}, result)
     test.check('each step was done once', _lines(charged) == _lines(reserved) == ['o-1'], charged)
-    history = test.pawl_ok('-o', 'json', 'wf', 'history', 'o-1', namespace='shop').json['events']
+    history = test.pawl_ok('-o', 'json', 'wf', 'history', 'o-1', namespace=test.shop).json['events']
     asked = [event for event in history if event['event'] == 'asked-for']
     test.check('it is on the record, with who and why', len(asked) == 1 and
                asked[0]['detail'] == 'mended' and asked[0]['by'], asked)
-    found = test.pawl_ok('wf', 'ls', 'version = "1.1.0"', namespace='shop').out
+    found = test.pawl_ok('wf', 'ls', 'version = "1.1.0"', namespace=test.shop).out
     test.check('it is found by its version', 'o-1' in found, found)
 
 
@@ -92,7 +92,7 @@ def case_a_function_that_nobody_serves(test):
 def case_a_failure(test):
     _, reserved = _shop(test, 1)
     charged = _serve(test, 'payment.chrage', 'echo \'{"amount":7}\'')
-    result = test.pawl('wf', 'result', 'o-1', namespace='shop')
+    result = test.pawl('wf', 'result', 'o-1', namespace=test.shop)
     test.check('it fails', result.code == 7, result)
     test.pawl_ok('def', 'deploy', test.write('right.yaml', RIGHT))
     changed = _goes_on(test)
@@ -100,23 +100,24 @@ def case_a_failure(test):
                changed.out == 'o-1 is faulted, on version 1.1.0; pawl wf retry continues it\n',
                changed)
     test.check('it has failed still', _shown(test, 'o-1')['status'] == 'faulted')
-    test.pawl_ok('wf', 'retry', 'o-1', namespace='shop')
-    result = test.pawl_ok('wf', 'result', 'o-1', namespace='shop').json
+    test.pawl_ok('wf', 'retry', 'o-1', namespace=test.shop)
+    result = test.pawl_ok('wf', 'result', 'o-1', namespace=test.shop).json
     test.check('then it ends', result == {'paid': 7}, result)
     test.check('nothing is done again', _lines(charged) == _lines(reserved) == ['o-1'], charged)
 
 
+@pytest.mark.shared
 def case_one_that_is_at_no_task(test):
     """Its output could not be made, so it has failed at the document itself."""
-    test.cluster(1).form()
+    test.use_node()
     for version in ('1.0.0', '1.1.0'):
         test.pawl_ok('def', 'deploy', test.write(f'{version}.yaml', f"""
-document: {{ dsl: '1.0.3', namespace: shop, name: order, version: '{version}' }}
+document: {{ dsl: '1.0.3', namespace: {test.shop}, name: order, version: '{version}' }}
 do: [ {{ a: {{ set: {{ b: 1 }} }} }} ]
 output: {{ as: '${{ error("no") }}' }}
 """))
     test.pawl('wf', 'start', 'order', '--id', 'o-1', '--version', '1.0.0', '--wait',
-              namespace='shop')
+              namespace=test.shop)
     dry = _goes_on(test, '--dry-run')
     test.check('it is not called by an empty name', dry.code == 0
                and 'the workflow itself continues\n' in dry.out and ' as ' not in dry.out, dry)

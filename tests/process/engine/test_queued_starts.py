@@ -1,6 +1,7 @@
 """Queued starts: the runs of one workflow ID execute one at a time, in order."""
 import json
 
+import pytest
 from cluster import wait_until
 from outcomes import expect, flow
 
@@ -34,8 +35,9 @@ def test_five_deposits_give_fifty_across_a_failover(test):
                                    'queue', '--wait').out) == 60
 
 
+@pytest.mark.shared
 def test_commands_on_a_queue(test):
-    test.cluster(1).form()
+    test.use_node()
     test.pawl_ok('def', 'deploy', flow(test, 'gate', LISTEN),
                  flow(test, 'echo', "{ set: { n: '${ .n }' } }"))
     first, second, third = (queue(test, name, '-i', '{"n":1}')['run']

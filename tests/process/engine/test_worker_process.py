@@ -14,8 +14,8 @@ do: [ { only: { call: work } } ]
 
 
 def _deploy(test):
-    test.cluster(1).form()
-    test.pawl_ok('def', 'deploy', test.write('one.yaml', DEFINITION))
+    test.use_node()
+    test.deploy(DEFINITION)
 
 
 def _children(pid):
@@ -23,20 +23,23 @@ def _children(pid):
         return [int(word) for word in file.read().split()]
 
 
+@pytest.mark.shared
 def case_a_revoked_worker_stops_its_command_without_the_grace_period(test):
     _deploy(test)
     credential, started = test.path('worker.pawl'), test.path('started')
-    test.pawl_ok('auth', 'create', 'worker', '--can', 'serve:work', '--out', credential)
+    name = test.credential_name('worker')
+    test.pawl_ok('auth', 'create', name, '--can', 'serve:work', '--out', credential)
     worker = test.spawn('worker', test.words(
         '--connection', credential, 'run', '--type', 'work', '--grace', '1h', '--', 'sh', '-c',
         f'touch {started}; exec sleep 120'))
     test.pawl_ok('wf', 'start', 'one')
     wait_until('the command to start', lambda: os.path.exists(started))
-    test.pawl_ok('auth', 'delete', 'worker')
+    test.pawl_ok('auth', 'delete', name)
     assert worker.wait() != 0
     assert 'PAWL_UNAUTHENTICATED' in worker.log()
 
 
+@pytest.mark.shared
 def case_process_1_reaps_orphans_and_stops_on_a_signal(test):
     unshare = ['unshare', '--pid', '--fork', '--kill-child']
     if subprocess.run([*unshare, 'true'], capture_output=True, check=False).returncode != 0:

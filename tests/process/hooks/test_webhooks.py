@@ -47,9 +47,9 @@ def serve(test, rules, *options, **named):
 
 
 def cluster(test):
-    node = test.cluster(1).form().nodes[0]
-    test.pawl_ok('def', 'deploy', test.write('echo.yaml', ECHO), test.write('listen.yaml', LISTEN))
-    return node
+    test.use_node()
+    test.pawl_ok('def', 'deploy', test.write('echo.yaml', test.localized(ECHO)),
+                 test.write('listen.yaml', test.localized(LISTEN)))
 
 
 def started(test):
@@ -70,6 +70,7 @@ def is_closed(connection):
 
 
 @pytest.mark.quick
+@pytest.mark.shared
 def test_each_scheme_accepts_only_its_sender(test):
     cluster(test)
     start = {'definition': 'echo', 'workflowId': '${ .id }',
@@ -126,6 +127,7 @@ def test_each_scheme_accepts_only_its_sender(test):
     assert hooks.stop() == 0 and SECRET not in hooks.log()
 
 
+@pytest.mark.shared
 def test_a_redelivery_does_nothing_twice(test):
     cluster(test)
     rules = [rule(f'/{name}', name) for name in (*SIGNED, 'token')]
@@ -164,6 +166,7 @@ def test_a_redelivery_does_nothing_twice(test):
     assert started(test) == workflows
 
 
+@pytest.mark.shared
 def test_unsigned_headers_link_a_trace_but_repeat_nothing(test):
     cluster(test)
     start = {'definition': 'echo', 'workflowId': '${ $delivery.headers["x-name"] }'}
@@ -177,6 +180,7 @@ def test_unsigned_headers_link_a_trace_but_repeat_nothing(test):
             if 'event' in event} == {'linked': traceparent, 'unlinked': None}
 
 
+@pytest.mark.shared
 def test_slack_shopify_and_challenges(test):
     cluster(test)
     start = {'definition': 'echo', 'input': '${ $delivery.headers }'}
@@ -221,6 +225,7 @@ def test_slack_shopify_and_challenges(test):
     assert hooks.stop() == 0
 
 
+@pytest.mark.shared
 def test_a_rule_acknowledges_only_the_states_that_it_lists(test):
     cluster(test)
     target = {'workflowId': '${ .id }'}
@@ -229,8 +234,7 @@ def test_a_rule_acknowledges_only_the_states_that_it_lists(test):
         rule('/finished', signal=target, acknowledge=['finished']),
         rule('/existing', start={'definition': 'listen', **target}, acknowledge='existing')],
         *PATIENT).start()
-    test.pawl_ok('def', 'deploy', test.write(
-        'fail.yaml', ECHO.replace('echo', 'fail').replace('${ . }', '${ error("no") }')))
+    test.deploy(ECHO.replace('echo', 'fail').replace('${ . }', '${ error("no") }'))
     test.pawl('wf', 'start', 'fail', '--id', 'failed', '--wait')
     test.pawl_ok('wf', 'start', 'echo', '--id', 'done', '--wait')
     test.pawl_ok('wf', 'start', 'listen', '--id', 'open')
@@ -243,6 +247,7 @@ def test_a_rule_acknowledges_only_the_states_that_it_lists(test):
         wait_until('the log line', lambda path=path: f'without effect at {path}' in hooks.log())
 
 
+@pytest.mark.shared
 def test_an_interrupted_batch_is_completed_by_its_redelivery(test):
     cluster(test)
     hooks = serve(test, [rule('/batch', split='${ .events }', start={'definition': 'echo'})],
@@ -258,6 +263,7 @@ def test_an_interrupted_batch_is_completed_by_its_redelivery(test):
     assert sorted(result(test, name) for name in started(test)) == [1, 2, 2]
 
 
+@pytest.mark.shared
 def test_only_a_token_makes_the_query_part_of_a_delivery(test):
     cluster(test)
     start = {'definition': 'echo', 'input': '${ $delivery.path + $delivery.query.order }'}
@@ -274,11 +280,11 @@ def test_only_a_token_makes_the_query_part_of_a_delivery(test):
     assert hooks.log().count('differ only in it') == 2
 
 
+@pytest.mark.shared
 def test_a_sender_gets_the_result_of_its_own_run(test):
     cluster(test)
-    test.pawl_ok('def', 'deploy', test.write(
-        'fail.yaml', ECHO.replace('echo', 'fail').replace('${ . }', '${ error("private") }')))
-    test.pawl_ok('def', 'deploy', test.write('stuck.yaml', STUCK))
+    test.deploy(ECHO.replace('echo', 'fail').replace('${ . }', '${ error("private") }'))
+    test.deploy(STUCK)
     named = {'definition': 'listen', 'workflowId': '${ . }'}
     hooks = serve(test, [
         rule('/echo', start={'definition': 'echo'}, body='xml', **{'await': '1m'}),
@@ -326,6 +332,7 @@ def test_a_sender_gets_the_result_of_its_own_run(test):
     assert hooks.stop() == 0
 
 
+@pytest.mark.shared
 def test_a_raised_limit_admits_the_largest_push(test):
     cluster(test)
     start = {'definition': 'echo', 'workflowId': '${ .after }',
@@ -359,7 +366,8 @@ def check_readiness_names_the_missing_permission(test):
 
 
 def test_only_an_acknowledged_delivery_gets_200(test):
-    node = cluster(test)
+    cluster(test)
+    [node] = test.nodes
     connection = test.path('hooks.pawl')
     test.pawl_ok('auth', 'create', 'hooks', '--can', 'start,signal', '--out', connection)
     rules = [rule('/pay', signal={'workflowId': 'order-${ .order }', 'type': 'paid'},
@@ -411,6 +419,7 @@ def test_only_an_acknowledged_delivery_gets_200(test):
     assert weak.metric('pawl_hooks_ready') == 0 and weak.get('/livez').status == 200
 
 
+@pytest.mark.shared
 def test_secrets_and_certificates_rotate(test):
     cluster(test)
 
@@ -451,6 +460,7 @@ def test_secrets_and_certificates_rotate(test):
     assert hooks.stop() == 0
 
 
+@pytest.mark.shared
 def test_large_and_slow_senders_are_bounded(test):
     cluster(test)
     rules = [rule('/a', start={'definition': 'echo', 'input': None})]

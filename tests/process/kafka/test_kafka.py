@@ -64,8 +64,9 @@ channels: { shop/mail: { bindings: { kafka: { topic: mail } }, publish: { operat
 
 
 @both_brokers
+@pytest.mark.shared
 def test_records_become_starts_signals_events_and_dead_letters(test, is_real):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, is_real, {'orders': 1, 'news': 1, 'shop.dead-letters': 1})
     deploy(test, 'plain', PLAIN)
     deploy(test, 'hear', '''
@@ -130,8 +131,9 @@ do: [ { hear: { listen: { read: envelope, to: { any: [ { with: { type: '${ .type
 
 
 @both_brokers
+@pytest.mark.shared
 def test_backpressure_pauses_one_topic_and_a_redelivery_changes_nothing(test, is_real):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, is_real, {'orders': 1, 'news': 1, 'shop.dead-letters': 1})
     ids = [f'o{n}' for n in range(30)]
     kafka.produce('orders', [{'value': {'id': name}} for name in ids[:20]])
@@ -171,13 +173,14 @@ def test_backpressure_pauses_one_topic_and_a_redelivery_changes_nothing(test, is
     wait_committed(kafka, 'orders', [31])
     assert started(test) == [*ids, 'last'] and kafka.consume('shop.dead-letters') == []
 
-    test.pawl_ok('auth', 'delete', 'bridge')
+    test.pawl_ok('auth', 'delete', test.credential_name('bridge'))
     assert bridge.wait() == 6
 
 
 @both_brokers
+@pytest.mark.shared
 def test_the_feed_reaches_topics_through_a_crash_and_reports_a_gap(test, is_real):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, is_real, {'results': 3, 'audit': 1, 'named': 1, 'shop.cursor': 1})
     deploy(test, 'plain', PLAIN)
     deploy(test, 'tell', '''
@@ -211,7 +214,7 @@ out:
         assert (label['payload'], label['headers']['content-type']) == ('é', 'text/plain')
         headers = shipped['headers']
         assert [headers[f'ce_{name}'] for name in ('specversion', 'type', 'source', 'zone')] == [
-            '1.0', 'shipped', '/shop/tell', 'eu']
+            '1.0', 'shipped', f'/{test.shop}/tell', 'eu']
         assert ('ce_dataomitted' in headers) == (name == 'huge')
         assert name == 'huge' or json.loads(shipped['payload']) == value
     completed = feed(test, 'workflow-completed')[:len(values)]
@@ -223,7 +226,7 @@ out:
 
     # Another replica resumes at the cursor. A workflow was deleted while none was running.
     run(test, 'tell', 'deleted', 1)
-    test.pawl_ok('wf', 'delete', 'deleted', namespace='shop')
+    test.pawl_ok('wf', 'delete', 'deleted', namespace=test.shop)
     run(test, 'tell', 'later', 1)
     replica = Bridge(test, kafka, rules, 'replica').start()
     resumed = wait_records(kafka, 'audit', lambda records: records[-1]['key'] == 'later')
@@ -238,8 +241,8 @@ out:
     replica.rules = 'out: [ { topic: named, history: [ operator-request ] } ]\n'
     replica.start('--names', 'standard')
     deploy(test, 'rest', 'do: [ rest: { wait: PT1H } ]')
-    test.pawl_ok('wf', 'start', 'rest', '--id', 'resting', namespace='shop')
-    test.pawl_ok('wf', 'cancel', 'resting', namespace='shop')
+    test.pawl_ok('wf', 'start', 'rest', '--id', 'resting', namespace=test.shop)
+    test.pawl_ok('wf', 'cancel', 'resting', namespace=test.shop)
     named = wait_records(kafka, 'named', lambda records: 'resting' in [r['key'] for r in records])
     request = json.loads(named[-1]['payload'])
     assert named[-1]['headers']['ce_type'] == 'pawl.history.operator-request'
@@ -248,8 +251,9 @@ out:
 
 @both_brokers
 @pytest.mark.quick
+@pytest.mark.shared
 def test_a_step_publishes_by_an_asyncapi_document(test, is_real):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, is_real, {'mail': 1})
     test.write('three.yaml', ASYNCAPI_3)
     test.write('two.yaml', ASYNCAPI_2)

@@ -8,7 +8,7 @@ import pytest
 from bridge import PLAIN, Bridge, both_brokers, deploy, kafka_start, shop, started, wait_committed
 from brokers import batch_of
 from cluster import Test, wait_until
-from gateway import Gateway
+from gateway import use_gateway
 
 pytestmark = pytest.mark.kafka
 
@@ -43,8 +43,9 @@ def start_event(event_id, name, workflow_id):
         'ce_specversion': '1.0', 'ce_source': '/shop', 'ce_type': 'placed', 'ce_id': event_id}}
 
 
+@pytest.mark.shared
 def test_a_signal_starts_its_workflow(test):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, False, {'orders': 1, 'shop.dead-letters': 1})
     deploy(test, 'three', '''
 do:
@@ -59,12 +60,13 @@ in:
               start: { definition: three, input: { first: '${ .n }' } } }
 ''').start()
     wait_committed(kafka, 'orders', [3])
-    result = test.pawl_ok('-o', 'json', 'wf', 'result', 'a', namespace='shop').json
+    result = test.pawl_ok('-o', 'json', 'wf', 'result', 'a', namespace=test.shop).json
     assert result == {'notes': [0, 1, 2], 'input': {'first': 0}}
 
 
+@pytest.mark.shared
 def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, False, {'orders': 1, 'copies': 4, 'shop.dead-letters': 1})
     deploy(test, 'plain', PLAIN)
     deploy(test, 'hear', HEAR)
@@ -84,8 +86,8 @@ def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
     kafka.produce('orders', [start_event('e3', 'hear', 'late'), *notes[280:]])
     wait_committed(kafka, 'orders', [256])
     bridge.wait_metric('partition_paused', 1)
-    full = Gateway(test).start().post('/v1/namespaces/shop/workflows/late/signals',
-                                      {'type': 'note'})
+    full = use_gateway(test).post(f'/v1/namespaces/{test.shop}/workflows/late/signals',
+                                  {'type': 'note'})
     assert (full.status, full.json['retryable'], full.headers['Retry-After']) == (429, True, '1')
     shop(test, 'event', 'publish', 'open')
     assert shop(test, 'wf', 'result', 'late') == list(range(300))
@@ -204,8 +206,9 @@ def test_without_the_permission_read_a_restore_stops_the_partition(test):
     assert started(test) == ['a', 'b', 'c']
 
 
+@pytest.mark.shared
 def test_lost_and_unreadable_records_are_counted_and_stop_only_their_partition(test):
-    test.cluster(1).form()
+    test.use_node()
     topics = ('expired', 'bulky', 'other')
     kafka = kafka_start(test, False, dict.fromkeys((*topics, 'missing'), 1))
     deploy(test, 'plain', PLAIN)
@@ -241,8 +244,9 @@ def test_lost_and_unreadable_records_are_counted_and_stop_only_their_partition(t
         assert f'pawl_kafka_{line}' in metrics
 
 
+@pytest.mark.shared
 def test_a_corrupt_batch_an_unknown_codec_and_a_missing_offset_stop_a_partition(test: Test) -> None:
-    test.cluster(1).form()
+    test.use_node()
     batch = batch_of(b'{"id": "a"}')
     batches = {'intact': batch, 'altered': batch.replace(b'"a"', b'"b"'),
                'malformed': batch.replace(b'\x16{', b'\x7e{'),  # the length of the value

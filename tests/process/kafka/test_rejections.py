@@ -98,8 +98,9 @@ def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     bridge.wait_metric('ready', 1)
 
 
+@pytest.mark.shared
 def test_a_missing_permission_ends_the_bridge_and_loses_nothing(test):
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, False, {'orders': 1, 'rejected': 1, 'shop.cursor': 1})
     deploy(test, 'plain', PLAIN)
     kafka.produce('orders', [{'value': {'start': 'plain', 'id': 'a'}}, {'value': {'event': True}}])

@@ -55,8 +55,9 @@ def prefixed(schema_id: int, payload: bytes) -> dict[str, Any]:
 
 
 @both_brokers
+@pytest.mark.shared
 def test_records_of_confluents_serializers_and_unusable_ones(test: Test, is_real: bool) -> None:
-    test.cluster(1).form()
+    test.use_node()
     deploy(test, 'plain', PLAIN)
     kafka = kafka_start(test, is_real, {'orders': 1, 'shop.dead-letters': 1})
     registry = Registry(test)
@@ -115,8 +116,9 @@ in:
     assert bridge.stop() == 0
 
 
+@pytest.mark.shared
 def test_an_outage_of_the_registry_pauses_a_partition_and_rejects_nothing(test: Test) -> None:
-    test.cluster(1).form()
+    test.use_node()
     deploy(test, 'hear', 'do: [ { hear: { listen: { to: { one: { with: { type: paid } } } } } } ]')
     kafka = kafka_start(test, False, {'orders': 2, 'payments': 1, 'shop.dead-letters': 1})
     ca, trusted = Path(test.path('registry.pem')), Path(test.path('trusted.pem'))

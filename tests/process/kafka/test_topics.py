@@ -12,8 +12,9 @@ MISSING = {topic: f'the {role} topic {topic} does not exist' for role, topic in 
 
 
 @both_brokers
+@pytest.mark.shared
 def test_readiness_and_the_log_name_each_missing_topic(test: Test, is_real: bool) -> None:
-    test.cluster(1).form()
+    test.use_node()
     kafka = kafka_start(test, is_real, {'shop.cursor': 1}, {'auto.create.topics.enable': 'false'})
     for topic in () if is_real else MISSING:
         kafka.hide(topic)

@@ -278,6 +278,7 @@ def check_restore(ledger: Ledger) -> None:
 
 
 @pytest.mark.parametrize('dialect', DIALECTS)
+@pytest.mark.shared
 def case_keys_on_a_server(test: Test, dialect: str) -> None:
     ledger = Ledger(test, dialect)
     for check in (check_outer_retry, check_copy, check_identity, check_concurrent_runs,
@@ -287,10 +288,11 @@ def case_keys_on_a_server(test: Test, dialect: str) -> None:
         check(ledger)
 
 
+@pytest.mark.shared
 def case_the_worker_of_the_guide_compares_arguments(test: Test) -> None:
     guide = Path(ROOT, 'docs', 'guides', 'workers.md').read_text()
     program, = re.findall('^```python\n(# deposit.py.*?)^```', guide, re.M | re.S)
-    test.cluster(1).form()
+    test.use_node()
     test.spawn('worker', test.words('run', '--type', 'deposit', '--', sys.executable,
                                     test.write('deposit.py', program), test.path('bank.db')))
     runs = SqlService(test, {})

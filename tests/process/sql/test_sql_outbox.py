@@ -314,6 +314,7 @@ def check_replicas(shop):
 
 
 @pytest.mark.parametrize('dialect', DIALECTS)
+@pytest.mark.shared
 def case_each_row_takes_effect_once(test, dialect):
     shop = Shop(test, dialect)
     for check in (check_missing_table, check_values, check_late_commits, check_rejections,

@@ -20,7 +20,7 @@ class Shop(SqlService):
     def __init__(self, test, dialect):
         self.server = server = server_start(test, dialect)
         self.is_postgresql, self.is_mysql = dialect == 'postgresql', dialect == 'mysql'
-        test.cluster(1, worker_lease='60s').form()  # the cases count attempts
+        test.use_node(worker_lease='1m')  # the cases count attempts
         super().__init__(test, {
             'shop': {'url': server.url()}, 'hasty': {'url': server.url(), 'timeout': '1s'},
             'single': {'url': server.url(), 'connections': 1},
@@ -395,6 +395,7 @@ def check_stop(shop):
 
 
 @pytest.mark.parametrize('dialect', DIALECTS)
+@pytest.mark.shared
 def case_steps_on_a_server(test, dialect):
     shop = Shop(test, dialect)
     for check in (check_results, check_values, check_small_types, check_session, check_errors,

@@ -36,21 +36,21 @@ def kafka_start(test, is_real, topics, properties=None):
 
 def deploy(test, name, body):
     document = f"document: {{ dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0' }}"
-    test.pawl_ok('def', 'deploy', '-', stdin=f'{document}\n{body}')
+    test.deploy(f'{document}\n{body}')
 
 
 def shop(test, *words):
-    return test.pawl_ok('-o', 'json', *words, namespace='shop').json
+    return test.pawl_ok('-o', 'json', *words, namespace=test.shop).json
 
 
 def run(test, definition, workflow_id, value):
     return test.pawl('-o', 'json', 'wf', 'start', definition, '--id', workflow_id, '--input', '-',
-                     '--wait', stdin=json.dumps(value), namespace='shop')
+                     '--wait', stdin=json.dumps(value), namespace=test.shop)
 
 
 def feed(test, types):
-    lines = test.pawl_ok('-o', 'json', 'events', '--type', types, namespace='shop').out.splitlines()
-    return [event for event in map(json.loads, lines) if 'event' in event]
+    printed = test.pawl_ok('-o', 'json', 'events', '--type', types, namespace=test.shop).out
+    return [event for event in map(json.loads, printed.splitlines()) if 'event' in event]
 
 
 def started(test):
@@ -78,10 +78,11 @@ class Bridge(Program):
     def __init__(self, test, kafka, rules, name='bridge', permissions=PERMISSIONS, **settings):
         self.test, self.name, self.address = test, name, test.unused_address()
         self.settings = {'bootstrap.servers': kafka.address, **SETTINGS, **settings}
-        self.head, self.rules = 'name: shop\nnamespace: shop\n', rules
+        self.head, self.rules = f'name: shop\nnamespace: {test.shop}\n', rules
         self.connection = test.path(f'{name}.pawl')
         self.failpoints = Failpoints(test.path('failpoints', name), test.pawl_path)
-        test.pawl_ok('auth', 'create', name, '--can', permissions, '--out', self.connection)
+        test.pawl_ok('auth', 'create', test.credential_name(name), '--out', self.connection,
+                     '--can', permissions.replace('shop/', f'{test.shop}/'))
 
     def start(self, *options, **environment):
         settings = ''.join(f'  {name}: {value}\n' for name, value in self.settings.items())

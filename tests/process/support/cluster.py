@@ -9,6 +9,7 @@
 import contextlib
 import ctypes
 import glob
+import itertools
 import json
 import os
 import random
@@ -40,6 +41,7 @@ SANITIZER_REPORT = re.compile(r'(WARNING|ERROR): \w+Sanitizer|\.[ch]:\d+:\d+: ru
                               r'|workflow/\S+: \w+: Assertion')
 
 _libc = ctypes.CDLL(None)
+_namespace_numbers = itertools.count(1)
 
 
 class Failed(Exception):
@@ -482,7 +484,10 @@ class Test:
         self.seed = options.seed
         self.random = random.Random(f'{options.seed} {name}')
         self.is_isolated = False  # True: it has a network namespace of its own
-        self.is_shared = False  # True: it uses the servers of sharing.py
+        self.shared_servers = None  # those of sharing.py, if it has the marker `shared`
+        self.shared_node = None
+        # On a shared node, one new namespace takes the place of both.
+        self.namespace, self.shop = 'default', 'shop'
         self.deferred = contextlib.ExitStack()
 
     def check(self, what, holds, detail=''):
@@ -517,6 +522,40 @@ class Test:
 
     def cluster(self, count=3, parent=None, **timing):
         return Cluster(self, count, parent, **timing).connect()
+
+    def use_node(self, worker_lease=None):
+        """Connects the case to a cluster of one node: a shared one if the case has the marker
+        `shared`, or else a new one, which it finds in `nodes`."""
+        def start(owner):
+            return owner.cluster(1, worker_lease=worker_lease).form().nodes[0]
+
+        if self.shared_servers is None:
+            start(self)
+            return
+
+        node = self.shared_servers.get(self, f'node-{worker_lease or "default"}', start)
+        self.shared_node = node
+        self.namespace = self.shop = f'case-{next(_namespace_numbers)}'
+
+        # The connection names the namespace, so commands use it even for lists.
+        path = self.path('connection')
+        self.pawl_ok('auth', 'create', self.namespace, '--can', 'admin', '--out', path, at=node)
+        with open(path) as file:
+            keys = file.read().split('?')[1]
+        self.environment['PAWL_CONNECTION'] = self.write(
+            'connection', f'pawl://{node.client}/{self.namespace}?{keys}')
+
+    def localized(self, source):
+        """Returns YAML in which the case's namespaces replace `default` and `shop`."""
+        return (source.replace('namespace: default', f'namespace: {self.namespace}')
+                .replace('namespace: shop', f'namespace: {self.shop}'))
+
+    def deploy(self, source):
+        return self.pawl_ok('def', 'deploy', '-', stdin=self.localized(source))
+
+    def credential_name(self, name):
+        """Credentials belong to no namespace, so on a shared node their names need a prefix."""
+        return f'{self.namespace}-{name}' if self.shared_node else name
 
     def watched(self, count, **timing):
         """A cluster whose nodes tell their health and metrics, at `http`."""

@@ -10,7 +10,11 @@ class Shop:
 
     def __init__(self, test, answers, *options, environment=None, types=('http',), nodes=1):
         self.test, self.stub, self.count = test, Stub(answers), 0
-        self.cluster = test.cluster(nodes, **SHIPPED).form()
+        if test.shared_servers:
+            assert nodes == 1
+            test.use_node()
+        else:
+            self.cluster = test.cluster(nodes, **SHIPPED).form()
         self.environment = {**test.environment, **(environment or {})}
         self.options, self.types = options or ('--allow', 'private'), types
         self.connector = self.connect()
@@ -25,7 +29,7 @@ class Shop:
         """Of one definition; its name."""
         self.count += 1
         name = f'd{self.count}'
-        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0'}
         definition = {'document': head, 'do': tasks, **({'use': use} if use else {})}
         self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.json', json.dumps(definition)))
         return name

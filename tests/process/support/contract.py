@@ -66,7 +66,7 @@ def as_json_schema(node):
 
 
 class Api:
-    """api.getWorkflow(workflowId='a') returns the response's JSON. The namespace is 'shop'."""
+    """api.getWorkflow(workflowId='a') returns the response's JSON. The namespace is test.shop."""
 
     def __init__(self, gateway):
         self.gateway, self.document = gateway, Document()
@@ -86,7 +86,7 @@ class Api:
         operation = self.document.operations[operation_id]
         path, query = operation.path, {}
         if '{namespace}' in path:
-            options.setdefault('namespace', 'shop')
+            options.setdefault('namespace', self.gateway.test.shop)
         for parameter in operation.parameters:
             name = parameter['name']
             if parameter['in'] == 'path':
@@ -121,7 +121,7 @@ class Api:
             self.seen_fields.update(self.document.fields(response.json, schema))
 
     def deploy(self, text, **options):
-        return self.deployDefinition(body=text.encode(),
+        return self.deployDefinition(body=self.gateway.test.localized(text).encode(),
                                      headers={'Content-Type': 'application/yaml'}, **options)
 
     def start(self, definition, workflow_id, value=None, **fields):

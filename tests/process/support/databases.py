@@ -1,5 +1,6 @@
 """Database servers on loopback, and a cluster with `pawl sql serve` for them."""
 import contextlib
+import copy
 import fcntl
 import glob
 import hashlib
@@ -57,6 +58,7 @@ class Server:
         parent = _memory_directory() if isinstance(test, Test) else None  # benchmarks need a disk
         self.data = Path(tempfile.mkdtemp(prefix=f'pawl-{self.dialect}.', dir=parent))
         test.defer(shutil.rmtree, self.data, True)
+        self.is_used = False
         self.prefix: list[str] = []
         if os.geteuid() == 0:  # PostgreSQL does not run as root
             user = pwd.getpwnam('nobody')
@@ -99,6 +101,21 @@ class Server:
 
     def numbers(self, count: int) -> str:
         """Returns a table whose column `seq` counts from 1."""
+        raise NotImplementedError
+
+    def lend(self, case: Test) -> 'Server':
+        """Returns this server for a case, without the data, users and sessions of the last one."""
+        if self.is_used:
+            self.recreate_database()
+            self.administer('drop user if exists clerk')
+        self.is_used = True
+
+        lent = copy.copy(self)
+        lent.test, lent.connection = case, self.connect()
+        case.defer(lent.connection.close)
+        return lent
+
+    def recreate_database(self) -> None:
         raise NotImplementedError
 
     def restricted_url(self, *tables: str) -> str:
@@ -240,6 +257,13 @@ class PostgreSQL(Server):
     def connect_as_admin(self) -> Any:
         return psycopg2.connect(self.url(), user='postgres')
 
+    def recreate_database(self) -> None:
+        admin = psycopg2.connect(self.url(database='postgres'), user='postgres')
+        admin.autocommit = True
+        with contextlib.closing(admin), admin.cursor() as cursor:
+            cursor.execute('drop database shop with (force)')
+            cursor.execute('create database shop owner shop')
+
     def disconnect(self, user: str) -> None:
         self.administer('select pg_terminate_backend(pid, 60000) from pg_stat_activity '
                         f"where usename = '{user}'")
@@ -269,9 +293,9 @@ class MariaDB(Server):
     def initialize(self) -> None:
         for option, suffix in (('cert', '.pem'), ('key', '.key')) if self.certificate else ():
             assert self.certificate is not None
-            copy = Path(shutil.copy(self.certificate.with_suffix(suffix), self.directory))
-            copy.chmod(0o644)
-            self.options += (f'--ssl-{option}={copy}',)
+            copied = Path(shutil.copy(self.certificate.with_suffix(suffix), self.directory))
+            copied.chmod(0o644)
+            self.options += (f'--ssl-{option}={copied}',)
         if self.certificate is None:  # newer servers would take seconds to generate one
             self.options += ('--skip-ssl',)
         self._copy_template('/usr/sbin/mariadbd', self._create)
@@ -307,6 +331,11 @@ class MariaDB(Server):
     def connect_as_admin(self) -> Any:
         return pymysql.connect(host='127.0.0.1', port=self.port, user='admin', password=PASSWORD,
                                database='shop')
+
+    def recreate_database(self) -> None:
+        for user in ('shop', 'clerk'):
+            self.disconnect(user)
+        self.administer('drop database shop', 'create database shop character set utf8mb4')
 
     def active(self, text: str) -> int:
         return len(self.query('select 1 from information_schema.processlist where '
@@ -397,8 +426,13 @@ DIALECTS = [*SERVERS, MYSQL]
 
 
 def server_start(test: Test, dialect: str, zone: str = '') -> Server:
-    server: Server = {**SERVERS, 'mysql': MySQL}[dialect](test, zone=zone)
-    return server
+    """With the marker `shared`, the case gets a new database on a server that others use too."""
+    kind: type[Server] = {**SERVERS, 'mysql': MySQL}[dialect]
+    if test.shared_servers is None or zone:
+        return kind(test, zone=zone)
+
+    shared: Server = test.shared_servers.get(test, dialect, kind)
+    return shared.lend(test)
 
 
 def sql_task(*statements: Json, resource: str = 'shop', **options: Json) -> dict[str, Json]:
@@ -443,7 +477,7 @@ class SqlService:
     def deploy(self, tasks: Sequence[Json], document: Json = None) -> str:
         self.count += 1
         name = f'd{self.count}'
-        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0'}
         self.test.pawl_ok('def', 'deploy', self.test.write(
             f'{name}.json', json.dumps({'document': {**head, **(document or {})}, 'do': tasks})))
         return name

@@ -1,4 +1,5 @@
 """A real `pawl gateway` in front of the test's cluster, and a plain HTTP client for it."""
+import copy
 import http.client
 import json as jsonlib
 import re
@@ -18,8 +19,24 @@ def segment(text):
 def token_of(test, name, can, namespace=None):
     """Creates a credential and returns its bearer token."""
     path = test.path(f'{name}.pawl')
-    test.pawl_ok('auth', 'create', name, '--can', can, '--out', path, namespace=namespace)
+    test.pawl_ok('auth', 'create', test.credential_name(name), '--can', can, '--out', path,
+                 namespace=namespace)
     return test.pawl_ok('auth', 'token', '--connection', path).out.strip()
+
+
+def use_gateway(test):
+    """Returns a running gateway with the default settings. It is shared if the case's node is."""
+    node = test.shared_node
+    if node is None:
+        return Gateway(test).start()
+
+    def start(owner):
+        owner.environment['PAWL_CONNECTION'] = node.test.environment['PAWL_CONNECTION']
+        return Gateway(owner).start()
+
+    gateway = copy.copy(test.shared_servers.get(test, f'gateway-of-{node.test.name}', start))
+    gateway.test, gateway.token = test, test.pawl_ok('auth', 'token').out.strip()
+    return gateway
 
 
 class Response:
@@ -71,6 +88,11 @@ class Gateway(Program):
         self.url = f'{"https" if tls else "http"}://{self.address}'
         self.token = test.pawl_ok('auth', 'token').out.strip()
         self.start_count = 0
+
+    @property
+    def shop(self):
+        """The path of the namespace `test.shop`."""
+        return f'/v1/namespaces/{self.test.shop}'
 
     def start(self):
         words = self.test.words('gateway', '--listen', self.listen, *self.options)

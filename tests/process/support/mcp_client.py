@@ -5,7 +5,6 @@ import pathlib
 import subprocess
 
 from cluster import DEADLINE_S, ROOT
-from serving import SHOP
 
 SDKS = pathlib.Path(ROOT, 'build/tools/mcp')
 DRIVERS = pathlib.Path(ROOT, 'tests/gateway/mcp')
@@ -40,7 +39,8 @@ def definition(name, tasks='[a: {set: {echo: "${ . }"}}]', *, version='1.0.0', t
 class Mcp:
     """Speaks the current revision."""
 
-    def __init__(self, gateway, token=None, path=f'{SHOP}/mcp'):
+    def __init__(self, gateway, token=None, path=None):
+        path = path or f'{gateway.shop}/mcp'
         self.gateway, self.token, self.path = gateway, token or gateway.token, path
         self.server = {'url': gateway.url + path,
                        'headers': {'Authorization': f'Bearer {self.token}'}}
@@ -88,4 +88,5 @@ class Mcp:
         return problem
 
     def deploy(self, *words, **named):
-        return self.call('deploy_definition', source=definition(*words, **named))
+        source = definition(*words, namespace=self.gateway.test.shop, **named)
+        return self.call('deploy_definition', source=source)

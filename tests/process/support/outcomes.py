@@ -9,7 +9,8 @@ do:
 
 
 def flow(test, name, body):
-    return test.write(f'{name}.yaml', FLOW.replace('NAME', name).replace('BODY', body))
+    source = test.localized(FLOW).replace('NAME', name).replace('BODY', body)
+    return test.write(f'{name}.yaml', source)
 
 
 def fits(outcome, code, stdout, stderr):

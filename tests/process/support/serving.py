@@ -2,7 +2,7 @@
 import http.client
 import json
 
-from gateway import Gateway, Response
+from gateway import Gateway, Response, use_gateway
 
 SHOP = '/v1/namespaces/shop'
 DEFINITIONS = {
@@ -13,13 +13,14 @@ DEFINITIONS = {
 
 
 def open_shop(test, *options, **named):
-    """Starts one node with the definitions above, and a gateway."""
-    test.cluster(1, worker_lease='10m').form()
-    for name, tasks in DEFINITIONS.items():
-        test.pawl_ok('def', 'deploy', '-', stdin=(
-            f'document: {{dsl: 1.0.3, namespace: shop, name: {name}, version: 1.0.0}}\n'
-            f'do: {tasks}\n'))
-    return Gateway(test, *options, **named).start()
+    """Returns a gateway to one node with the definitions above. Options make it the case's own."""
+    test.use_node(worker_lease='10m')
+    files = [test.write(f'shop-{name}.yaml', (
+        f'document: {{dsl: 1.0.3, namespace: {test.shop}, name: {name}, version: 1.0.0}}\n'
+        f'do: {tasks}\n')) for name, tasks in DEFINITIONS.items()]
+    test.pawl_ok('def', 'deploy', *files)
+
+    return Gateway(test, *options, **named).start() if options or named else use_gateway(test)
 
 
 def start(gateway, definition, workflow_id=None, *, wait=None, key=None, **members):
@@ -27,7 +28,7 @@ def start(gateway, definition, workflow_id=None, *, wait=None, key=None, **membe
     headers = {'Prefer': wait and f'wait={wait}', 'Idempotency-Key': key}
     token = {'token': members.pop('token')} if 'token' in members else {}
     body = {'definition': definition, **({'workflowId': workflow_id} if workflow_id else {})}
-    return gateway.send('POST', f'{SHOP}/workflows', {**body, **members}, **token,
+    return gateway.send('POST', f'{gateway.shop}/workflows', {**body, **members}, **token,
                         headers={name: value for name, value in headers.items() if value})
 
 

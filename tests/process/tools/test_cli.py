@@ -226,8 +226,9 @@ def case_definitions_and_workflows(test):
     _expect(test, 'another namespace is another world', 3, ['-n', 'other', 'wf', 'show', 'one'])
 
 
+@pytest.mark.shared
 def case_conflicts_and_failures(test):
-    test.cluster(1).form()
+    test.use_node()
     test.pawl_ok('def', 'deploy', _flow(test, 'long', '{ wait: PT1H }'),
                  _flow(test, 'bad',
                        "{ raise: { error: { type: 'https://example.com/no', status: 500, "
@@ -252,8 +253,9 @@ def case_conflicts_and_failures(test):
     test.check('a run can replace another one', replaced['run'] != first['run'], replaced)
 
 
+@pytest.mark.shared
 def case_names_and_runs(test):
-    test.cluster(1).form()
+    test.use_node()
     test.pawl_ok('def', 'deploy', _flow(test, 'give', "{ set: { got: '${ .n }' } }"))
     uuid = str(uuid4())
     for name in ('a b & c?%2F', '../../x', '日本語', uuid, '-5-x', '--wait-x', '-ox', "it's", 'a\nb'):
@@ -316,10 +318,11 @@ def _keys(value):
                          for key in _keys(inner)}
 
 
+@pytest.mark.shared
 def case_answers_are_described(test):
     """pawl_admin.h names every key of an answer."""
-    test.cluster(1).form()
-    test.pawl_ok('def', 'deploy', test.write('saga.yaml', SAGA))
+    test.use_node()
+    test.deploy(SAGA)
     worker = test.spawn('worker', test.words('run', '--type', 'shell.book', '--', 'cat'))
     test.pawl_ok('wf', 'start', 'saga', '--id', 'x')
     wait_until('the second step',
@@ -358,9 +361,10 @@ do:
 '''
 
 
+@pytest.mark.shared
 def case_long_history(test):
-    test.cluster(1).form()
-    test.pawl_ok('def', 'deploy', test.write('loop.yaml', LOOP))
+    test.use_node()
+    test.deploy(LOOP)
     test.pawl_ok('wf', 'start', 'loop', '--id', 'x', '--wait')
     events = test.pawl_ok('-o', 'json', 'wf', 'history', 'x').json['events']
     rounds = [event['task'] for event in events
@@ -373,8 +377,9 @@ def case_long_history(test):
                and 'workflow-completed' in rows[-1], rows[:3])
 
 
+@pytest.mark.shared
 def case_a_start_that_waits_is_accepted_although_its_run_fails(test):
-    test.cluster(1).form()
+    test.use_node()
     fail = "{ raise: { error: { type: 'https://example.com/no', status: 400 } } }"
     pause = f'{{ try: [ {{ a: {fail} }} ], catch: {{ errors: {{ with: {{ status: 500 }} }} }}, ' \
             'metadata: { pawl: { onFault: pause } } }'
@@ -386,8 +391,9 @@ def case_a_start_that_waits_is_accepted_although_its_run_fails(test):
         assert (asked.code, json.loads(asked.err)['outcome']) == (code, 'none')
 
 
+@pytest.mark.shared
 def case_waiting_in_vain(test):
-    test.cluster(1).form()
+    test.use_node()
     test.pawl_ok('def', 'deploy', _flow(test, 'lost', '{ call: nobody.serves }'))
     words = ['wf', 'start', 'lost', '--id', 'x', '--wait', '--on-conflict', 'terminate']
     late = _expect_late(test, 'who waits in vain', words, '^$',
@@ -427,8 +433,9 @@ json.dump({"input": task, "environment": environment}, sys.stdout)
 
 
 @pytest.mark.quick
+@pytest.mark.shared
 def case_any_program_as_a_worker(test):
-    test.cluster(1).form()
+    test.use_node()
     body = """{ call: shell.work, with: { n: '${ .n }', fail: '${ .fail // false }' } }"""
     test.pawl_ok('def', 'deploy', _flow(test, 'work', body))
     script = test.write('worker.py', WORKER)
@@ -441,7 +448,7 @@ def case_any_program_as_a_worker(test):
                answers)
     environments = [answer['environment'] for answer in answers]
     test.check('it knows its step',
-               all(e['PAWL_TYPE'] == 'shell.work' and e['PAWL_NAMESPACE'] == 'default'
+               all(e['PAWL_TYPE'] == 'shell.work' and e['PAWL_NAMESPACE'] == test.namespace
                    and e['PAWL_WORKFLOW_ID'] == f'w{n}' and e['PAWL_ATTEMPT'] == '1'
                    and re.match(UUID, e['PAWL_RUN']) for n, e in enumerate(environments)),
                environments)
@@ -497,11 +504,12 @@ do:
 '''
 
 
+@pytest.mark.shared
 def case_how_a_program_ends(test):
-    test.cluster(1).form()
+    test.use_node()
     test.pawl_ok('def', 'deploy',
                  _flow(test, 'ends', "{ call: shell.ends, with: { script: '${ .script }' } }"),
-                 test.write('retried.yaml', RETRIED))
+                 test.write('retried.yaml', test.localized(RETRIED)))
     worker = test.spawn('ends', test.words('run', '--type', 'shell.ends', '--', sys.executable,
                                            '-c', SHELL))
     for script, wanted in OUTCOMES:
@@ -534,9 +542,10 @@ def case_how_a_program_ends(test):
     worker.terminate()
 
 
+@pytest.mark.shared
 def case_a_program_has_its_whole_input(test):
     """Whatever becomes of its worker: half of an input is not what the step was given."""
-    test.cluster(1).form()
+    test.use_node()
     test.pawl_ok('def', 'deploy',
                  _flow(test, 'reader', "{ call: shell.reads, with: { text: '${ .text }' } }"))
     begun, size = test.path('begun'), test.path('size')

@@ -2,6 +2,7 @@
 import json
 from typing import Any
 
+import pytest
 from cluster import wait_until
 
 DEFINITION = '''document: {dsl: 1.0.3, namespace: default, name: row, version: 1.0.0}
@@ -12,8 +13,8 @@ START = ('wf', 'start', 'row', '--from')
 
 
 def deploy(test: Any) -> None:
-    test.cluster(1).form()
-    test.pawl_ok('def', 'deploy', '-', stdin=DEFINITION)
+    test.use_node()
+    test.deploy(DEFINITION)
 
 
 def count(test: Any) -> int:
@@ -25,6 +26,7 @@ def start(test: Any, text: str, *options: str) -> list[Any]:
     return [json.loads(line) for line in out.splitlines()]
 
 
+@pytest.mark.shared
 def test_a_changed_file_starts_only_its_new_lines(test: Any) -> None:
     deploy(test)
     assert start(test, '') == []
@@ -39,9 +41,10 @@ def test_a_changed_file_starts_only_its_new_lines(test: Any) -> None:
     assert count(test) == 5
 
 
+@pytest.mark.shared
 def test_options_apply_to_every_line(test: Any) -> None:
     deploy(test)
-    test.pawl_ok('def', 'deploy', '-', stdin=DEFINITION.replace('1.0.0', '2.0.0'))
+    test.deploy(DEFINITION.replace('1.0.0', '2.0.0'))
     options = ('--version', '1.0.0', '--priority', '1', '--attributes', '{"month":"may"}')
     rows = start(test, '{"rests":1}\n{"rests":2}\n', *options)
     shown = [test.pawl_ok('-o', 'json', 'wf', 'show', row['workflowId']).json for row in rows]
@@ -49,6 +52,7 @@ def test_options_apply_to_every_line(test: Any) -> None:
         ('1.0.0', 1, {'month': 'may'})] * 2
 
 
+@pytest.mark.shared
 def test_a_killed_command_can_be_repeated(test: Any) -> None:
     deploy(test)
     test.write('rows', ''.join(f'{{"n":{n}}}\n' for n in range(600)))
@@ -65,6 +69,7 @@ def test_a_killed_command_can_be_repeated(test: Any) -> None:
     assert 0 < before < count(test) == 600
 
 
+@pytest.mark.shared
 def test_failures_name_their_line(test: Any) -> None:
     deploy(test)
     for text, options, message in (('{}\n\n{"n":}\n', [], 'standard input:3:'),

@@ -8,13 +8,12 @@ import sys
 
 import ledger
 from cluster import ROOT, wait_until
-from gateway import Gateway
+from gateway import use_gateway
 
 HERE = pathlib.Path(ROOT, 'tests/sdk/code')
 COMMANDS = {'python': [sys.executable, HERE / 'program.py'],
             'typescript': ['node', HERE / 'program.mjs']}
 SDK = {'PYTHONPATH': f'{ROOT}/sdk/python/src'}
-API = '/v1/namespaces/default'
 DAY_MS = 86_400_000
 
 
@@ -29,12 +28,16 @@ class Programs:
     """A gateway and workers. Runs use the stored definition, as those of an older SDK would."""
 
     def __init__(self, test, numbers=None):
-        self.test, self.gateway = test, Gateway(test).start()
+        self.test, self.gateway = test, use_gateway(test)
         self.numbers = numbers or itertools.count()  # for idempotency keys and the names of logs
         self.environment = test.environment | SDK | {
             'PAWL_URL': self.gateway.url, 'PAWL_TOKEN': self.gateway.token,
-            'PAWL_NAMESPACE': 'default'}
-        self.post('definitions', **json.loads((HERE / 'definition-1.json').read_text()))
+            'PAWL_NAMESPACE': test.namespace}
+        self.api = f'/v1/namespaces/{test.namespace}'
+
+        stored = (HERE / 'definition-1.json').read_text()
+        stored = stored.replace('"namespace":"default"', f'"namespace":"{test.namespace}"')
+        self.post('definitions', **json.loads(stored))
 
     def worker(self, language, cache_size=100, **environment):
         words = [*COMMANDS[language], 'worker', self.test.path('ledger'), cache_size]
@@ -46,7 +49,7 @@ class Programs:
         headers = {'Idempotency-Key': f'key-{next(self.numbers)}'} if method == 'POST' else {}
 
         def look():
-            response = self.gateway.request(method, f'{API}/{path}', body, headers=headers)
+            response = self.gateway.request(method, f'{self.api}/{path}', body, headers=headers)
             return response.status < 500 and response
         return wait_until(path, look)
 

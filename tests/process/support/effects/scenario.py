@@ -17,7 +17,6 @@ from gateway import Gateway
 
 Json = dict[str, Any]
 
-API = '/v1/namespaces/default'
 ORDER = '${ $workflow.workflowId }'
 REPAIRS_MAX = 6
 PAID = {'paid': {'set': {'paid': True}}}
@@ -48,6 +47,7 @@ class Order:
 class Scenario:
     def __init__(self, test: Test, gateway: Gateway, *, has_keys: bool = True) -> None:
         self.gateway, self.has_keys = gateway, has_keys
+        self.namespace, self.api = test.namespace, f'/v1/namespaces/{test.namespace}'
         self.is_unrepeatable = False  # every step is, whatever its definition says
         self.accounts: dict[str, Account] = {}
         self.bank = Server(HttpHandler, self.accounts)
@@ -81,7 +81,7 @@ class Scenario:
         definition = f'{shape}-{"once" if is_once else "repeatable"}'
         refund = {'call': 'http', 'with': {'method': 'post', 'endpoint': self.url('refund')}}
         charge = {**task, 'metadata': {'pawl': {'atMostOnce': is_once, 'compensate': refund}}}
-        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': definition, 'version': '1.0.0',
+        head = {'dsl': '1.0.3', 'namespace': self.namespace, 'name': definition, 'version': '1.0.0',
                 'metadata': {'pawl': {'defaults': 'safe'}}}
         self.post('definitions', {'document': head, 'do': SHAPES[shape]({'charge': charge})})
 
@@ -95,12 +95,12 @@ class Scenario:
         return orders
 
     def post(self, path: str, body: Json) -> None:
-        response = self.gateway.post(f'{API}/{path}', body)
+        response = self.gateway.post(f'{self.api}/{path}', body)
         assert response.status < 300, response
 
     def attend(self, order: Order) -> bool:
         """Makes the next repair, if there is one. Returns true once the order has a verdict."""
-        account, path = order.account, f'{API}/workflows/{order.name}'
+        account, path = order.account, f'{self.api}/workflows/{order.name}'
         if account.violations or not account.served:
             return bool(account.violations)
 
@@ -138,7 +138,8 @@ class Scenario:
             body['output'] = {}
         if repair.get('needs') == 'key':
             body['key'] = wait['keys'][0]
-        response = self.gateway.post(f'{API}/workflows/{order.name}/{repair["operation"]}', body)
+        path = f'{self.api}/workflows/{order.name}/{repair["operation"]}'
+        response = self.gateway.post(path, body)
         if response.status >= 300:
             account.violations.append(f'a repair is rejected: {response.json["detail"]}')
 
