@@ -9,7 +9,7 @@ add_dependencies(searches raft_explore_test pawl_command)
 
 foreach(room raft proto workflow workflow/regex workflow/expression node/log node/store node/backup
   node/replica node/host node/http node/cluster node wire client programs gateway sim fuzz bench
-  runtime architecture style docs)
+  runtime sanitizers architecture style docs)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()
