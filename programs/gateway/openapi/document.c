@@ -38,9 +38,39 @@ static void lists_merge(struct bytes a, struct bytes b, struct buffer *out)
     buffer_done(&elements);
 }
 
+struct indexed_member {
+    struct bytes key, value;
+};
+
+/* The members of a map. A search in the packed map would parse every value before the match. */
+struct map_index {
+    struct indexed_member *members; /* NULL: no memory */
+    uint32_t count;
+};
+
+static struct map_index map_index_of(struct bytes map, struct arena *arena)
+{
+    struct members at = members_of(map);
+    struct map_index index = {0};
+
+    /* One spare member keeps an empty map from looking like a failure. */
+    index.members = arena_array(arena, (size_t)at.count + 1, sizeof *index.members);
+    while (index.members != NULL && members_next(&at))
+        index.members[index.count++] = (struct indexed_member){at.key, at.value};
+    return index;
+}
+
+static struct bytes map_index_find(struct map_index index, struct bytes key)
+{
+    for (uint32_t i = 0; i < index.count; i++)
+        if (bytes_equal(index.members[i].key, key))
+            return index.members[i].value;
+    return bytes_of(NULL, 0);
+}
+
 /* Returns false, and sets *conflict_out to the key, if both define something differently. */
-static bool merge(struct bytes a, struct bytes b, unsigned depth, struct buffer *out,
-                  struct bytes *conflict_out)
+static bool merge(struct bytes a, struct bytes b, unsigned depth, struct arena *scratch,
+                  struct buffer *out, struct bytes *conflict_out)
 {
     if (b.size == 0 || bytes_equal(a, b)) {
         pack_value(out, a);
@@ -52,23 +82,33 @@ static bool merge(struct bytes a, struct bytes b, unsigned depth, struct buffer 
     }
     if (depth == MERGED_DEPTH || value_kind_of(a) != VALUE_MAP || value_kind_of(b) != VALUE_MAP)
         return false;
-    uint32_t count = members_of(a).count;
-    for (struct members at = members_of(b); members_next(&at);)
-        count += value_map_part(a, at.key).size == 0;
+
+    const struct map_index old = map_index_of(a, scratch), added = map_index_of(b, scratch);
+    if (old.members == NULL || added.members == NULL) {
+        out->is_failed = true;
+        return true;
+    }
+
+    uint32_t count = old.count;
+    for (uint32_t i = 0; i < added.count; i++)
+        count += map_index_find(old, added.members[i].key).size == 0;
     pack_map(out, count);
-    for (struct members at = members_of(a); members_next(&at);) {
+
+    for (uint32_t i = 0; i < old.count; i++) {
+        const struct indexed_member at = old.members[i];
         pack_string(out, at.key);
         *conflict_out = at.key;
         /* Top-level extensions hold each fragment's own YAML anchors. */
         const bool is_private = depth == 0 && is_extension(at.key);
-        if (!merge(at.value, is_private ? at.value : value_map_part(b, at.key), depth + 1, out,
-                   conflict_out))
+        const struct bytes other = is_private ? at.value : map_index_find(added, at.key);
+        if (!merge(at.value, other, depth + 1, scratch, out, conflict_out))
             return false;
     }
-    for (struct members at = members_of(b); members_next(&at);)
-        if (value_map_part(a, at.key).size == 0) {
-            pack_string(out, at.key);
-            pack_value(out, at.value);
+
+    for (uint32_t i = 0; i < added.count; i++)
+        if (map_index_find(old, added.members[i].key).size == 0) {
+            pack_string(out, added.members[i].key);
+            pack_value(out, added.members[i].value);
         }
     return true;
 }
@@ -85,7 +125,7 @@ static enum pawl_error fragment_add(const struct fragment *fragment, struct buff
     if (error != PAWL_OK)
         (void)diag_fail(diag, error, "%s:%d:%d: %s", fragment->name, why.line, why.column,
                         why.text);
-    else if (!merge(buffer_bytes(document), buffer_bytes(&value), 0, &merged, &conflict))
+    else if (!merge(buffer_bytes(document), buffer_bytes(&value), 0, &scratch, &merged, &conflict))
         error = diag_fail(diag, PAWL_E_INVALID, "%s: another fragment already defines %.*s",
                           fragment->name, SHOWN(conflict));
     buffer_done(document);
