@@ -43,6 +43,11 @@ void suggestion_begin(struct suggestion *suggestion)
 
 void suggestion_offer(struct suggestion *suggestion, struct bytes typed, struct bytes candidate)
 {
+    /* The distance is at least the difference in length, which rules out most candidates. */
+    if (typed.size >= candidate.size + suggestion->distance ||
+        candidate.size >= typed.size + suggestion->distance)
+        return;
+
     const size_t distance = word_distance(typed, candidate);
     if (distance >= suggestion->distance || distance >= candidate.size)
         return;
