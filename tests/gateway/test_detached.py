@@ -60,7 +60,8 @@ def completing(test, api, worker):
         assert ('serve:file.scan' in done.err) == (name == 'other'), done
     assert output(api, 'first') == {'a': 1, 'b': 2}
     events = api.getWorkflowHistory(workflowId='first')['events']
-    assert [e['actor'] for e in events if e['event'] == 'step-completed'] == ['scanner']
+    actors = [e['actor'] for e in events if e['event'] == 'step-completed']
+    assert actors == [test.credential_name('scanner')]
     assert api.completeStep({'key': key, 'output': {'b': 2, 'a': 1}})['repeated']
     assert rejection(api, key, 409) == rejection(api, key + '1', 409) == 'STALE'
     assert api.failStep({'key': key, 'error': {}}, status=409)['code'] == 'STALE'

@@ -196,7 +196,6 @@ def test_administering(api):
         assert f"'{member}'" in api.backfillSchedule(body, name='yearly', status=400)['detail']
 
 
-@pytest.mark.shared
 def test_events(api):
     gateway = api.gateway
     api.start('echo', 'first')

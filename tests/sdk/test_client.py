@@ -82,7 +82,6 @@ def test_calls(sdk):
         assert (error.code, error.outcome) == (code, 'none')
 
 
-@pytest.mark.shared
 def test_paging_and_the_feed(test, sdk):
     proxy = Proxy(test, [sdk.environment['PAWL_URL']])
     client = sdk.client(PAWL_URL=proxy.url)

@@ -93,7 +93,6 @@ def test_a_slow_workflow_holds_back_no_result(sdk: Any, fault: str) -> None:
             assert json.loads(result.value()['outputJson']) == [[name, 2**63 - 1]]
 
 
-@pytest.mark.shared
 def test_waits_beyond_the_limit_poll_and_hold_back_nothing(sdk: Any) -> None:
     proxy, client = open_proxy(sdk)
     # The proxy holds the waits itself, so only a poll can get a result.

@@ -127,7 +127,6 @@ def test_each_scheme_accepts_only_its_sender(test):
     assert hooks.stop() == 0 and SECRET not in hooks.log()
 
 
-@pytest.mark.shared
 def test_a_redelivery_does_nothing_twice(test):
     cluster(test)
     rules = [rule(f'/{name}', name) for name in (*SIGNED, 'token')]

@@ -178,7 +178,6 @@ def test_backpressure_pauses_one_topic_and_a_redelivery_changes_nothing(test, is
 
 
 @both_brokers
-@pytest.mark.shared
 def test_the_feed_reaches_topics_through_a_crash_and_reports_a_gap(test, is_real):
     test.use_node()
     kafka = kafka_start(test, is_real, {'results': 3, 'audit': 1, 'named': 1, 'shop.cursor': 1})
