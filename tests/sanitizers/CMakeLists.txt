@@ -10,5 +10,5 @@ foreach(access READ WRITE)
   string(TOLOWER sanitizers_memmove_${access}_test name)
   pawl_test(${name} SOURCES memmove_test.c ARGS ${access})
   set_tests_properties(${name} PROPERTIES
-    PASS_REGULAR_EXPRESSION "heap-buffer-overflow.*${access} of size 100.*__wrap_memmove")
+    PASS_REGULAR_EXPRESSION "heap-buffer-overflow.*${access} of size 100.*sanitizers/memmove[.]c")
 endforeach()

@@ -201,7 +201,6 @@ def replace_secret(test, text):
     Path(test.write('next', text)).replace(test.path('secret'))
 
 
-@pytest.mark.shared
 def case_a_rejected_login_pauses_only_its_resource(test):
     server = MailServer()
     server.password, server.mechanisms = 'first-password', 'GSSAPI NTLM LOGIN'
