@@ -8,5 +8,7 @@
  * store and of codec_decode. Blocks. */
 MUST_USE enum pawl_error stored_version_read(const struct rows_port *rows, uint32_t partition,
                                              uint32_t *version_out);
+/* Reads whether the cluster of these rows is paused. */
+MUST_USE enum pawl_error stored_pause_read(const struct rows_port *rows, bool *is_paused_out);
 
 #endif

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "node/backup/load.h"
+#include "node/backup/version.h"
 #include "node/offline/new_cluster.h"
 #include "node/offline/soundness.h"
 #include "node/storage/storage.h"
@@ -230,6 +231,8 @@ struct restoring {
     struct arena arena;
     struct backup_content content;
     bool uses_files;
+    bool was_paused; /* the cluster of the backup */
+    struct id128 new_cluster;
 };
 
 static enum pawl_error fill(void *self, const struct rows_port *rows, struct origin *origin_out,
@@ -240,6 +243,7 @@ static enum pawl_error fill(void *self, const struct rows_port *rows, struct ori
     char cluster[37];
     TRY(backup_load(restoring->fd, rows, &restoring->arena, content, diag));
     TRY(file_use_find(rows, &restoring->arena, &restoring->uses_files));
+    TRY(stored_pause_read(rows, &restoring->was_paused));
     id128_format(content->head.cluster, cluster);
     *origin_out = (struct origin){.cluster = content->head.cluster,
                                   .mark = {.index = content->mark.index,
@@ -276,8 +280,9 @@ static struct bytes receipt_format(const struct restoring *restoring, struct id1
 
 static enum pawl_error receipt_write(void *self, struct id128 cluster, struct pawl_diag *diag)
 {
-    const struct restoring *restoring = self;
+    struct restoring *restoring = self;
     char text[RECEIPT_BYTES];
+    restoring->new_cluster = cluster;
     return data_dir_write(restoring->dir, "restored", receipt_format(restoring, cluster, text),
                           diag);
 }
@@ -294,8 +299,10 @@ static enum pawl_error receipt_check(struct restoring *restoring, struct pawl_di
         data_dir_read(restoring->dir, "restored", &found, diag) == PAWL_OK &&
         bytes_equal(buffer_bytes(&found), receipt_format(restoring, identity.cluster, text));
     buffer_done(&found);
-    if (is_same)
+    if (is_same) {
+        restoring->new_cluster = identity.cluster;
         return PAWL_OK;
+    }
     return diag_fail(diag, PAWL_E_EXISTS,
                      "%s contains a node that this restore did not create; nothing was changed; "
                      "restore into an empty or new directory",
@@ -334,6 +341,41 @@ static void put_next(struct buffer *out, const struct restoring *restoring)
     pack_pair_string(out, "next", bytes_string(text));
 }
 
+/* Appends two pairs. */
+static void put_pause(struct buffer *out, const struct restoring *restoring)
+{
+    const bool is_paused = restoring->options->is_paused || restoring->was_paused;
+    pack_text(out, "paused");
+    pack_bool(out, is_paused);
+
+    pack_text(out, "note");
+    pack_text(out, is_paused ? "no step runs and no timer fires until you run pawl cluster resume"
+                             : "workflows continue when the node starts, and repeat what they did "
+                               "after the backup. To look first, restore with --paused instead");
+}
+
+/* `cluster` and `members` describe the backup. A repeated restore does not know whether the node
+ * has been resumed since. */
+static void put_restored(struct buffer *out, const struct restoring *restoring, bool is_repeated)
+{
+    put_content(out, &restoring->content, restoring->uses_files, is_repeated ? 3 : 5);
+    pack_pair_id(out, "newClusterId", restoring->new_cluster);
+    if (!is_repeated)
+        put_pause(out, restoring);
+    put_next(out, restoring);
+
+    if (is_repeated)
+        pack_pair_string(
+            out, "warning",
+            BYTES_LITERAL("this backup was already restored here; nothing was changed"));
+    else if (restoring->options->is_copy)
+        pack_pair_string(out, "warning",
+                         BYTES_LITERAL("once this copy is resumed, its workflows repeat the "
+                                       "original's work on every service that it can reach"));
+    else
+        offline_put_credential_warning(out);
+}
+
 static enum pawl_error restore_into(const struct data_dir *dir,
                                     const struct offline_options *options,
                                     struct buffer *answer_out, struct pawl_diag *diag)
@@ -357,20 +399,8 @@ static enum pawl_error restore_into(const struct data_dir *dir,
         is_empty ? new_cluster_make(dir, daemon->data_path, &founder, &source, diag)
                  : receipt_check(&restoring, diag);
     close(restoring.fd);
-    if (error == PAWL_OK) {
-        put_content(answer_out, &restoring.content, restoring.uses_files, 2);
-        put_next(answer_out, &restoring);
-        if (is_empty && options->is_copy)
-            pack_pair_string(answer_out, "warning",
-                             BYTES_LITERAL("once this copy is resumed, its workflows repeat the "
-                                           "original's work on every service that it can reach"));
-        else if (is_empty)
-            offline_put_credential_warning(answer_out);
-        else
-            pack_pair_string(
-                answer_out, "warning",
-                BYTES_LITERAL("this backup was already restored here; nothing was changed"));
-    }
+    if (error == PAWL_OK)
+        put_restored(answer_out, &restoring, !is_empty);
     arena_done(&restoring.arena);
     return error;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/commands.h"
+#include "programs/cli/files/draft.h"
 #include "programs/cli/files/mirror.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/common/shell/session.h"
@@ -22,7 +23,7 @@ enum { PATH_BYTES = 4096, TRIES_MAX = 5, PAUSE_MS = 200, PATIENCE_S = 10 };
 
 struct copy {
     struct session session;
-    char path[PATH_BYTES]; /* until it is whole */
+    const char *path; /* for messages */
     int fd;
     struct buffer place;
     bool is_over;
@@ -104,13 +105,12 @@ static enum pawl_error copy_once(struct copy *copy)
 }
 
 /* The name is that of a whole file only. */
-static enum pawl_error name_file(struct copy *copy, const char *path)
+static enum pawl_error name_file(struct copy *copy, struct file_draft *draft, const char *path)
 {
     char folder[PATH_BYTES];
-    if (fsync(copy->fd) != 0)
-        return fail(copy, "sync");
-    if (rename(copy->path, path) != 0)
-        return fail(copy, "rename");
+    if (!file_draft_publish(draft, path))
+        return fail(copy, "write");
+
     snprintf(folder, sizeof folder, "%s", path);
     const int fd = open(dirname(folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     const bool is_synced = fd >= 0 && fsync(fd) == 0;
@@ -132,11 +132,17 @@ static enum pawl_error check_place(struct copy *copy, const char *path)
 
 static enum pawl_error copy_all(struct copy *copy, const char *path)
 {
+    char prefix[PATH_BYTES];
+    struct file_draft draft;
     TRY(check_place(copy, path));
-    snprintf(copy->path, sizeof copy->path, "%s.part-%ld", path, (long)getpid());
-    copy->fd = open(copy->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (copy->fd < 0)
+
+    /* The machines watch the draft of a scheduled backup, and delete one that is abandoned. */
+    copy->path = path;
+    snprintf(prefix, sizeof prefix, "%s.part-", path);
+    if (!file_draft_open(&draft, prefix, mirror_is_scheduled(path)))
         return fail(copy, "create");
+    copy->fd = draft.fd;
+
     enum pawl_error error = PAWL_E_NOT_FOUND;
     for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
         error = copy_once(copy);
@@ -144,17 +150,15 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
         error = mirror_update(copy->session.arguments, path, copy->index, copy->fd,
                               &copy->session.diag);
     if (error == PAWL_OK)
-        error = name_file(copy, path);
-    if (error != PAWL_OK)
-        unlink(copy->path);
-    close(copy->fd);
+        error = name_file(copy, &draft, path);
+    file_draft_close(&draft);
     return error;
 }
 
 /* A stream cannot start again. After a failure it has no last block, so every reader rejects it. */
 static enum pawl_error copy_stream(struct copy *copy)
 {
-    snprintf(copy->path, sizeof copy->path, "standard output");
+    copy->path = "standard output";
     TRY(copy_once(copy));
     mirror_warn_of_stream(copy->session.arguments);
     return fsync(copy->fd) == 0 || errno == EINVAL ? PAWL_OK : fail(copy, "sync");
@@ -173,7 +177,7 @@ static enum exit_code stream_open(const struct arguments *arguments, int *fd_out
                        NULL);
 }
 
-static void created_print(const char *path, const struct copy *copy)
+static void created_print(const struct copy *copy)
 {
     char size[SIZE_TEXT_BYTES];
     if (wants_json(copy->session.arguments)) {
@@ -187,7 +191,7 @@ static void created_print(const char *path, const struct copy *copy)
     }
 
     size_write(copy->bytes, size);
-    printf("%s: %s, up to log index %lld\n", path, size, (long long)copy->index);
+    printf("%s: %s, up to log index %lld\n", copy->path, size, (long long)copy->index);
 }
 
 enum exit_code backup_create(const struct arguments *arguments)
@@ -216,7 +220,7 @@ enum exit_code backup_create(const struct arguments *arguments)
     else if (error != PAWL_OK)
         code = session_fail(&copy.session, error, NULL);
     else
-        created_print(is_stream ? copy.path : path, &copy);
+        created_print(&copy);
     buffer_done(&copy.place);
     session_close(&copy.session);
     return code;

@@ -16,8 +16,10 @@
 #include <unistd.h>
 
 #include "client/pawl_admin.h"
+#include "programs/cli/files/draft.h"
 #include "programs/cli/files/local.h"
 #include "programs/cli/files/setup.h"
+#include "programs/common/shell/print.h"
 #include "proto/base/failpoint.h"
 #include "proto/text/file_id.h"
 #include "proto/text/files_credential.h"
@@ -118,11 +120,16 @@ static bool is_lasting(const char *key)
 /* ---- copying ---- */
 
 /* The service does not run as root, and could not read what root has restored. */
+static bool needs_owner_of(const char *folder, struct stat *folder_out)
+{
+    return geteuid() == 0 && stat(folder, folder_out) == 0;
+}
+
 static bool owner_inherit(const char *path)
 {
     char copy[PATH_MAX];
     struct stat parent;
-    return geteuid() != 0 || stat(dirname(path_join("", path, copy)), &parent) != 0 ||
+    return !needs_owner_of(dirname(path_join("", path, copy)), &parent) ||
            lchown(path, parent.st_uid, parent.st_gid) == 0 || errno == EPERM;
 }
 
@@ -146,39 +153,51 @@ static enum pawl_error room_check(struct walk *walk, const char *folder, uint64_
                      FREE_MIB_MIN, walk->to);
 }
 
-/* Closes a draft, and either renames or deletes it. */
-static enum pawl_error draft_finish(struct walk *walk, int fd, bool is_written, const char *draft,
+static enum pawl_error draft_start(struct walk *walk, const char *folder, struct file_draft *draft)
+{
+    char prefix[PATH_MAX];
+    struct stat parent;
+    if (!file_draft_open(draft, path_join(folder, DRAFT_PREFIX, prefix), false))
+        return fail(walk, "write to", folder);
+
+    if (!needs_owner_of(folder, &parent) || fchown(draft->fd, parent.st_uid, parent.st_gid) == 0 ||
+        errno == EPERM)
+        return PAWL_OK;
+
+    const enum pawl_error error = fail(walk, "set the owner of a file in", folder);
+    file_draft_close(draft);
+    return error;
+}
+
+/* Closes a draft, and either publishes or deletes it. */
+static enum pawl_error draft_finish(struct walk *walk, struct file_draft *draft, bool is_written,
                                     const char *target)
 {
-    const bool is_renamed =
-        is_written && fsync(fd) == 0 && owner_inherit(draft) && rename(draft, target) == 0;
-    const enum pawl_error error = is_renamed ? PAWL_OK : fail(walk, "write", target);
+    const bool is_published = is_written && file_draft_publish(draft, target);
+    const enum pawl_error error = is_published ? PAWL_OK : fail(walk, "write", target);
 
-    if (!is_renamed)
-        (void)unlink(draft);
-    close(fd);
+    file_draft_close(draft);
     return error;
 }
 
 static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size,
                                     const char *target)
 {
-    char copy[PATH_MAX], draft[PATH_MAX];
+    char copy[PATH_MAX];
+    struct file_draft draft;
     const char *folder = dirname(path_join("", target, copy));
     TRY(folder_make(walk, walk->to));
     TRY(folder_make(walk, folder));
     if (walk->snapshot_fd >= 0)
         TRY(room_check(walk, folder, size));
-    const int fd = mkostemp(path_join(folder, DRAFT_PREFIX "XXXXXX", draft), O_CLOEXEC);
-    if (fd < 0)
-        return fail(walk, "write to", folder);
+    TRY(draft_start(walk, folder, &draft));
 
     ssize_t count;
-    while ((count = sendfile(fd, source, NULL, CHUNK_BYTES)) > 0)
+    while ((count = sendfile(draft.fd, source, NULL, CHUNK_BYTES)) > 0)
         if (walk->snapshot_fd >= 0)
             (void)futimens(walk->snapshot_fd, NULL);
     FAILPOINT("backup-file-drafted");
-    return draft_finish(walk, fd, count == 0, draft, target);
+    return draft_finish(walk, &draft, count == 0, target);
 }
 
 static bool is_complete(const char *path, uint64_t size)
@@ -229,18 +248,16 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
 static enum pawl_error list_write(struct walk *walk, const char *path, int64_t index)
 {
     const char *end = texts_format(&walk->arena, LIST_END, index);
-    char draft[PATH_MAX];
+    struct file_draft draft;
     buffer_append(&walk->list, end, strlen(end));
     if (walk->list.is_failed)
         return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
 
-    const int fd = mkostemp(path_join(walk->to, DRAFT_PREFIX "XXXXXX", draft), O_CLOEXEC);
-    if (fd < 0)
-        return fail(walk, "write to", walk->to);
-
+    TRY(draft_start(walk, walk->to, &draft));
     errno = ENOSPC; /* a short write sets none */
-    const bool is_written = write(fd, walk->list.data, walk->list.size) == (ssize_t)walk->list.size;
-    return draft_finish(walk, fd, is_written, draft, path);
+    const bool is_written =
+        write(draft.fd, walk->list.data, walk->list.size) == (ssize_t)walk->list.size;
+    return draft_finish(walk, &draft, is_written, path);
 }
 
 /* Writes no list if `list_path` is NULL. */
@@ -282,6 +299,11 @@ static const char *name_of(const char *path)
     return strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
 }
 
+bool mirror_is_scheduled(const char *backup)
+{
+    return scheduled_time(name_of(backup)) != 0;
+}
+
 static const char *mirror_path(struct arena *arena, const char *backup)
 {
     const char *name = name_of(backup);
@@ -294,7 +316,7 @@ static const char *mirror_path(struct arena *arena, const char *backup)
 static const char *list_path_of(struct arena *arena, const char *backup, int64_t index)
 {
     const char *folder = mirror_path(arena, backup);
-    if (scheduled_time(name_of(backup)) == 0)
+    if (!mirror_is_scheduled(backup))
         return texts_format(arena, "%s/" LIST_NAME, folder);
     return texts_format(arena, "%s/" LIST_NAME "-%" PRId64, folder, index);
 }
@@ -575,7 +597,10 @@ static enum pawl_error files_restore(const struct arguments *arguments, struct b
     TRY(store_copy(walk, NULL, 0));
 
     /* A shared store that has survived can have what the folder is missing. */
-    return list_check(walk, backup, summary, walk->to);
+    TRY(list_check(walk, backup, summary, walk->to));
+    if (!wants_json(arguments))
+        printf("files: restored from %s to %s\n", walk->from, walk->to);
+    return PAWL_OK;
 }
 
 enum pawl_error mirror_restore(const struct arguments *arguments, struct bytes summary,

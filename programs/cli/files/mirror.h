@@ -13,6 +13,8 @@
 
 struct pawl;
 
+/* Returns whether the path has the name that pawl serve gives to its backups. */
+bool mirror_is_scheduled(const char *backup);
 /* Call this after the snapshot, and before it gets its name `backup`. `snapshot_fd` is touched
  * meanwhile, so that other machines see progress. Does nothing without a local directory. */
 MUST_USE enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,

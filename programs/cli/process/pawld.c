@@ -138,7 +138,11 @@ static enum exit_code failure_print(const struct arguments *arguments, struct by
     if (value_map_get(failure, BYTES_LITERAL("number"), &number))
         (void)value_integer(number, &error);
     snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
-    return error_print(arguments, (enum pawl_error)error, text, NULL);
+
+    /* The package starts pawld by itself, so the user may not know of any process. */
+    const char *hint =
+        error == PAWL_E_LOCKED ? "if systemd runs that node, run systemctl stop pawl pawld" : NULL;
+    return error_print(arguments, (enum pawl_error)error, text, hint);
 }
 
 static enum exit_code outcome_print(const struct arguments *arguments, struct bytes text,

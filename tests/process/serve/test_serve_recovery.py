@@ -44,7 +44,7 @@ class Manual:
         if program == 'systemctl':
             if words[0] in ('stop', 'restart'):
                 machine.stop()
-            if words[0] in ('start', 'restart'):
+            if words[0] in ('start', 'restart', 'enable'):
                 machine.start()
             if words[0] == 'reload':
                 self.test.pawl_ok(*machine.words(), '--reload')
@@ -163,6 +163,7 @@ def test_a_staging_copy(test: Any) -> None:
     restored = test.pawl_ok('backup', 'restore', test.path('monday.pawl'), '--data', machine.data,
                             '--config', site.file)
     assert 'Start pawl serve here' in restored.out and 'cluster voters' not in restored.out
+    assert 'paused: true' in restored.out and 'pawl cluster resume' in restored.out
     assert machine.start().wait_ready().pawl('node', 'status')['paused']
 
 

@@ -13,6 +13,9 @@ def _restore(test, node, backup, folder):
     outcome = test.pawl_ok('-o', 'json', 'backup', 'restore', backup, '--data', node.data,
                            '--name', node.name, '--peer', node.peer, '--client', node.client)
     node.start()
+    cluster = wait_until('its cluster', lambda: node.status().get('cluster'))
+    assert outcome.json['newClusterId'] == cluster != outcome.json['cluster']
+    assert outcome.json['paused'] is False and '--paused' in outcome.json['note']
     return outcome.json
 
 
