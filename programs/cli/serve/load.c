@@ -191,6 +191,24 @@ static void definitions_report(const struct machine *machine)
     }
 }
 
+/* A single node's own store is left behind when the file gets further nodes or another store. */
+static void former_store_report(const struct machine *machine)
+{
+    struct plan *plan = machine->plan;
+    struct file_setup own = {.place = FILES_LOCAL,
+                             .directory =
+                                 texts_format(&plan->config.arena, "%s/files", plan->data)};
+    const bool is_current =
+        plan->files.place == FILES_LOCAL ||
+        (plan->files.place == FILES_SHARED && path_is_within(own.directory, plan->files.directory));
+
+    if (!is_current && file_setup_needs_keeper(&own))
+        log_print("warn",
+                  "%s is no longer the file store, so steps and backups do not find its files; "
+                  "move its contents to the store that 'files' names in %s",
+                  own.directory, machine->file);
+}
+
 enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
 {
     machine->sandbox_problem = sandbox_problem();
@@ -201,6 +219,7 @@ enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
     TRY(plan_load(machine, false, diag));
     isolation_report(machine);
     definitions_report(machine);
+    former_store_report(machine);
     TRY(backups_open(&machine->backups, diag));
     return status_open(&machine->status, diag);
 }
@@ -216,5 +235,6 @@ void machine_reload(struct machine *machine, struct pawl_diag *diag)
     }
     isolation_report(machine);
     definitions_report(machine);
+    former_store_report(machine);
     log_print("info", "reloaded %s", machine->file);
 }

@@ -172,6 +172,7 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
     shutil.rmtree(machine.data)
     ran = test.pawl_ok('backup', 'restore', older, '--data', machine.data, '--config', site.file)
     assert 'stored files' not in ran.err
+    assert f'files: restored from {mirror} to {machine.data}/files' in ran.out
     machine.start().wait_ready()
     assert (get(machine, kept), get(machine, erased)) == ('kept', 'erased')
     assert put(machine, 'kept') == kept
@@ -214,6 +215,44 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     test.pawl_ok(*restore, '--once')
     machine.start().wait_ready()
     assert (get(machine, lost), get(machine, truncated)) == ('lost', 'truncated')
+
+
+def test_a_killed_backup_leaves_no_draft(test):
+    [machine] = Site(test).start()
+    put(machine, 'kept')
+    folder = Path(test.path('backups'))
+    folder.mkdir()
+    try:
+        os.close(os.open(folder, os.O_TMPFILE | os.O_WRONLY))
+    except OSError:
+        pytest.skip('the file system has no files without a name')
+
+    def leftovers(name):
+        test.pawl_killed_at('backup-file-drafted', '--connection', machine.data / 'pawl.sock',
+                            'backup', 'create', folder / name)
+        return [path.name for path in folder.rglob('*') if path.is_file()]
+
+    assert leftovers('monday.pawl') == []
+
+    # The other machines must see that a scheduled backup is being written.
+    scheduled = f'pawl-{machine.pawl("node", "status")["cluster"]}-20270101T000000Z-1.backup'
+    [draft] = leftovers(scheduled)
+    assert draft.startswith(f'{scheduled}.part-')
+
+
+def test_files_that_stay_in_a_former_store_are_reported(test):
+    site = Site(test)
+    [machine] = site.start()
+    put(machine, 'left behind')
+    warning = f'{machine.data}/files is no longer the file store'
+    test.pawl_ok(*machine.words(), '--reload')
+    assert warning not in machine.program.log()
+
+    Path(test.path('store')).mkdir()
+    site.settings['files'] = {'directory': test.path('store')}
+    site.write()
+    machine.reload()
+    machine.wait_log(warning)
 
 
 def test_uploads_stop_before_the_disk_is_full(test):
