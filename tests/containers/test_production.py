@@ -14,9 +14,8 @@ import pytest
 import yaml
 
 import web
-from booted import Booted, base_root
+from booted import Booted, base_root, build_packages
 from cluster import Failed, Test, wait_until
-from images import run
 from machine import ADDRESS, Machine
 from production import SECRET, Person, Site, blocks
 
@@ -61,9 +60,7 @@ RELOAD = 'systemctl reload pawl # on each machine'
 
 @pytest.fixture
 def site(test: Test) -> Iterator[Site]:
-    run('cpack', '--config', f'{test.options.build}/CPackConfig.cmake', '-B', test.path('packages'),
-        '-D', 'CPACK_COMPONENTS_ALL=node;sql;kafka')
-    packages = list(Path(test.path('packages')).glob('*.deb'))
+    packages = build_packages(test)
     base = base_root(packages)
     with Machine(test) as network:
         yield Site(test, network, base, packages)

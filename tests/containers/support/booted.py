@@ -39,6 +39,13 @@ BOOT = 'mount -t cgroup2 none /sys/fs/cgroup && exec /lib/systemd/systemd --unit
 DROPPED = ('SYS_TIME', 'SYS_MODULE', 'SYS_RAWIO', 'SYSLOG', 'AUDIT_CONTROL', 'AUDIT_READ')
 
 
+def build_packages(test: Test) -> list[Path]:
+    """Packs the programs of the tested build."""
+    run('cpack', '--config', f'{test.options.build}/CPackConfig.cmake', '-B', test.path('packages'),
+        '-D', 'CPACK_COMPONENTS_ALL=node;sql;kafka')
+    return list(Path(test.path('packages')).glob('*.deb'))
+
+
 def base_root(packages: list[Path]) -> Path:
     """Returns a cached root that has what the packages depend on, but not the packages."""
     fields = (run('dpkg-deb', '--field', path, 'Depends') for path in packages)
