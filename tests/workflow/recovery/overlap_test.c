@@ -18,17 +18,52 @@ static void test_a_revoked_attempt_is_named_after_a_rejected_one(void **state)
     SHOWS(".unknownOutcomes", "1");
 }
 
-static void test_terminating_a_quarantined_run_names_its_compensation(void **state)
+static void terminate_in_quarantine(void)
 {
-    (void)state;
-    steps_start(PLAIN DO(SAGA("a") COMPENSATE));
-    step_complete("/a/");
     const struct defect defect = {
         .run = world_run(&driven, "test", "w"), .at_us = driven.now_us, .cause = "test"};
     driven.defect = &defect;
     assert_true(world_decide(&driven, &(struct command){.kind = CMD_DISPATCH})->has_quarantined);
     driven.defect = NULL;
+
     ACCEPTED(CONTROL_TERMINATE);
+}
+
+static void test_terminating_a_quarantined_run_names_its_compensation(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(SAGA("a") COMPENSATE));
+    step_complete("/a/");
+    terminate_in_quarantine();
+    INTERRUPTED("[\"a\"]");
+}
+
+/* The cancel revokes the compensation of `a`, and then drains `b`. */
+static void cancel_during_a_compensation(void)
+{
+    steps_start(SAFE DO(FORK(GUARD(SAGA("a") RAISE, "do: [ " COMPENSATE " ]") SAGA("b"))));
+    step_complete("/a/");
+    DISPATCHED("a b -a");
+    ACCEPTED(CONTROL_CANCEL);
+}
+
+static void test_a_quarantine_hides_no_compensation_that_a_cancel_has_postponed(void **state)
+{
+    (void)state;
+    cancel_during_a_compensation();
+    step_complete("/b/");
+    DISPATCHED("-b");
+
+    terminate_in_quarantine();
+    INTERRUPTED("[\"a\",\"b\"]");
+}
+
+static void test_a_quarantine_hides_no_compensation_while_a_cancel_drains(void **state)
+{
+    (void)state;
+    cancel_during_a_compensation();
+
+    terminate_in_quarantine();
     INTERRUPTED("[\"a\"]");
 }
 
@@ -97,6 +132,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_a_revoked_attempt_is_named_after_a_rejected_one),
         CASE(test_terminating_a_quarantined_run_names_its_compensation),
+        CASE(test_a_quarantine_hides_no_compensation_that_a_cancel_has_postponed),
+        CASE(test_a_quarantine_hides_no_compensation_while_a_cancel_drains),
         CASE(test_a_fork_takes_over_the_unknown_outcomes_of_a_child),
         CASE(test_a_step_that_was_never_sent_is_not_in_doubt),
         CASE(test_a_step_that_a_retry_would_repeat_is_not_compensated),

@@ -273,7 +273,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
 {
     uint64_t until_us;
     run->is_terminated = status == RUN_TERMINATED;
-    if (run_is_being_cancelled(&run->row) && run->definition != NULL) /* all were due */
+    if (run_is_being_cancelled(&run->row)) /* all were due */
         TRY(wf_effects_abandon(decide, run, run->tokens));
     for (; run->tokens != NULL; run->tokens = run->tokens->next) {
         const enum pawl_error error = token_end(decide, run, run->tokens, 0);

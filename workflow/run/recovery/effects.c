@@ -239,16 +239,41 @@ static enum pawl_error interrupted_add(struct decide *decide, struct run *run,
     return wf_unknown_add(decide, run, &left);
 }
 
+/* A quarantined run has no definition, so the rows name the work. Only the definition knows the
+ * tasks of a narrower scope than the run, which therefore lists just its running compensation. */
+static enum pawl_error quarantined_abandon(struct decide *decide, struct run *run,
+                                           const struct token *token)
+{
+    const struct undoing *undoing = &token->row.undoing;
+    enum pawl_error result = PAWL_OK;
+
+    for (size_t i = 0; i < run->undo_count; i++) {
+        const struct pending_undo *pending = &run->undos[i];
+        const bool is_due = !undoing->has_scope && !pending->is_unknown &&
+                            wf_undo_is_inside(run, token, undoing, pending);
+        if (!is_due && pending->number != undoing->undo)
+            continue;
+
+        struct undo_row undo;
+        const enum pawl_error error = wf_undo_get(decide, run, pending->number, &undo);
+        if (error == PAWL_E_NOT_LOADED) { /* ask for the others too, so that they load together */
+            result = error;
+            continue;
+        }
+        TRY(error);
+        TRY(interrupted_add(decide, run, &undo, undo.type));
+    }
+    return result;
+}
+
 enum pawl_error wf_effects_abandon(struct decide *decide, struct run *run,
                                    const struct token *token)
 {
     if (!is_naming(decide, run) || WF_MUTANT(COMPENSATION_CUT))
         return PAWL_OK;
-    if (run->definition == NULL) { /* in quarantine, only the running compensation is known */
-        struct undo_row undo;
-        TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
-        return interrupted_add(decide, run, &undo, undo.type);
-    }
+    if (run->definition == NULL)
+        return quarantined_abandon(decide, run, token);
+
     for (const struct pending_undo *each = run->undos; each < run->undos + run->undo_count;
          each++) {
         if (each->is_unknown || !wf_undo_is_inside(run, token, &token->row.undoing, each))
