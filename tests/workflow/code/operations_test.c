@@ -334,6 +334,76 @@ static void a_child_is_compensated_with_its_parent(void **state)
     assert_string_equal(offered("w"), "result 3");
 }
 
+/* Operation 1 of the workflow is a child, which completes after one step with these options. */
+static void child_complete(const char *id, const char *options)
+{
+    turn(id, START COMMAND("'child', 'id': 1, 'workflow': 'fn'"), "");
+    const char *child = arena_string(&driven.lasting,
+                                     driven.handouts[driven.handout_count - 1].handout.workflow_id);
+
+    turn(child, text(START WORK(1, "%s"), options), "");
+    carry(child, 1, RESULT(1) RETURN(8));
+}
+
+static void a_discarded_child_is_listed_until_it_is_compensated(void **state)
+{
+    (void)state;
+    child_complete("w", UNDOABLE);
+    turn("w", COMMAND("'cancel', 'id': 1") WORK(2, ""), "");
+    assert_json(driver_show("w", "[.unknownSteps[]? | [.items, .type, .interrupted]]"),
+                "[[[1],'fn:1.0.0',true]]");
+
+    carry("w", 2, RESULT(2) COMMAND("'compensate', 'id': 3"));
+    driver_complete();
+    assert_json(driver_show("w", "[.unknownSteps[]?]"), "[]");
+}
+
+static void a_return_lists_only_an_unused_child_that_has_compensations(void **state)
+{
+    (void)state;
+    const struct {
+        const char *options, *events, *listed;
+    } cases[] = {
+        {UNDOABLE, RETURN(1), "[[1]]"},
+        {UNDOABLE, RESULT(1) COMMAND("'return', 'losers': [1]"), "[[1]]"},
+        {UNDOABLE, RESULT(1) RETURN(1), "[]"},
+        {"", RETURN(1), "[]"},
+    };
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const char *id = text("w%zu", i);
+        driver_start("fn", id, "null");
+        child_complete(id, cases[i].options);
+
+        turn(id, cases[i].events, "");
+        assert_json(driver_show(id, "[.unknownSteps[]?.items]"), cases[i].listed);
+    }
+}
+
+static void a_loser_is_listed_until_it_is_settled(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, UNDOABLE ", 'retry': {}") WORK(3, ""), "");
+    const struct msg_control settle = {.act = CONTROL_SETTLE,
+                                       .effect = EFFECT_DONE,
+                                       .key = assigned("w", 2).handout.idempotency_key};
+    carry("w", 1, RESULT(1));
+    carry("w", 2, RESULT(2));
+    carry("w", 3, RESULT(3) COMMAND("'return', 'losers': [2, 3]"));
+    assert_json(driver_show("w", "[.status, .unknownSteps[].items]"), "['completed',[2]]");
+
+    assert_int_equal(driver_control("w", settle), PAWL_OK);
+    assert_json(driver_show("w", "[.unknownSteps[]?]"), "[]");
+}
+
+static void a_loser_must_be_an_operation(void **state)
+{
+    (void)state;
+    const struct bytes invalid = next_turn("w", START COMMAND("'return', 'losers': [1]"), "");
+    (void)report(assigned("w", 0), (struct msg_report){.turn = invalid});
+    assert_incident("w", "the IDs of operations");
+}
+
 /* ---- operators ---- */
 
 static void why_offers_only_a_retry_for_a_failed_turn(void **state)
@@ -432,6 +502,10 @@ int main(void)
         FUNCTION_TEST(waits_do_not_queue_behind_steps),
         FUNCTION_TEST(a_listen_takes_the_published_event_that_correlates),
         FUNCTION_TEST(a_child_is_compensated_with_its_parent),
+        FUNCTION_TEST(a_discarded_child_is_listed_until_it_is_compensated),
+        FUNCTION_TEST(a_return_lists_only_an_unused_child_that_has_compensations),
+        FUNCTION_TEST(a_loser_is_listed_until_it_is_settled),
+        FUNCTION_TEST(a_loser_must_be_an_operation),
         FUNCTION_TEST(why_offers_only_a_retry_for_a_failed_turn),
         FUNCTION_TEST(why_offers_no_retry_after_a_function_has_failed_its_run),
         FUNCTION_TEST(only_the_code_decides_where_the_run_goes),

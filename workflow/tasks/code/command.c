@@ -53,6 +53,7 @@ enum member {
     MEMBER_SIGNAL,
     MEMBER_MESSAGE,
     MEMBER_ERROR,
+    MEMBER_LOSERS,
     MEMBER_COUNT,
 };
 
@@ -83,6 +84,7 @@ static const struct {
     [MEMBER_SIGNAL] = {BYTES_INITIAL("signal"), VALUE_STRING},
     [MEMBER_MESSAGE] = {BYTES_INITIAL("message"), VALUE_STRING},
     [MEMBER_ERROR] = {BYTES_INITIAL("error"), VALUE_MAP},
+    [MEMBER_LOSERS] = {BYTES_INITIAL("losers"), VALUE_ARRAY},
 };
 
 #define HAS(name)    (1u << MEMBER_##name)
@@ -110,7 +112,7 @@ static const struct command_rule {
     [COMMAND_ATTRIBUTES] = {"attributes", 0, HAS(VALUES), HAS(SOURCE)},
     [COMMAND_REPLY] = {"reply", 0, HAS(SIGNAL), HAS(SOURCE) | HAS(VALUE)},
     [COMMAND_REJECT] = {"reject", 0, HAS(SIGNAL) | HAS(MESSAGE), HAS(SOURCE)},
-    [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE)},
+    [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(LOSERS)},
     [COMMAND_FAIL] = {"fail", 0, 0, HAS(SOURCE) | HAS(ERROR)},
     [COMMAND_CONTINUE] = {"continue", 0, 0, HAS(SOURCE) | HAS(VALUE)},
 };
@@ -477,10 +479,12 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
         command->value =
             (members->given & HAS(ERROR)) != 0 ? members->of[MEMBER_ERROR] : value_empty_map;
         return PAWL_OK;
+    case COMMAND_RETURN:
+        command->losers = members->of[MEMBER_LOSERS];
+        return PAWL_OK;
     case COMMAND_COMPENSATE:
     case COMMAND_CANCEL:
     case COMMAND_COMMIT:
-    case COMMAND_RETURN:
     case COMMAND_CONTINUE:
         break;
     }

@@ -30,8 +30,9 @@ struct code_command {
     enum code_command_kind kind;
     struct code_operation operation; /* of a cancel, only the ID */
     bool is_inline;
-    struct bytes value; /* its arguments, attributes, reply, message, output, error or input */
-    uint64_t signal[2]; /* that it answers */
+    struct bytes value;  /* its arguments, attributes, reply, message, output, error or input */
+    uint64_t signal[2];  /* that it answers */
+    struct bytes losers; /* of a return: an array of IDs, or empty */
 };
 
 /* Rejects the turn as invalid: the report is decided again without it. Returns PAWL_E_INVALID. */

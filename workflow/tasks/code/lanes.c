@@ -10,6 +10,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/state/item.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/unknown.h"
 #include "workflow/tasks/code/tasks.h"
@@ -74,41 +75,73 @@ void code_operation_remove(struct code_row *code, struct code_operation *operati
     memmove(operation, operation + 1, behind * sizeof *operation);
 }
 
-/* Lists a completed step whose result the function will never receive, as a drain lists the loser
- * of a race. The step leaves the list when it is compensated or settled. */
-static enum pawl_error unseen_result_list(struct decide *decide, struct run *run,
-                                          struct code_operation *operation)
+/* Returns the pending compensation of an operation that has completed, or NULL. */
+static const struct pending_undo *compensation_find(const struct run *run, uint32_t id)
 {
-    const bool is_completed_step =
-        operation->state == OPERATION_COMPLETED && operation->task >= CODE_STEP;
-    if (!is_completed_step || run->reliving != NULL) /* the original of a fork lists its own keys */
+    /* The lane has ended, but these frames are enough to identify its work. */
+    struct task_frame frames[] = {run->tokens->frames[0], {.task = CODE_FUNCTION, .round = id}};
+    struct item_buffer buffer;
+    const struct bytes item = wf_item_path(&(struct token){.frames = frames}, 1, &buffer);
+
+    for (size_t i = run->undo_count; i-- > 0;)
+        if (!run->undos[i].is_unknown && bytes_equal(run->undos[i].item, item))
+            return &run->undos[i];
+    return NULL;
+}
+
+/* Lists a completed step or child whose result the function does not use, as a drain lists the
+ * loser of a race. It leaves the list when it is compensated or settled. An empty `type` stands for
+ * that of the compensation. */
+static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
+                                 struct bytes type)
+{
+    const struct pending_undo *pending = compensation_find(run, id);
+    if (pending == NULL || run->reliving != NULL) /* the original of a fork lists its own keys */
         return PAWL_OK;
 
-    /* The lane has ended, but these frames are enough to identify its work. */
-    struct task_frame frames[] = {
-        run->tokens->frames[0],
-        {.task = CODE_FUNCTION, .round = operation->id, .item_offset = operation->id},
-        {.task = operation->task}};
-    struct token lane = {.frames = frames, .frame_count = sizeof frames / sizeof *frames};
-    const struct pending_undo *pending;
     struct undo_row undo;
-    TRY(code_describe(run->definition, operation, decide->arena));
-    TRY(wf_undo_of_work(decide, run, &lane, &undo, &pending));
-    if (pending == NULL || pending->is_unknown)
-        return PAWL_OK;
+    TRY(wf_undo_get(decide, run, pending->number, &undo));
 
     uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
     if (item == NULL)
         return PAWL_E_NO_MEMORY;
-    *item = operation->id;
+    *item = id;
 
     struct unknown_step step = {.task = undo.pointer,
-                                .type = operation->own_task->call_type,
+                                .type = type.size > 0 ? type : undo.type,
                                 .items = {item, 1},
                                 .is_interrupted = true};
     TRY(wf_undo_work_key(decide, run, &undo, &step.key));
     step.covered_by = step.key;
     return wf_unknown_add(decide, run, &step);
+}
+
+/* Lists the work of an operation whose result the function will never receive. */
+static enum pawl_error unseen_result_list(struct decide *decide, struct run *run,
+                                          struct code_operation *operation)
+{
+    if (operation->state != OPERATION_COMPLETED || !is_queued_kind(operation))
+        return PAWL_OK;
+    if (operation->task == CODE_CHILD)
+        return work_list(decide, run, operation->id, bytes_of(NULL, 0));
+
+    TRY(code_describe(run->definition, operation, decide->arena));
+    return work_list(decide, run, operation->id, operation->own_task->call_type);
+}
+
+enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct bytes ids)
+{
+    struct node_elements elements = node_elements_of(ids);
+    if (elements.left > UNDOS_PENDING_MAX)
+        return code_turn_reject(decide, "'losers' can have at most %d IDs", UNDOS_PENDING_MAX);
+
+    for (struct bytes each; node_element_next(&elements, &each);) {
+        int64_t id;
+        if (!value_integer(each, &id) || id < 1 || id > run_code(&run->row)->operation_last)
+            return code_turn_reject(decide, "'losers' must list the IDs of operations");
+        TRY(work_list(decide, run, (uint32_t)id, bytes_of(NULL, 0)));
+    }
+    return PAWL_OK;
 }
 
 /* Removes an operation that has no lane, without giving the function an input. */

@@ -10,6 +10,9 @@ MUST_USE enum pawl_error code_operation_add(struct decide *decide, struct run *r
                                             const struct code_command *command, size_t offset);
 /* Ignores an ID that is neither open, queued nor pending. May reject the turn. */
 MUST_USE enum pawl_error code_operation_cancel(struct decide *decide, struct run *run, uint32_t id);
+/* Lists the work of those operations in the array `ids` that have a pending compensation. May
+ * reject the turn. */
+MUST_USE enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct bytes ids);
 /* Removes an operation that has no lane. */
 void code_operation_remove(struct code_row *code, struct code_operation *operation);
 

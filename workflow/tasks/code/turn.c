@@ -208,6 +208,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     case COMMAND_REJECT:
         return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value);
     case COMMAND_RETURN:
+        TRY(code_losers_list(decide, run, command.losers));
         return ending_ask(decide, run, ENDING_RETURN, command.value);
     case COMMAND_FAIL:
         return ending_ask(decide, run, ENDING_FAIL, command.value);
