@@ -171,7 +171,7 @@ components:
         instance: {type: string, description: The path of the task that failed.}
         effect:
           type: string
-          description: '`done` or `unknown`, if only an operator may send the failed step again.'
+          description: '`done` or `unknown`, if the failed step has or may have taken effect.'
     ExceededQuota:
       type: object
       description: The quota that rejected a request.

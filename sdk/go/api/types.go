@@ -952,7 +952,7 @@ type Workflow struct {
 // additional fields.
 type WorkflowError struct {
 	Detail string `json:"detail,omitempty"`
-	// "done" or "unknown", if only an operator may send the failed step again.
+	// "done" or "unknown", if the failed step has or may have taken effect.
 	Effect string `json:"effect,omitempty"`
 	// The path of the task that failed.
 	Instance string `json:"instance,omitempty"`

@@ -123,6 +123,33 @@ static void test_why_offers_no_retry_that_repeats_a_completed_at_most_once_step(
     REPAIRS("");
 }
 
+static void test_a_catch_sees_the_doubt_about_a_repeatable_step(void **state)
+{
+    static const char *const expected[] = {"null", "\"unknown\"", "\"unknown\""};
+    const int position = steps_position(state);
+    steps_start(SAFE DO(GUARD(WORK("a"), "do: [ " TASK("seen", "set: '${ $error }'") " ]")));
+
+    if (position == 2)
+        step_lose("/a/");
+    else
+        fails("/a/", position == 0 ? EFFECT_NONE : EFFECT_UNKNOWN, 503);
+    fails("/a/", EFFECT_NONE, 402);
+
+    DISPATCHED("a a");
+    STATUS("completed");
+    SHOWS(".output.effect", expected[position]);
+}
+
+static void test_doubt_about_a_repeatable_step_stops_no_policy_of_a_parent(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(WORK("a")));
+    steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), POLICY)));
+
+    fails("/a/", EFFECT_UNKNOWN, 503);
+    DISPATCHED("a a");
+}
+
 static void test_no_parent_repeats_an_accepted_step(void **state)
 {
     (void)state;
@@ -1009,6 +1036,8 @@ int main(void)
         AT_EACH_POSITION(test_a_handled_step_that_was_accepted_is_listed_until_it_is_settled),
         CASE(test_a_handled_step_that_is_compensated_is_not_listed),
         CASE(test_why_offers_no_retry_that_repeats_a_completed_at_most_once_step),
+        AT_EACH_POSITION(test_a_catch_sees_the_doubt_about_a_repeatable_step),
+        CASE(test_doubt_about_a_repeatable_step_stops_no_policy_of_a_parent),
         CASE(test_no_parent_repeats_an_accepted_step),
         CASE(test_an_at_most_once_step_without_an_effect_is_retried),
         CASE(test_an_unknown_at_most_once_step_needs_an_operator),

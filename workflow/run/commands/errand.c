@@ -12,6 +12,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
+#include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/storage/unknown.h"
@@ -27,7 +28,7 @@ static const struct bytes terminated = BYTES_INITIAL(LEGACY_TERMINATED);
  * operator has ended, or an at-most-once step that may have run. */
 static bool is_final_above(const struct problem *problem)
 {
-    return bytes_equal(problem->type, cancelled.type) || problem->effect.size > 0 ||
+    return bytes_equal(problem->type, cancelled.type) ||
            problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN) ||
            (problem_is(problem->type, PROBLEM_RUNTIME) && legacy_is_termination(problem->detail));
 }
@@ -67,6 +68,25 @@ static enum pawl_error awaited_find(struct decide *decide, const struct parent *
     return PAWL_OK;
 }
 
+/* Doubt about a repeatable step stays in the child: above it, an effect forbids every retry. */
+static enum pawl_error doubt_drop(struct decide *decide, const struct errand *errand,
+                                  struct msg_fault *fault)
+{
+    if (fault->effect != EFFECT_UNKNOWN)
+        return PAWL_OK;
+
+    struct run_row child;
+    struct id128 id;
+    const enum pawl_error error =
+        find_child(&decide->changes, errand->parent.run, errand->child, &id, &child);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+
+    if (wf_work_is_repeatable(&child))
+        fault->effect = EFFECT_UNSTATED;
+    return PAWL_OK;
+}
+
 /* A `catch` in the child may have replaced or handled the error of an unrepeatable step. */
 static enum pawl_error effect_add(struct decide *decide, const struct errand *errand,
                                   struct msg_fault *fault)
@@ -75,7 +95,6 @@ static enum pawl_error effect_add(struct decide *decide, const struct errand *er
     TRY(wf_child_effect_find(decide, errand->parent.run, errand->child, &effect));
     if (effect > fault->effect)
         fault->effect = (uint8_t)effect;
-    fault->is_final |= fault->effect != EFFECT_UNSTATED;
     return PAWL_OK;
 }
 
@@ -100,8 +119,12 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
         report.report.fault = fault_of(errand);
     else if (!step->is_undo)
         report.report.output = errand->value;
+
+    struct msg_fault *fault = &report.report.fault;
+    TRY(doubt_drop(decide, errand, fault));
     if (!step->is_undo)
-        TRY(effect_add(decide, errand, &report.report.fault));
+        TRY(effect_add(decide, errand, fault));
+    fault->is_final |= fault->effect != EFFECT_UNSTATED;
     return wf_decide_instead(decide, &report, wf_report);
 }
 

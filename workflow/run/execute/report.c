@@ -187,6 +187,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
             bytes_string(step_effect_name(report_of(decide)->fault.effect));
     else
         attempt = wf_attempt_judge(decide, run, token, step);
+    const bool is_unrepeatable = wf_outcome_is_unrepeatable(step);
     if (attempt.is_recorded) {
         event.effect = (uint8_t)wf_outcome_rule(attempt.outcome)->effect;
         event.is_retryable = attempt.is_retryable;
@@ -205,7 +206,8 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     if (step->is_undo)
         return wf_undo_failed(decide, run, token);
     if (!step->is_child) {
-        wf_work_forbid_repeat(run, step_effect_parse(decide->fault.problem.effect));
+        if (is_unrepeatable)
+            wf_work_forbid_repeat(run, step_effect_parse(decide->fault.problem.effect));
         TRY(wf_attempt_account(decide, run, token, step, &attempt));
     }
     const struct fault fault = decide->fault;

@@ -137,6 +137,21 @@ static bool has_unrecorded_past(const struct run *run, const struct token *token
     return may_be_reused && step->outcome == OUTCOME_UNRECORDED;
 }
 
+/* Returns whether the error of a repeatable step states that some attempt may have had an effect. */
+static bool shows_doubt(const struct run *run, const struct step_row *step)
+{
+    const bool was_interrupted = step->losses > 0 || step->was_handed_over;
+    const bool is_in_doubt =
+        step->outcome == OUTCOME_UNKNOWN || (step->outcome < OUTCOME_UNKNOWN && was_interrupted);
+    if (!is_in_doubt || step->is_undo || step_is_turn(&run->row, step))
+        return false;
+
+    /* The parent of such an old child, and the worker of a generated definition, take any effect
+     * to mean that the step is unrepeatable. */
+    const bool is_untracked_child = run->row.parent.step != 0 && run->row.work == 0;
+    return !is_untracked_child && !code_is_generated(definition_value(run->definition));
+}
+
 struct failed_attempt wf_attempt_judge(struct decide *decide, const struct run *run,
                                        const struct token *token, struct step_row *step)
 {
@@ -156,6 +171,8 @@ struct failed_attempt wf_attempt_judge(struct decide *decide, const struct run *
         decide->fault.is_final = true;
         decide->fault.problem.effect =
             bytes_string(step_effect_name(wf_outcome_rule(step->outcome)->effect));
+    } else if (shows_doubt(run, step)) {
+        decide->fault.problem.effect = bytes_string(step_effect_name(EFFECT_UNKNOWN));
     }
     return attempt;
 }

@@ -33,6 +33,11 @@ enum step_effect wf_work_effect(const struct run_row *child)
                                                                           : EFFECT_UNSTATED;
 }
 
+bool wf_work_is_repeatable(const struct run_row *child)
+{
+    return child->work != 0 && (child->work & (WORK_ACCEPTED | WORK_IN_DOUBT)) == 0;
+}
+
 void wf_work_reverse(struct run *run)
 {
     assert(run->row.status == RUN_FAULTED);

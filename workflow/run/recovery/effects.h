@@ -37,6 +37,8 @@ MUST_USE enum pawl_error wf_effect_settle(struct decide *decide, struct run *run
 void wf_work_forbid_repeat(struct run *run, enum step_effect effect);
 /* Returns the effect that keeps a policy from replacing the child, or EFFECT_UNSTATED. */
 enum step_effect wf_work_effect(const struct run_row *child);
+/* Returns whether it is certain that no step of the child has ever been unrepeatable. */
+bool wf_work_is_repeatable(const struct run_row *child);
 
 /* Records that an operator has reversed a completed step, so that the run must not build on it. */
 void wf_work_reverse(struct run *run);
