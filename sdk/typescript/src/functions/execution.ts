@@ -8,11 +8,13 @@ import { Context } from './context.js';
 import { CancelledError, problemOf, StepFailedError, WorkflowCodeError } from './errors.js';
 import { isUnhandled, whenDrained, whenIdle } from './idle.js';
 import { LateWork } from './late-work.js';
+import { Losers } from './losers.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { Scope, Wait } from './scope.js';
 import { framesOf, sourcesOf } from './source.js';
 import { checked, copied, parsed } from './values.js';
+import { Watched } from './watched.js';
 import type { AnyFunction } from './workflow.js';
 
 const FOREIGN =
@@ -73,6 +75,7 @@ export class Execution {
   exposed: (() => unknown) | undefined;
   /** The step types of the worker, if there is one. */
   served: { has(type: string): boolean } | undefined;
+  readonly #losers = new Losers();
   readonly #root = new Scope(this);
   readonly #conditions = new Map<Wait, () => unknown>();
   /** The commands that the current input has caused, in order. Operations have their ID as key. */
@@ -143,7 +146,10 @@ export class Execution {
   operate(scope: Scope, command: Command, options: OperationOptions = {}): Promise<unknown> {
     const { read, timer, closure, isReversible } = options;
     return this.#wait(scope, timer, undefined, (wait) => {
-      const finish = (value: unknown): void => wait.resolve(read ? read(value) : value);
+      const finish = (value: unknown): void => {
+        if (isReversible) this.#losers.noteResult(command.id as number, wait);
+        wait.resolve(read ? read(value) : value);
+      };
       const { name = command.command, source } = command;
       const hasEffect = command.command !== 'sleep';
       if (isReversible) this.lateWork.noteReversible(command);
@@ -232,7 +238,9 @@ export class Execution {
       timing?.resolve(undefined);
       scope.close();
     });
-    return Object.assign(result, { cancel: () => cancel('scope') });
+    const promise = new Watched<Result>((resolve, reject) => void result.then(resolve, reject));
+    scope.promise = promise;
+    return Object.assign(promise, { cancel: () => cancel('scope') });
   }
 
   /** Does not depend on the timing of signals alone, so that a test sees what production would. */
@@ -425,7 +433,8 @@ export class Execution {
     if (ending.kind === 'return') this.lateWork.checkReturn(this.workflow['~function'].source);
     try {
       const subject = `the ${ending.kind === 'return' ? 'output' : 'next input'}`;
-      return { command: ending.kind, value: checked(subject, ending.value()) };
+      const losers = ending.kind === 'return' && this.#losers.members();
+      return { command: ending.kind, value: checked(subject, ending.value()), ...losers };
     } catch (error) {
       throw this.#describe(error);
     }

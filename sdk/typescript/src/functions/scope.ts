@@ -2,25 +2,9 @@
 import type { CancelledError } from './errors.js';
 import type { Execution } from './execution.js';
 import { type Observer, storage } from './idle.js';
+import { Watched } from './watched.js';
 
 const ignore = (): void => undefined;
-
-/** A promise that knows whether the function has awaited it. */
-class Watched<Result> extends Promise<Result> {
-  isAwaited = false;
-
-  static override get [Symbol.species](): PromiseConstructor {
-    return Promise;
-  }
-
-  override then<Value = Result, Fallback = never>(
-    onResult?: ((result: Result) => Value | PromiseLike<Value>) | null,
-    onError?: ((error: unknown) => Fallback | PromiseLike<Fallback>) | null,
-  ): Promise<Value | Fallback> {
-    this.isAwaited = true;
-    return super.then(onResult, onError);
-  }
-}
 
 /** Something that a function can await: an operation, a signal or a condition. */
 export class Wait {
@@ -49,7 +33,7 @@ export class Wait {
   reject(error: unknown): void {
     this.#end();
     // The function may await the promise later, so Node.js must not report it.
-    void Promise.prototype.then.call(this.promise, undefined, ignore);
+    this.promise.observe();
     this.#reject(error);
   }
 
@@ -64,6 +48,8 @@ export class Scope implements Observer {
   readonly execution: Execution;
   readonly isHandler: boolean;
   readonly waits = new Set<Wait>();
+  /** The result of `ctx.scope`. */
+  promise: Watched<unknown> | undefined;
   readonly #parent: Scope | undefined;
   readonly #children = new Set<Scope>();
   /** A cancellation that found no wait, and fails the next one. */
@@ -134,6 +120,11 @@ export class Scope implements Observer {
       wait.scope = heir;
       heir.waits.add(wait);
     }
+  }
+
+  /** Returns the promise of this scope or of an enclosing one, if that has lost a race. */
+  lostPromise(): Watched<unknown> | undefined {
+    return !this.#isClosed && this.promise?.hasLost ? this.promise : this.#parent?.lostPromise();
   }
 
   /** Returns the innermost scope that is still open, which owns a new wait. */

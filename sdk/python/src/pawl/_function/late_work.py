@@ -14,6 +14,11 @@ _Parameters = ParamSpec("_Parameters")
 _Result = TypeVar("_Result")
 
 
+def is_reversible(operation: Operation[Any]) -> bool:
+    use = operation.use or {}
+    return bool(use.get("compensate") or (use.get("kind") == "child" and use["wait"]))
+
+
 class LateWork:
     def __init__(self) -> None:
         self._generation = 0
@@ -54,9 +59,8 @@ class LateWork:
         self._first = None
 
     def note_operation(self, operation: Operation[Any]) -> None:
-        use = operation.use or {}
-        is_reversible = use.get("compensate") or (use.get("kind") == "child" and use["wait"])
-        if is_reversible and self._generation < self._compensations and self._first is None:
+        is_late = self._generation < self._compensations
+        if is_late and is_reversible(operation) and self._first is None:
             self._first = operation
 
     def check_return(self) -> None:

@@ -11,11 +11,11 @@ from types import AsyncGeneratorType, FrameType
 from typing import Any, NoReturn
 
 from pawl._declared.guards import Guarded, caller, watching_coroutines
+from pawl._function.losers import AS_COMPLETED, Contender
 from pawl._logs import log
 
 _CALLBACKS_MAX = 1_000_000
 _CANCELS_MAX = 100
-_AS_COMPLETED = ("as_completed", "_AsCompletedIterator")
 # The tasks of functions that ignore every cancellation. The collector would resume them inside
 # another run.
 _unclosable: list[object] = []
@@ -34,7 +34,7 @@ class _Future(_Numbered, asyncio.Future[Any]):
     pass
 
 
-class _Task(_Numbered, asyncio.Task[Any]):
+class _Task(_Numbered, Contender):
     def __init__(self, number: int, coroutine: Any, **options: Any) -> None:
         self.number = number  # The constructor already adds the task to a set.
         super().__init__(coroutine, **options)
@@ -177,7 +177,7 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
         through = _asyncio_caller(sys._getframe(1))
         if through == "wait_for" and sys.version_info < (3, 12):
             _warn_of_wait_for(caller())
-        if through.startswith(_AS_COMPLETED):
+        if through.startswith(AS_COMPLETED):
             coro.close()
             self.reject("asyncio.as_completed starts coroutines in a random order; pass it tasks "
                         "from asyncio.create_task")
@@ -186,7 +186,8 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
         task = _Task(self._number, coro, loop=self, name=options.get("name"),
                      context=options.get("context"))
         self._tasks[task] = None
-        task.add_done_callback(self._tasks.pop)
+        task.parent = asyncio.current_task(self)
+        asyncio.Task.add_done_callback(task, self._tasks.pop)  # The loop is not one of its waiters.
         return task
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:

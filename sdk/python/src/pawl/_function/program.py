@@ -26,8 +26,9 @@ from pawl._function.commands import describe
 from pawl._function.context import Context
 from pawl._function.declaration import Function
 from pawl._function.errors import CODE_ERROR_TYPE, Uncaught, defect, leaves, problem_of
-from pawl._function.late_work import LateWork
+from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
+from pawl._function.losers import Losers
 from pawl._function.operations import Open, Operations
 from pawl._logs import log
 from pawl._values import convert, to_json
@@ -86,6 +87,7 @@ class Program:
         self._delivered_error: tuple[StepFailed, int] | None = None  # by the current input
         self._uncompensated: weakref.WeakSet[StepFailed] = weakref.WeakSet()
         self._late_work = LateWork()
+        self._losers = Losers()
 
         self._variables = contextvars.Context()
         self._variables.run(performer.set, self)
@@ -280,7 +282,8 @@ class Program:
         else:
             output = self._root.result()
             value = self._sent(output, function._output_type, f"the output of {function.name}")
-            self.operations.send({"command": "return", "value": value}, output)
+            command = {"command": "return", "value": value, **self._losers.members()}
+            self.operations.send(command, output)
 
     def _check_failure(self, group: BaseException) -> None:
         """Raise an error unless the function means to fail its run."""
@@ -329,6 +332,8 @@ class Program:
                 result = await self._wait(future, timeout_ms, operation.source)
             finally:
                 self.operations.cancel(id)
+            if is_reversible(operation):
+                self._losers.note_result(id)
             if result is not _MALFORMED:
                 return result
 
