@@ -183,6 +183,52 @@ def test_a_corrected_function_decides_about_late_work(remedy, last):
         assert names(box)[-1] == last
 
 
+@pytest.mark.parametrize("last", [note, hold])
+def test_awaiting_an_older_task_leaves_only_its_own_work_late(last):
+    async def older():
+        await asyncio.sleep(60)
+        await last(1)
+
+    async def flow(ctx, _):
+        task = asyncio.create_task(older())
+        await ctx.compensate()
+        await task
+        return await book(2)
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        if last is note:
+            assert run.result() == 2
+        else:
+            with pytest.raises(pawl.WorkflowCodeError, match=r"outlived.*has started hold"):
+                run.result()
+
+
+@pytest.mark.parametrize("stage", ["started", "finished"])
+def test_a_function_follows_only_a_finished_compensation_of_its_handler(stage):
+    async def flow(ctx, _):
+        stages = []
+
+        async def change(_):
+            stages.append("started")
+            await ctx.compensate()
+            stages.append("finished")
+
+        await hold(1)
+        ctx.on(go, change)
+        await ctx.until(lambda: stage in stages)
+        return await hold(2)
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        if stage == "finished":
+            run.signal(go, 1)
+            assert run.result() == 2
+        else:
+            with pytest.raises(pawl.WorkflowCodeError, match="outlived"):
+                run.signal(go, 1)
+
+
 def test_an_alternative_after_the_compensation_is_kept():
     async def flow(ctx, _):
         try:

@@ -249,6 +249,47 @@ describe('a branch that outlives the compensation', () => {
     expect(await run.result()).toBe(2);
   });
 
+  async function awaitOlder(ctx: Context, older: Promise<unknown>): Promise<unknown> {
+    await ctx.compensate();
+    await older;
+    return hold(2);
+  }
+
+  test.each([
+    ['operation', (ctx: Context) => ctx.sleep(DAY)],
+    ['scope', (ctx: Context) => ctx.scope(() => pauses.result(ctx))],
+  ])('is not confused with code that awaits an older %s', async (_, older) => {
+    const { run } = await start((ctx) => awaitOlder(ctx, older(ctx)));
+    expect(await run.result()).toBe(2);
+  });
+
+  test('stops the return even if the function awaits it', async () => {
+    const { run } = await start((ctx) => {
+      const branch = ctx.scope(() => ctx.sleep(DAY).then(() => hold(1)));
+      return awaitOlder(ctx, branch);
+    });
+    await expect(run.result()).rejects.toMatchObject(incident('outlived'));
+  });
+
+  test.each(['started', 'finished'])('with a handler whose compensation has %s', async (stage) => {
+    const { run } = await start(async (ctx) => {
+      const stages: string[] = [];
+      await hold(1);
+      ctx.on(go, async () => {
+        stages.push('started');
+        await ctx.compensate();
+        stages.push('finished');
+      });
+
+      await ctx.until(() => stages.includes(stage));
+      return hold(2);
+    });
+
+    await run.signal(go);
+    if (stage === 'finished') expect(await run.result()).toBe(2);
+    else await expect(run.result()).rejects.toMatchObject(incident('outlived'));
+  });
+
   test('does not affect an alternative that follows the compensation', async () => {
     const { run, names } = await start(async (ctx) => {
       await Promise.all([refuse(), hold(1), ctx.sleep(1000)]).catch(() => ctx.compensate());

@@ -237,8 +237,10 @@ export class Execution {
     const result = scope.run(action).finally(() => {
       timing?.resolve(undefined);
       scope.close();
+      endWait();
     });
     const promise = new Watched<Result>((resolve, reject) => void result.then(resolve, reject));
+    const endWait = this.lateWork.beginWait(promise);
     scope.promise = promise;
     return Object.assign(promise, { cancel: () => cancel('scope') });
   }
@@ -258,6 +260,7 @@ export class Execution {
 
   noteCompensated(): void {
     this.#uncompensated = new WeakSet();
+    this.lateWork.noteCompensated();
   }
 
   noteUnhandled(error: unknown, promise: Promise<unknown>): void {
@@ -377,7 +380,7 @@ export class Execution {
     if (cancellation) {
       wait.reject(cancellation);
     } else {
-      wait.onEnd.push(this.lateWork.beginWait());
+      wait.onEnd.push(this.lateWork.beginWait(wait.promise));
       register(wait);
       if (timer) this.#startTimer(wait, timer, () => wait.resolve(expired));
     }

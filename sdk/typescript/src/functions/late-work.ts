@@ -4,14 +4,21 @@
  * The cluster cannot tell such work from an alternative that the function starts on purpose. Here,
  * running code has a generation: the number of compensations that it follows. A wait passes its
  * generation on to the code that it resumes, so a branch that was already waiting keeps an older
- * one.
+ * one. The function is no branch of its handlers, so it follows their compensations that finish
+ * while it waits.
  */
 import { WorkflowCodeError } from './errors.js';
 import type { Command } from './protocol.js';
+import { Scope } from './scope.js';
+import type { Watched } from './watched.js';
+
+const isInHandler = (): boolean => Scope.current('an operation').isHandler;
 
 export class LateWork {
   #generation = 0;
   #compensations = 0;
+  #finished = 0;
+  #lastOutsideHandlers = 0;
   #first: Command | undefined;
 
   /** Code follows all compensations, unless a wait then restores its own generation. */
@@ -24,18 +31,24 @@ export class LateWork {
     resume: (...given: Arguments) => Result,
   ): (...given: Arguments) => Result {
     const generation = this.#generation;
+    const followsHandlers = generation === this.#compensations && !isInHandler();
     return (...given) => {
-      this.#generation = generation;
+      const catchesUp = followsHandlers && this.#lastOutsideHandlers <= generation;
+      this.#generation = catchesUp ? Math.max(generation, this.#finished) : generation;
       return resume(...given);
     };
   }
 
   /**
    * Returns a function to call when the wait ends. A timeout from before a compensation can end a
-   * later wait, whose code is still not late.
+   * later wait, whose code is still not late. Neither is code that awaits an older promise, unless
+   * an older branch awaits it too.
    */
-  beginWait(): () => void {
-    const generation = this.#generation;
+  beginWait(promise: Watched<unknown>): () => void {
+    let generation = this.#generation;
+    promise.onUse = () => {
+      generation = promise.uses === 1 ? this.#generation : Math.min(generation, this.#generation);
+    };
     return () => {
       this.#generation = Math.max(this.#generation, generation);
     };
@@ -44,6 +57,11 @@ export class LateWork {
   noteCompensation(): void {
     this.#compensations++;
     this.#first = undefined;
+    if (!isInHandler()) this.#lastOutsideHandlers = this.#compensations;
+  }
+
+  noteCompensated(): void {
+    this.#finished++;
   }
 
   noteCommit(): void {

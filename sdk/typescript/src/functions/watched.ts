@@ -11,6 +11,7 @@ const called = new WeakSet<object>();
 export class Watched<Result> extends Promise<Result> {
   /** How often the function has awaited the promise, combined it or added a callback. */
   uses = 0;
+  onUse: (() => void) | undefined;
   #isLookedUp = false;
   #isInternal = false;
   #combinators: object[] | undefined;
@@ -69,5 +70,6 @@ export class Watched<Result> extends Promise<Result> {
 
   #noteUse(): void {
     this.uses++;
+    this.onUse?.();
   }
 }

@@ -3,15 +3,20 @@
 The cluster cannot tell such work from an alternative that the function starts on purpose. Here,
 running code has a generation: the number of compensations that it follows. A wait passes its
 generation on to the code that it resumes, so a branch that was already waiting keeps an older one.
+A task that has compensated is never behind that compensation, whatever resumes it. The function is
+no branch of its handlers, so it also follows their compensations that finish while it waits.
 """
 
 from collections.abc import Callable
+from contextvars import ContextVar
 from typing import Any, ParamSpec, TypeVar
 
 from pawl._declared.operations import Operation, WorkflowCodeError
 
 _Parameters = ParamSpec("_Parameters")
 _Result = TypeVar("_Result")
+_is_in_handler = ContextVar("is_in_handler", default=False)
+_task_generation = ContextVar("task_generation", default=0)
 
 
 def is_reversible(operation: Operation[Any]) -> bool:
@@ -23,6 +28,8 @@ class LateWork:
     def __init__(self) -> None:
         self._generation = 0
         self._compensations = 0
+        self._last_finished = 0
+        self._last_outside_handlers = 0
         self._first: Operation[Any] | None = None
 
     def begin_input(self) -> None:
@@ -31,10 +38,13 @@ class LateWork:
 
     def bind(self, resume: Callable[_Parameters, _Result]) -> Callable[_Parameters, _Result]:
         """Return a function that restores the current generation before it calls `resume`."""
-        generation = self._generation
+        generation = self._current()
+        follows_handlers = generation == self._compensations and not _is_in_handler.get()
 
         def bound(*args: _Parameters.args, **kwargs: _Parameters.kwargs) -> _Result:
             self._generation = generation
+            if follows_handlers and self._last_outside_handlers <= generation:
+                self._generation = max(generation, self._last_finished)
             return resume(*args, **kwargs)
 
         return bound
@@ -51,15 +61,29 @@ class LateWork:
 
         return end_wait
 
+    def _current(self) -> int:
+        return max(self._generation, _task_generation.get())
+
+    def note_handler(self) -> None:
+        """Note that the current task runs a handler."""
+        _is_in_handler.set(True)
+
     def note_compensation(self) -> None:
         self._compensations += 1
         self._first = None
+        _task_generation.set(self._compensations)
+        if not _is_in_handler.get():
+            self._last_outside_handlers = self._compensations
+
+    def note_compensated(self) -> None:
+        """Note that the compensation of the current task has finished."""
+        self._last_finished = max(self._last_finished, _task_generation.get())
 
     def note_commit(self) -> None:
         self._first = None
 
     def note_operation(self, operation: Operation[Any]) -> None:
-        is_late = self._generation < self._compensations
+        is_late = self._current() < self._compensations
         if is_late and is_reversible(operation) and self._first is None:
             self._first = operation
 

@@ -196,6 +196,7 @@ class Program:
 
     async def _handle(self, input: Json, data: Any) -> None:
         declaration, handler = self._handlers[input["type"]]
+        self._late_work.note_handler()
         try:
             reply = handler(data)
             reply = await reply if inspect.isawaitable(reply) else reply
@@ -332,7 +333,9 @@ class Program:
                 result = await self._wait(future, timeout_ms, operation.source)
             finally:
                 self.operations.cancel(id)
-            if is_reversible(operation):
+            if is_compensation:
+                self._late_work.note_compensated()
+            elif is_reversible(operation):
                 self._losers.note_result(id)
             if result is not _MALFORMED:
                 return result
