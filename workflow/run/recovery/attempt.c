@@ -137,13 +137,17 @@ static bool has_unrecorded_past(const struct run *run, const struct token *token
     return may_be_reused && step->outcome == OUTCOME_UNRECORDED;
 }
 
-/* Returns whether the error of a repeatable step states that some attempt may have had an effect. */
-static bool shows_doubt(const struct run *run, const struct step_row *step)
+/* Returns whether the error of a repeatable step gets the effect `unknown`. */
+static bool shows_doubt(const struct run *run, const struct step_row *step, bool is_inferred)
 {
     const bool was_interrupted = step->losses > 0 || step->was_handed_over;
     const bool is_in_doubt =
         step->outcome == OUTCOME_UNKNOWN || (step->outcome < OUTCOME_UNKNOWN && was_interrupted);
-    if (!is_in_doubt || step->is_undo || step_is_turn(&run->row, step))
+    if (!is_in_doubt || step->is_undo || run->definition->tasks[step->task]->is_part)
+        return false;
+
+    /* Neither the worker nor the author has asked for more than the standard's errors. */
+    if (is_inferred && !run->definition->is_safe)
         return false;
 
     /* The parent of such an old child, and the worker of a generated definition, take any effect
@@ -171,7 +175,7 @@ struct failed_attempt wf_attempt_judge(struct decide *decide, const struct run *
         decide->fault.is_final = true;
         decide->fault.problem.effect =
             bytes_string(step_effect_name(wf_outcome_rule(step->outcome)->effect));
-    } else if (shows_doubt(run, step)) {
+    } else if (shows_doubt(run, step, attempt.is_inferred)) {
         decide->fault.problem.effect = bytes_string(step_effect_name(EFFECT_UNKNOWN));
     }
     return attempt;
