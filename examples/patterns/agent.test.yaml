@@ -46,6 +46,18 @@ scenarios:
     input: *input
     steps: { vouchers.issue: { error: { type: validation, effect: done } } }
     expect: { incident: issue }
+  a tool that crashes waits for an operator:
+    input: *input
+    steps: { vouchers.issue: { error: { type: runtime, effect: unknown, final: true } } }
+    expect: { incident: issue }
+  the crash of a tool that only reads goes to the model:
+    input: *input
+    steps:
+      model.small:
+        - output: { <<: *turn, toolCalls: [ { id: a, name: order_get, arguments: { order: 17 } } ] }
+        - *answer
+      orders.get: { error: { type: runtime, effect: unknown, final: true } }
+    expect: { path: [ start, ask, get, failed, reply, ask, answer ] }
   a tool without a task fails the run:
     input: *input
     steps:

@@ -10,7 +10,7 @@ input:
 use:
   functions: # The model sees each function that has metadata.tool, with its input schema.
     order_get:
-      metadata: { tool: Look up an order }
+      metadata: { tool: Look up an order, readOnly: true }
       input:
         schema:
           document:
@@ -103,7 +103,9 @@ do:
             catch:
               # An operator decides: the model cannot fix these, or the tool may have had an effect.
               exceptWhen: >-
-                .effect != null or .title == "Undeliverable result" or (.type
+                (.effect != null
+                and $workflow.definition.use.functions[$call.name].metadata.readOnly != true)
+                or .title == "Undeliverable result" or (.type
                 | test("/(configuration|expression|communication|timeout|outcome-unknown)$"))
               do:
                 - failed: { set: { error: '${ $error.detail // $error.title // $error.type }' } }
