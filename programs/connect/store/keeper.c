@@ -6,7 +6,6 @@
 
 #include "programs/common/files/upkeep.h"
 #include "programs/common/monitor/skeleton.h"
-#include "programs/common/resources/document.h"
 #include "programs/connect/store/mentions.h"
 #include "proto/base/array.h"
 #include "runtime/clock.h"
@@ -103,31 +102,13 @@ static enum pawl_error sweep_run(const struct space *space, struct sweep *sweep,
     return error;
 }
 
-static enum pawl_error kept_events_count(const struct space *space, int64_t *count_out,
-                                         struct pawl_diag *diag)
-{
-    struct pawl_answer *answer = NULL;
-    struct bytes quotas = {NULL, 0}, usage;
-    const enum pawl_error error = pawl_quotas(keeper.pawl, space->name, &answer, diag);
-
-    if (error == PAWL_OK) {
-        quotas.data = pawl_answer_msgpack(answer, &quotas.size);
-        EACH_ELEMENT (usage, member_of(quotas, "events"))
-            (void)value_integer(member_of(usage, "count"), count_out);
-    }
-    pawl_answer_free(answer);
-    return error;
-}
-
-/* The events are counted first, so that one which goes meanwhile is already in its runs. */
+/* Kept events are normal, so they raise the alert only if they prevent every sweep for days. */
 static enum pawl_error sweep_try(const struct space *space, struct sweep *sweep,
                                  struct pawl_diag *diag)
 {
-    int64_t event_count = 0;
-    if (sweep_depends_on_events(sweep))
-        TRY(kept_events_count(space, &event_count, diag));
-    if (event_count == 0)
-        return sweep_run(space, sweep, diag);
+    const enum pawl_error error = sweep_run(space, sweep, diag);
+    if (!sweep->awaits_events || sweep_is_overdue(sweep))
+        return error;
 
     log_print("info", "the sweep of the files of %s waits for kept events to expire", space->name);
     return PAWL_OK;

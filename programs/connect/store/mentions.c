@@ -5,7 +5,7 @@
 #include "programs/common/resources/document.h"
 #include "proto/base/failpoint.h"
 
-enum { PAGE_RUNS = 200, CURSOR_BYTES = 128, RUN_BYTES = 40 };
+enum { PAGE_RUNS = 200, CURSOR_BYTES = 128, RUN_BYTES = 40, PASSES_MAX = 10 };
 
 struct reading {
     struct pawl *pawl;
@@ -27,6 +27,8 @@ static void cursor_take(struct pawl_answer *answer, const char *key, char out[CU
     const char *cursor = pawl_answer_text(answer, key);
     snprintf(out, CURSOR_BYTES, "%s", cursor != NULL ? cursor : "");
 }
+
+/* ---- runs ---- */
 
 static enum pawl_error history_read(struct reading *reading, const char *run,
                                     bool *is_truncated_out)
@@ -108,20 +110,126 @@ static enum pawl_error runs_read(struct reading *reading, const char *query)
     return error;
 }
 
+/* ---- definitions ---- */
+
+static enum pawl_error definition_read(struct reading *reading, struct bytes listed,
+                                       struct arena *arena)
+{
+    const char *name = arena_string(arena, value_map_string(listed, BYTES_LITERAL("name")));
+    const char *version = arena_string(arena, value_map_string(listed, BYTES_LITERAL("version")));
+    struct pawl_answer *answer = NULL;
+    if (name == NULL || version == NULL)
+        return diag_fail(reading->diag, PAWL_E_NO_MEMORY, "no memory for the list of definitions");
+    if (!reading->may_continue())
+        return diag_fail(reading->diag, PAWL_E_CANCELLED, "the part is stopping");
+
+    /* A version that was deleted meanwhile fails the sweep: its successor may not be listed. */
+    const enum pawl_error error =
+        pawl_definition_show(reading->pawl, name, version, &answer, reading->diag);
+    if (error == PAWL_OK)
+        sweep_see(reading->sweep, value_of(answer));
+    pawl_answer_free(answer);
+    return error;
+}
+
+/* Moves `after` to the next page. It is empty after the last one. */
+static enum pawl_error definition_page_read(struct reading *reading, struct bytes page,
+                                            struct arena *arena, struct bytes *after)
+{
+    const struct bytes next = value_map_string(page, BYTES_LITERAL("next"));
+    struct bytes listed;
+    EACH_ELEMENT (listed, member_of(page, "definitions"))
+        TRY(definition_read(reading, listed, arena));
+
+    *after = arena_copy(arena, next);
+    if (next.size > 0 && after->data == NULL)
+        return diag_fail(reading->diag, PAWL_E_NO_MEMORY, "no memory for the list of definitions");
+    return PAWL_OK;
+}
+
+/* Every version counts, because a start can name an old or a withdrawn one. */
+static enum pawl_error definitions_read(struct reading *reading)
+{
+    struct arena arena = {0};
+    struct bytes after = {NULL, 0};
+    enum pawl_error error;
+
+    do {
+        const struct pawl_list list = {
+            .size = sizeof list, .after = after.data, .after_bytes = after.size};
+        struct pawl_answer *answer = NULL;
+        error = pawl_definition_list(reading->pawl, &list, &answer, reading->diag);
+        if (error == PAWL_OK)
+            error = definition_page_read(reading, value_of(answer), &arena, &after);
+        pawl_answer_free(answer);
+    } while (error == PAWL_OK && after.size > 0);
+
+    arena_done(&arena);
+    return error;
+}
+
+/* ---- passes ---- */
+
+static enum pawl_error events_check(struct reading *reading)
+{
+    struct pawl_answer *answer = NULL;
+    enum pawl_error error =
+        pawl_quotas(reading->pawl, pawl_namespace(reading->pawl), &answer, reading->diag);
+
+    if (error == PAWL_OK)
+        error = sweep_see_events(reading->sweep, value_of(answer), reading->diag);
+    pawl_answer_free(answer);
+    return error;
+}
+
+struct feed_page {
+    char next[CURSOR_BYTES];
+    bool has_gap; /* a run that changed after the page's start has been deleted */
+};
+
+static enum pawl_error feed_read(struct reading *reading, const char *after, struct feed_page *out)
+{
+    const struct pawl_events events = {
+        .size = sizeof events, .after = after, .omit_payloads = true};
+    struct pawl_answer *answer = NULL;
+    const enum pawl_error error = pawl_events(reading->pawl, &events, &answer, reading->diag);
+
+    if (error == PAWL_OK) {
+        cursor_take(answer, "next", out->next);
+        out->has_gap = value_kind_of(member_of(value_of(answer), "missingUpTo")) != VALUE_NULL;
+    }
+    pawl_answer_free(answer);
+    return error;
+}
+
+/* Each further pass reads the runs that have changed since the start of the one before. If none of
+ * them was deleted, the sweep has seen all that any run held when the events were counted.
+ * Otherwise a deleted run may have passed a reference on, as to a fork, and another pass follows. */
 static enum pawl_error passes_read(struct reading *reading)
 {
-    const struct pawl_events now = {.size = sizeof now, .after = "now", .omit_payloads = true};
-    struct pawl_answer *answer = NULL;
-    char cursor[CURSOR_BYTES], query[CURSOR_BYTES + 32];
-    const enum pawl_error error = pawl_events(reading->pawl, &now, &answer, reading->diag);
-    if (error == PAWL_OK)
-        cursor_take(answer, "next", cursor);
-    pawl_answer_free(answer);
-    TRY(error);
-
+    struct feed_page previous, current, changes;
+    TRY(events_check(reading)); /* only saves the work of a sweep that would have to wait */
+    TRY(feed_read(reading, "now", &previous));
     TRY(runs_read(reading, NULL));
-    snprintf(query, sizeof query, "@changed > \"%s\"", cursor);
-    return runs_read(reading, query);
+
+    for (int pass = 1; pass < PASSES_MAX; pass++) {
+        char query[CURSOR_BYTES + 32];
+        snprintf(query, sizeof query, "@changed > \"%s\"", previous.next);
+        FAILPOINT("sweep-pass-finished");
+
+        TRY(feed_read(reading, "now", &current));
+        TRY(events_check(reading));
+        TRY(runs_read(reading, query));
+        if (reading->sweep->unmentioned_count == 0)
+            return PAWL_OK;
+
+        TRY(feed_read(reading, previous.next, &changes));
+        if (!changes.has_gap)
+            return definitions_read(reading);
+        previous = current;
+    }
+    return diag_fail(reading->diag, PAWL_E_CONFLICT,
+                     "runs are deleted faster than the sweep reads them; lengthen their retention");
 }
 
 enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweep, bool (*may_continue)(void),

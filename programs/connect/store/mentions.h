@@ -1,4 +1,4 @@
-/* Shows a sweep everything that the runs of a namespace hold. */
+/* Shows a sweep everything that the runs and definitions of a namespace hold. */
 #ifndef PAWL_CONNECT_STORE_MENTIONS_H
 #define PAWL_CONNECT_STORE_MENTIONS_H
 
@@ -8,7 +8,8 @@
 
 /* Reads the history and the current data of every run, and then of those that changed meanwhile,
  * because a reference may have moved to a run that was already read. The event feed would lack the
- * values that a run has inherited. `pawl` is a handle of the namespace.
+ * values that a run has inherited. The definitions come last.
+ * `pawl` is a handle of the namespace.
  *
  * Fails the sweep after any error, and once `may_continue` returns false. */
 MUST_USE enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweep,

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "programs/connect/call/values.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 
@@ -60,11 +61,9 @@ bool sweep_is_due(const struct sweep *sweep)
     return sweep->started_s >= sweep->previous_s + SWEEP_DAY_S;
 }
 
-bool sweep_depends_on_events(const struct sweep *sweep)
+bool sweep_is_overdue(const struct sweep *sweep)
 {
-    /* The extra day is for late timers and slow listeners. */
-    const uint64_t expired_s = sweep->previous_s + LEAD_S + EVENT_KEPT_MS_MAX / 1000 + SWEEP_DAY_S;
-    return sweep->suspects.size > 0 && sweep->started_s < expired_s;
+    return sweep->started_s > sweep->previous_s + SWEEP_DAY_S + EVENT_KEPT_MS_MAX / 1000;
 }
 
 void sweep_add(struct sweep *sweep, struct bytes id, uint64_t stored_s)
@@ -110,6 +109,34 @@ void sweep_see(struct sweep *sweep, struct bytes data)
             sweep->unmentioned_count--;
         }
     }
+}
+
+static bool may_delete_any(const struct sweep *sweep)
+{
+    for (size_t i = 0; i < sweep->count; i++)
+        if (sweep_may_delete(sweep, &sweep->files[i]))
+            return true;
+    return false;
+}
+
+enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes quotas, struct pawl_diag *diag)
+{
+    struct value_cursor usages = elements_of(value_map_part(quotas, KEY("events")));
+    struct bytes usage;
+    int64_t count = 0;
+    const bool is_counted =
+        element_next(&usages, &usage) && value_integer(value_map_part(usage, KEY("count")), &count);
+    if ((is_counted && count == 0) || !may_delete_any(sweep))
+        return PAWL_OK;
+
+    sweep_fail(sweep);
+    if (!is_counted)
+        return diag_fail(diag, PAWL_E_VERSION, "the leader does not report the kept events");
+
+    sweep->awaits_events = true;
+    return diag_fail(diag, PAWL_E_CONFLICT,
+                     "the namespace keeps events, which may mention files; shorten their time to "
+                     "live, or delete files with pawl file rm");
 }
 
 void sweep_fail(struct sweep *sweep)

@@ -122,13 +122,14 @@ def test_a_file_outlasts_a_kept_event(test):
     age(stored, 9)
     sweep(machine, stored.parent)
 
-    days_pass(machine, note, 9)
+    days_pass(machine, note, 7)
     machine.wait_log('waits for kept events')
     assert stored.exists()
 
-    # Any event that is kept by then is a later one.
-    sweep(machine, stored.parent, 10)
-    assert not stored.exists()
+    # A slow listener can hold an event for any time.
+    days_pass(machine, note, 20)
+    machine.wait_log('is repeated later: the namespace keeps events')
+    assert stored.exists()
 
 
 def test_a_backup_restores_its_files_onto_an_empty_machine(test):

@@ -20,6 +20,7 @@ from stub import Stub, raw
 CONTENT = random.Random(1).randbytes(3 << 20)
 FILES = '/v1/namespaces/default/files'
 WRITING, READING = 'file-partly-written', 'file-half-read'
+LISTED, PASSED = 'sweep-runs-listed', 'sweep-pass-finished'
 DAY_S = 86400
 
 
@@ -181,6 +182,46 @@ def start_sweep(store: Store) -> tuple[Any, str]:
     return test.spawn(f'keeper-{len(test.programs)}', words), earlier
 
 
+def sweep(store: Store) -> None:
+    keeper, earlier = start_sweep(store)
+    wait_until('the sweep', lambda: store.note.read_text() != earlier)
+    keeper.kill()
+
+
+def pause_wait(test: Any, failpoint: str) -> None:
+    wait_until(failpoint, lambda: test.failpoints.is_reached(failpoint))
+
+
+def test_a_definition_keeps_its_file(test: Any) -> None:
+    store = Store(test)
+    terms = store.put(b'terms')
+    store.put(b'unused')
+
+    # The definition is on the second page of the list.
+    for number in range(50):
+        deploy(test, f'other-{number}', only={'wait': 'PT1S'})
+    deploy(test, 'welcome', only={'set': {'attachment': terms}})
+
+    sweep(store)
+    sweep(store)
+    assert store.files() == [store.root / terms['$file']]
+
+
+def test_an_event_that_is_published_during_the_last_sweep_keeps_its_file(test: Any) -> None:
+    store = Store(test)
+    scan = store.put(b'scan')
+    sweep(store)
+
+    test.failpoints.pause_at(LISTED)
+    keeper, _ = start_sweep(store)
+    pause_wait(test, LISTED)
+    test.pawl_ok('event', 'publish', 'scanned', '--data', json.dumps(scan))
+    test.failpoints.resume(LISTED)
+
+    wait_until('the sweep', lambda: 'waits for kept events' in keeper.log())
+    assert store.holds(scan, b'scan')
+
+
 def test_a_fork_during_a_sweep_keeps_the_files_that_it_inherits(test: Any) -> None:
     store = Store(test)
     contents = (b'input', b'small', b'large', b'unused')
@@ -197,16 +238,25 @@ def test_a_fork_during_a_sweep_keeps_the_files_that_it_inherits(test: Any) -> No
     wait_until('the wait', lambda: test.pawl_ok('-o', 'json', 'wf', 'show', 'one').json['due'])
     worker.kill()
 
-    # Two sweeps in a row list a run that is gone when they read it.
-    for is_first in (True, False):
-        test.failpoints.pause_at('sweep-runs-listed')
-        keeper, earlier = start_sweep(store)
-        wait_until('the list of runs', lambda: test.failpoints.is_reached('sweep-runs-listed'))
-
+    def replace_listed_run() -> None:
+        pause_wait(test, LISTED)
         source = test.pawl_ok('-o', 'json', 'wf', 'terminate', 'one').json['run']
         test.pawl_ok('wf', 'fork', 'one', '--from', 'hold')
         test.pawl_ok('wf', 'delete', source)
-        test.failpoints.resume('sweep-runs-listed')
+
+    # Two passes of two sweeps in a row list a run that is gone when they read it.
+    for is_first in (True, False):
+        test.failpoints.pause_at(LISTED)
+        test.failpoints.pause_at(PASSED)
+        keeper, earlier = start_sweep(store)
+        replace_listed_run()
+        test.failpoints.resume(LISTED)
+
+        pause_wait(test, PASSED)
+        test.failpoints.pause_at(LISTED)
+        test.failpoints.resume(PASSED)
+        replace_listed_run()
+        test.failpoints.resume(LISTED)
         wait_until('the sweep', lambda earlier=earlier: store.note.read_text() != earlier)
         keeper.kill()
 
@@ -218,12 +268,10 @@ def test_a_killed_sweep_does_not_count(test: Any) -> None:
     store.put(b'unused')
 
     for left_count in (1, 0):
-        test.failpoints.exit_at('sweep-runs-listed')
+        test.failpoints.exit_at(LISTED)
         keeper, earlier = start_sweep(store)
         assert keeper.wait() == -signal.SIGKILL
         assert (store.note.read_text(), len(store.files())) == (earlier, 1)
 
-        keeper, earlier = start_sweep(store)
-        wait_until('the sweep', lambda earlier=earlier: store.note.read_text() != earlier)
-        keeper.kill()
+        sweep(store)
         assert len(store.files()) == left_count

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "programs/connect/store/sweep.h"
+#include "proto/text/json.h"
 
 enum { DAY = SWEEP_DAY_S, START = 1000 * DAY, FILE_COUNT = 3 };
 
@@ -15,6 +16,7 @@ static struct world {
     struct buffer note;
     uint64_t stored_s[FILE_COUNT];
     const char *cluster;
+    const char *quotas; /* JSON; NULL: the sweep does not ask */
     bool fails;
 } world;
 
@@ -34,6 +36,16 @@ static void file_show(struct sweep *sweep, char letter)
     sweep_see(sweep, bytes_string(text));
 }
 
+static void events_show(struct sweep *sweep)
+{
+    struct buffer quotas = {0};
+    assert_int_equal(json_read(bytes_string(world.quotas), NULL, &quotas, NULL), PAWL_OK);
+
+    const enum pawl_error error = sweep_see_events(sweep, buffer_bytes(&quotas), NULL);
+    assert_int_equal(error != PAWL_OK, sweep->has_failed);
+    buffer_done(&quotas);
+}
+
 /* Returns the letters of the files that a sweep at this time deletes. */
 static const char *swept(uint64_t now_s, const char *mentioned)
 {
@@ -51,6 +63,8 @@ static const char *swept(uint64_t now_s, const char *mentioned)
     sweep_see(&sweep, BYTES_LITERAL("a run without files"));
     for (; *mentioned != '\0'; mentioned++)
         file_show(&sweep, *mentioned);
+    if (world.quotas != NULL)
+        events_show(&sweep);
     if (world.fails)
         sweep_fail(&sweep);
 
@@ -59,7 +73,7 @@ static const char *swept(uint64_t now_s, const char *mentioned)
             deleted[count++] = sweep.files[i].id[0];
     deleted[count] = '\0';
 
-    if (!world.fails && sweep_is_due(&sweep)) {
+    if (!sweep.has_failed && sweep_is_due(&sweep)) {
         sweep_write_note(&sweep, now_s, &note);
         buffer_done(&world.note);
         world.note = note;
@@ -163,6 +177,22 @@ static void test_a_damaged_note_or_one_from_the_future_starts_the_wait_again(voi
     }
 }
 
+static void test_a_file_stays_unless_no_event_is_kept(void **state)
+{
+    static const char *const answers[] = {"{\"events\":[{\"count\":1}]}", "{\"events\":[{}]}",
+                                          "{\"events\":[]}", "{}"};
+    for (size_t i = 0; i < sizeof answers / sizeof *answers; i++) {
+        (void)world_reset(state);
+        world.quotas = answers[i];
+        cluster_age();
+        assert_string_equal(swept(START, ""), "");
+        assert_string_equal(swept(START + 99 * DAY, ""), "");
+
+        world.quotas = "{\"events\":[{\"count\":0}]}";
+        assert_string_equal(swept(START + 99 * DAY, ""), "abc");
+    }
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_reset, world_reset)
 
 int main(void)
@@ -174,6 +204,7 @@ int main(void)
         TEST(test_a_file_stays_for_eight_days_after_it_was_last_stored),
         TEST(test_a_failed_read_deletes_nothing_and_is_no_first_miss),
         TEST(test_a_restored_cluster_deletes_nothing_for_eight_days),
+        TEST(test_a_file_stays_unless_no_event_is_kept),
         TEST(test_two_clusters_on_one_store_delete_nothing),
         TEST(test_a_damaged_note_or_one_from_the_future_starts_the_wait_again),
     };
