@@ -3,10 +3,10 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
-#include <strings.h>
 #include <unistd.h>
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/stream/media_type.h"
 #include "programs/connect/stream/stream.h"
 #include "runtime/file.h"
 
@@ -124,32 +124,6 @@ enum pawl_error folder_fill(struct call *call, const char *folder, uint64_t byte
 
 /* ---- outputs ---- */
 
-/* Mail programs and models go by the type. Any other extension gives application/octet-stream. */
-static const char *type_of(const char *name)
-{
-    static const char *const types[][2] = {
-        {".csv", "text/csv"},
-        {".docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"},
-        {".gz", "application/gzip"},
-        {".html", "text/html"},
-        {".jpeg", "image/jpeg"},
-        {".jpg", "image/jpeg"},
-        {".json", "application/json"},
-        {".jsonl", "application/x-ndjson"},
-        {".pdf", "application/pdf"},
-        {".png", "image/png"},
-        {".txt", "text/plain"},
-        {".xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"},
-        {".xml", "application/xml"},
-        {".zip", "application/zip"}};
-    const char *extension = strrchr(name, '.');
-
-    for (size_t i = 0; extension != NULL && i < sizeof types / sizeof types[0]; i++)
-        if (strcasecmp(extension, types[i][0]) == 0)
-            return types[i][1];
-    return "";
-}
-
 static enum pawl_error descriptor_copy(int fd, struct file_writer *writer, struct pawl_diag *diag)
 {
     uint8_t chunk[CHUNK_BYTES];
@@ -179,7 +153,7 @@ static enum pawl_error descriptor_store(struct call *call, int fd, uint64_t size
     if (error == PAWL_OK)
         error = descriptor_copy(fd, writer, &diag);
     if (error == PAWL_OK)
-        error = file_writer_commit(writer, bytes_string(name), bytes_string(type_of(name)),
+        error = file_writer_commit(writer, bytes_string(name), bytes_string(media_type_of(name)),
                                    &reference, &diag);
     if (error == PAWL_OK)
         file_reference_pack(&reference, out);

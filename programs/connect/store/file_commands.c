@@ -4,15 +4,17 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "programs/common/files/upkeep.h"
 #include "programs/common/shell/session.h"
 #include "programs/connect/store/remote.h"
+#include "programs/connect/stream/media_type.h"
 #include "proto/text/json.h"
 #include "runtime/file.h"
+
+#define DESCRIPTORS "/proc/self/fd"
 
 enum { CHUNK_BYTES = 256 << 10, REFERENCE_BYTES_MAX = 64 << 10 };
 
@@ -22,6 +24,7 @@ struct job {
     struct file_reference reference;
     int fd;               /* -1: none is open */
     char draft[PATH_MAX]; /* of a download; "": there is none */
+    bool is_nameless;     /* the draft does not have that name yet */
     struct pawl_diag diag;
 };
 
@@ -51,7 +54,7 @@ static enum exit_code job_run(const struct arguments *arguments,
     if (error == PAWL_OK)
         error = work(&job);
 
-    if (job.draft[0] != '\0')
+    if (job.draft[0] != '\0' && !job.is_nameless)
         (void)unlink(job.draft);
     if (job.fd > STDERR_FILENO)
         close(job.fd);
@@ -60,31 +63,6 @@ static enum exit_code job_run(const struct arguments *arguments,
 }
 
 /* ---- put ---- */
-
-static const char *type_of(const char *name)
-{
-    static const char *const types[][2] = {
-        {".csv", "text/csv"},
-        {".docx", "application/vnd.openxmlformats-officedocument.wordprocessingml.document"},
-        {".gif", "image/gif"},
-        {".html", "text/html"},
-        {".jpeg", "image/jpeg"},
-        {".jpg", "image/jpeg"},
-        {".json", "application/json"},
-        {".jsonl", "application/jsonl"},
-        {".pdf", "application/pdf"},
-        {".png", "image/png"},
-        {".txt", "text/plain"},
-        {".webp", "image/webp"},
-        {".xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"},
-        {".xml", "application/xml"},
-        {".zip", "application/zip"}};
-    const char *extension = strrchr(name, '.');
-    for (size_t i = 0; extension != NULL && i < sizeof types / sizeof *types; i++)
-        if (strcasecmp(extension, types[i][0]) == 0)
-            return types[i][1];
-    return NULL;
-}
 
 /* The same namespace as for any other command with this connection. */
 static enum pawl_error space_choose(struct job *job)
@@ -142,7 +120,7 @@ static enum pawl_error put(struct job *job)
     if (name == NULL)
         name = is_input ? "" : path;
     file_reference_label(&job->reference, bytes_string(name),
-                         bytes_string(type != NULL ? type : type_of(name)));
+                         bytes_string(type != NULL ? type : media_type_of(name)));
     if (type != NULL && strcmp(type, job->reference.type) != 0)
         return diag_fail(&job->diag, PAWL_E_INVALID,
                          "--type must be a media type such as text/csv");
@@ -206,6 +184,45 @@ static enum pawl_error local_get(struct job *job, const char *path)
     return error;
 }
 
+/* A file without a name vanishes with a killed process. Some file systems have no such files. */
+static enum pawl_error draft_open(struct job *job, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    const int folder_size = slash != NULL ? (int)(slash + 1 - path) : 0;
+    char folder[PATH_MAX];
+    snprintf(folder, sizeof folder, "%.*s.", folder_size, path);
+    snprintf(job->draft, sizeof job->draft, "%.*s.pawl-part-%ld", folder_size, path,
+             (long)getpid());
+
+    if (access(DESCRIPTORS, X_OK) == 0)
+        job->fd = open(folder, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);
+    job->is_nameless = job->fd >= 0;
+    if (!job->is_nameless)
+        job->fd = open(job->draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+
+    if (job->fd < 0)
+        job->draft[0] = '\0';
+    return job->fd >= 0 ? PAWL_OK : fail(job, "write", path);
+}
+
+static enum pawl_error draft_publish(struct job *job, const char *path)
+{
+    char source[32];
+    snprintf(source, sizeof source, DESCRIPTORS "/%d", job->fd);
+    if (fsync(job->fd) != 0)
+        return fail(job, "write", path);
+
+    /* A link cannot replace a file, so the draft needs a name of its own first. */
+    if (job->is_nameless && linkat(AT_FDCWD, source, AT_FDCWD, job->draft, AT_SYMLINK_FOLLOW) != 0)
+        return fail(job, "write", path);
+    job->is_nameless = false;
+
+    if (rename(job->draft, path) != 0)
+        return fail(job, "write", path);
+    job->draft[0] = '\0';
+    return PAWL_OK;
+}
+
 /* The file gets its name only when it is complete. A device or a pipe is written directly. */
 static enum pawl_error target_open(struct job *job, const char *path, bool is_given)
 {
@@ -218,14 +235,7 @@ static enum pawl_error target_open(struct job *job, const char *path, bool is_gi
         job->fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC);
         return job->fd >= 0 ? PAWL_OK : fail(job, "write", path);
     }
-
-    const char *slash = strrchr(path, '/');
-    snprintf(job->draft, sizeof job->draft, "%.*s.pawl-part-%ld",
-             slash != NULL ? (int)(slash + 1 - path) : 0, path, (long)getpid());
-    job->fd = open(job->draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
-    if (job->fd < 0)
-        job->draft[0] = '\0';
-    return job->fd >= 0 ? PAWL_OK : fail(job, "write", path);
+    return draft_open(job, path);
 }
 
 static enum pawl_error get(struct job *job)
@@ -246,9 +256,8 @@ static enum pawl_error get(struct job *job)
 
     TRY(job->store != NULL ? local_get(job, path)
                            : remote_get(&job->reference, job->fd, &job->diag));
-    if (job->draft[0] != '\0' && (fsync(job->fd) != 0 || rename(job->draft, path) != 0))
-        return fail(job, "write", path);
-    job->draft[0] = '\0';
+    if (job->draft[0] != '\0')
+        TRY(draft_publish(job, path));
 
     if (!is_given && !wants_json(job->arguments)) {
         text_print(stdout, bytes_string(path));

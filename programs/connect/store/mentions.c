@@ -204,7 +204,7 @@ static enum pawl_error feed_read(struct reading *reading, const char *after, str
 
 /* Each further pass reads the runs that have changed since the start of the one before. If none of
  * them was deleted, the sweep has seen all that any run held when the events were counted.
- * Otherwise a deleted run may have passed a reference on, as to a fork, and another pass follows. */
+ * Otherwise a deleted run may have passed a reference on, as to a fork, so another pass follows. */
 static enum pawl_error passes_read(struct reading *reading)
 {
     struct feed_page previous, current, changes;

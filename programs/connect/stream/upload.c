@@ -4,6 +4,7 @@
 
 #include "programs/connect/call/values.h"
 #include "programs/connect/stream/csv_write.h"
+#include "programs/connect/stream/media_type.h"
 #include "proto/base/array.h"
 
 enum { UPLOADS_MAX = 100 };
@@ -123,6 +124,8 @@ static enum pawl_error content_get(struct call *call, struct bytes value, const 
     (void)value_string(value_map_part(value, KEY("name")), &name);
     (void)value_string(value_map_part(value, KEY("type")), &type);
     file_reference_label(&upload->file, name, type);
+    if (type.size == 0)
+        file_reference_label(&upload->file, name, bytes_string(media_type_of(upload->file.name)));
     upload->file.size = upload->content.size;
     return PAWL_OK;
 }

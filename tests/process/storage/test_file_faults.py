@@ -31,7 +31,7 @@ class Store:
         self.test, self.root = test, Path(test.path('store'))
         self.root.mkdir()
         self.note = self.root / 'default/.sweep'
-        test.cluster(1).form()
+        [self.node] = test.cluster(1).form().nodes
         test.environment['PAWL_FILES'] = json.dumps({'directory': str(self.root)})
 
     def put(self, content: bytes) -> Any:
@@ -155,6 +155,7 @@ def test_a_killed_command_can_be_repeated(test: Any) -> None:
     local.write_bytes(b'earlier')
     test.pawl_killed_at(READING, 'file', 'get', key, local)
     assert local.read_bytes() == b'earlier'
+    assert list(local.parent.glob('.pawl-part-*')) == []
 
     backup = Path(test.path('backup'))
     test.pawl_killed_at('backup-file-drafted', 'backup', 'create', backup)
@@ -275,3 +276,31 @@ def test_a_killed_sweep_does_not_count(test: Any) -> None:
 
         sweep(store)
         assert len(store.files()) == left_count
+
+
+def test_a_sweep_and_a_download_outlast_a_killed_node(test: Any) -> None:
+    store = Store(test)
+    held = store.put(b'held')
+    store.put(b'unused')
+    sweep(store)
+
+    stub = Stub({'/out': raw(CONTENT, 'application/pdf')})
+    test.defer(stub.close)
+    test.failpoints.pause_at(WRITING)
+    test.spawn('connector', test.words('connect', 'http', '--allow', '127.0.0.1'))
+    deploy(test, 'fetch', only=connector.http('get', stub.at('/out'), output='file'))
+    test.pawl_ok('wf', 'start', 'fetch', '--id', 'one', '-i', json.dumps(held))
+    pause_wait(test, WRITING)
+
+    test.failpoints.pause_at(LISTED)
+    keeper, earlier = start_sweep(store)
+    pause_wait(test, LISTED)
+    store.node.kill()
+    test.failpoints.resume(LISTED)
+    test.failpoints.resume(WRITING)
+    store.node.start()
+
+    assert store.holds(test.pawl_ok('-o', 'json', 'wf', 'result', 'one').json)
+    wait_until('the sweep',
+               lambda: store.note.read_text() != earlier or 'has failed' in keeper.log())
+    assert store.holds(held, b'held')

@@ -1,0 +1,158 @@
+"""A bucket that fails, and programs that die while they use one."""
+import http.server
+import json
+import threading
+import time
+import urllib.parse
+from pathlib import Path
+from typing import Any
+
+import connector
+from cluster import wait_until
+
+CONTENT = bytes(range(256)) * (3 << 12)
+DAY_S = 86400
+NOTE = 'default/.sweep'
+
+
+class Bucket(http.server.ThreadingHTTPServer):
+    """As much of S3 as the store uses, without signatures. Every object is years old."""
+
+    def __init__(self, test: Any) -> None:
+        super().__init__(('127.0.0.1', 0), Handler)
+        self.objects: dict[str, bytes] = {}
+        self.failing: set[str] = set()  # the methods that get 503
+        self.cuts_downloads = False
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+        test.defer(self.shutdown)
+
+        self.drafts = Path(test.path('drafts'))
+        self.drafts.mkdir()
+        test.environment['PAWL_FILES'] = json.dumps({'directory': str(self.drafts), 's3': {
+            'url': f'http://127.0.0.1:{self.server_port}', 'region': 'local',
+            'accessKeyId': 'writer', 'secretAccessKey': 'secret'}})
+
+    def files(self) -> list[str]:
+        return [key for key in list(self.objects) if '.' not in key]
+
+    def listing(self, prefix: str) -> bytes:
+        entries = ''.join(
+            f'<Contents><Key>{key}</Key><Size>{len(content)}</Size>'
+            '<LastModified>2020-01-01T00:00:00Z</LastModified></Contents>'
+            for key, content in sorted(self.objects.items()) if key.startswith(prefix))
+        return f'<ListBucketResult><Name>b</Name>{entries}</ListBucketResult>'.encode()
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = 'HTTP/1.1'
+    server: Bucket
+
+    def perform(self, body: bytes) -> tuple[int, bytes]:
+        bucket = self.server
+        key, _, query = self.path[1:].partition('?')
+        if self.command in bucket.failing:
+            return 503, b'<Error><Code>SlowDown</Code></Error>'
+        if not key:
+            return 200, bucket.listing(dict(urllib.parse.parse_qsl(query)).get('prefix', ''))
+
+        if self.command == 'PUT':
+            bucket.objects[key] = body
+            return 200, b''
+        if self.command == 'DELETE':
+            del bucket.objects[key]
+            return 200, b''
+
+        # The store's first range covers any object of these cases.
+        return (200, bucket.objects[key]) if key in bucket.objects else (404, b'')
+
+    def answer(self) -> None:
+        status, body = self.perform(self.rfile.read(int(self.headers.get('Content-Length', 0))))
+        self.send_response(status)
+        self.send_header('Content-Length', str(len(body)))
+        self.send_header('Last-Modified', 'Wed, 01 Jan 2020 00:00:00 GMT')
+        self.send_header('Connection', 'close')
+        self.end_headers()
+
+        is_cut = self.server.cuts_downloads and body == CONTENT
+        if self.command != 'HEAD':
+            self.wfile.write(body[:1000] if is_cut else body)
+
+    do_GET = do_HEAD = do_PUT = do_DELETE = answer  # noqa: N815
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+def test_an_interrupted_transfer_leaves_nothing(test: Any) -> None:
+    test.cluster(1).form()
+    bucket = Bucket(test)
+    source, copy = Path(test.path('source')), Path(test.path('copy'))
+    source.write_bytes(CONTENT)
+
+    test.pawl_killed_at('file-partly-written', 'file', 'put', source)
+    bucket.failing = {'PUT'}
+    assert 'SlowDown' in test.pawl('file', 'put', source).err
+    assert (bucket.files(), list(bucket.drafts.iterdir())) == ([], [])
+
+    bucket.failing = set()
+    key = test.pawl_ok('file', 'put', source).json['$file']
+    bucket.cuts_downloads = True
+    assert test.pawl('file', 'get', key, copy).code == 5
+    assert not copy.exists()
+
+    bucket.cuts_downloads = False
+    test.pawl_ok('file', 'get', key, copy)
+    assert copy.read_bytes() == CONTENT
+
+
+def test_a_failing_bucket_neither_sends_nor_repeats_a_post(test: Any) -> None:
+    bucket = Bucket(test)
+    shop = connector.Shop(test, {'/render': lambda _: (200, {}, 'an invoice')},
+                          '--allow', '127.0.0.1')
+    test.defer(shop.stub.close)
+    file = test.pawl_ok('file', 'put', test.write('order', 'an order')).json
+
+    def post(**arguments: Any) -> None:
+        retry = {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 2}}}
+        task = connector.http('post', shop.stub.at('/render'), **arguments)
+        retried = {'try': [{'render': task}], 'catch': {'retry': retry}}
+        error = shop.error(connector.only(retried), file)
+        assert '503' in error['detail']
+
+    bucket.failing = {'GET', 'HEAD', 'PUT'}
+    post(file='${ . }')
+    post(output='file')
+    assert shop.stub.asked == []
+
+    bucket.failing = {'PUT'}
+    post(output='file')
+    assert len(shop.stub.asked) == 1
+
+
+def test_a_sweep_deletes_nothing_whose_age_it_cannot_confirm(test: Any) -> None:
+    test.cluster(1).form()
+    bucket = Bucket(test)
+    key = test.pawl_ok('file', 'put', test.write('unused', 'unused')).json['$file']
+
+    def start_keeper() -> Any:
+        words = [f'{test.pawl_path}-connect', 'keep-files', '--listen', test.unused_address()]
+        return test.spawn(f'keeper-{len(test.programs)}', words)
+
+    keeper = start_keeper()
+    cluster, _, _, suspect = wait_until('the first sweep', lambda: bucket.objects.get(NOTE)).split()
+    keeper.kill()
+    earlier = int(time.time()) - 9 * DAY_S
+    bucket.objects[NOTE] = b'%b %d %d\n%b\n' % (cluster, earlier, earlier, suspect)
+
+    test.failpoints.pause_at('sweep-runs-listed')
+    keeper = start_keeper()
+    wait_until('the list of runs', lambda: test.failpoints.is_reached('sweep-runs-listed'))
+    bucket.failing = {'HEAD'}
+    test.failpoints.resume('sweep-runs-listed')
+    wait_until('the failure', lambda: 'has failed' in keeper.log())
+    keeper.kill()
+    assert bucket.files() == [key]
+
+    bucket.failing = set()
+    start_keeper()
+    wait_until('the deletion', lambda: not bucket.files())
