@@ -145,12 +145,14 @@ static enum pawl_error options_read(struct call *call, struct page_request *requ
                            ROWS_MAX);
     request->rows_max = (uint32_t)limit;
 
+    request->wishes.first_column = value_map_string(call->arguments, KEY("header"));
     if (value_boolean(header, &has_header))
         request->wishes.header = has_header ? HEADER_UNKNOWN : HEADER_NONE;
-    else if (is_given(call, "header") &&
+    else if (is_given(call, "header") && request->wishes.first_column.size == 0 &&
              (!value_integer(header, &request->wishes.header) || request->wishes.header < 1))
         return call_refuse(call, "configuration",
-                           "'header' must be the number of a line, from 1, or false");
+                           "'header' must be the name of the first column, the number of a "
+                           "line from 1, or false");
 
     if (csv_delimiter_read(member_of(call->arguments, "delimiter"), &request->wishes.delimiter,
                            &diag) != PAWL_OK)

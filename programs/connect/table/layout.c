@@ -1,31 +1,16 @@
 #include "programs/connect/table/layout.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 
+#include "programs/connect/table/header.h"
 #include "proto/base/utf8.h"
 
 #define SHOWN(text) (int)utf8_cut(text, 60).size, (const char *)(text).data
 
-enum { SAMPLE_ROWS = 100, COLUMNS_MAX = 2000, TITLE_ROWS_MAX = 2, LABELLED_ROWS_MAX = 10 };
+/* The comma loses a tie, because it is also a part of numbers and names. */
+#define DELIMITERS "\t;|,"
 
-/* Each set has a bit for each of the first cells of a row. */
-struct cell_kinds {
-    uint64_t numbers, words;
-    uint64_t names;  /* the words without a digit or an @ */
-    uint64_t labels; /* the words that end with a colon */
-};
-
-/* The first rows, as one delimiter divides them. */
-struct sample {
-    struct {
-        struct record_size size;
-        struct line_position start;
-        bool follows_gap;
-        struct cell_kinds kinds;
-    } rows[SAMPLE_ROWS];
-    size_t count;
-};
+enum { COLUMNS_MAX = 2000 };
 
 struct reading {
     char delimiter;
@@ -36,43 +21,6 @@ struct reading {
 };
 
 /* ---- the delimiter and the header's line ---- */
-
-/* Returns true for a number or a date, in any country's spelling. */
-static bool is_numeric(struct bytes text)
-{
-    bool has_digit = false;
-    for (size_t i = 0; i < text.size; i++) {
-        if (strchr("0123456789.,-+/: ", text.data[i]) == NULL)
-            return false;
-        has_digit |= isdigit(text.data[i]) != 0;
-    }
-    return has_digit;
-}
-
-static bool is_plain_name(struct bytes text)
-{
-    for (size_t i = 0; i < text.size; i++)
-        if (isdigit(text.data[i]) || text.data[i] == '@')
-            return false;
-    return true;
-}
-
-static struct cell_kinds cells_classify(const struct record *record)
-{
-    struct value_cursor cells = value_cursor_of(buffer_bytes(&record->cells));
-    struct cell_kinds kinds = {0};
-
-    for (uint64_t bit = 1; bit != 0 && cells.at != cells.end; bit <<= 1) {
-        const struct bytes cell = cell_next(&cells);
-        if (cell.size == 0)
-            continue;
-
-        *(is_numeric(cell) ? &kinds.numbers : &kinds.words) |= bit;
-        kinds.names |= is_plain_name(cell) ? bit : 0;
-        kinds.labels |= cell.data[cell.size - 1] == ':' ? bit : 0;
-    }
-    return kinds;
-}
 
 /* A service's error, or its list in one line, would pass for a header without rows. */
 static enum pawl_error json_check(struct lines *lines, struct pawl_diag *diag)
@@ -110,117 +58,11 @@ static enum pawl_error declaration_read(struct lines *lines, char *delimiter,
     return PAWL_OK;
 }
 
-/* An invalid row only ends the sample: the delimiter may be wrong, and otherwise the row is
- * reported when it is read. */
-static enum pawl_error sample_take(struct lines *lines, char delimiter, struct sample *sample,
-                                   struct pawl_diag *diag)
-{
-    const struct line_position start = lines->next;
-    struct record record = {0};
-    enum pawl_error error = PAWL_OK;
-
-    for (sample->count = 0; sample->count < SAMPLE_ROWS; sample->count++) {
-        error = record_next(lines, delimiter, &record, diag);
-        if (error != PAWL_OK || record.size.count == 0)
-            break;
-        sample->rows[sample->count].size = record.size;
-        sample->rows[sample->count].start = record.start;
-        sample->rows[sample->count].follows_gap = record.follows_gap;
-        sample->rows[sample->count].kinds = cells_classify(&record);
-    }
-
-    buffer_done(&record.cells);
-    lines->next = start;
-    return error == PAWL_E_INVALID && !lines->is_undecodable ? PAWL_OK : error;
-}
-
-/* Returns the number of columns that most cells belong to. A spreadsheet pads every row to the
- * width of the sheet, so it is at most the number of cells that some row fills. */
-static uint32_t width_of(const struct sample *sample)
-{
-    uint32_t width = 0, filled = 0;
-    uint64_t best = 0;
-
-    for (size_t i = 0; i < sample->count; i++) {
-        const struct record_size size = sample->rows[i].size;
-        uint64_t weight = 1;
-        for (size_t k = i + 1; k < sample->count; k++)
-            weight += sample->rows[k].size.count == size.count ? size.count : 0;
-        if (size.count > 1 && weight > best) {
-            best = weight;
-            width = size.count;
-        }
-        filled = size.filled > filled ? size.filled : filled;
-    }
-    return width < filled ? width : filled;
-}
-
-static bool is_header(const struct sample *sample, size_t at, uint32_t width, int64_t wish)
-{
-    const struct record_size size = sample->rows[at].size;
-    if (wish != HEADER_UNKNOWN)
-        return wish == HEADER_NONE || sample->rows[at].start.count + 1 == (uint64_t)wish;
-
-    const bool stands_apart = at + 1 < sample->count && sample->rows[at + 1].follows_gap &&
-                              sample->rows[at + 1].size.filled > size.filled;
-    return size.count > 1 && 2 * size.filled > width && !stands_apart;
-}
-
-/* Returns true if a row has only words, one of them above a column of numbers: units, or the
- * names below a row of groups. */
-static bool is_second_header(const struct sample *sample, size_t at)
-{
-    uint64_t numbers = UINT64_MAX;
-    for (size_t i = at + 1; i < sample->count; i++)
-        numbers &= sample->rows[i].kinds.numbers;
-
-    return at + 2 < sample->count && sample->rows[at].kinds.numbers == 0 &&
-           (sample->rows[at].kinds.words & numbers) != 0;
-}
-
-/* Returns true if a row has a plain name above a column of numbers, codes or mail addresses. */
-static bool is_above_data(const struct sample *sample, size_t at)
-{
-    uint64_t columns = sample->rows[at].kinds.names, filled_once = 0, filled_twice = 0;
-
-    for (size_t i = at + 1; i < sample->count; i++) {
-        const struct cell_kinds kinds = sample->rows[i].kinds;
-        columns &= ~kinds.names;
-        filled_twice |= filled_once & (kinds.numbers | kinds.words);
-        filled_once |= kinds.numbers | kinds.words;
-    }
-    return (columns & filled_twice) != 0;
-}
-
-/* A title such as "Account:;Main" is as wide as a table of two columns, so it passes for the
- * header. Returns the line of a row below `title` that may be the real one, or 0. */
-static uint64_t header_below_title(const struct sample *sample, size_t title)
-{
-    const struct cell_kinds above = sample->rows[title].kinds;
-    const bool is_labelled = above.labels != 0 && above.labels != (above.numbers | above.words);
-    const size_t last = title + (is_labelled ? LABELLED_ROWS_MAX : TITLE_ROWS_MAX);
-
-    for (size_t at = title + 1; at < sample->count && at <= last; at++) {
-        const struct cell_kinds kinds = sample->rows[at].kinds;
-        const bool has_two_names = __builtin_popcountll(kinds.names & ~kinds.labels) == 2;
-
-        /* Some files have an empty line after every row. */
-        const bool starts_block = sample->rows[at].follows_gap && at + 1 < sample->count &&
-                                  !sample->rows[at + 1].follows_gap;
-        const bool changes_kind = at == title + 1 && is_above_data(sample, at);
-        if (has_two_names && (is_labelled || starts_block || changes_kind))
-            return sample->rows[at].start.count + 1;
-    }
-    return 0;
-}
-
+/* The sample starts at a header whose line is known. */
 static struct reading reading_of(const struct sample *sample, char delimiter, int64_t wish)
 {
-    const uint32_t width = width_of(sample);
+    const size_t at = wish == HEADER_UNKNOWN ? header_find(sample) : 0;
     struct reading reading = {.delimiter = delimiter};
-    size_t at = 0;
-    while (at < sample->count && !is_header(sample, at, width, wish))
-        at++;
     if (at == sample->count || sample->rows[at].size.count < 2)
         return reading;
 
@@ -233,10 +75,7 @@ static struct reading reading_of(const struct sample *sample, char delimiter, in
         reading.score = 0;
 
     reading.header = sample->rows[at].start;
-    if (is_second_header(sample, at + 1))
-        reading.second_header_line = sample->rows[at + 1].start.count + 1;
-    else if (width == 2)
-        reading.second_header_line = header_below_title(sample, at);
+    reading.second_header_line = header_rival_line(sample, at);
     reading.is_doubtful =
         at > 0 && sample->rows[at - 1].size.count == 1 && !sample->rows[at].follows_gap;
     return reading;
@@ -246,7 +85,7 @@ static struct reading reading_of(const struct sample *sample, char delimiter, in
 static enum pawl_error column_find(struct lines *lines, struct layout_wishes wishes,
                                    struct reading *reading_out, struct pawl_diag *diag)
 {
-    struct sample sample;
+    struct sample sample = {0};
     TRY(sample_take(lines, wishes.delimiter, &sample, diag));
     *reading_out = (struct reading){.delimiter = wishes.delimiter, .header = lines->next};
 
@@ -258,18 +97,47 @@ static enum pawl_error column_find(struct lines *lines, struct layout_wishes wis
 static enum pawl_error reading_find(struct lines *lines, struct layout_wishes wishes,
                                     struct reading *reading_out, struct pawl_diag *diag)
 {
-    /* The comma loses a tie, because it is also a part of numbers and names. */
     const char given[] = {wishes.delimiter, '\0'};
-    struct sample sample;
+    struct sample sample = {0};
     *reading_out = (struct reading){0};
 
-    for (const char *at = given[0] != DELIMITER_NONE ? given : "\t;|,"; *at != '\0'; at++) {
+    for (const char *at = given[0] != DELIMITER_NONE ? given : DELIMITERS; *at != '\0'; at++) {
         TRY(sample_take(lines, *at, &sample, diag));
         const struct reading reading = reading_of(&sample, *at, wishes.header);
         if (reading.score > reading_out->score)
             *reading_out = reading;
     }
     return reading_out->score > 0 ? PAWL_OK : column_find(lines, wishes, reading_out, diag);
+}
+
+/* Sets the header's line from the name of its first column. */
+static enum pawl_error named_header_find(struct lines *lines, struct layout_wishes *wishes,
+                                         struct pawl_diag *diag)
+{
+    const char given[] = {wishes->delimiter, '\0'};
+    struct sample sample = {.sought = wishes->first_column};
+
+    for (const char *at = given[0] != DELIMITER_NONE ? given : DELIMITERS; *at != '\0'; at++) {
+        TRY(sample_take(lines, *at, &sample, diag));
+        for (size_t i = 0; i < sample.count; i++) {
+            const int64_t line = (int64_t)sample.rows[i].start.count + 1;
+            if (!sample.rows[i].is_sought || line == wishes->header)
+                continue;
+            if (wishes->header != HEADER_UNKNOWN)
+                return diag_fail(diag, PAWL_E_INVALID,
+                                 "the lines %" PRId64 " and %" PRId64 " both start with \"%.*s\"; "
+                                 "set 'header' to the number of one",
+                                 wishes->header, line, SHOWN(wishes->first_column));
+            wishes->header = line;
+        }
+    }
+
+    if (wishes->header != HEADER_UNKNOWN)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "none of its first %d rows starts with \"%.*s\", which 'header' names as the "
+                     "first column",
+                     SAMPLE_ROWS, SHOWN(wishes->first_column));
 }
 
 /* ---- the names ---- */
@@ -281,7 +149,7 @@ static bool is_data(struct bytes text)
                                             bytes_have_prefix(text, BYTES_LITERAL("20")));
     const bool is_address = text.size > 1 && memchr(text.data + 1, '@', text.size - 1) != NULL &&
                             memchr(text.data, '.', text.size) != NULL;
-    return (is_numeric(text) && !is_year) || is_address;
+    return (cell_kind_of(text) == CELL_NUMBER && !is_year) || is_address;
 }
 
 static bool is_taken(const struct layout *layout, struct bytes name)
@@ -388,6 +256,8 @@ enum pawl_error layout_find(struct lines *lines, struct layout_wishes wishes,
     if (wishes.header == HEADER_UNKNOWN)
         TRY(json_check(lines, diag));
     TRY(declaration_read(lines, &wishes.delimiter, diag));
+    if (wishes.first_column.size > 0)
+        TRY(named_header_find(lines, &wishes, diag));
 
     /* What precedes a known header need not be CSV. */
     for (struct bytes line = BYTES_LITERAL("");

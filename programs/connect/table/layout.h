@@ -8,8 +8,9 @@
 enum { HEADER_UNKNOWN = 0, HEADER_NONE = -1 };
 
 struct layout_wishes {
-    char delimiter; /* DELIMITER_NONE: unknown */
-    int64_t header; /* its line, from 1, or one of the constants */
+    char delimiter;            /* DELIMITER_NONE: unknown */
+    int64_t header;            /* its line, from 1, or one of the constants */
+    struct bytes first_column; /* its name, by which an unknown header is found; or empty */
 };
 
 struct layout {

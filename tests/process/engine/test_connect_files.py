@@ -248,6 +248,8 @@ def case_a_program_gets_a_folder_of_its_own(test):
     assert result['first']['files']['c.pdf']['type'] == 'application/pdf'
     assert (result['second']['code'], store.read(result['second']['files']['y'])) == (
         0, BYTES + b'end')
+    image = shop.result(only(shell('touch a.webp', outputs=['a.webp'])))['files']['a.webp']
+    assert image['type'] == 'image/webp'
     assert shop.result(only(shell('touch a; exit 3', outputs=['a'], **{'return': 'all'}))) == {
         'code': 3, 'stdout': '', 'stderr': '', 'files': {}}
 
@@ -287,6 +289,7 @@ def case_files_are_read_and_written(test):
             (store.plant('a,b\nЯ,Ю'.encode('cp1251'), kind='text/csv; charset=windows-1251'), {},
              [{'a': 'Я', 'b': 'Ю'}]),
             (store.plant(b'a\n\xb3'), {'encoding': 'windows-1250'}, [{'a': 'ł'}]),
+            (store.plant(b'Report;Staff\na;b\nc;d'), {'header': 'a'}, [{'a': 'c', 'b': 'd'}]),
             (store.plant(b'1;2'), {'header': False}, [{'A': '1', 'B': '2'}]),
             (store.plant(b'{"a":1}\n', 'a.jsonl'), {}, [{'a': 1}])):
         page = shop.result(call('pawl.file.rows', file='${ . }', **arguments), file)

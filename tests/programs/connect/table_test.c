@@ -139,6 +139,8 @@ static void test_unusual_tables(void **state)
         {"a:,b:\nc,d", 0, "[{\"a:\":\"c\",\"b:\":\"d\"}]"},
         {"a,b\n\nc,d\n\ne,f", 0, "[{\"a\":\"c\",\"b\":\"d\"},{\"a\":\"e\",\"b\":\"f\"}]"},
         {"a,b\n\n1,d\n2,f", 0, "[{\"a\":\"1\",\"b\":\"d\"},{\"a\":\"2\",\"b\":\"f\"}]"},
+        {"a,b\nc,d\n\ne,f\ng,h", 0,
+         "[{\"a\":\"c\",\"b\":\"d\"},{\"a\":\"e\",\"b\":\"f\"},{\"a\":\"g\",\"b\":\"h\"}]"},
         {"Report:,Staff\n\na,b\nc,d", 3, "[{\"a\":\"c\",\"b\":\"d\"}]"},
         {"a,b\n1,2,\n3,4,", 0, "[{\"a\":\"1\",\"b\":\"2\"},{\"a\":\"3\",\"b\":\"4\"}]"},
         {"a\n1\nb, c\n2\n3", 0, "[{\"a\":\"1\"},{\"a\":\"b, c\"},{\"a\":\"2\"},{\"a\":\"3\"}]"},
@@ -154,6 +156,27 @@ static void test_unusual_tables(void **state)
         assert_string_equal(
             outcome_of(at->text, NULL, (struct page_request){.wishes.header = at->header}),
             at->rows);
+}
+
+static void test_the_name_of_the_first_column_finds_the_header_below_any_title(void **state)
+{
+    (void)state;
+    static const char *const titles[] = {
+        "",         "sep=;\n", "Report;Staff\n", "Sorted by;Straße\n", "Report;Staff\nBy;Bob\n;\n",
+        "a,b,c,d\n"};
+    static const char *const encodings[] = {"UTF-8", "CP1252"};
+    const struct page_request request = {.wishes.first_column = BYTES_LITERAL("Straße")};
+
+    FOR_EACH (title, titles)
+        FOR_EACH (encoding, encodings)
+            assert_string_equal(
+                outcome_of(formatted("%sStraße;Ort\nRing;Wien", *title), *encoding, request),
+                "[{\"Straße\":\"Ring\",\"Ort\":\"Wien\"}]");
+
+    assert_string_equal(outcome_of("Report\nStraße\nRing", NULL, request),
+                        "[{\"Straße\":\"Ring\"}]");
+    rejection_check("a;b\nc;d", NULL, request, "none of its first 100 rows starts with");
+    rejection_check("Straße;all\nStraße;Ort", NULL, request, "the lines 1 and 2 both start");
 }
 
 static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
@@ -286,12 +309,14 @@ static void test_rows_are_written_for_a_spreadsheet(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {TEST(test_a_sheet_gives_the_same_rows_however_it_is_saved),
-                                       TEST(test_unusual_tables),
-                                       TEST(test_the_first_page_names_what_is_wrong_anywhere),
-                                       TEST(test_only_western_text_is_taken_for_windows_1252),
-                                       TEST(test_json_lines),
-                                       TEST(test_all_pages_together_read_the_file_a_few_times),
-                                       TEST(test_rows_are_written_for_a_spreadsheet)};
+    const struct CMUnitTest tests[] = {
+        TEST(test_a_sheet_gives_the_same_rows_however_it_is_saved),
+        TEST(test_unusual_tables),
+        TEST(test_the_name_of_the_first_column_finds_the_header_below_any_title),
+        TEST(test_the_first_page_names_what_is_wrong_anywhere),
+        TEST(test_only_western_text_is_taken_for_windows_1252),
+        TEST(test_json_lines),
+        TEST(test_all_pages_together_read_the_file_a_few_times),
+        TEST(test_rows_are_written_for_a_spreadsheet)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

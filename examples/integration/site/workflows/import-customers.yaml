@@ -8,7 +8,7 @@ do:
       export: { as: '{ file: ., after: null }' }
   - page:
       call: pawl.file.rows
-      with: { file: '${ $context.file }', after: '${ $context.after }' }
+      with: { file: '${ $context.file }', header: id, after: '${ $context.after }' }
       export: { as: '$context + { after, total }' }
   - store:
       call: sql.books
