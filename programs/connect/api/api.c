@@ -10,6 +10,7 @@
 #include "programs/connect/http/url.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
+#include "proto/base/suggestion.h"
 #include "workflow/expression/expression.h"
 
 enum { DESCRIPTION_BYTES_MAX = 32 << 20 };
@@ -386,6 +387,45 @@ static enum pawl_error description_read(const struct reader *reader, struct byte
     return PAWL_OK;
 }
 
+/* ---- errors in a successful response ---- */
+
+/* Slack's Web API reports nearly every failure with status 200. Behind a proxy, only its OpenAPI
+ * document identifies it. */
+static bool is_slack(const struct reader *reader)
+{
+    struct url url;
+    if (word_is(value_map_string(reader->api->description, KEY("host")), "slack.com"))
+        return true;
+
+    return url_parse(reader->document->arena, NULL, reader->api->url, &url) &&
+           strcasecmp(url.ascii_host, "slack.com") == 0;
+}
+
+static enum pawl_error error_condition_read(const struct reader *reader, struct bytes node)
+{
+    static const struct expression_names no_names = {0};
+    struct pawl_diag diag = {0};
+    struct bytes text;
+    bool truth;
+    if (node.size == 0 && !is_slack(reader))
+        return PAWL_OK;
+
+    if (node.size == 0)
+        text = KEY(".ok == false");
+    else if (value_boolean(node, &truth) && !truth)
+        text = KEY("false");
+    else if (!value_string(node, &text) || text.size == 0)
+        return document_fail(reader->document, node, "'errorIf' must be a condition, or false");
+
+    const enum pawl_error error =
+        expression_compile(text, &no_names, reader->document->arena, &reader->api->error_if, &diag);
+    if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
+        return error;
+    return document_fail(reader->document, node,
+                         "'errorIf' must be a condition without ${ }, such as .ok == false: %s",
+                         diag.text);
+}
+
 /* ---- the resource ---- */
 
 enum pawl_error api_read(const struct document *document, const struct resource *resource,
@@ -395,9 +435,9 @@ enum pawl_error api_read(const struct document *document, const struct resource 
     const struct bytes settings = resource->settings;
     *api_out = (struct api){.type = resource->type, .settings = settings};
     TRY(document_keys(document, settings, resource->type,
-                      NAMES("url", "headers", "query", "idempotency", "openapi", "key", "user",
-                            "password", "oauth", "login", "serviceAccount", "scopes", "subject",
-                            "aws")));
+                      NAMES("url", "headers", "query", "idempotency", "errorIf", "openapi", "key",
+                            "user", "password", "oauth", "login", "serviceAccount", "scopes",
+                            "subject", "aws")));
     TRY(document_require(document, settings, resource->type, "url"));
 
     TRY(url_read(&reader, member_of(settings, "url")));
@@ -406,7 +446,9 @@ enum pawl_error api_read(const struct document *document, const struct resource 
     TRY(additions_read(&reader, settings));
 
     const struct bytes description = member_of(settings, "openapi");
-    return description.size > 0 ? description_read(&reader, description) : PAWL_OK;
+    if (description.size > 0)
+        TRY(description_read(&reader, description));
+    return error_condition_read(&reader, member_of(settings, "errorIf"));
 }
 
 struct filling {

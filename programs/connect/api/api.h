@@ -6,6 +6,8 @@
 #include "programs/common/resources/secret_source.h"
 #include "programs/connect/call/login.h"
 
+struct expression;
+
 enum api_login {
     API_LOGIN_NONE, /* or one in `headers` or `query` */
     API_LOGIN_KEY,
@@ -29,7 +31,8 @@ struct api {
     enum api_login login_kind;
     struct api_secret *secrets;
     size_t secret_count, secret_capacity;
-    struct bytes description; /* the OpenAPI document; empty: none */
+    struct bytes description;          /* the OpenAPI document; empty: none */
+    const struct expression *error_if; /* NULL: unset */
     struct login *login;
 };
 

@@ -2,11 +2,13 @@
 
 #include "programs/connect/api/aws.h"
 #include "programs/connect/api/token.h"
+#include "programs/connect/api/verdict.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/url.h"
 #include "runtime/clock.h"
 
-enum { CARRIED_BYTES_MIN = 8 }; /* masking a shorter secret would change ordinary data */
+enum { CARRIED_BYTES_MIN = 8 };      /* masking a shorter secret would change ordinary data */
+enum { SECRET_PATH_BYTES_MIN = 24 }; /* a shorter one, such as /api/v2, holds no token */
 
 static struct bytes text_of(struct bytes value)
 {
@@ -145,12 +147,25 @@ static enum pawl_error credentials_add(struct call *call, struct request *reques
     return token_add(call, credentials, request, token.text);
 }
 
+/* Telegram and many webhooks have their token in the path, which an error page repeats alone. */
+static enum pawl_error url_mask(struct call *call, const char *url)
+{
+    const struct bytes path = bytes_string(strchr(url + strlen("https://"), '/'));
+    TRY(masks_add(&call->masks, &call->arena, bytes_string(url)));
+
+    if (path.size < SECRET_PATH_BYTES_MIN)
+        return PAWL_OK;
+    return masks_add(&call->masks, &call->arena, path);
+}
+
 enum pawl_error credentials_read(struct call *call, const struct api *api,
                                  struct credentials *credentials_out)
 {
     struct pawl_diag diag = {0};
     *credentials_out = (struct credentials){.service = {.type = api->type,
                                                         .key_header = api->key_header,
+                                                        .error_if = api->error_if,
+                                                        .verdict_check = verdict_check,
                                                         .credentials_add = credentials_add,
                                                         .user = credentials_out},
                                             .api = api};
@@ -164,7 +179,7 @@ enum pawl_error credentials_read(struct call *call, const struct api *api,
 
     /* The URL is read only at the start, and is used without its final slash. */
     const bool is_url_secret = value_kind_of(member_of(api->settings, "url")) == VALUE_MAP;
-    return is_url_secret ? masks_add(&call->masks, &call->arena, bytes_string(api->url)) : PAWL_OK;
+    return is_url_secret ? url_mask(call, api->url) : PAWL_OK;
 }
 
 static enum pawl_error header_forbid(struct call *call, const struct api *api,

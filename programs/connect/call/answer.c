@@ -6,6 +6,7 @@ enum {
     SEE_OTHER = 303,
     TEMPORARY_REDIRECT = 307,
     PERMANENT_REDIRECT = 308,
+    BAD_REQUEST = 400,
     REQUEST_TIMEOUT = 408,
     CONFLICT = 409,
     TOO_EARLY = 425,
@@ -115,6 +116,17 @@ enum pawl_effect answer_effect(const struct answer *answer, enum key_use key)
     return PAWL_EFFECT_UNKNOWN;
 }
 
+/* DynamoDB, Kinesis and other services of AWS answer with 400 and one of these codes, not 429. */
+static bool is_throttled_by_aws(const struct answer *answer)
+{
+    static const char *const codes[] = {"ThrottlingException",
+                                        "ProvisionedThroughputExceededException",
+                                        "RequestLimitExceeded", NULL};
+
+    return answer->status == BAD_REQUEST && mentions(answer->type, "x-amz-json") &&
+           mentions_any(start_of(answer->body, ERROR_BYTES_SEARCHED), codes);
+}
+
 bool answer_is_retryable(const struct answer *answer, enum pawl_effect effect)
 {
     const long status = answer->status;
@@ -123,5 +135,6 @@ bool answer_is_retryable(const struct answer *answer, enum pawl_effect effect)
         return true;
     if (status == REQUEST_TIMEOUT || status == TOO_EARLY || status == TOO_MANY_REQUESTS)
         return true;
-    return status >= 500 || (status >= 400 && asks_for_retry(answer));
+    return status >= 500 || (status >= 400 && asks_for_retry(answer)) ||
+           is_throttled_by_aws(answer);
 }

@@ -42,16 +42,13 @@ static void request_pack(const struct call *call, const struct request *request,
     headers_pack(call, request->headers, request->own_count, out);
 }
 
-/* Logs once in a while for each URL, because every run would repeat the line. */
 static void loss_warn(struct call *call, const struct request *request, const struct answer *answer)
 {
-    enum { QUIET_MS = 10 * 60 * 1000 };
     const char *loss = content_loss(answer->body, answer->type);
     const char *place = loss != NULL ? request_place(call, request) : NULL;
-    if (loss == NULL || kept_get(call, bytes_string(place)).data != NULL)
+    if (loss == NULL || !kept_warning_is_due(call, "loss", bytes_string(place)))
         return;
 
-    kept_put(call->connector, bytes_string(place), bytes_string(loss), QUIET_MS);
     log_plain("warn",
               "in the run %s, the response of %s %s %s; call it as a named service, or set "
               "'exact: true' in 'call: http'",
@@ -168,31 +165,6 @@ static enum pawl_error answer_mask(struct call *call, const struct named_service
     return answer->body.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-/* Slack, and services modelled on it, report a failure with status 200. The result of any other
- * `output` than the content has neither of these members. */
-static enum pawl_error verdict_check(struct call *call, const struct request *request,
-                                     const struct answer *answer, const struct buffer *output)
-{
-    const struct bytes result = buffer_bytes(output);
-    struct bytes reason;
-    bool is_ok;
-    const bool has_failed = !output->is_failed &&
-                            value_boolean(value_map_part(result, KEY("ok")), &is_ok) && !is_ok &&
-                            value_string(value_map_part(result, KEY("error")), &reason);
-    if (!has_failed)
-        return PAWL_OK;
-
-    /* Such an answer also reports an internal error, after which a part of the work can be done. */
-    if (request->is_write)
-        effect_answer(&call->effect, PAWL_EFFECT_UNKNOWN);
-    call->has_succeeded = false;
-    return call_refuse(call, "communication",
-                       "%s %s answers %ld with 'ok: false' and the error '%s'; set 'output: "
-                       "response' to get such an answer as a result",
-                       request->method, request_place(call, request), answer->status,
-                       call_quote(call, reason));
-}
-
 /* ---- the step ---- */
 
 static enum pawl_error request_send(struct call *call, struct request *request,
@@ -227,7 +199,8 @@ static enum pawl_error request_send(struct call *call, struct request *request,
     if (request->service == NULL)
         return result_fit(call, output);
 
-    TRY(verdict_check(call, request, &answer, output));
+    if (!output->is_failed)
+        TRY(request->service->verdict_check(call, request, &answer, buffer_bytes(output)));
     return result_check(call, output);
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "programs/connect/call/values.h"
 #include "runtime/clock.h"
 
 enum { KEPT_MAX = 256, PERMANENT_MAX = 16384, CANCEL_POLL_MS = 100 };
@@ -77,6 +78,20 @@ void kept_put(struct connector *connector, struct bytes question, struct bytes a
     connector->kept = kept;
     oldest_evict(connector);
     pthread_mutex_unlock(&connector->mutex);
+}
+
+bool kept_warning_is_due(struct call *call, const char *kind, struct bytes subject)
+{
+    enum { QUIET_MS = 10 * 60 * 1000 };
+    struct buffer joined = {0};
+    buffer_append(&joined, kind, strlen(kind) + 1);
+    buffer_append(&joined, subject.data, subject.size);
+
+    const struct bytes question = arena_take(&call->arena, &joined);
+    if (question.data == NULL || kept_get(call, question).data != NULL)
+        return false;
+    kept_put(call->connector, question, bytes_string(kind), QUIET_MS);
+    return true;
 }
 
 void kept_drop(struct connector *connector, struct bytes answer)

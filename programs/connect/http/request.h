@@ -15,12 +15,17 @@ struct part {
 };
 
 struct download;
+struct expression;
 struct request;
 
 /* The resource to which a request goes. */
 struct named_service {
-    const char *type;       /* "api.billing" */
-    const char *key_header; /* the idempotency header that it honours; NULL: none */
+    const char *type;                  /* "api.billing" */
+    const char *key_header;            /* the idempotency header that it honours; NULL: none */
+    const struct expression *error_if; /* holds for a body that reports a failure; NULL: unset */
+    /* Fails the call if the result of a successful response reports a failure. */
+    enum pawl_error (*verdict_check)(struct call *call, const struct request *request,
+                                     const struct answer *answer, struct bytes result);
     /* Completes the request before each transmission. */
     enum pawl_error (*credentials_add)(struct call *call, struct request *request, void *user);
     void *user;

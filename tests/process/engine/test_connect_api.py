@@ -108,10 +108,13 @@ def case_a_response_keeps_its_text_or_fails_the_step(test):
 
 @pytest.mark.shared
 def case_an_error_with_status_200_fails_the_step(test):
-    failure, data = {'ok': False, 'error': 'channel_not_found'}, {'ok': False, 'stock': 0}
+    failure, data = {'ok': False, 'error': 'channel_not_found'}, {'ok': True, 'errors': [None, 7]}
     stub = serve(test, {'/failure': lambda _: (200, {}, failure),
                         '/data': lambda _: (200, {}, data)})
-    shop = connect(test, {'chat': {'url': stub.at('')}})
+    test.write('slack.json', json.dumps({'swagger': '2.0', 'host': 'slack.com', 'paths': {}}))
+    services = {'chat': {'errorIf': '.ok == false'}, 'batch': {'errorIf': '.errors[]'},
+                'slack': {'openapi': 'slack.json'}, 'checks': {'errorIf': False}, 'plain': {}}
+    shop = connect(test, {name: {'url': stub.at(''), **more} for name, more in services.items()})
 
     for method, effect in (('get', 'none'), ('post', 'unknown')):
         error = shop.error(call('chat', method, '/failure'))
@@ -122,6 +125,42 @@ def case_an_error_with_status_200_fails_the_step(test):
 
     assert shop.result(call('chat', 'post', '/failure', output='response'))['content'] == failure
     assert shop.result(call('chat', 'post', '/data')) == data
+    assert shop.error(call('batch', 'get', '/data'))['type'].endswith('/communication')
+    assert shop.error(call('batch', 'get', '/failure'))['type'].endswith('/configuration')
+    assert 'channel_not_found' in shop.error(call('slack', 'get', '/failure'))['detail']
+
+    for name in ('checks', 'plain'):
+        assert shop.result(call(name, 'get', '/failure')) == failure
+    wait_until('the warning', lambda: 'api.plain answered' in shop.connector.log())
+    assert 'api.checks answered' not in shop.connector.log()
+
+
+def case_a_bot_hides_the_token_in_its_path_and_sends_a_typed_file(test):
+    path = f'/bot17:{SECRET}'
+    stub = serve(test, {f'{path}/photo': lambda asked: (404, {}, f'Cannot POST {asked.path}')})
+    shop = connect(test, {'bot': {'url': {'file': test.write('url', stub.at(path))}}})
+
+    error = shop.error(call('bot', 'post', '/photo', file={'name': 'a.png', '$base64': 'YWJj'}))
+    assert 'Cannot POST ***/photo' in error['detail']
+    assert SECRET not in history(shop)
+    assert stub.asked[0].headers['content-type'] == 'image/png'
+
+
+def case_only_the_400_by_which_aws_throttles_is_retried_by_default(test):
+    codes = iter(('ProvisionedThroughputExceededException', 'ValidationException'))
+    stub = serve(test, {'/': lambda _: (400, {'Content-Type': 'application/x-amz-json-1.0'},
+                                        {'__type': next(codes)})})
+    connect(test, {'table': {'url': stub.at('')}})
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'put', 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'safe'}}}
+    definition = {'document': document, 'do': call('table', 'post', '/')}
+    test.pawl_ok('def', 'deploy', test.write('put.json', json.dumps(definition)))
+
+    test.pawl_ok('wf', 'start', 'put', '--id', 'put')
+    wait_until('the incident', lambda: any(
+        wait['because'] == 'incident'
+        for wait in test.pawl_ok('-o', 'json', 'wf', 'why', 'put').json['waits']))
+    assert len(stub.asked) == 2
 
 
 @pytest.mark.shared
@@ -278,6 +317,7 @@ def case_a_wrong_setting_is_named_with_its_line(test):
             ({'url': 'a.test'}, 'must be like'),
             ({'idempotence': 'Key'}, 'idempotency'),
             ({'idempotency': 'a key'}, 'must be a name'),
+            ({'errorIf': '${ .error }'}, 'must be a condition'),
             ({'key': 'hidden'}, "'key' must be { file"),
             ({'key': {'env': 'MISSING'}}, 'MISSING is not set'),
             ({'key': ENV, 'aws': {}}, "either 'key' or 'aws'"),

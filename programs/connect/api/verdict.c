@@ -1,0 +1,82 @@
+#include "programs/connect/api/verdict.h"
+
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/kept.h"
+#include "runtime/log.h"
+#include "workflow/expression/expression.h"
+
+enum { CONDITION_FUEL = 1000000 };
+
+static bool is_false(struct bytes value)
+{
+    bool truth;
+    return value_boolean(value, &truth) && !truth;
+}
+
+static void suspicion_warn(struct call *call, const struct request *request, struct bytes result)
+{
+    const char *type = request->service->type;
+    if (!is_false(value_map_part(result, KEY("ok"))) ||
+        !kept_warning_is_due(call, "verdict", bytes_string(type)))
+        return;
+
+    log_plain("warn",
+              "in the run %s, %s answered with 'ok: false', and the step has succeeded; if that is "
+              "a failure, set 'errorIf: .ok == false' in the resource, and otherwise "
+              "'errorIf: false'",
+              pawl_task_run(call->task), type);
+}
+
+/* Any output can make the condition hold, as in `.items[].error`. */
+static bool output_note(void *user, struct bytes value)
+{
+    bool *holds = user;
+    *holds = value_kind_of(value) != VALUE_NULL && !is_false(value);
+    return !*holds;
+}
+
+static enum pawl_error condition_evaluate(struct call *call, const struct named_service *service,
+                                          struct bytes result, bool *holds_out)
+{
+    struct pawl_diag diag = {0};
+    uint64_t fuel = CONDITION_FUEL;
+    const struct expression_context context = {
+        .input = result, .fuel = &fuel, .arena = &call->arena};
+
+    if (expression_evaluate_each(service->error_if, &context, output_note, holds_out, NULL,
+                                 &diag) == PAWL_OK)
+        return PAWL_OK;
+    return call_refuse(call, "configuration", "'errorIf' of %s fails on the response: %s",
+                       service->type, diag.text);
+}
+
+enum pawl_error verdict_check(struct call *call, const struct request *request,
+                              const struct answer *answer, struct bytes result)
+{
+    const struct bytes form = value_map_string(call->arguments, KEY("output"));
+    const bool is_parsed_body =
+        form.size == 0 || bytes_equal(form, KEY("content")) || bytes_equal(form, KEY("xml"));
+    bool has_failed = false;
+    if (!is_parsed_body || value_kind_of(result) != VALUE_MAP)
+        return PAWL_OK;
+
+    if (request->service->error_if == NULL)
+        suspicion_warn(call, request, result);
+    else
+        TRY(condition_evaluate(call, request->service, result, &has_failed));
+    if (!has_failed)
+        return PAWL_OK;
+
+    /* Such an answer also reports an internal error, after which a part of the work can be done. */
+    if (request->is_write)
+        effect_answer(&call->effect, PAWL_EFFECT_UNKNOWN);
+    call->has_succeeded = false;
+
+    struct buffer text = {0};
+    value_text_append(result, &text);
+    return call_refuse(call, "communication",
+                       "%s %s answers %ld with an error according to 'errorIf': %s; set 'output: "
+                       "response' to get such an answer as a result",
+                       request->method, request_place(call, request), answer->status,
+                       call_quote(call, arena_take(&call->arena, &text)));
+}
