@@ -1,6 +1,8 @@
 #include "programs/connect/mail/table.h"
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/http/kept.h"
+#include "runtime/log.h"
 
 enum { COLUMNS_MAX = 20, ROWS_MAX = 1000, BODY_BYTES_MAX = 4 << 20 };
 
@@ -51,6 +53,30 @@ static enum pawl_error column_read(struct call *call, struct bytes given, struct
     return PAWL_OK;
 }
 
+/* A field that no row has may be optional or misspelt. Only a table without any cell is surely a
+ * mistake. */
+static enum pawl_error fields_check(struct call *call, const struct table *table)
+{
+    bool has_cell = false;
+    for (uint32_t i = 0; i < table->count; i++)
+        has_cell |= table->columns[i].is_in_a_row;
+    if (!has_cell)
+        return call_refuse(call, "configuration",
+                           "no row of 'table' has the field '%s', or that of any other column; no "
+                           "mail was sent; correct the columns",
+                           call_quote(call, table->columns[0].field));
+
+    for (uint32_t i = 0; i < table->count; i++) {
+        const struct table_column *column = &table->columns[i];
+        if (!column->is_in_a_row && kept_warning_is_due(call, "column", column->field))
+            log_plain("warn",
+                      "in the run %s, no row of a mail's 'table' has the field '%s', so its column "
+                      "is empty; correct the column, or set the field to null in the rows",
+                      pawl_task_run(call->task), call_quote(call, column->field));
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error table_read(struct call *call, struct bytes given, struct table *table)
 {
     const struct bytes columns = value_map_part(given, KEY("columns"));
@@ -74,16 +100,7 @@ static enum pawl_error table_read(struct call *call, struct bytes given, struct 
             table->columns[i].is_in_a_row |= cell.size > 0;
         }
     }
-
-    /* A misspelt field would give an empty column. */
-    const bool has_rows = element_count(table->rows) > 0;
-    for (uint32_t i = 0; i < table->count; i++)
-        if (has_rows && !table->columns[i].is_in_a_row)
-            return call_refuse(call, "configuration",
-                               "no row of 'table' has the field '%s'; no mail was sent; correct "
-                               "the column, or set the field to null in the rows",
-                               call_quote(call, table->columns[i].field));
-    return PAWL_OK;
+    return element_count(table->rows) > 0 ? fields_check(call, table) : PAWL_OK;
 }
 
 /* An amount gets at least two decimals, and is never rounded. */

@@ -69,9 +69,10 @@ def case_a_table_keeps_text_as_text(test):
         'A &lt;b&gt;', 'price', '&lt;script&gt;&amp;', '12505.50 EUR', '', '3.00 EUR', 'Yes',
         '0.125 EUR']
 
-    for empty in ([], [{'item': None, 'price': None}]):
+    for empty in ([], [{'item': None, 'price': None}], [{'item': 'gift'}]):
         shop.result(only(mail('a@example.com', table={'columns': columns, 'rows': empty})))
         assert len(server.take()) == 1
+    wait_until('the warning', lambda: "the field 'price'" in shop.connector.log())
 
     for wrong, why in (({'html': 'x'}, 'both'), ({'table': {'columns': columns}}, "'rows'"),
                        ({'table': {'columns': [{'feld': 'a'}], 'rows': []}}, "'feld'"),
