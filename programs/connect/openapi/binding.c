@@ -86,12 +86,35 @@ static void member_bind(struct binding *binding, struct bytes name, struct bytes
     binding->member_count++;
 }
 
-/* Returns true if the parameter's value is the step's argument `body`. */
+/* Returns true for a map, and for a string with the JSON text of one. */
+static bool is_object(struct bytes value)
+{
+    struct buffer parsed = {0};
+    struct bytes text;
+    if (!value_string(value, &text))
+        return value_kind_of(value) == VALUE_MAP;
+
+    /* As in json_body_of, text that only exceeds a limit of values is still JSON. */
+    const enum pawl_error error = json_read(text, NULL, &parsed, NULL);
+    const bool is_map = error == PAWL_OK ? value_kind_of(buffer_bytes(&parsed)) == VALUE_MAP
+                                         : error != PAWL_E_INVALID;
+    buffer_done(&parsed);
+    return is_map;
+}
+
+/* Returns true for the request body if its name in `parameters` means a member of it. The whole
+ * body is then the step's argument `body`, which only a named service has. */
 static bool is_body_apart(const struct binding *binding, struct bytes parameter)
 {
-    return binding->is_for_resource && is_in(parameter, "body") &&
-           (value_map_is_true(binding->operation, KEY("takesMembers")) ||
-            value_kind_of(binding->body_argument) != VALUE_NULL);
+    if (!is_in(parameter, "body"))
+        return false;
+    if (binding->is_for_resource)
+        return value_map_is_true(binding->operation, KEY("takesMembers")) ||
+               value_kind_of(binding->body_argument) != VALUE_NULL;
+
+    const struct bytes given = value_map_part(binding->given, KEY("body"));
+    return value_map_is_true(parameter, KEY("hasBodyMember")) &&
+           value_kind_of(given) != VALUE_NULL && !is_object(given);
 }
 
 /* Returns true if the step's argument `file` or `files` supplies the parameter. */

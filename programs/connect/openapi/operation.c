@@ -385,6 +385,24 @@ static bool takes_empty_map(const struct reader *reader, struct api_node schema)
            element_count(api_member(schema, "required").value) == 0;
 }
 
+static enum pawl_error document_skip(void *unused, const char *uri, struct api_document *out)
+{
+    (void)unused, (void)uri, (void)out;
+    return PAWL_E_NOT_FOUND;
+}
+
+/* Returns true if the body is a JSON object with a member "body", like a comment on GitHub. A call
+ * does not need that schema, so it must not depend on the download of another document. */
+static bool has_body_member(const struct reader *reader, struct api_node schema)
+{
+    struct resolver local = *reader->resolver;
+    local.load = document_skip;
+
+    return content_is_json(reader->media_type) && reference_resolve(&local, &schema) == PAWL_OK &&
+           member_is(schema.value, "type", "object") &&
+           api_member(api_member(schema, "properties"), "body").value.size > 0;
+}
+
 static enum pawl_error request_body_add(struct reader *reader)
 {
     struct api_node body = api_member(reader->scopes[OPERATION], "requestBody");
@@ -403,6 +421,7 @@ static enum pawl_error request_body_add(struct reader *reader)
     string_add(&options, "name", KEY("body"));
     string_add(&options, "in", KEY("body"));
     flag_add(&options, "required", value_map_is_true(body.value, KEY("required")));
+    flag_add(&options, "hasBodyMember", has_body_member(reader, api_member(media, "schema")));
     flag_add(&options, "takesEmptyMap", takes_empty_map(reader, api_member(media, "schema")));
     collection_take(&options, VALUE_MAP, &reader->parameters.items);
     reader->parameters.count++;

@@ -175,7 +175,8 @@ static void test_query_header_and_cookie_styles(void **state)
                COUNT(rows));
 }
 
-#define FORM "application/x-www-form-urlencoded"
+#define FORM    "application/x-www-form-urlencoded"
+#define COMMENT "content: {application/json: {schema: {type: object, properties: {body: {}}}}}"
 
 static void test_bodies(void **state)
 {
@@ -188,6 +189,11 @@ static void test_bodies(void **state)
         {"content: {application/json: {}}", "{}", "POST https://a.example/p"},
         {"required: true, content: {application/json: {}}", "{}", "!needs the parameter 'body'"},
         {"required: true, content: {'*/*': {}}", "{a: 1}", "application/json | {\"a\":1}"},
+        {"required: true, " COMMENT, "{body: hi}", "| {\"body\":\"hi\"}"},
+        {COMMENT, "{body: '7', a: 1}", "| {\"body\":\"7\",\"a\":1}"},
+        {COMMENT, "{body: {body: hi}}", "| {\"body\":\"hi\"}"},
+        {COMMENT, "{body: '{\"body\":1}'}", "| {\"body\":1}"},
+        {"content: {application/json: {schema: {$ref: other.json}}}", "{body: hi}", "| \"hi\""},
         {"content: {'image/*': {}}", "{body: a}", "!from the range image/*"},
         {"content: {text/xml: {}}", "{a: 1}", "!as text/xml"},
         {"content: {" FORM ": {}}", "{a: [1, 2], b: {c: 1}}",
