@@ -91,7 +91,10 @@ static enum pawl_error id_derive(struct reading *reading)
     const bool has_query = scheme->kind == SCHEME_TOKEN && node_pairs_of(query).left > 0;
     const struct bytes parts[] = {bytes_string(reading->namespace_name),
                                   bytes_string(reading->endpoint->path), id, query};
-    uuid_derive(parts, sizeof parts / sizeof *parts - !has_query, reading->id);
+    const size_t count = sizeof parts / sizeof *parts;
+
+    /* Even an empty last part would change the identities that earlier releases have given. */
+    uuid_derive(parts, has_query ? count : count - 1, reading->id);
     buffer_done(&fields);
     return error;
 }
