@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/commands.h"
-#include "programs/cli/files/draft.h"
 #include "programs/cli/files/mirror.h"
 #include "programs/cli/process/pawld.h"
+#include "programs/common/shell/file_draft.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
 
@@ -139,7 +139,7 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     /* The machines watch the draft of a scheduled backup, and delete one that is abandoned. */
     copy->path = path;
     snprintf(prefix, sizeof prefix, "%s.part-", path);
-    if (!file_draft_open(&draft, prefix, mirror_is_scheduled(path)))
+    if (!file_draft_open(&draft, prefix, 0600, mirror_is_scheduled(path)))
         return fail(copy, "create");
     copy->fd = draft.fd;
 

@@ -16,9 +16,9 @@
 #include <unistd.h>
 
 #include "client/pawl_admin.h"
-#include "programs/cli/files/draft.h"
 #include "programs/cli/files/local.h"
 #include "programs/cli/files/setup.h"
+#include "programs/common/shell/file_draft.h"
 #include "programs/common/shell/print.h"
 #include "proto/base/failpoint.h"
 #include "proto/text/file_id.h"
@@ -157,7 +157,7 @@ static enum pawl_error draft_start(struct walk *walk, const char *folder, struct
 {
     char prefix[PATH_MAX];
     struct stat parent;
-    if (!file_draft_open(draft, path_join(folder, DRAFT_PREFIX, prefix), false))
+    if (!file_draft_open(draft, path_join(folder, DRAFT_PREFIX, prefix), 0600, false))
         return fail(walk, "write to", folder);
 
     if (!needs_owner_of(folder, &parent) || fchown(draft->fd, parent.st_uid, parent.st_gid) == 0 ||

@@ -8,13 +8,12 @@
 #include <unistd.h>
 
 #include "programs/common/files/upkeep.h"
+#include "programs/common/shell/file_draft.h"
 #include "programs/common/shell/session.h"
 #include "programs/connect/store/remote.h"
 #include "programs/connect/stream/media_type.h"
 #include "proto/text/json.h"
 #include "runtime/file.h"
-
-#define DESCRIPTORS "/proc/self/fd"
 
 enum { CHUNK_BYTES = 256 << 10, REFERENCE_BYTES_MAX = 64 << 10 };
 
@@ -22,9 +21,9 @@ struct job {
     const struct arguments *arguments;
     struct file_store *store; /* NULL: the gateway is used */
     struct file_reference reference;
-    int fd;               /* -1: none is open */
-    char draft[PATH_MAX]; /* of a download; "": there is none */
-    bool is_nameless;     /* the draft does not have that name yet */
+    int fd;                  /* -1: none is open */
+    struct file_draft draft; /* of a download; it owns `fd` */
+    bool has_draft;
     struct pawl_diag diag;
 };
 
@@ -54,9 +53,9 @@ static enum exit_code job_run(const struct arguments *arguments,
     if (error == PAWL_OK)
         error = work(&job);
 
-    if (job.draft[0] != '\0' && !job.is_nameless)
-        (void)unlink(job.draft);
-    if (job.fd > STDERR_FILENO)
+    if (job.has_draft)
+        file_draft_close(&job.draft);
+    else if (job.fd > STDERR_FILENO)
         close(job.fd);
     file_store_close(job.store);
     return error == PAWL_OK ? EXIT_OK : error_print(arguments, error, job.diag.text, NULL);
@@ -184,43 +183,16 @@ static enum pawl_error local_get(struct job *job, const char *path)
     return error;
 }
 
-/* A file without a name vanishes with a killed process. Some file systems have no such files. */
 static enum pawl_error draft_open(struct job *job, const char *path)
 {
     const char *slash = strrchr(path, '/');
     const int folder_size = slash != NULL ? (int)(slash + 1 - path) : 0;
-    char folder[PATH_MAX];
-    snprintf(folder, sizeof folder, "%.*s.", folder_size, path);
-    snprintf(job->draft, sizeof job->draft, "%.*s.pawl-part-%ld", folder_size, path,
-             (long)getpid());
+    char prefix[PATH_MAX];
+    snprintf(prefix, sizeof prefix, "%.*s.pawl-part-", folder_size, path);
 
-    if (access(DESCRIPTORS, X_OK) == 0)
-        job->fd = open(folder, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);
-    job->is_nameless = job->fd >= 0;
-    if (!job->is_nameless)
-        job->fd = open(job->draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
-
-    if (job->fd < 0)
-        job->draft[0] = '\0';
-    return job->fd >= 0 ? PAWL_OK : fail(job, "write", path);
-}
-
-static enum pawl_error draft_publish(struct job *job, const char *path)
-{
-    char source[32];
-    snprintf(source, sizeof source, DESCRIPTORS "/%d", job->fd);
-    if (fsync(job->fd) != 0)
-        return fail(job, "write", path);
-
-    /* A link cannot replace a file, so the draft needs a name of its own first. */
-    if (job->is_nameless && linkat(AT_FDCWD, source, AT_FDCWD, job->draft, AT_SYMLINK_FOLLOW) != 0)
-        return fail(job, "write", path);
-    job->is_nameless = false;
-
-    if (rename(job->draft, path) != 0)
-        return fail(job, "write", path);
-    job->draft[0] = '\0';
-    return PAWL_OK;
+    job->has_draft = file_draft_open(&job->draft, prefix, 0666, false);
+    job->fd = job->draft.fd;
+    return job->has_draft ? PAWL_OK : fail(job, "write", path);
 }
 
 /* The file gets its name only when it is complete. A device or a pipe is written directly. */
@@ -256,8 +228,8 @@ static enum pawl_error get(struct job *job)
 
     TRY(job->store != NULL ? local_get(job, path)
                            : remote_get(&job->reference, job->fd, &job->diag));
-    if (job->draft[0] != '\0')
-        TRY(draft_publish(job, path));
+    if (job->has_draft && !file_draft_publish(&job->draft, path))
+        return fail(job, "write", path);
 
     if (!is_given && !wants_json(job->arguments)) {
         text_print(stdout, bytes_string(path));

@@ -1,11 +1,12 @@
-/* A private file that gets its final name only when it is complete. Where the file system allows
+/* A file that gets its final name only when it is complete. Where the file system allows
  * it, a draft has no name at all while it is written, so a killed command leaves nothing behind.
  * A function that returns false has set errno. */
-#ifndef PAWL_CLI_FILES_DRAFT_H
-#define PAWL_CLI_FILES_DRAFT_H
+#ifndef PAWL_SHELL_FILE_DRAFT_H
+#define PAWL_SHELL_FILE_DRAFT_H
 
 #include <limits.h>
 #include <stdbool.h>
+#include <sys/types.h>
 
 struct file_draft {
     int fd;
@@ -15,7 +16,7 @@ struct file_draft {
 
 /* The temporary name is `prefix` with a random suffix. A visible draft has that name from the
  * start, so that other processes can watch it. */
-bool file_draft_open(struct file_draft *draft, const char *prefix, bool is_visible);
+bool file_draft_open(struct file_draft *draft, const char *prefix, mode_t mode, bool is_visible);
 /* Flushes the content, and replaces `target` with it. The caller flushes the directory. */
 bool file_draft_publish(struct file_draft *draft, const char *target);
 /* Deletes the draft unless it was published. */

@@ -1,4 +1,4 @@
-#include "programs/cli/files/draft.h"
+#include "programs/common/shell/file_draft.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -10,17 +10,17 @@
 #define DESCRIPTORS "/proc/self/fd"
 
 /* Returns -1 on a file system such as NFS, or without /proc, through which the file is named. */
-static int nameless_open(const char *beside)
+static int nameless_open(const char *beside, mode_t mode)
 {
     char copy[PATH_MAX];
     if (access(DESCRIPTORS, F_OK) != 0)
         return -1;
 
     snprintf(copy, sizeof copy, "%s", beside);
-    return open(dirname(copy), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
+    return open(dirname(copy), O_TMPFILE | O_WRONLY | O_CLOEXEC, mode);
 }
 
-bool file_draft_open(struct file_draft *draft, const char *prefix, bool is_visible)
+bool file_draft_open(struct file_draft *draft, const char *prefix, mode_t mode, bool is_visible)
 {
     *draft = (struct file_draft){.fd = -1};
     const unsigned suffix = randombytes_random();
@@ -30,9 +30,9 @@ bool file_draft_open(struct file_draft *draft, const char *prefix, bool is_visib
     }
 
     if (!is_visible)
-        draft->fd = nameless_open(draft->path);
+        draft->fd = nameless_open(draft->path, mode);
     if (draft->fd < 0) {
-        draft->fd = open(draft->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        draft->fd = open(draft->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
         draft->is_at_path = draft->fd >= 0;
     }
     return draft->fd >= 0;
