@@ -10,6 +10,7 @@ import textwrap
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from urllib.parse import urljoin
 
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.plugins import event_priority
@@ -20,12 +21,14 @@ from policy import move_inline_code
 FENCE = r'^ *(?P<fence>```+)(?s:.*?)^ *(?P=fence)'
 LINK = re.compile(rf'{FENCE}|`[^`\n]*`|\]\((?P<path>[^)\s#:]+)(?=[)#])', re.M)
 BUILD_OUTPUT = ('node_modules', 'dist', 'target', '__pycache__', 'package-lock.json')
+CODE_BLOCK = re.compile(r'<pre>.*?</pre>', re.S)
 IMAGES = ('.png', '.svg')
 # A language in bold on a line of its own, and the code that follows. Output is not part of a tab.
 TAB = re.compile(r'^\*\*(Python|TypeScript|Go|Java|C)\*\*\n((?:\n```(?!text)(?s:.*?)\n```$\n?)+)',
                  re.M)
 
 _names: dict[str, list[str]] = {}  # by the location of a section, the names that its tables define
+_links: dict[str, set[str]] = {}  # and the texts of the links to it
 
 
 def on_config(config: MkDocsConfig) -> None:
@@ -134,7 +137,7 @@ def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
 
 
 def on_page_content(content: str, page: Page, **_: object) -> str:
-    """Unescapes bars in the code of tables, and notes the names that fill a whole cell."""
+    """Unescapes bars in the code of tables, and notes names and links for the search."""
     content = re.sub(r'<td.*', lambda cell: cell[0].replace(r'\|', '|'), content)
     content = re.sub(r'<(t[dh]) style="text-align: (\w+);">', r'<\1 align="\2">', content)
 
@@ -142,6 +145,9 @@ def on_page_content(content: str, page: Page, **_: object) -> str:
         cells = ''.join(re.findall(r'<td>((?:<code>[^<]*</code>(?:, )?)+)</td>', text))
         location = page.url if level == '1' else f'{page.url}#{anchor}'
         _names[location] = sorted(set(re.findall(r'<code>([\w-]+)<', cells)))
+
+    for target, text in re.findall(r'<a href="([^":]+)">(.*?)</a>', content, re.S):
+        _links.setdefault(urljoin(page.url, target), set()).add(_plain(text).lower())
     return content
 
 
@@ -150,13 +156,22 @@ def _plain(markup: str) -> str:
     return ' '.join(html.unescape(text).split())
 
 
+def _searchable(section: dict[str, str]) -> dict[str, str | list[str]]:
+    """Returns a section as plain text. The location of a page's first section has no anchor."""
+    location = section['location']
+    return {'location': location,
+            'title': _plain(section['title']),
+            'text': _plain(CODE_BLOCK.sub(' ', section['text'])),
+            'code': _plain(' '.join(CODE_BLOCK.findall(section['text']))),
+            'names': _names.get(location, []),
+            'links': sorted(_links.get(location, ()))}
+
+
 def _finish_search(folder: Path) -> None:
-    """Writes the index for search.js. A page from the file system can load it only as a script."""
+    """Writes the search's index. A page from the file system can load it only as a script."""
     file = folder / 'search_index.json'
     index = json.loads(file.read_text())
-    index['docs'] = [{'location': section['location'], 'title': _plain(section['title']),
-                      'text': _plain(section['text']), 'names': _names.get(section['location'], [])}
-                     for section in index['docs']]
+    index['docs'] = [_searchable(section) for section in index['docs']]
 
     text = json.dumps(index, separators=(',', ':')).encode()
     file.write_bytes(text)

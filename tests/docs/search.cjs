@@ -9,7 +9,8 @@ const { runInThisContext } = require('node:vm');
 
 async function main(site) {
   globalThis.window = globalThis;
-  for (const script of ['search/lunr.js', 'search/search_index.js', 'search.js'])
+  const scripts = readFileSync(`${site}/index.html`, 'utf8').match(/search\/\w+\.js(?=")/g);
+  for (const script of [...scripts, 'search/search_index.js'])
     runInThisContext(readFileSync(`${site}/${script}`, 'utf8'), script);
 
   const worker = new globalThis.Worker();

@@ -38,8 +38,16 @@ def test_it_answers_common_questions() -> None:
     assert len(questions) == 30 and len(unanswered) <= 3, unanswered
 
 
+def test_it_answers_most_questions_in_the_words_of_other_engines() -> None:
+    questions = read_questions(Path(ROOT, 'tests/docs/more_questions.txt'))
+    unanswered = misses(questions)
+    assert len(questions) == 120 and len(unanswered) <= 30, unanswered
+
+
 def test_it_knows_other_words_for_a_subject() -> None:
     assert misses({'cleanup': ['guides/patterns.html#clean-up'],
+                   'user task': ['guides/human-tasks.html'],
+                   'kuberentes': ['operating/kubernetes.html'],
                    'tenancy': ['operating/quotas.html']}) == {}
 
 
