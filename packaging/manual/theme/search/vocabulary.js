@@ -133,7 +133,8 @@ const SYNONYMS = `
   transient, flaky, intermittent: temporary
   attempt: retry
   exhausted: run out
-  saga, rollback, roll back, undo, revert: compensation, undo, roll back
+  saga: compensation
+  rollback, roll back, undo, revert: compensation, undo, roll back
   rerun, re run, redo, redrive, resubmit, re execute, retrigger, reprocess: retry, fork, restart
   reset, replay, clone: fork, retry
   resume: continue, retry
