@@ -97,28 +97,80 @@ static enum pawl_error reads_check(const struct review *review, const struct tas
 
 /* ---- the starter ---- */
 
-static bool is_starter(const struct template *name)
+static bool is_starter(const struct node *node)
 {
-    const struct node *node = name->kind == TEMPLATE_EXPRESSION ? name->expression->root : NULL;
-    return node != NULL && node->kind == NODE_INDEX && node->child[1]->kind == NODE_SLOT &&
+    return node->kind == NODE_INDEX && node->child[1]->kind == NODE_SLOT &&
            node->child[1]->slot == SLOT_WORKFLOW && node->child[0]->kind == NODE_CONSTANT &&
            node->child[0]->constant.kind == DATUM_STRING &&
            bytes_equal(datum_bytes(node->child[0]->constant), BYTES_LITERAL("startedBy"));
 }
 
+/* Returns whether the starter is an element of the list. The parser limits the depth. */
+static bool lists_starter(const struct node *node)
+{
+    const bool is_list = node->kind == NODE_ARRAY || node->kind == NODE_COMMA;
+    for (uint32_t i = 0; is_list && i < node->count; i++)
+        if (lists_starter(node->child[i]))
+            return true;
+    return is_starter(node);
+}
+
+static bool names_starter(const struct template *names)
+{
+    if (names == NULL)
+        return false;
+
+    for (size_t i = 0; names->kind == TEMPLATE_ARRAY && i < names->count; i++)
+        if (names_starter(&names->parts[i]))
+            return true;
+    return names->kind == TEMPLATE_EXPRESSION && lists_starter(names->expression->root);
+}
+
 static enum pawl_error starter_check(const struct review *review, const struct task *task,
                                      const char *key)
 {
-    const struct template *names = task_argument(task, key);
-    for (size_t i = 0; names != NULL && names->kind == TEMPLATE_ARRAY && i < names->count; i++)
-        if (is_starter(&names->parts[i]))
-            return REVIEW_WARN(review, node_key(member_of(task->source, "with"), key),
-                               FINDING(review->compile, NO_STARTER, named_text("task", task->name),
-                                       named_string("key", key)),
-                               "'%.*s' fails in every scheduled run, because such a run has no "
-                               "starter; remove it, or write %s: '${ [$workflow.startedBy | "
-                               "values] }'",
-                               TEXT_OF(task->name), key);
+    if (!names_starter(task_argument(task, key)))
+        return PAWL_OK;
+
+    return REVIEW_WARN(review, node_key(member_of(task->source, "with"), key),
+                       FINDING(review->compile, NO_STARTER, named_text("task", task->name),
+                               named_string("key", key)),
+                       "'%.*s' fails in every scheduled run, because such a run has no starter; "
+                       "remove it, or write %s: '${ [$workflow.startedBy | values] }'",
+                       TEXT_OF(task->name), key);
+}
+
+static enum pawl_error exclusion_check(const struct review *review, const struct task *task)
+{
+    if (!names_starter(task_argument(task, "users")) ||
+        !names_starter(task_argument(task, "except")))
+        return PAWL_OK;
+
+    return REVIEW_WARN(review, node_key(member_of(task->source, "with"), "except"),
+                       FINDING(review->compile, EXCLUDED_STARTER, named_text("task", task->name)),
+                       "'%.*s' is for the starter, who may not answer it; remove the starter from "
+                       "'users' or from 'except'",
+                       TEXT_OF(task->name));
+}
+
+/* ---- the input of a scheduled run ---- */
+
+enum pawl_error scheduled_input_check(const struct review *review)
+{
+    struct compile *compile = review->compile;
+    const struct schedule *schedule = compile->definition->schedule;
+    if (schedule == NULL || schedule->kind == SCHEDULE_ON)
+        return PAWL_OK;
+
+    const struct bytes required = member_of(compile->tasks[0]->input_schema, "required");
+    struct bytes element, name;
+    for (struct node_elements at = node_elements_of(required); node_element_next(&at, &element);)
+        if (value_string(element, &name) && value_map_part(schedule->input, name).size == 0)
+            return REVIEW_WARN(review, node_key(compile->document, "schedule"),
+                               FINDING(compile, MISSING_SCHEDULED_INPUT, named_text("field", name)),
+                               "every scheduled run fails, because its input has no '%.*s'; add it "
+                               "to metadata.pawl.schedule.input, or make it optional",
+                               TEXT_OF(name));
     return PAWL_OK;
 }
 
@@ -214,6 +266,8 @@ enum pawl_error absences_check(const struct review *review, const struct task *t
         TRY(starter_check(review, task, "users"));
         TRY(starter_check(review, task, "except"));
     }
+    if (task->is_human)
+        TRY(exclusion_check(review, task));
     if (bytes_have_prefix(task->call_type, BYTES_LITERAL("sql.")))
         TRY(columns_check(review, task));
     return reads_check(review, task);

@@ -5,5 +5,7 @@
 #include "workflow/shape/behaviour/review.h"
 
 MUST_USE enum pawl_error absences_check(const struct review *review, const struct task *task);
+/* Warns if the input schema requires a field that the schedule does not give. */
+MUST_USE enum pawl_error scheduled_input_check(const struct review *review);
 
 #endif

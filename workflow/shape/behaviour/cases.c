@@ -3,6 +3,7 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/syntax/compile.h"
+#include "workflow/shape/behaviour/paths.h"
 #include "workflow/tasks/specs.h"
 
 enum { CASES_MAX = 64, STEPS_MAX = 4096 };
@@ -24,9 +25,34 @@ static bool constants_equal(struct datum a, struct datum b)
            (a.kind == DATUM_NULL || a.kind == DATUM_TRUE || a.kind == DATUM_FALSE);
 }
 
+/* Returns the text of `"text" | casefold`, which may have a default, or no bytes. */
+static struct bytes folded_text(const struct node *node)
+{
+    if (node->kind != NODE_PIPE || node->count != 2 ||
+        !bytes_equal(node->child[1]->name, BYTES_LITERAL("casefold")))
+        return bytes_of(NULL, 0);
+
+    const struct node *text = node->child[0];
+    return literal_text(text->kind == NODE_ALTERNATIVE ? text->child[0] : text);
+}
+
+static bool folded_texts_equal(struct bytes a, struct bytes b)
+{
+    for (size_t i = 0; i < a.size && i < b.size; i++) {
+        const int lower = a.data[i] | 0x20;
+        const bool is_same_letter = lower >= 'a' && lower <= 'z' && lower == (b.data[i] | 0x20);
+        if (a.data[i] != b.data[i] && !is_same_letter)
+            return false;
+    }
+    return a.size > 0 && a.size == b.size;
+}
+
 /* The parser limits the depth. A program's own function can differ from another of its name. */
 static bool nodes_equal(const struct node *a, const struct node *b)
 {
+    if (folded_texts_equal(folded_text(a), folded_text(b)))
+        return true;
+
     if (a->kind != b->kind || a->operation != b->operation || a->count != b->count ||
         a->hops != b->hops || a->is_optional != b->is_optional || !bytes_equal(a->name, b->name) ||
         (a->kind == NODE_CALL && a->function != b->function) ||
@@ -39,12 +65,17 @@ static bool nodes_equal(const struct node *a, const struct node *b)
     return true;
 }
 
-static bool number_read(const struct node *node, struct datum *number_out)
+static bool bound_read(const struct node *node, struct datum *bound_out)
 {
+    if (literal_text(node).size > 0) {
+        *bound_out = node->constant;
+        return true;
+    }
+
     const struct node *digits = node->kind == NODE_NEGATE ? node->child[0] : node;
     if (digits->kind != NODE_CONSTANT || !datum_is_number(digits->constant))
         return false;
-    *number_out = digits == node ? node->constant : number_negate(digits->constant);
+    *bound_out = digits == node ? node->constant : number_negate(digits->constant);
     return true;
 }
 
@@ -58,16 +89,21 @@ static bool comparison_read(const struct node *node, struct comparison *out)
         return false;
 
     /* The right operand is the first child. */
-    const bool is_mirrored = !number_read(node->child[0], &out->bound);
+    const bool is_mirrored = !bound_read(node->child[0], &out->bound);
     out->subject = node->child[is_mirrored ? 0 : 1];
     out->operation = is_mirrored ? mirrored[node->operation] : (enum operation)node->operation;
-    return !is_mirrored || number_read(node->child[1], &out->bound);
+    return !is_mirrored || bound_read(node->child[1], &out->bound);
 }
 
 /* Returns whether every value that satisfies `narrow` satisfies `wide`. */
 static bool comparison_implies(struct comparison narrow, struct comparison wide)
 {
-    const int order = number_compare(narrow.bound, wide.bound);
+    if (datum_is_number(narrow.bound) != datum_is_number(wide.bound))
+        return false;
+
+    const int order = datum_is_number(wide.bound)
+                          ? number_compare(narrow.bound, wide.bound)
+                          : bytes_compare(datum_bytes(narrow.bound), datum_bytes(wide.bound));
     const bool is_equality = narrow.operation == OPERATE_EQUAL;
     const bool is_above = narrow.operation == OPERATE_GREATER,
                is_below = narrow.operation == OPERATE_LESS;
@@ -135,6 +171,61 @@ enum pawl_error covered_cases_check(const struct review *review, const struct ta
                         "the case '%.*s' is never taken, because the earlier case '%.*s' takes all "
                         "of its values; put it first",
                         TEXT_OF(later->name), TEXT_OF(earlier->name)));
+    }
+    return PAWL_OK;
+}
+
+/* ---- chains of `elif` ---- */
+
+/* Returns the number, from 1, of the first branch that covers `later`, or 0. */
+static uint32_t covering_branch(const struct review *review, const struct node *chain,
+                                const struct node *later)
+{
+    for (uint32_t number = 1; chain != later; number++, chain = chain->child[2]) {
+        const struct node *wide = chain->child[0];
+        const bool is_always = wide->kind == NODE_CONSTANT && wide->constant.kind == DATUM_TRUE;
+        int steps = STEPS_MAX;
+        if (is_always || implies(later->child[0], wide, &steps))
+            return number;
+        if (!shapes_charge(review->flow->shapes, (uint64_t)(STEPS_MAX - steps) / 4))
+            break;
+    }
+    return 0;
+}
+
+/* `field` is the member whose value `node` computes, if any. The parser limits the depth. */
+static enum pawl_error chains_check(const struct review *review, struct bytes place,
+                                    const struct node *node, struct bytes field)
+{
+    const struct node *chain = node;
+    for (uint32_t number = 1; node->kind == NODE_IF; number++, node = node->child[2]) {
+        const uint32_t earlier = covering_branch(review, chain, node);
+        if (earlier != 0)
+            TRY(REVIEW_WARN(review, place,
+                            FINDING(review->compile, COVERED_BRANCH, named_text("field", field),
+                                    named_number("position", number),
+                                    named_number("earlierPosition", earlier)),
+                            "branch %u of the 'if'%s%.*s is never taken, because branch %u takes "
+                            "all of its values; put it first",
+                            number, field.size > 0 ? " for " : "", TEXT_OF(field), earlier));
+
+        TRY(chains_check(review, place, node->child[1], field));
+    }
+
+    for (uint32_t i = 0; i < node->count; i++) {
+        const bool is_member =
+            node->kind == NODE_OBJECT && i % 2 == 1 && literal_text(node->child[i - 1]).size > 0;
+        TRY(chains_check(review, place, node->child[i],
+                         is_member ? literal_text(node->child[i - 1]) : field));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error covered_branches_check(const struct review *review)
+{
+    for (size_t i = 0; i < review->compile->site_count; i++) {
+        const struct expression_site *site = &review->compile->sites[i];
+        TRY(chains_check(review, site->node, site->expression->root, BYTES_LITERAL("")));
     }
     return PAWL_OK;
 }

@@ -5,5 +5,7 @@
 #include "workflow/shape/behaviour/review.h"
 
 MUST_USE enum pawl_error covered_cases_check(const struct review *review, const struct task *task);
+/* Checks the chains of `elif` in all expressions, such as the designer's decision tables. */
+MUST_USE enum pawl_error covered_branches_check(const struct review *review);
 
 #endif

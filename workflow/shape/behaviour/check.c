@@ -1,10 +1,15 @@
 #include "workflow/shape/behaviour/check.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/expression/syntax/walk.h"
 #include "workflow/shape/behaviour/absences.h"
+#include "workflow/shape/behaviour/answers.h"
 #include "workflow/shape/behaviour/cases.h"
+#include "workflow/shape/behaviour/deadlines.h"
 #include "workflow/shape/behaviour/decisions.h"
 #include "workflow/shape/behaviour/exits.h"
+#include "workflow/shape/behaviour/races.h"
+#include "workflow/shape/behaviour/rounds.h"
 #include "workflow/shape/behaviour/texts.h"
 #include "workflow/shape/walk.h"
 #include "workflow/tasks/specs.h"
@@ -27,11 +32,31 @@ static void read_log(void *user, const struct scope *scope, const struct field_r
     review->reads = logged;
 }
 
-/* The log costs another pass, so only the definitions that deal with people have one. */
-static bool involves_people(const struct compile *compile)
+static bool is_ordering(const struct node *node, void *unused)
 {
-    for (uint32_t i = 1; i < compile->task_count; i++)
-        if (compile->tasks[i]->is_human || task_is_mail(compile->tasks[i]))
+    (void)unused;
+    return node->kind == NODE_OPERATE && node->operation >= OPERATE_LESS;
+}
+
+static bool is_timed_listen(const struct task *task)
+{
+    return task->kind == &task_listen && task->timeout.is_given;
+}
+
+/* The log costs another pass, so a definition has one only if a check can use it. */
+static bool needs_log(const struct compile *compile)
+{
+    bool has_schema = false;
+    for (uint32_t i = 0; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (task->is_human || task_is_mail(task) || is_timed_listen(task))
+            return true;
+        has_schema |= task->input_schema.size > 0 || task->output_schema.size > 0;
+    }
+
+    /* A condition may compare an optional number. */
+    for (size_t i = 0; has_schema && i < compile->site_count; i++)
+        if (expression_has_node(compile->sites[i].expression, is_ordering, NULL))
             return true;
     return false;
 }
@@ -64,7 +89,8 @@ static enum pawl_error schedule_check(const struct review *review)
 enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
 {
     struct review review = {.compile = compile, .flow = flow};
-    if (involves_people(compile)) {
+    review_blocks_find(&review);
+    if (needs_log(compile)) {
         flow->observe_read = read_log;
         data_flow_observe(flow, NULL, &review);
         flow->observe_read = NULL;
@@ -73,6 +99,11 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
         return PAWL_OK;
 
     TRY(schedule_check(&review));
+    TRY(scheduled_input_check(&review));
+    TRY(covered_branches_check(&review));
+    if (review.has_blocks)
+        TRY(unreachable_blocks_check(&review));
+
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
         if (flow->tasks[i].input == NULL || task->extension != NULL) /* no run gets there */
@@ -81,8 +112,17 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
             TRY(covered_cases_check(&review, task));
         TRY(absences_check(&review, task));
         TRY(texts_check(&review, task));
+        TRY(late_writes_check(&review, task));
+        TRY(rounds_check(&review, task));
+        if (task->shares_context)
+            TRY(races_check(&review, task));
+        if (is_timed_listen(task))
+            TRY(event_deadline_check(&review, task));
         if (!task->is_human)
             continue;
+
+        if (review_block(&review, task).size > 0)
+            TRY(stored_answers_check(&review, task));
         TRY(decision_check(&review, task));
         TRY(exits_check(&review, task));
     }

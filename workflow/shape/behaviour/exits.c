@@ -1,40 +1,13 @@
 #include "workflow/shape/behaviour/exits.h"
 
 #include "proto/reasons/reasons.h"
-#include "workflow/definition/read/problem.h"
 #include "workflow/shape/behaviour/decisions.h"
-#include "workflow/tasks/for_items.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
 static bool is_loop(const struct task *task)
 {
     return task->kind == &task_for || task->is_batch;
-}
-
-/* Returns the innermost `try` or tolerant loop that takes the task's timeout, or NULL. */
-static const struct task *deadline_handler(const struct review *review, const struct task *human)
-{
-    for (const struct task *task = human; task->index != 0;) {
-        task = review->compile->tasks[task->owner];
-        const struct catch_spec *spec = task->catch_spec;
-        if (task->is_batch && ((const struct for_spec *)task->spec)->tolerated_max > 0)
-            return task;
-        if (spec != NULL && (spec->first == 0 || human->index < spec->first) &&
-            (spec->has_do || spec->retry == NULL || task->asks_person) &&
-            (spec->filter.type.size == 0 || problem_is(spec->filter.type, PROBLEM_TIMEOUT)))
-            return task;
-    }
-    return NULL;
-}
-
-static bool has_kind(const struct review *review, uint32_t first, uint32_t last,
-                     const struct task_kind *kind)
-{
-    for (uint32_t i = first; i <= last; i++)
-        if (review->compile->tasks[i]->kind == kind)
-            return true;
-    return false;
 }
 
 static bool has_flow(const struct task *task, enum flow_kind kind)
@@ -77,7 +50,7 @@ static bool is_deadline_noticed(const struct review *review, const struct task *
     return false;
 }
 
-static enum pawl_error deadline_check(const struct review *review, const struct task *human,
+static enum pawl_error deadline_check(const struct review *review, const struct task *waiting,
                                       const struct task *handler)
 {
     struct task *const *tasks = review->compile->tasks;
@@ -86,45 +59,58 @@ static enum pawl_error deadline_check(const struct review *review, const struct 
         for (uint32_t i = at->next; i != 0; i = tasks[i]->next)
             has_later_step |= review_has_effect(review, i, tasks[i]->last);
     /* A step inside the `try` is one that the deadline skips. */
-    if (!has_later_step || review_has_effect(review, human->index, handler->last) ||
+    if (!has_later_step || review_has_effect(review, waiting->index, handler->last) ||
         !catch_only_continues(review, handler) || is_deadline_noticed(review, handler))
         return PAWL_OK;
 
     return REVIEW_WARN(
-        review, node_key(human->source, "timeout"),
-        FINDING(review->compile, DEADLINE_WITHOUT_EXIT, named_text("task", human->name)),
-        "after the deadline of '%.*s', the run continues as if a person had answered; end it in "
+        review, node_key(waiting->source, "timeout"),
+        FINDING(review->compile, DEADLINE_WITHOUT_EXIT, named_text("task", waiting->name)),
+        "after the deadline of '%.*s', the run continues as if %s; end it in "
         "the 'catch' of '%.*s', or test for the missing answer",
-        TEXT_OF(human->name), TEXT_OF(handler->name));
+        TEXT_OF(waiting->name),
+        waiting->is_human ? "a person had answered" : "the event had arrived",
+        TEXT_OF(handler->name));
 }
 
 /* ---- exits that do too much, or too little ---- */
 
-/* Returns the last task before `human`, from `first` on, whose compensation is still stored. */
+/* Returns the last task before `waiting`, from `first` on, whose compensation is still stored. */
 static const struct task *stored_step(const struct review *review, uint32_t first,
-                                      const struct task *human)
+                                      const struct task *waiting)
 {
-    for (uint32_t i = human->index; i-- > first;) {
+    for (uint32_t i = waiting->index; i-- > first;) {
         const struct task *task = review->compile->tasks[i];
         if (task->is_commit || task->kind == &task_compensate)
             return NULL;
-        if (task->compensation != NULL && !task_contains(task, human->index))
+        if (task->compensation != NULL && !task_contains(task, waiting->index))
             return task;
     }
     return NULL;
 }
 
-static enum pawl_error uncompensated_warn(const struct review *review, const struct task *human,
+static enum pawl_error uncompensated_warn(const struct review *review, const struct task *waiting,
                                           const struct task *step, struct bytes node,
                                           const char *exit, const char *remedy)
 {
-    return REVIEW_WARN(review, node,
-                       FINDING(review->compile, UNCOMPENSATED_EXIT, named_text("task", human->name),
-                               named_text("step", step->name), named_string("exit", exit)),
-                       "the %s of '%.*s' does not compensate '%.*s'; %s, or call pawl.commit "
-                       "before '%.*s' if the step is to stay",
-                       exit, TEXT_OF(human->name), TEXT_OF(step->name), remedy,
-                       TEXT_OF(human->name));
+    return REVIEW_WARN(
+        review, node,
+        FINDING(review->compile, UNCOMPENSATED_EXIT, named_text("task", waiting->name),
+                named_text("step", step->name), named_string("exit", exit)),
+        "the %s of '%.*s' does not compensate '%.*s'; %s, or call pawl.commit "
+        "before '%.*s' if the step is to stay",
+        exit, TEXT_OF(waiting->name), TEXT_OF(step->name), remedy, TEXT_OF(waiting->name));
+}
+
+static enum pawl_error uncaught_deadline_check(const struct review *review,
+                                               const struct task *waiting)
+{
+    const struct task *step = stored_step(review, 1, waiting);
+    if (step == NULL || review->compile->definition->compensates_on_fault)
+        return PAWL_OK;
+
+    return uncompensated_warn(review, waiting, step, node_key(waiting->source, "timeout"),
+                              "deadline", "catch the timeout and call pawl.compensate");
 }
 
 static enum pawl_error all_items_warn(const struct review *review, const struct task *human,
@@ -171,8 +157,8 @@ static enum pawl_error rejection_check(const struct review *review, const struct
     const uint32_t last = test->kind == &task_switch ? review->compile->task_count - 1 : test->last;
     if ((!ends && !leaves_item) || step == NULL ||
         review_has_effect(review, test->index, test->last) ||
-        has_kind(review, test->index, last, &task_compensate) ||
-        has_kind(review, human->index, test->index, &task_compensate))
+        review_has_kind(review, test->index, last, &task_compensate) ||
+        review_has_kind(review, human->index, test->index, &task_compensate))
         return PAWL_OK;
     return uncompensated_warn(review, human, step, test->name, "rejection",
                               "call pawl.compensate there");
@@ -187,15 +173,34 @@ enum pawl_error exits_check(const struct review *review, const struct task *huma
     if (!human->timeout.is_given)
         return PAWL_OK;
 
-    const struct task *handler = deadline_handler(review, human);
-    const struct task *loop = working_loop(review, human), *step = stored_step(review, 1, human);
+    const struct task *handler = review_deadline_handler(review, human);
+    const struct task *loop = working_loop(review, human);
     const struct bytes node = node_key(human->source, "timeout");
     if (handler != NULL)
         return deadline_check(review, human, handler);
     if (loop != NULL)
         return all_items_warn(review, human, loop, node, "deadline");
-    if (step == NULL || review->compile->definition->compensates_on_fault)
+    return uncaught_deadline_check(review, human);
+}
+
+enum pawl_error event_deadline_check(const struct review *review, const struct task *listen)
+{
+    /* The deadline of a block always has a branch, and is no timeout. */
+    if (review_block(review, listen).size > 0)
         return PAWL_OK;
-    return uncompensated_warn(review, human, step, node, "deadline",
-                              "catch the timeout and call pawl.compensate");
+
+    const struct task *handler = review_deadline_handler(review, listen);
+    if (handler == NULL)
+        return uncaught_deadline_check(review, listen);
+
+    /* A listen that acts on its event, as on a cancellation, may well expect the deadline. */
+    const struct listen_spec *spec = listen->spec;
+    const bool only_waits = listen->owner == handler->index && listen->next == 0 &&
+                            listen->flow.kind == FLOW_CONTINUE && listen->export_as == NULL &&
+                            spec->each.round == NULL && !listen->gathers;
+
+    /* The log has no read for a test of the whole result, such as `length == 0`. */
+    const struct task *next = review->compile->tasks[handler->next];
+    const bool is_tested = next->condition != NULL || next->kind == &task_switch;
+    return only_waits && !is_tested ? deadline_check(review, listen, handler) : PAWL_OK;
 }

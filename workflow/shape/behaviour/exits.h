@@ -5,5 +5,8 @@
 #include "workflow/shape/behaviour/review.h"
 
 MUST_USE enum pawl_error exits_check(const struct review *review, const struct task *human);
+/* Checks what follows the timeout of a `listen`. */
+MUST_USE enum pawl_error event_deadline_check(const struct review *review,
+                                              const struct task *listen);
 
 #endif

@@ -23,6 +23,8 @@ struct review {
     struct compile *compile;
     struct data_flow *flow;
     const struct logged_read *reads;
+    bool has_blocks;      /* the designer has written the definition */
+    struct bytes *blocks; /* then, by task, its metadata.designer */
 };
 
 /* Notes a pedantic warning, whose code is its reason. */
@@ -52,5 +54,23 @@ bool task_is_mail(const struct task *task);
 bool read_is_node(const struct logged_read *read, const struct node *node);
 /* Returns the template of a call's argument, or NULL if it has no expression. */
 const struct template *task_argument(const struct task *task, const char *name);
+/* Returns the innermost `try` or tolerant loop that takes the task's timeout, or NULL. */
+const struct task *review_deadline_handler(const struct review *review, const struct task *timed);
+bool review_has_kind(const struct review *review, uint32_t first, uint32_t last,
+                     const struct task_kind *kind);
+/* Returns the innermost task with which `task` starts. */
+const struct task *review_first_leaf(const struct review *review, const struct task *task);
+
+/* Sets `has_blocks` and `blocks`. */
+void review_blocks_find(struct review *review);
+/* Returns metadata.designer of the innermost block around the task, or no bytes. */
+struct bytes review_block(const struct review *review, const struct task *task);
+/* Returns whether the task is the `try` around the blocks that "Send back" repeats. */
+bool task_is_round(const struct review *review, const struct task *task);
+/* Returns whether the task is a block, or holds a round of blocks. */
+bool task_is_block(const struct review *review, const struct task *task);
+
+/* Returns whether the step changes a system, and doing so twice would matter. A mail does not. */
+bool review_is_write(const struct review *review, const struct task *task);
 
 #endif

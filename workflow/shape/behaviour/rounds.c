@@ -1,0 +1,82 @@
+#include "workflow/shape/behaviour/rounds.h"
+
+#include "proto/reasons/reasons.h"
+#include "workflow/shape/behaviour/decisions.h"
+#include "workflow/tasks/kinds.h"
+#include "workflow/tasks/specs.h"
+
+/* Returns the last task of the round, or 0 if the jump is a poll or another deliberate loop. */
+static uint32_t round_end(const struct review *review, const struct task *target,
+                          const struct task *jump)
+{
+    if (task_is_round(review, target))
+        return target->last;
+
+    for (uint32_t i = jump->index; i-- > target->index;) {
+        const struct task *human = review->compile->tasks[i];
+        if (!human->is_human)
+            continue;
+
+        const struct bytes field = decision_field(human);
+        for (const struct logged_read *read = review->reads;
+             read != NULL && shapes_charge(review->flow->shapes, 1); read = read->next)
+            if (read->task == jump && read_tests_answer(review, read, human, field))
+                return i;
+    }
+    return 0;
+}
+
+static bool must_not_repeat(const struct review *review, const struct task *task)
+{
+    const struct bytes block = review_block(review, task);
+    if (value_map_is_true(block, BYTES_LITERAL("mayRepeat")))
+        return false;
+
+    return review_is_write(review, task) || (block.size > 0 && task_is_mail(task));
+}
+
+static enum pawl_error round_check(const struct review *review, const struct task *target,
+                                   const struct task *jump)
+{
+    struct compile *compile = review->compile;
+    const uint32_t last = round_end(review, target, jump);
+    const bool compensates = task_is_round(review, target) ||
+                             review_has_kind(review, target->index, jump->last, &task_compensate);
+
+    for (uint32_t i = target->index; i <= last && shapes_charge(review->flow->shapes, 16); i++) {
+        const struct task *task = compile->tasks[i];
+        if (task->is_commit && compensates)
+            TRY(REVIEW_WARN(review, task->name,
+                            FINDING(compile, COMMIT_IN_ROUND, named_text("task", task->name),
+                                    named_text("target", target->name)),
+                            "'%.*s' makes steps final that run again when the work is sent back "
+                            "to '%.*s'; commit after the decision",
+                            TEXT_OF(task->name), TEXT_OF(target->name)));
+
+        /* An `if` can limit a step to the first round. */
+        const bool is_compensated = compensates && task->compensation != NULL;
+        if (task->condition != NULL)
+            i = task->last;
+        else if (task->call_type.size > 0 && !is_compensated && must_not_repeat(review, task))
+            TRY(REVIEW_WARN(review, task->name,
+                            FINDING(compile, WRITE_IN_ROUND, named_text("task", task->name),
+                                    named_text("target", target->name)),
+                            "'%.*s' takes effect again when the work is sent back to '%.*s'; "
+                            "compensate it first, or move it after the decision",
+                            TEXT_OF(task->name), TEXT_OF(target->name)));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error rounds_check(const struct review *review, const struct task *jump)
+{
+    /* The longest round contains the others. */
+    uint32_t target = jump->index;
+    struct way_on way;
+    for (uint32_t i = 0; task_way(jump, i, &way); i++)
+        if (way.flow->kind == FLOW_TASK && way.flow->task < target)
+            target = way.flow->task;
+
+    return target < jump->index ? round_check(review, review->compile->tasks[target], jump)
+                                : PAWL_OK;
+}
