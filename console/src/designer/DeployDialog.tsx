@@ -33,6 +33,8 @@ interface DeployProps {
   file: string;
   basedOn?: string;
   problems: Problem[];
+  /** Why the linter does not allow a deployment yet. */
+  obstacle?: string;
   onDeployed: (basedOn: string) => void;
   onClose: () => void;
 }
@@ -94,6 +96,7 @@ export function DeployDialog({
   file,
   basedOn,
   problems,
+  obstacle,
   onDeployed,
   onClose,
 }: DeployProps) {
@@ -151,7 +154,7 @@ export function DeployDialog({
         type="submit"
         variant="primary"
         busy={deploy.isPending}
-        disabledReason={isLoading ? 'Loading the versions.' : problem}
+        disabledReason={isLoading ? 'Loading the versions.' : (problem ?? obstacle)}
       >
         Deploy {version}
       </Button>

@@ -14,6 +14,7 @@ import { hasMixedLineEnds } from './edit/encoding';
 import { styleOf } from './edit/render';
 import type { Editor, Snapshot } from './editor';
 import { pickFile } from './pickFile';
+import { obstacleOf } from './obstacle';
 import type { Lint } from './useLint';
 
 interface ToolbarProps {
@@ -144,6 +145,7 @@ export function Toolbar({
           file={draft.file}
           basedOn={draft.basedOn}
           problems={lint.problems}
+          obstacle={obstacleOf(lint)}
           onDeployed={onDeployed}
           onClose={() => setDialog(undefined)}
         />

@@ -163,6 +163,8 @@ const SENTENCES: Partial<Record<string, (values: Values) => string | false | und
   'no-timeout': ({ task, waitsFor }) =>
     `'${task}' has no deadline: if no ${AWAITED[waitsFor] ?? 'event arrives'}, it waits forever`,
   'not-in-concurrent-loop': ({ construct }) => NOT_IN_LOOP[construct],
+  'possibly-missing': ({ field }) =>
+    `'${field}' may be missing here; give it a value in every run, or check that it is not empty`,
   'replaced-data': ({ field, task, replacedBy, suggestion }) => {
     const remedy = suggestion
       ? `pick '${suggestion}'`

@@ -1,13 +1,11 @@
 // The problems that only the designer can know.
-import { compensationOf } from '../diagram/describe';
-import { buildGraph, lineage, stringAt, valueAt, type Graph, type Task } from '../diagram/graph';
+import { buildGraph, stringAt, valueAt, type Graph, type Task } from '../diagram/graph';
 import { pathWords } from '../diagram/words';
 import { formOf } from '../forms/schema';
 import { isObject } from '../lib/json';
 import { isOrdering } from './data/conditions';
 import { conditionsOf, declarationOf } from './data/declarations';
 import { parseMoment } from './data/moments';
-import { requiredOf } from './data/schemas';
 import { shownName, waitingOf } from './edit/waiting';
 import { placeholderOf, REQUEST } from './templates';
 
@@ -57,36 +55,16 @@ function* conditionRemarks(document: unknown, graph: Graph, task: Task): Generat
     if (!path || !schema) continue;
     if (ignoresCase && !['string', 'json'].includes(formOf(schema).kind))
       yield `${pathWords(field, task)} is no longer a text. Remove the comparison, and add it again.`;
-    const isOptional =
-      path.at(-2) === 'properties' &&
-      !requiredOf(valueAt(document, path.slice(0, -2))).includes(path.at(-1));
-    const isGuarded = clauses.some(
-      (other) => other.field === field && other.comparison !== comparison,
-    );
-    if (isOptional && !isGuarded && !isTime && ['is less than', 'is at most'].includes(comparison))
-      yield `${pathWords(field, task)} may be missing, which counts as less than any value. Make it required, or also check that it is not empty.`;
   }
 }
 
-function* exitRemarks(document: unknown, tasks: Task[], task: Task): Generator<string> {
+function* exitRemarks(task: Task): Generator<string> {
   const waiting = waitingOf(task);
   if (waiting?.task !== task) return;
-  const { outer, deadline, overdue, rejected } = waiting;
+  const { rejected } = waiting;
   const next = rejected?.list.tasks[rejected.index + 1];
   if (next && (rejected?.body.then === next.name || (next.kind === 'compensate' && !next.body.if)))
     yield `"${shownName(next)}" runs after an approval too. If it is only for a rejection, move it into "${rejected?.name}".`;
-
-  // The linter checks the deadlines of human tasks, but not those of events.
-  if (task.kind !== 'listen') return;
-  if (deadline && !overdue)
-    yield 'The run continues without an answer. Choose what happens when the deadline passes.';
-  const done = tasks.slice(0, tasks.indexOf(task)).find(compensationOf);
-  if (!done) return;
-  const isHandled =
-    lineage(outer.list.owner).some(({ kind }) => kind === 'try') ||
-    valueAt(document, ['document', 'metadata', 'pawl', 'onFault']) === 'compensate';
-  if (task.body.timeout && !deadline && !isHandled)
-    yield `At the deadline, the run fails without undoing "${done.name}". Choose what happens when the deadline passes.`;
 }
 
 /** Returns the least length of a period that the forms write, or NaN. */
@@ -136,7 +114,7 @@ export function review(document: unknown): Remark[] {
   const ofTask = (task: Task) => [
     ...textRemarks(task.body),
     ...conditionRemarks(document, graph, task),
-    ...exitRemarks(document, tasks, task),
+    ...exitRemarks(task),
     ...reminderRemarks(task),
     ...(needsOutcome && endsWithoutOutcome(task)
       ? ['The run can end here without an outcome for the requester. Add an Outcome.']

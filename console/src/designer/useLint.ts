@@ -25,6 +25,7 @@ export interface Problem extends Mark, Range {
   detail: string;
   task?: string;
   reason?: string;
+  values?: Record<string, unknown>;
 }
 
 export interface Lint {
@@ -58,6 +59,7 @@ async function lint(source: Source, signal: AbortSignal) {
       detail,
       place,
       reason: finding.reason,
+      values: finding.values,
       ...range,
       task: task?.pointer,
     };

@@ -2,20 +2,14 @@
 import { mistakesOf } from '../model/check';
 import { blockAt } from '../model/read';
 import type { Lint, Problem } from '../useLint';
+import { adviceFor, FORBIDDEN } from './advice';
 import type { Design } from './context';
 
 const START = 'Start';
 
-/** These findings advise a change of the YAML, for which the inspector has a control. */
-const ADVICE: Partial<Record<string, string>> = {
-  'accumulating-compensations':
-    'A run can keep 1,024 undos. If the list can be longer, make the items of its loop final.',
-  'no-timeout': 'It may wait forever. Add a deadline.',
-};
-
 export const designProblems = ({ process, places }: Design): Problem[] =>
-  mistakesOf(process).map(({ block, message, isWarning }) => ({
-    severity: isWarning ? 'warning' : 'error',
+  mistakesOf(process).map(({ block, message }) => ({
+    severity: 'error',
     message,
     detail: message,
     place: places.get(block ?? '')?.block.title ?? START,
@@ -27,19 +21,36 @@ export const designProblems = ({ process, places }: Design): Problem[] =>
 export const hasErrors = (problems: Problem[]) =>
   problems.some(({ severity }) => severity === 'error');
 
+/** Of the tasks that the designer writes, `unreachable-block` reports those that matter. */
+const isAboutWrapper = ({ reason, values }: Problem) =>
+  reason === 'blocked-task' && /-(block|stage|exit|won\d+)$/.test(String(values?.task));
+
+function atItsBlock(problem: Problem, design: Design): Problem {
+  const { places } = design;
+  const titleOf = (id?: string) => places.get(id ?? '')?.block.title;
+  const named = problem.message.replace(/'(\w+)(-\w+)?'/g, (quoted, id: string) =>
+    places.has(id) ? `"${titleOf(id)}"` : quoted,
+  );
+  const { block, message = named } = {
+    block: blockAt(problem.task ?? '', places),
+    ...adviceFor(problem, design),
+  };
+
+  const isCustom = places.get(block ?? '')?.block.custom !== undefined;
+  const severity = FORBIDDEN.has(problem.reason ?? '') && !isCustom ? 'error' : problem.severity;
+  return { ...problem, severity, task: block, message, place: titleOf(block) ?? START };
+}
+
 /** In the result, the `task` of a problem is the ID of its block. */
-export function withOwn(lint: Lint, own: Problem[], { places }: Design): Lint {
+export function withOwn(lint: Lint, own: Problem[], design: Design): Lint {
   // What the linter says about an incomplete process only repeats its errors, in terms of YAML.
   if (hasErrors(own)) return { ...lint, problems: own, isCurrent: true };
 
-  const titleOf = (id?: string) => places.get(id ?? '')?.block.title;
-  const problems = lint.problems.map((problem) => {
-    const task = blockAt(problem.task ?? '', places);
-    const named = problem.message.replace(/'(\w+)(-\w+)?'/g, (quoted, id: string) =>
-      places.has(id) ? `"${titleOf(id)}"` : quoted,
-    );
-    const message = ADVICE[problem.reason ?? ''] ?? named;
-    return { ...problem, task, message, place: titleOf(task) ?? START };
-  });
-  return { ...lint, problems: [...own, ...problems] };
+  const problems = lint.problems
+    .filter((problem) => !isAboutWrapper(problem))
+    .map((problem) => atItsBlock(problem, design));
+
+  // A table is part of every task that computes it, and a step can be in several rounds.
+  const distinct = new Map(problems.map((each) => [`${each.task} ${each.message}`, each]));
+  return { ...lint, problems: [...distinct.values()] };
 }

@@ -1,13 +1,11 @@
-// The mistakes that show only in the tree: an incomplete block, or a record that would be wrong.
-// What a definition does is the linter's business.
-import { deadlineWarnings } from './deadlines';
+// The mistakes in the designer's forms: a missing setting, or a field of the wrong type or scope,
+// or one that may be empty where a value is needed. What a process does is the linter's business.
 import { FormulaError, formulaJq, inputsOf } from './formula';
 import {
   DONE,
   isAsked,
   isComputed,
   isNumeric,
-  isRead,
   REQUEST,
   type Action,
   type Block,
@@ -19,28 +17,23 @@ import {
   type Template,
   type Time,
 } from './process';
-import { computedInOrder, dependentsOf, isRequired } from './record';
-import { stageOf } from './stages';
+import { computedInOrder, isRequired } from './record';
 import {
-  allBlocks,
   endingsOf,
   fieldAt,
   hasAnswer,
-  ownBlocks,
   placesOf,
   recordsOf,
   writtenBy,
   type Place,
   type Records,
 } from './tree';
-import { cellOf, covers, literalOf, onlyRef, refsIn } from './values';
+import { cellOf, literalOf, onlyRef, refsIn } from './values';
 
 export interface Mistake {
   /** Undefined for the request's fields and settings. */
   block?: string;
   message: string;
-  /** The process can be deployed with it. */
-  isWarning?: boolean;
 }
 
 type Report = (message: string) => void;
@@ -49,19 +42,15 @@ type Report = (message: string) => void;
 type Filled = ReadonlySet<Ref>;
 
 interface Checker {
-  process: Process;
   records: Records;
   places: Map<string, Place>;
   mistakes: Mistake[];
-  /** By block, the fields that it reads. */
-  reads: Map<string, Set<Ref>>;
 }
 
 /** A block while it is checked. */
 interface At extends Pick<Place, 'records'> {
   checker: Checker;
   report: Report;
-  reads: Set<Ref>;
 }
 
 const isBlank = (text: string) => text.trim() === '';
@@ -77,12 +66,7 @@ function checkTable(field: Field, fields: Field[], report: Report): void {
   const parsed = rows.map(({ cells }) => columns.map((each, at) => cellOf(each, cells[at] ?? '')));
   parsed.forEach((cells, index) => {
     const wrong = columns[cells.indexOf(undefined)];
-    if (wrong) return report(`In row ${index + 1}, the cell for ${wrong.label} cannot be read.`);
-    const earlier = parsed
-      .slice(0, index)
-      .findIndex((row) => row.every((cell, at) => cell && cells[at] && covers(cell, cells[at])));
-    if (earlier >= 0)
-      report(`Row ${index + 1} never applies, because row ${earlier + 1} covers it.`);
+    if (wrong) report(`In row ${index + 1}, the cell for ${wrong.label} cannot be read.`);
   });
   [...rows.map(({ value }) => value), otherwise].forEach((value, index) => {
     if (isBlank(value) || literalOf(field, value) === undefined)
@@ -143,7 +127,6 @@ const isInReach = (ref: Ref, { records }: At) => records.includes(ref.slice(0, r
 
 function reach(ref: Ref, at: At): Field | undefined {
   const field = fieldAt(at.checker.records, ref);
-  at.reads.add(ref);
   if (!field) at.report('It uses a field or an answer that was removed.');
   else if (!isInReach(ref, at))
     at.report(`${field.label} belongs to an item, so it can be used only inside that loop.`);
@@ -235,7 +218,7 @@ function checkAction(action: Action, filled: Filled, at: At): void {
 }
 
 function checkSettings(block: Block, filled: Filled, at: At): void {
-  const { process, records, places } = at.checker;
+  const { records, places } = at.checker;
   const record = at.records.at(-1) ?? REQUEST;
   for (const key of writtenBy(block)) {
     const field = fieldAt(records, `${record}.${key}`);
@@ -249,9 +232,6 @@ function checkSettings(block: Block, filled: Filled, at: At): void {
   if (block.kind === 'ask') {
     if (!block.requester && block.groups.length + block.users.length === 0)
       at.report('Choose who gets this task.');
-    if (block.requester && process.schedule) at.report('A scheduled run has no requester.');
-    if (block.requester && block.except.includes('requester'))
-      at.report('The task is for the requester, who may not answer it.');
     if (block.except.some((id) => id !== 'requester' && !places.has(id)))
       at.report('It excludes the person from a block that was removed.');
     checkNames([...block.groups, ...block.users], filled, at);
@@ -266,10 +246,7 @@ function checkSettings(block: Block, filled: Filled, at: At): void {
   } else if (block.kind === 'set') {
     for (const value of Object.values(block.values)) checkTemplate(value, filled, at, false);
   } else if (block.kind === 'each') {
-    const inner = allBlocks([block]).flatMap(({ branches }) => branches);
     if (fieldAt(records, `${record}.${block.list}`)) need(`${record}.${block.list}`, filled, at);
-    if ((block.atATime ?? 1) > 1 && inner.some(({ on }) => on === 'signal'))
-      at.report('Items that wait for an event must run one at a time.');
   }
 
   const labels = endingsOf(block).map(({ label }) => label);
@@ -287,54 +264,9 @@ function checkExit({ exit }: Branch, targets: Block[], filled: Filled, at: At): 
   }
   if (!targets.some(({ id }) => id === exit.to))
     at.report('It can send back only to an earlier block of the same request or item.');
-  if (exit.correct && at.checker.process.schedule)
-    at.report('A scheduled run has no requester who could correct it.');
   const fields = exit.correct?.map((key) => reach(`${at.records.at(-1)}.${key}`, at)) ?? [];
   if (fields.some((field) => field && isComputed(field)))
     at.report('The requester cannot correct a computed field.');
-}
-
-/** Timing must not change the record, so no branch may touch what another one writes. */
-function checkSiblings(lists: Block[][], at: At): void {
-  if (lists.length < 2) return;
-
-  const record = at.records.at(-1) ?? REQUEST;
-  const fields = at.checker.records.get(record) ?? [];
-  const uses = lists.map((list) => {
-    const own = ownBlocks(list);
-    const corrected = own.flatMap(({ branches }) =>
-      branches.flatMap(({ exit }) =>
-        exit?.kind === 'back' && own.some(({ id }) => id === exit.to) ? (exit.correct ?? []) : [],
-      ),
-    );
-    const written = [...own.flatMap(writtenBy), ...corrected];
-    const answers = fields.filter(({ key }) => own.some(({ id }) => key.startsWith(`${id}.`)));
-    const changed = [...dependentsOf(fields, written), ...answers].map(({ key }) => key);
-    const reads = allBlocks(list).flatMap(({ id }) => [...(at.checker.reads.get(id) ?? [])]);
-    return { written, changed: [...written, ...changed], reads };
-  });
-  for (const { key, label } of fields) {
-    const conflicts = uses.some((one) =>
-      uses.some(
-        (other) =>
-          other !== one &&
-          one.changed.includes(key) &&
-          (other.written.includes(key) || other.reads.includes(`${record}.${key}`)),
-      ),
-    );
-    if (conflicts) at.report(`One branch changes ${label} while another one uses it.`);
-  }
-}
-
-function checkStage(stage: Block[], { mistakes }: Checker): void {
-  for (const block of allBlocks(stage)) {
-    const report = (message: string) => mistakes.push({ block: block.id, message });
-    if (block.kind === 'each' && block.final)
-      report('Its items cannot be final, because the request can be sent back to before them.');
-    if (block.kind !== 'step' || block.undo || block.mayRepeat) continue;
-    if (!isRead(block.action))
-      report('It runs again after "Send back". Give it an undo, or allow it to repeat.');
-  }
 }
 
 const common = (paths: Filled[]): Filled | undefined =>
@@ -348,8 +280,7 @@ function checkBlock(block: Block, before: Filled, checker: Checker): Filled | un
   const place = checker.places.get(block.id) as Place;
   const record = place.records.at(-1) ?? REQUEST;
   const report = (message: string) => void checker.mistakes.push({ block: block.id, message });
-  const at: At = { checker, records: place.records, report, reads: new Set() };
-  checker.reads.set(block.id, at.reads);
+  const at: At = { checker, records: place.records, report };
 
   const answered = hasAnswer(block) ? [`${block.id}.answer`] : [];
   const storing = (keys: string[], more: string[] = []) => {
@@ -376,16 +307,9 @@ function checkBlock(block: Block, before: Filled, checker: Checker): Filled | un
       report('Its reminder does nothing.');
 
     const end = checkList(branch.blocks, filled, checker);
-    if (!end && branch.exit) report(`The exit of "${branch.label}" is never reached.`);
     checkExit(branch, place.targets, end ?? filled, at);
     return { on: branch.on, filled: branch.exit ? undefined : end };
   });
-
-  const concurrent = block.branches.filter(({ on }) => on === 'body' || on === 'reminder');
-  checkSiblings(
-    concurrent.map(({ blocks }) => blocks),
-    at,
-  );
 
   if (block.kind === 'each') return new Set([...before, `${record}.${block.list}.outcome`]);
   const paths = ends.flatMap(({ on, filled }) => (on !== 'reminder' && filled ? [filled] : []));
@@ -399,46 +323,21 @@ function checkBlock(block: Block, before: Filled, checker: Checker): Filled | un
 }
 
 function checkList(blocks: Block[], before: Filled, checker: Checker): Filled | undefined {
-  const exits = ownBlocks(blocks).flatMap(({ branches }) => branches.map(({ exit }) => exit));
-  const targets = new Set(exits.map((exit) => exit?.kind === 'back' && exit.to));
+  // The linter reports a block that no path reaches.
   let filled: Filled | undefined = before;
-  for (const [index, block] of blocks.entries()) {
-    if (!filled) {
-      const message = 'It never runs, because every path before it ends or goes back.';
-      checker.mistakes.push({ block: block.id, message });
-      return undefined;
-    }
-    if (targets.has(block.id)) checkStage(stageOf(blocks.slice(index)), checker);
-    filled = checkBlock(block, filled, checker);
-  }
+  for (const block of blocks) filled &&= checkBlock(block, filled, checker);
   return filled;
-}
-
-/** Every answer is stored and tested, so the linter cannot see that two have the same effect. */
-function ignoredAnswers({ places, reads }: Checker, read: Set<Ref>): Mistake[] {
-  const isUsed = (ref: Ref) => read.has(ref) || [...reads.values()].some((each) => each.has(ref));
-  return [...places.values()].flatMap(({ block, records }) => {
-    const [one, other] = endingsOf(block).filter(
-      ({ blocks, exit }) => blocks.length === 0 && !exit,
-    );
-    if (one?.on !== 'answer' || !other || isUsed(`${records.at(-1)}.${block.id}.answer`)) return [];
-    const message = `The same happens after "${other.label}" as after "${one.label}". Choose under "Then" how one of them ends.`;
-    return { block: block.id, message, isWarning: true };
-  });
 }
 
 export function mistakesOf(process: Process): Mistake[] {
   const { fields, request } = process;
   const records = recordsOf(process);
   const mistakes: Mistake[] = [];
-  const checker = { process, records, places: placesOf(process), mistakes, reads: new Map() };
+  const checker = { records, places: placesOf(process), mistakes };
   const report = (message: string) => void mistakes.push({ message });
-  const at: At = { checker, records: [REQUEST], report, reads: new Set() };
+  const at: At = { checker, records: [REQUEST], report };
   checkFields(fields, process.zone, report);
 
-  const needed = fields.find((field) => isAsked(field) && isRequired(field));
-  if (process.schedule && needed)
-    report(`A scheduled run has no start form, so ${needed.label} must be filled in later.`);
   for (const ref of refsIn(request?.title ?? ''))
     if (!fields.some((field) => ref === `${REQUEST}.${field.key}` && isAsked(field)))
       report('The title of a request can use only the fields of the start form.');
@@ -447,10 +346,6 @@ export function mistakesOf(process: Process): Mistake[] {
   checkTemplate(request?.title ?? '', start, at);
   const end = checkList(process.blocks, start, checker);
   if (end) checkTemplate(process.outcome, end, at);
-  mistakes.push(...ignoredAnswers(checker, at.reads));
-  for (const [block, place] of checker.places)
-    for (const message of deadlineWarnings(place, checker.places, process.blocks))
-      mistakes.push({ block, message, isWarning: true });
 
   return [...new Map(mistakes.map((each) => [`${each.block} ${each.message}`, each])).values()];
 }

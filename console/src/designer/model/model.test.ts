@@ -5,31 +5,25 @@ import {
   after,
   answer,
   back,
-  body,
   choice,
   each,
   EMAIL,
   field,
-  finish,
   first,
   gives,
-  group,
   later,
   lookup,
   mail,
-  otherwise,
-  parallel,
   person,
   processOf,
   refused,
   request,
   service,
-  signal,
   stop,
   update,
   when,
 } from './models/kit';
-import type { Action, Block, Exit, Field } from './process';
+import type { Action, Block, Field } from './process';
 import { definitionOf, findingsOf, verdictsOf } from './proof/engine';
 import { read } from './read';
 import { render } from './text';
@@ -69,20 +63,8 @@ test.each<[string, Block[]]>([
   ['only inside that loop', [each('e', 'lines', service('s')), mail('m', '{e.item}')]],
   ['not part of its request or item', [each('e', 'lines', setting('s'))]],
   ['gross is computed', [update('u', { gross: '1' })]],
-  ['changes price while', [parallel('p', [setting('a')], [service('s')], [setting('b')])]],
-  ['changes gross while', [parallel('p', [setting('a')], [mail('m', '{request.gross}')])]],
-  ['runs again after "Send back"', [service('s'), approval('a', 's')]],
   ['only to an earlier block', [approval('a', 'b'), approval('b')]],
   ['only to an earlier block', [approval('a'), each('e', 'lines', approval('b', 'a'))]],
-  [
-    'cannot be final',
-    [{ ...each('e', 'lines', approval('i')), final: true } as Block, approval('a', 'e')],
-  ],
-  [
-    'must run one at a time',
-    [{ ...each('e', 'lines', first('w', signal('x', {}), after('1 days'))), atATime: 2 } as Block],
-  ],
-  ['never runs', [choice('c', when('price > 5', stop('A')), otherwise(finish('B'))), service('s')]],
   ['Two answers or exits', [person('a', {}, answer('Yes'), answer('Yes', stop('No')))]],
   [
     'would discard the results',
@@ -93,10 +75,9 @@ test.each<[string, Block[]]>([
   expect(messages).toEqual([expect.stringContaining(message)]);
 });
 
-test('a scheduled process has no start form, and excludes no requester', () => {
+test('a scheduled process excludes no requester', () => {
   const schedule = { every: 'day', at: '08:00', day: 1 } as const;
   const blocks = [person('a', { except: ['requester'] })];
-  expect(mistakesOf({ ...designOf(...blocks), schedule })[0]?.message).toContain('no start form');
   const definition = definitionOf({ ...processOf([], blocks, 'Done'), schedule });
   expect(render(definition)).not.toContain('startedBy');
   expect(findingsOf([definition])).toEqual([]);
@@ -106,45 +87,6 @@ test('the linter finds a case that an earlier one covers', () => {
   const cases = [when('price > 1000', approval('a')), when('price > 10000', approval('b'))];
   const findings = findingsOf([definitionOf(designOf(choice('c', ...cases)))]);
   expect(findings).toMatchObject([{ reason: 'covered-case' }]);
-});
-
-test('answers with the same effect get a warning, unless a later block reads the answer', () => {
-  const ignored = person('a', {}, answer('Yes'), answer('No'));
-  const late = person('a', {}, answer('Yes'), answer('No', stop('No')), after('1 days'));
-  for (const block of [ignored, late]) {
-    expect(mistakesOf(designOf(block, service('pay')))).toMatchObject([
-      { block: 'a', isWarning: true },
-    ]);
-    const paying = choice('c', when('a.answer = Yes', service('pay')));
-    expect(mistakesOf(designOf(block, paying))).toEqual([]);
-  }
-});
-
-const UNDO = { undo: request('refund') };
-const AGAIN = service('again');
-const overdue = (...content: (Block | Exit)[]) => after('1 hours', ...content);
-const payment = (...content: (Block | Exit)[]) => service('pay', UNDO, overdue(...content));
-
-test.each<[string, Block[]]>([
-  ['in its branch', [payment(AGAIN, finish('Paid'))]],
-  ['after it', [payment(), AGAIN]],
-  ['after the choice around it', [choice('c', when('price > 5', payment())), AGAIN]],
-  ['before a person checks', [payment(AGAIN, approval('a'))]],
-  ['after a group', [group('g', body(service('pay')), overdue(AGAIN))]],
-])('a deadline warns of a second payment %s', (_, blocks) => {
-  const mistakes = mistakesOf(designOf(...blocks));
-  expect(mistakes).toMatchObject([{ isWarning: true }]);
-  expect(mistakes[0]?.message).toContain('"again" runs although "pay" may have taken effect');
-});
-
-test.each<[string, Block[]]>([
-  ['it stops', [payment(mail('m', 'Sorry'), stop('Late')), AGAIN]],
-  ['its case ends', [choice('c', when('price > 5', payment(), finish('Over'))), AGAIN]],
-  ['a person checks first', [payment(approval('a'), AGAIN)]],
-  ['its step only reads', [lookup('l', [], overdue()), AGAIN]],
-  ['its group is undone', [group('g', body(service('pay', UNDO)), overdue(AGAIN))]],
-])('a deadline gets no warning if %s', (_, blocks) => {
-  expect(mistakesOf(designOf(...blocks))).toEqual([]);
 });
 
 test('rows of a database may have nulls, decimals as text and other spellings', () => {

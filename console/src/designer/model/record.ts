@@ -97,7 +97,7 @@ export function computedInOrder(fields: Field[]): Field[] {
 }
 
 /** Returns the computed fields that change with these. */
-export function dependentsOf(fields: Field[], written: string[]): Field[] {
+function dependentsOf(fields: Field[], written: string[]): Field[] {
   const changed = new Set(written);
   return computedInOrder(fields).filter(
     (field) => inputsOf(field, fields).some((key) => changed.has(key)) && changed.add(field.key),

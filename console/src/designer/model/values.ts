@@ -134,24 +134,6 @@ export function cellOf(field: Field, typed: string): Cell | undefined {
   return { bounds: signs.map((sign, at) => ({ is: sign, value: values[at] ?? 0 })) };
 }
 
-/** Reports whether `outer` matches every value that `inner` does. */
-export function covers(outer: Cell, inner: Cell): boolean {
-  if ('oneOf' in outer) {
-    const texts = outer.oneOf.map((value) => String(value).toLowerCase());
-    return 'oneOf' in inner && inner.oneOf.every((v) => texts.includes(String(v).toLowerCase()));
-  }
-  const implies = (known: Bound, { is, value }: Bound) =>
-    known.is[0] === is[0] &&
-    (known.value === value
-      ? is.length >= known.is.length
-      : known.value > value === is.startsWith('>'));
-  return outer.bounds.every((bound) =>
-    'oneOf' in inner
-      ? inner.oneOf.every((value) => implies({ is: `${bound.is[0]}=` as '<=', value }, bound))
-      : inner.bounds.some((known) => implies(known, bound)),
-  );
-}
-
 function cellJq(field: Field, typed: string): string[] {
   const cell = cellOf(field, typed);
   if (!cell) return ['false'];

@@ -80,7 +80,13 @@ test.each(Object.entries(FAULTS))('the planted fault is caught: %s', (_, [patter
 
 test('lint finds nothing wrong with what the compiler writes', () => {
   // These warnings are true of some random trees.
-  const earned = ['accumulating-compensations', 'late-reminder'];
+  const earned = [
+    'accumulating-compensations',
+    'deadline-without-exit',
+    'equivalent-answers',
+    'late-reminder',
+    'write-after-deadline',
+  ];
   const findings = findingsOf(cases.map(({ definition }) => definition));
   const others = findings.filter(({ reason }) => !earned.includes(reason));
   expect(others.map(({ trial, text }) => `tree ${trial}: ${text}`).slice(0, 8)).toEqual([]);

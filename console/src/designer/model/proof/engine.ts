@@ -22,6 +22,15 @@ export interface Verdict {
   path: string[];
 }
 
+interface Finding {
+  severity: string;
+  reason: string;
+  values?: Record<string, unknown>;
+  text: string;
+  line: number;
+  column: number;
+}
+
 export const definitionOf = (process: Process, name = 'process') =>
   write(process, { document: { dsl: '1.0.3', namespace: 'default', name, version: '1.0.0' } });
 
@@ -46,7 +55,7 @@ function run<T>(words: string[], trials: Trial[]): (T & { trial: number })[] {
 export const verdictsOf = (trials: Trial[]) => run<Verdict>(['def', 'test'], trials);
 
 export const findingsOf = (definitions: unknown[]) =>
-  run<{ severity: string; reason: string; text: string }>(
+  run<Finding>(
     ['def', 'lint', '--pedantic'],
     definitions.map((definition) => ({ definition, scenarios: {} })),
   );

@@ -130,14 +130,10 @@ test.each<[Partial<Field>, string]>([
   [{ formula: 'result + 1' }, 'computed from itself'],
   [{ formula: 'price', currency: 'USD' }, 'mixes EUR and USD'],
   [{ formula: 'price * price' }, 'two amounts'],
-  ...[
-    ['> 1000', '> 10000', 'Row 2 never applies, because row 1 covers it'],
-    ['1 to 5', '2, 5', 'Row 2 never applies'],
-    ['1,000', '', 'In row 1, the cell for Unit price cannot be read'],
-  ].map(([first = '', second = '', message = '']): [Partial<Field>, string] => {
-    const rows = [first, second].map((cell) => ({ cells: [cell], value: '1' }));
-    return [{ table: { inputs: ['price'], rows, otherwise: '0' } }, message];
-  }),
+  [
+    { table: { inputs: ['price'], rows: [{ cells: ['1,000'], value: '1' }], otherwise: '0' } },
+    'In row 1, the cell for Unit price cannot be read',
+  ],
 ])('%j is a design error', (more, message) => {
   const [mistake, ...others] = mistakesOf(processOf(...INPUTS, result(more)));
   expect(mistake?.message).toContain(message);

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { mistakesOf } from '../check';
 import type { Block, Branch, Exit, Field, Process, Time } from '../process';
+import { definitionOf, findingsOf } from './engine';
 
 /** Returns a whole number below `limit`. */
 export type Dice = (limit: number) => number;
@@ -173,10 +174,16 @@ function randomProcess(dice: Dice, spine: string[]): Process {
   return { fields: fieldsOf(0), blocks, outcome: 'Done', zone: 'UTC' };
 }
 
+/** The design errors that the generator does not avoid. Any other one is a false alarm. */
+const UNAVOIDED = ['commit-in-round', 'not-in-concurrent-loop', 'unreachable-block'];
+
 /** Returns a process without design errors, in which an approval with every exit is nested so. */
 export function soundProcess(dice: Dice, containers: string[]): Process {
   for (;;) {
     const process = randomProcess(dice, [...containers, 'ask']);
-    if (mistakesOf(process).every(({ isWarning }) => isWarning)) return process;
+    if (mistakesOf(process).length > 0) continue;
+
+    const findings = findingsOf([definitionOf(process)]);
+    if (!findings.some(({ reason }) => UNAVOIDED.includes(reason))) return process;
   }
 }

@@ -1,0 +1,122 @@
+// The linter's findings in terms of blocks. The linter advises a change of the YAML, for which the
+// inspector has a control. Each sentence is built from the finding's reason and values.
+import type { Field } from '../model/process';
+import { blockAt } from '../model/read';
+import { fieldAt } from '../model/tree';
+import type { Problem } from '../useLint';
+import type { Design } from './context';
+
+/** The linter only warns of these, but no process of blocks can mean them. */
+export const FORBIDDEN = new Set([
+  'commit-in-round',
+  'covered-branch',
+  'excluded-starter',
+  'missing-scheduled-input',
+  'no-starter',
+  'racing-export',
+  'unreachable-block',
+  'write-in-round',
+]);
+
+/** What replaces the finding's sentence, and its block. An undefined block is the start. */
+interface Advice {
+  message?: string;
+  block?: string;
+}
+
+/** Each reason has only some of these; the reference of reasons lists them. */
+type Values = Record<
+  'answer' | 'blocker' | 'construct' | 'field' | 'next' | 'otherAnswer' | 'path' | 'step' | 'task',
+  string
+> & { position: number; earlierPosition: number; isExit: boolean };
+
+const SENTENCES: Partial<Record<string, string>> = {
+  'accumulating-compensations':
+    'A run can keep 1,024 undos. If the list can be longer, make the items of its loop final.',
+  'commit-in-round':
+    'Its items cannot be final, because the request can be sent back to before them.',
+  'deadline-without-exit':
+    'The same happens after its deadline as after an answer. Choose under "Then" how it ends.',
+  'excluded-starter': 'The task is for the requester, who may not answer it.',
+  'no-starter': 'A scheduled run has no requester who could answer or correct it.',
+  'no-timeout': 'It may wait forever. Add a deadline.',
+  'write-in-round': 'It runs again after "Send back". Give it an undo, or allow it to repeat.',
+};
+
+const withColumns = (fields: Field[]): Field[] =>
+  fields.flatMap((field) => [field, ...withColumns(field.columns ?? [])]);
+
+function coveredRow({ field, position, earlierPosition }: Values, { process }: Design): Advice {
+  const found = withColumns(process.fields).find(({ key, table }) => key === field && table);
+  if (!found) return {};
+
+  // The first branch of a table tests for missing inputs.
+  const [row, earlier] = [position - 1, earlierPosition - 1];
+  const message = `${found.label}: Row ${row} never applies, because row ${earlier} covers it.`;
+  return { block: undefined, message };
+}
+
+function racingField({ path }: Values, { records }: Design): Advice {
+  const ref = path.replace('$context.', '');
+  const field = fieldAt(records, ref) ?? fieldAt(records, `${ref}.answer`);
+  return { message: `One branch changes ${field?.label ?? path} while another one uses it.` };
+}
+
+function secondWrite({ task, step, next }: Values, { places }: Design): Advice {
+  const title = (id: string) => `"${places.get(id)?.block.title ?? id}"`;
+  const remedy = task === step ? 'Stop there instead' : `Give ${title(step)} an undo`;
+  return {
+    message:
+      `After its deadline, ${title(next)} runs although ${title(step)} may have taken effect. ` +
+      `${remedy}, or first let a person check in an approval at the deadline.`,
+  };
+}
+
+/** The finding is at the event, but the setting belongs to a loop around it. */
+function concurrentEvent(pointer: string, { places }: Design): Advice {
+  const has = (id: string) => {
+    const block = places.get(id)?.block;
+    return block?.kind === 'each' && (block.atATime ?? 1) > 1;
+  };
+  const block = blockAt(pointer, { has });
+  return block ? { block, message: 'Items that wait for an event must run one at a time.' } : {};
+}
+
+function neverReached({ isExit, blocker }: Values, { places }: Design): Advice {
+  if (!isExit) return { message: 'It never runs, because every path before it ends or goes back.' };
+
+  const slot = places.get(blocker.replace(/-(block|stage)$/, ''))?.slot;
+  const branch = slot && places.get(slot.block ?? '')?.block.branches[slot.branch];
+  const name = branch?.label ? `"${branch.label}"` : 'one of its branches';
+  return { message: `The exit of ${name} is never reached.` };
+}
+
+export function adviceFor(problem: Problem, design: Design): Advice {
+  const { reason = '', task = '' } = problem;
+  const values = problem.values as Values;
+  switch (reason) {
+    case 'covered-branch':
+      return coveredRow(values, design);
+    case 'equivalent-answers':
+      return {
+        message:
+          `The same happens after "${values.otherAnswer}" as after "${values.answer}". ` +
+          'Choose under "Then" how one of them ends.',
+      };
+    case 'missing-scheduled-input': {
+      const label = design.process.fields.find(({ key }) => key === values.field)?.label;
+      const name = label ?? values.field;
+      return { message: `A scheduled run has no start form, so ${name} must be filled in later.` };
+    }
+    case 'not-in-concurrent-loop':
+      return values.construct === 'listen' ? concurrentEvent(task, design) : {};
+    case 'racing-export':
+      return racingField(values, design);
+    case 'unreachable-block':
+      return neverReached(values, design);
+    case 'write-after-deadline':
+      return secondWrite(values, design);
+    default:
+      return { message: SENTENCES[reason] };
+  }
+}
