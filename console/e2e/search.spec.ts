@@ -56,3 +56,20 @@ do: [{ rest: { wait: P1D } }]
   expect(await count('status = paused')).toMatchObject({ count: 1 });
   expect(await count('status = waiting and region = south')).toMatchObject({ count: 30 });
 });
+
+test('a word has no result only once the requests have been searched too', async ({ page }) => {
+  const nothing = page.getByText('No workflow matches this query');
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(
+    (url) => url.searchParams.get('q')?.startsWith('@request') === true,
+    (route) => released.then(() => route.continue()),
+  );
+
+  await page.goto(`/n/unused/workflows?q=${encodeURIComponent('id = "desk"')}`);
+  await expect(page.getByText('0 workflows')).toBeVisible();
+  await expect(nothing).toBeHidden();
+
+  release();
+  await expect(nothing).toBeVisible();
+});

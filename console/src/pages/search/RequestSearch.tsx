@@ -15,15 +15,32 @@ function wordsOf(query: string): string | undefined {
 }
 
 /** A search by ID uses an index, and this one scans, so it comes second. */
-export function RequestSearch({ query, linkTo }: { query: string; linkTo: (query: string) => To }) {
+export function useRequestSearch(query: string, hasFoundNothing: boolean) {
   const namespace = useNamespace();
   const words = wordsOf(query);
   const wanted = `${RUN_ID.test(words ?? '') ? '@run' : '@request'} = ${literal(words ?? '')}`;
-  const { data } = useQuery({
+  const { data, isLoading } = useQuery({
     queryKey: ['api', 'request-search', namespace, wanted],
     queryFn: ({ signal }) => workflowPages(namespace, wanted)({ limit: 1 }, signal),
-    enabled: words !== undefined,
+    enabled: hasFoundNothing && words !== undefined,
   });
-  if (data?.rows.length) return <Navigate replace to={linkTo(wanted)} />;
-  return data?.next ? <Link to={linkTo(wanted)}>Search older requests for “{words}”</Link> : null;
+  if (!hasFoundNothing) return undefined;
+  return {
+    words,
+    wanted,
+    isLoading,
+    isFound: Boolean(data?.rows.length),
+    hasOlder: Boolean(data?.next),
+  };
+}
+
+interface RequestSearchProps {
+  search: NonNullable<ReturnType<typeof useRequestSearch>>;
+  linkTo: (query: string) => To;
+}
+
+export function RequestSearch({ search, linkTo }: RequestSearchProps) {
+  const { words, wanted, isFound, hasOlder } = search;
+  if (isFound) return <Navigate replace to={linkTo(wanted)} />;
+  return hasOlder ? <Link to={linkTo(wanted)}>Search older requests for “{words}”</Link> : null;
 }

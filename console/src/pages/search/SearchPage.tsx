@@ -7,7 +7,7 @@ import { refresh } from '../../api/queries';
 import { formatNumber, plural } from '../../lib/format';
 import { pageLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
-import { Badge, Button, Card, Empty, ErrorState, Notice, Page } from '../../ui';
+import { Badge, Button, Card, Empty, ErrorState, Loading, Notice, Page } from '../../ui';
 import { PagedTable, POLL_MS } from '../common';
 import { ColumnChoice, useChosenColumns } from '../lists/ColumnChoice';
 import { ExportButton } from '../lists/ExportButton';
@@ -19,7 +19,7 @@ import { literal, queryOf, type Vocabulary } from './completion';
 import { useCount } from './count';
 import { workflowPages } from './list';
 import { QueryInput } from './QueryInput';
-import { RequestSearch } from './RequestSearch';
+import { RequestSearch, useRequestSearch } from './RequestSearch';
 
 const PRESETS = {
   All: '',
@@ -89,6 +89,8 @@ export function SearchPage() {
   const columns = searchColumns(list.data ?? [], params.getAll('column'));
   const chosen = useChosenColumns(columns);
   const isInvalid = list.error instanceof ApiError && list.error.status === 400;
+  const requests = useRequestSearch(query, isInvalid || list.data?.length === 0);
+  const mayBeRequest = requests && (requests.isLoading || requests.isFound);
   const empty = query ? (
     <Empty icon="search" title="No workflow matches this query">
       Compare with <code>=</code>, <code>!=</code>, <code>&lt;</code>, <code>&gt;</code> or{' '}
@@ -157,20 +159,22 @@ export function SearchPage() {
           )}
         </div>
         {list.first?.warning && <Notice tone="warning">{list.first.warning}</Notice>}
-        {(isInvalid || list.data?.length === 0) && (
-          <RequestSearch query={query} linkTo={(next) => withQuery(params, next)} />
-        )}
+        {requests && <RequestSearch search={requests} linkTo={(next) => withQuery(params, next)} />}
         <Card flush>
-          <PagedTable
-            key={query}
-            holdStill
-            label="Workflows"
-            list={list}
-            columns={chosen}
-            selection={selection}
-            rowKey={(row) => row.run}
-            empty={empty}
-          />
+          {mayBeRequest ? (
+            <Loading />
+          ) : (
+            <PagedTable
+              key={query}
+              holdStill
+              label="Workflows"
+              list={list}
+              columns={chosen}
+              selection={selection}
+              rowKey={(row) => row.run}
+              empty={empty}
+            />
+          )}
         </Card>
       </div>
       {isBulkOpen && (
