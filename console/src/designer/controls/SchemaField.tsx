@@ -7,7 +7,14 @@ import { Checkbox } from '../../ui';
 import { useDesigner } from '../context';
 import { renameChoice } from '../data/declarations';
 import { memberName } from '../data/literals';
-import { FIELD_TYPES, fieldTypeOf, requiredOf, retyped, setRequired } from '../data/schemas';
+import {
+  FIELD_TYPES,
+  fieldTypeOf,
+  requiredOf,
+  retyped,
+  setRequired,
+  withNull,
+} from '../data/schemas';
 import { clearValue, setValue, type Action } from '../edit/actions';
 import { applyToValue, isEqual, type Change } from '../edit/changes';
 import { EditError } from '../edit/source';
@@ -104,6 +111,16 @@ function FieldRow({
     const changes = position < 0 ? [] : setValue([...at, 'required', position], text).changes;
     return { changes: [...changes, { op: 'rename', path, name: requireNew(text, parent) }] };
   };
+  // A form omits an empty field, but a database or a service gives null for it.
+  const fitted = (next: unknown, isRequired: boolean) =>
+    isForm ? next : withNull(next, !isRequired);
+  const toRequired = (isRequired: boolean): Action => {
+    const changes = setRequired(source.value, at, name, isRequired);
+    for (const [key, value] of Object.entries(fitted(schema, isRequired) ?? {}))
+      if (!isEqual(value, valueAt(schema, [key])))
+        changes.push({ op: 'set', path: [...path, key], value });
+    return { changes };
+  };
   return (
     <div className="field" role="group" aria-label={`Field ${label}`}>
       <div className="builder-row schema">
@@ -116,14 +133,12 @@ function FieldRow({
           label="Type"
           value={type}
           options={Object.keys(FIELD_TYPES).map((each) => [each, each])}
-          toAction={(chosen) => setValue(path, retyped(schema, chosen))}
+          toAction={(chosen) => setValue(path, fitted(retyped(schema, chosen), position >= 0))}
         />
         <Checkbox
           label="Required"
           checked={position >= 0}
-          onChange={({ target }) =>
-            attempt(() => ({ changes: setRequired(source.value, at, name, target.checked) }))
-          }
+          onChange={({ target }) => attempt(() => toRequired(target.checked))}
         />
         <RemoveButton
           what={label}

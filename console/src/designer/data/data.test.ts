@@ -26,7 +26,7 @@ import {
   parseLiteral,
 } from './literals';
 import { resultsBefore } from './results';
-import { FIELD_TYPES, fieldTypeOf } from './schemas';
+import { FIELD_TYPES, fieldTypeOf, withNull } from './schemas';
 
 const comparisons = Object.keys(COMPARISONS) as Comparison[];
 
@@ -213,4 +213,14 @@ test('typed values follow the locale', () => {
   expect(() => parseDuration('1.000 days', 'de')).toThrow('two ways');
   expect(() => parseLiteral('1.123456789012345678')).toThrow('would be rounded');
   expect(() => parseDate('2030-02-30')).toThrow('does not exist');
+});
+
+test('every type of field can allow null, and return to what it was', () => {
+  for (const [type, schema] of Object.entries(FIELD_TYPES)) {
+    const optional = withNull(schema, true);
+    expect(optional).toMatchObject({ type: [schema.type, 'null'] });
+    expect(fieldTypeOf(optional)).toBe(type.startsWith('Choice') ? 'Other' : type);
+    expect(withNull(optional, false)).toEqual(schema);
+  }
+  expect(withNull({ enum: ['a'] }, true)).toEqual({ enum: ['a', null] });
 });

@@ -19,8 +19,28 @@ export const FIELD_TYPES: Record<string, Members> = {
   'List of groups': { type: 'array', items: { type: 'object' } },
 };
 
+/** Returns the schema of a field with or without null among its values. */
+export function withNull(schema: unknown, allowsNull: boolean): unknown {
+  if (!isObject(schema)) return schema;
+
+  const toggled = (list: unknown, entry: unknown) => [
+    ...[list].flat().filter((each) => !isEqual(each, entry)),
+    ...(allowsNull ? [entry] : []),
+  ];
+  const types = toggled(schema.type, 'null');
+  return {
+    ...schema,
+    ...('type' in schema && { type: types.length === 1 ? types[0] : types }),
+    ...('enum' in schema && { enum: toggled(schema.enum, null) }),
+    ...('oneOf' in schema && { oneOf: toggled(schema.oneOf, { type: 'null' }) }),
+  };
+}
+
 /** Returns a key of `FIELD_TYPES`, or "Other". */
-export function fieldTypeOf(schema: unknown): string {
+export function fieldTypeOf(given: unknown): string {
+  // The lists of options cannot show null, so such a choice is edited as text.
+  const isChoice = valueAt(given, ['enum']) ?? valueAt(given, ['oneOf']);
+  const schema = isChoice ? given : withNull(given, false);
   const traits = (each: unknown) => [
     formOf(each).isMultiline,
     ...[['type'], ['format'], ['items', 'type']].map((path) => valueAt(each, path)),
