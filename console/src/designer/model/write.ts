@@ -370,8 +370,7 @@ function requestOf({ request, fields, blocks }: Process, scope: Scope): Members 
   return {
     ...(request.title !== '' && { title: textOf(request.title, ofInput) }),
     outcome: ['outcome'],
-    record: REQUEST,
-    ...(seen.length > 0 && { fields: Object.fromEntries(seen) }),
+    ...(seen.length > 0 && { record: REQUEST, fields: Object.fromEntries(seen) }),
     ...(!request.hidesDecisions && { decisions: true }),
     ...(request.mayWithdraw && { withdraw: true }),
   };
