@@ -6,7 +6,8 @@
 import type { Locator, Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
 import { test as base, expect, expectAccessible, logIn } from './fixtures';
-import { add, addField, field, group, problems, result, screenshot, type } from './support/analyst';
+import { addField, field, group, problems, result, screenshot, type } from './support/analyst';
+import { addInside, addNamed, canvas, card, cards, choose, insert } from './support/blocks';
 import { startOffice, type Office } from './support/office';
 import { button } from './support/pages';
 
@@ -44,33 +45,11 @@ const test = base.extend<{ office: Office; colleague: Colleague }>({
 test.use({ timezoneId: 'Europe/Berlin', viewport: { width: 1440, height: 800 } });
 test.describe.configure({ timeout: 900_000 });
 
-type Scope = Page | Locator;
-
 const step = (page: Page, name: string, body: () => Promise<void>) =>
   test.step(name, async () => {
     await body();
     await screenshot(page, name);
   });
-
-const canvas = (page: Page) => group(page, 'Canvas');
-const cards = (page: Page) => page.locator('[data-block] strong');
-const card = (page: Page, title: string) =>
-  page.locator('[data-block]').filter({ has: page.getByText(title, { exact: true }) });
-const choose = (scope: Scope, label: string, option: string) =>
-  field(scope, label).first().selectOption({ label: option });
-const insert = (scope: Scope, label: string, name: string) =>
-  choose(scope, `Insert a field into ${label}`, name);
-
-async function addNamed(page: Page, kind: string, name: string): Promise<void> {
-  await add(page, kind);
-  await type(page, 'Name', name);
-}
-
-async function addInside(page: Page, branch: string, kind: string, name: string): Promise<void> {
-  await button(page, `Add a block at the end of ${branch}`).click();
-  await button(page.getByRole('dialog'), new RegExp(`^${kind} `)).click();
-  await type(page, 'Name', name);
-}
 
 async function addColumn(list: Locator, label: string, kind: string): Promise<Locator> {
   await type(list, 'New column', label);

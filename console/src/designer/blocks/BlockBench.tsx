@@ -18,7 +18,7 @@ import {
 } from '../frame';
 import { newBlock, PALETTE, type Offered } from '../model/palette';
 import { isAsked, isComputed, REQUEST, type Block, type Process } from '../model/process';
-import { blockAt, remember } from '../model/read';
+import { remember } from '../model/read';
 import { rewrite } from '../model/text';
 import {
   copyOf,
@@ -50,7 +50,7 @@ import { ProcessInspector } from './ProcessInspector';
 import { statesOf } from './states';
 import { scenarioOf } from './trial';
 import { TrialPanel } from './TrialPanel';
-import { ICONS } from './words';
+import { ICONS, pathWords } from './words';
 
 const GROUPS: TemplateGroups = {};
 for (const [name, { group, hint }] of Object.entries(PALETTE))
@@ -193,12 +193,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
       void attempts.attempt(() => editor.apply(action())),
   };
   const changeSetup = (change: Partial<TestSetup>) => save({ setup: { ...setup, ...change } });
-  const titlesOf = (path: string[]) =>
-    path.flatMap((pointer) => {
-      if (/\/\w+_correction\d+$/.test(pointer)) return 'Correction';
-      const block = design.places.get(blockAt(pointer, design.places) ?? '')?.block;
-      return block && pointer.endsWith(`/${block.id}`) ? block.title : [];
-    });
+  const titlesOf = (path: string[]) => path.flatMap((pointer) => pathWords(pointer, design) ?? []);
 
   return (
     <DesignerContext value={designer}>

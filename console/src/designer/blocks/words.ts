@@ -1,8 +1,9 @@
 // Blocks and their parts as an analyst reads them.
 import type { Kind } from '../../diagram/graph';
-import { plural } from '../../lib/format';
+import { capitalize, plural } from '../../lib/format';
 import type { Offered } from '../model/palette';
 import type { Block, Branch, Comparison, Exit, Template, Time } from '../model/process';
+import { blockAt } from '../model/read';
 import { partsOf } from '../model/values';
 import type { Design, Named } from './context';
 
@@ -63,11 +64,10 @@ export function timeWords({ amount, unit, from }: Time, fields: Named[]): string
 
 export function branchWords(branch: Branch, fields: Named[]): string {
   if (branch.on === 'reminder') return `Every ${timeWords(branch.time, fields)}`;
-  if (branch.on === 'time')
-    return `${branch.time.from ? 'At' : 'After'} ${timeWords(branch.time, fields)}`.replace(
-      /^At on/,
-      'On',
-    );
+  if (branch.on === 'time') {
+    const words = timeWords(branch.time, fields);
+    return branch.time.from ? capitalize(words) : `After ${words}`;
+  }
   if (branch.on !== 'case') return branch.label;
 
   const { any, tests } = branch.when;
@@ -110,4 +110,16 @@ export function summaryOf(block: Block, { places, records }: Design, fields: Nam
     default:
       return '';
   }
+}
+
+/** Names a task on the path of a test run, if it is a call or the end of a wait. */
+export function pathWords(pointer: string, { places }: Design): string | undefined {
+  if (/\/\w+_correction\d+$/.test(pointer)) return 'Correction';
+
+  const block = places.get(blockAt(pointer, places) ?? '')?.block;
+  if (!block) return undefined;
+  if (pointer.endsWith(`/${block.id}`)) return block.title;
+
+  const winner = block.branches.find((_, at) => pointer.endsWith(`/${block.id}-won${at}`));
+  return winner && winner.on !== 'body' ? `${block.title}: ${winner.label}` : undefined;
 }
