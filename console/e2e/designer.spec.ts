@@ -123,13 +123,16 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await section(page, 'Advanced').click();
     await field(page, 'Accept').selectOption('Events since the run started');
     await expect(field(page, 'Accept')).toHaveValue('run');
-    await drag(page, task(page, 'choice').locator('[data-port="0"]'), task(page, 'book'));
-    await drag(page, task(page, 'choice').locator('[data-port=""]'), task(page, 'review'));
-    await editAsText(page.getByRole('group', { name: 'Case review' }), 'When');
-    await field(page.getByRole('group', { name: 'Case review' }), 'When').fill(
-      '$workflow.input.total > 1000',
-    );
-    await drag(page, task(page, 'review').locator('[data-port]'), task(page, 'book'));
+    await section(page, 'Flow').click();
+    await field(page, 'Next').selectOption('Go to book');
+    await task(page, 'choice').click();
+    await field(page, 'Then').selectOption('Go to book');
+    await button(page, 'Add a case').click();
+    const large = page.getByRole('group', { name: 'Case case' });
+    await field(large, 'Then').selectOption('Go to review');
+    await editAsText(large, 'When');
+    await field(large, 'When').fill('$workflow.input.total > 1000');
+    await page.keyboard.press('Control+Enter');
     await drag(page, palette(page, 'Compensate'), slot(page, 'in the catch of order'));
     await expect(problems(page).getByRole('status')).toHaveText('1 warning');
     await expect(problems(page)).toContainText("published event can complete 'review'");
@@ -480,7 +483,7 @@ test('a text is not ordered, and a date serves in a condition and as a deadline'
   await fill(page, { Value: '31.12.2030' });
   await expect(when).toContainText('Enter a date');
   await fill(page, { Value: '2030-12-31' });
-  await palette(page, 'Approval').click();
+  await palette(page, 'Form').click();
   await button(page, 'Pick a field for Deadline').click();
   await button(page.getByRole('dialog'), /^Due/).click();
 
@@ -492,7 +495,7 @@ test('a text is not ordered, and a date serves in a condition and as a deadline'
     const scenario = {
       now: '2030-01-01T23:00:00Z',
       input: { due, amount: '' },
-      steps: { approval: { after: 'never' } },
+      steps: { form: { after: 'never' } },
     };
     expect(await cluster.api('POST', '/v1/authoring/test', { source, scenario })).toMatchObject({
       results: [{ status: 'failed', durationMs }],

@@ -21,7 +21,7 @@ import { button, expectStatus, submit, task } from './support/pages';
 
 const test = base.extend<{ office: Office }>({
   office: async ({ cluster }, use) => {
-    const office = await startOffice(cluster, 'expenses');
+    const office = await startOffice(cluster, 'expenses', {});
     await use(office);
     await office.stop();
   },
@@ -44,6 +44,7 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     await expect(problems(page)).toHaveText('No problems');
     await expect(button(page, 'Deploy')).toBeDisabled();
     await expect(button(page, 'Mail')).toHaveAttribute('title', /mail\.office/);
+    await expect(button(page, 'api.company')).toBeVisible();
   });
 
   await step('start-form', async () => {
@@ -58,31 +59,37 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
   });
 
   await step('lookup', async () => {
-    await add(page, 'HTTP');
+    await add(page, 'Service');
+    await expect(field(page, 'Service')).toHaveValue('api.company');
     await type(page, 'Name', 'lookup');
-    await type(page, 'URL', `${office.url}/staff/`);
-    await pick(picker(page, 'URL'), 'Start form', 'Employee number');
+    await type(page, 'Path', '/staff/');
+    await pick(picker(page, 'Path'), 'Start form', 'Employee number');
     await pick(button(group(page, 'Query'), 'Add a field'), 'Start form', 'Category');
-    await field(page, 'Authentication').selectOption('Bearer token');
-    await type(page, 'Secret with the token', 'staff-token');
     await type(page, 'New field', 'email');
   });
 
   await step('approval', async () => {
-    await add(page, 'Approval');
+    await add(page, 'Form');
+    await type(page, 'Name', 'approval');
     await type(page, 'Title', 'Expense of ', 'End');
     await pick(picker(page, 'Title'), 'Start form', 'Amount');
     await type(page, 'Groups 1', 'accounting');
     await type(page, 'Deadline', '3 days');
-    await field(page, 'Escalate when the deadline passes').check();
-    await type(group(page, 'Escalation'), 'Groups 1', 'directors');
     await button(group(page, 'Data to show'), 'Add a field').click();
     await expect(offer(page, 'Start form', 'Category')).toContainText('Travel');
     await expect(group(page, 'Current data')).toBeHidden();
     await screenshot(page, 'expense-picker');
     await offer(page, 'Result of lookup', 'Email').click();
     await field(await addField(page, 'Comment', 'Long text'), 'Required').uncheck();
+    await addField(page, 'Approved', 'Yes or no');
     await expectAccessible(page);
+  });
+
+  await step('rejection', async () => {
+    await add(page, 'Outcome');
+    await type(page, 'Value of outcome', 'Rejected');
+    await pick(button(page, 'Add a condition'), 'Result of approval', 'Approved');
+    await field(page, 'Comparison').selectOption('is not');
   });
 
   await step('mail', async () => {
@@ -115,13 +122,12 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     await type(page, 'Amount', '9000');
     await expect(path).toHaveText('lookup → choice → approval → mail');
     await field(page, 'Outcome of approval').selectOption('Reject');
-    await expect(path).toHaveText('lookup → choice → approval → outcome → undo');
-    await field(page, 'Outcome of approval').selectOption('Let the deadline pass');
+    await expect(path).toHaveText('lookup → choice → approval → outcome');
+    await field(page, 'Outcome of approval').selectOption('Approve');
     await page.getByText('Result of lookup').click();
     await type(page, 'Email', 'test@example.com');
-    await expect(path).toHaveText('lookup → choice → approval → escalation → mail');
-    await expect(result(page)).toContainText('after 3d');
-    await expect(result(page)).toContainText(/"directors".*"email": "test@example.com"/s);
+    await expect(path).toHaveText('lookup → choice → approval → mail');
+    await expect(result(page)).toContainText(/"accounting".*"email": "test@example.com"/s);
   });
 
   await step('start', async () => {
@@ -174,7 +180,7 @@ test('a query, a loop, a wait and a request body are built from picked fields', 
   await add(page, 'For each');
   await pick(picker(page, 'List'), 'Result of query', 'Results › Item 1 › Rows');
   await button(page, 'Add a task in loop').click();
-  await button(page.getByRole('dialog'), /^HTTP/).click();
+  await button(page.getByRole('dialog'), /^Service/).click();
   await field(page, 'Method').selectOption('POST');
   await pick(button(group(page, 'Body'), 'Add a field'), 'Item', 'Total');
   await type(group(page, 'Body'), 'Name 2', 'fee');
@@ -182,10 +188,9 @@ test('a query, a loop, a wait and a request body are built from picked fields', 
   await page.keyboard.press('Enter');
   await expect(group(page, 'Body')).toContainText('{fee} stays as it is');
   await type(page, 'Value of fee', '5');
-  await field(page, 'Authentication').selectOption('OAuth 2.0');
-  await expect(problems(page)).toContainText('Replace the example URL and authority.');
-  await type(page, 'URL', 'https://billing.test/invoices');
-  await type(page, 'Authority', 'https://login.test');
+  await expect(problems(page)).toContainText('Replace the example service and path.');
+  await type(page, 'Service', 'api.billing');
+  await type(page, 'Path', '/invoices');
   await expect(problems(page)).toHaveText('No problems');
   await screenshot(page, 'expense-body');
   await button(page, 'Run test').click();

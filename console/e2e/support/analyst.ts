@@ -15,9 +15,7 @@ export const add = (page: Page, name: string) =>
 export const problems = (page: Page) => page.getByRole('region', { name: 'Problems' });
 export const result = (page: Page) => page.getByRole('region', { name: 'Test result' });
 
-/** Opens the designer with an empty draft of plain tasks, as "New with plain tasks" makes it. */
-export async function openPlainTasks(page: Page, namespace: string): Promise<void> {
-  const file = `document:
+const emptyFile = (namespace: string) => `document:
   dsl: '1.0.3'
   namespace: '${namespace}'
   name: untitled
@@ -27,6 +25,13 @@ export async function openPlainTasks(page: Page, namespace: string): Promise<voi
       defaults: safe
 do: []
 `;
+
+/** Opens a stored draft of plain tasks: by default an empty one, as the File menu makes it. */
+export async function openPlainTasks(
+  page: Page,
+  namespace: string,
+  file = emptyFile(namespace),
+): Promise<void> {
   await page.goto(`/n/${namespace}/schedules`);
   await page.evaluate((draft) => localStorage.setItem('pawl.draft.plain', JSON.stringify(draft)), {
     namespace,

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react';
-import { Diagram } from '../diagram/Diagram';
 import { sentence } from '../lib/format';
 import { Button, Dialog } from '../ui';
+import RunCanvas from './blocks/RunCanvas';
 import { useDesigner } from './context';
 import { cookbook } from './cookbook';
 import { resourceOfType } from './data/resources';
@@ -53,7 +53,7 @@ export function CookbookDialog({ namespace, onChoose, onClose }: CookbookDialogP
             </div>
           ))}
         </div>
-        <Diagram key={name} label="Diagram of the template" document={document} />
+        <RunCanvas key={name} label="Diagram of the template" document={document} />
       </div>
     </Dialog>
   );

@@ -6,6 +6,7 @@ import { DraftingButton } from '../drafting/DraftingButton';
 import { download } from '../lib/files';
 import { useDenial } from '../shell/session';
 import { Badge, Button, Menu, toast, useTitle, type MenuItem } from '../ui';
+import { ConvertDialog } from './convert/ConvertDialog';
 import { CookbookDialog } from './CookbookDialog';
 import { DeployDialog } from './DeployDialog';
 import { draftOf, emptyBlocks, emptyDefinition, isStored, type Draft } from './drafts';
@@ -13,6 +14,7 @@ import { DraftsDialog } from './DraftsDialog';
 import { hasMixedLineEnds } from './edit/encoding';
 import { styleOf } from './edit/render';
 import type { Editor, Snapshot } from './editor';
+import { isDesigned } from './model/marker';
 import { pickFile } from './pickFile';
 import { obstacleOf } from './obstacle';
 import type { Lint } from './useLint';
@@ -45,7 +47,7 @@ export function Toolbar({
   const { source, good } = snapshot;
   const name = stringAt(good.value, ['document', 'name']) || 'untitled';
   const version = stringAt(good.value, ['document', 'version']);
-  const [dialog, setDialog] = useState<'cookbook' | 'drafts' | 'deploy'>();
+  const [dialog, setDialog] = useState<'convert' | 'cookbook' | 'drafts' | 'deploy'>();
   const navigate = useNavigate();
   const denial = useDenial('deploy', namespace);
   const hasErrors =
@@ -85,6 +87,12 @@ export function Toolbar({
       onSelect: () => download(`${name}.${styleOf(good).isJson ? 'json' : 'yaml'}`, draft.file),
     },
   ];
+  if (!isDesigned(good.value) && !source.error)
+    menu.push({
+      label: 'Convert to blocks',
+      icon: 'workflow',
+      onSelect: () => setDialog('convert'),
+    });
 
   return (
     <div className="designer-toolbar">
@@ -128,6 +136,13 @@ export function Toolbar({
       >
         Deploy
       </Button>
+      {dialog === 'convert' && (
+        <ConvertDialog
+          definition={good.value}
+          onConvert={(text) => open(draftOf(draft.namespace, text, draft.basedOn))}
+          onClose={() => setDialog(undefined)}
+        />
+      )}
       {dialog === 'cookbook' && (
         <CookbookDialog
           namespace={draft.namespace}

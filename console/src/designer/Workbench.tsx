@@ -10,14 +10,12 @@ import { DesignerContext, type Designer } from './context';
 import { useStepTypes } from './deployed';
 import { addTask, type Action } from './edit/actions';
 import {
-  connectWithExits,
   moveWithExits,
   openSlot,
   removeWithExits,
   slotAfter,
-} from './edit/approval';
-import { withEscalation } from './edit/escalation';
-import { addApproval } from './edit/intents';
+  withEscalation,
+} from './edit/withExits';
 import {
   Notices,
   showError,
@@ -32,7 +30,7 @@ import { Inspector } from './inspector/Inspector';
 import { isDesigned } from './model/marker';
 import { AddTaskDialog, Palette } from './Palette';
 import { Problems } from './Problems';
-import { APPROVAL, templateGroups, type Template } from './templates';
+import { templateGroups, type Template } from './templates';
 import { afterRename } from './testing/setup';
 import { TestOutcome } from './testing/TestOutcome';
 import { TestPanel } from './testing/TestPanel';
@@ -84,12 +82,8 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     attempt,
   };
   const groups = useMemo(() => templateGroups(namespace, stepTypes), [namespace, stepTypes]);
-  const add = ({ id, name, body }: Template, slot: Slot) =>
-    attempt(() =>
-      id === APPROVAL.id
-        ? addApproval(good.value, openSlot(slot), name, body)
-        : addTask(graph, openSlot(slot), name, body),
-    );
+  const add = ({ name, body }: Template, slot: Slot) =>
+    attempt(() => addTask(graph, openSlot(slot), name, body));
   const editing: Editing = {
     onAdd: setAdding,
     isOpen: (slot) => openSlot(slot) === slot,
@@ -101,8 +95,6 @@ export function Workbench({ editor, draft: draftStore, save, vocabulary }: OpenD
     },
     onMove: (moved, slot) => attempt(() => moveWithExits(good.value, moved, slot)),
     onRemove: (removed) => attempt(() => removeWithExits(good.value, removed)),
-    onConnect: (from, caseIndex, to) =>
-      attempt(() => connectWithExits(good.value, from, caseIndex, to)),
   };
   const overlay = useMemo(() => ({ ...run.overlay, marks: lint.marks }), [run.overlay, lint.marks]);
   const showTab = (next: typeof tab) => {

@@ -35,6 +35,13 @@ test('every task of the palette is valid once its lists have a task', () => {
   expect(pawl(source.text, 'def', 'lint', '-')).toContain('all@1.0.0');
 });
 
+test('the palette sends requests through a named service', () => {
+  const offered = Object.values(templateGroups('shop', ['http', 'api.billing'])).flat();
+
+  expect(offered.find(({ label }) => label === 'Service')?.body.call).toBe('api.billing');
+  expect(offered.map(({ body }) => body.call)).not.toContain('http');
+});
+
 test.each([
   ['1.0.0', [], '1.0.0'],
   ['1.0.1', ['1.0.0', '2.0.0'], '1.0.1'],

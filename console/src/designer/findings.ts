@@ -188,7 +188,7 @@ const SENTENCES: Partial<Record<string, (values: Values) => string | false | und
     `'${values.field}' is not declared for ${originOf(values.data)}${remedyOf(values)}`,
   'winning-reminder': ({ branch, task }) =>
     `when '${branch}' finishes, it cancels '${task}', and the run continues without an answer; ` +
-    'use "Remind every" on the waiting task instead',
+    'under Flow, lead the last task of that branch back to its first',
   'wrong-kind': wrongKind,
 };
 

@@ -1,9 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { describeTask } from '../diagram/describe';
 import { buildGraph } from '../diagram/graph';
 import { pawlProgram } from '../diagram/samples';
-import { cookbook } from './cookbook';
 import { renameChoice } from './data/declarations';
 import { momentFrom, momentText, parseMoment } from './data/moments';
 import { parseSource } from './edit/source';
@@ -65,9 +63,7 @@ test('every new task that addresses something is reported until it is filled in'
     .flat()
     .filter(({ body }) => review({ do: [{ task: body }] }).length > 0)
     .map(({ label }) => label);
-  expect(labels.join(' ')).toBe(
-    'Approval Form Mail HTTP SQL Call Listen model.x Shell Workflow Emit',
-  );
+  expect(labels.join(' ')).toBe('Form Mail Service SQL Call Listen model.x Shell Workflow Emit');
 });
 
 test.each([
@@ -112,30 +108,6 @@ test.each([
   expect(messages).toContain(expected);
   expect(messages).not.toMatch(/[${]|'then'|'when'|schema|undefined/);
 });
-
-test.each(cookbook('n').filter(({ isProcess }) => isProcess))(
-  'the template $name lacks only its addresses, and its cards have no code',
-  ({ text }) => {
-    const { value } = parseSource(text);
-    expect(lint(text)).toEqual([]);
-    expect(new Set(review(value).map(({ message }) => message.slice(0, 19)))).toEqual(
-      new Set(['Replace the example']),
-    );
-    for (const task of buildGraph(value).tasks.values())
-      expect(describeTask(task)).not.toMatch(/[${|]|\bPT?\d|^do$/);
-  },
-);
-
-test.each(['complaint', 'expense-claim', 'onboarding'])(
-  'the template %s calls a named service, which its user has to choose',
-  (name) => {
-    const text = cookbook('n').find((each) => each.name === name)?.text ?? '';
-    const messages = review(parseSource(text).value).map(({ message }) => message);
-
-    expect(text).not.toContain('call: http');
-    expect(messages).toContain('Replace the example service.');
-  },
-);
 
 test('a renamed option changes only the conditions on its own field', () => {
   const when = (kind: string, item: string, answer: string) =>

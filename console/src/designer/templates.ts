@@ -51,28 +51,6 @@ export const placeholderOf = (key: string, text: string) =>
 
 export const NOT_THE_STARTER = ['${ $workflow.startedBy }'];
 
-export const APPROVAL = template(
-  'Approval',
-  'call',
-  'approval',
-  'Ask a person to approve or reject',
-  {
-    call: 'pawl.human',
-    with: {
-      title: 'Approve this request',
-      groups: [EXAMPLE_GROUP],
-      except: NOT_THE_STARTER,
-      form: {
-        type: 'object',
-        required: ['approved'],
-        properties: { approved: { type: 'boolean' } },
-      },
-      requiredToReject: [],
-    },
-    timeout: { after: 'P2D' },
-  },
-);
-
 const RESOURCES: Record<Resource, Template> = {
   mail: template('Mail', 'call', 'mail', 'Send a mail', {
     with: { to: ['recipient@example.com'], subject: 'Subject', text: 'Text' },
@@ -99,17 +77,14 @@ function resourceTemplate(resource: Resource, stepTypes: readonly string[]): Tem
   return { ...RESOURCES[resource], role, hint, body: { call, ...RESOURCES[resource].body } };
 }
 
-export function reminderMail(title: string, stepTypes: readonly string[]): Members {
-  const { call, with: example, metadata } = resourceTemplate('mail', stepTypes).body;
-  // From the second reminder on, `.` is the receipt of the one before.
-  const subject = /\$\{(?! \$(workflow|context|item))/.test(title)
-    ? 'Reminder'
-    : `Reminder: ${title}`;
-  return {
-    call,
-    with: { ...(example as Members), subject, text: 'We are waiting for your answer.' },
-    metadata,
-  };
+const isService = (type: string) => /^api\.[\w-]+$/.test(type);
+
+/** Calls the first of the step types that is a named service. */
+function serviceTemplate(stepTypes: readonly string[]): Template {
+  return template('Service', 'call', 'request', 'Send a request to a named service', {
+    call: stepTypes.find(isService) ?? 'api.example',
+    with: { method: 'get', path: '/example-path' },
+  });
 }
 
 /** The calls that can undo a task, by kind. Each starts with the task's own server. */
@@ -156,7 +131,6 @@ export function labelOf(task: Task): string {
 
 const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroups => ({
   People: [
-    { ...APPROVAL, role: 'human' },
     {
       ...template('Form', 'call', 'form', 'Ask a person to do something or to enter data', {
         call: 'pawl.human',
@@ -168,10 +142,7 @@ const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroup
     resourceTemplate('mail', stepTypes),
   ],
   Systems: [
-    template('HTTP', 'call', 'request', 'Send an HTTP request', {
-      call: 'http',
-      with: { method: 'get', endpoint: 'https://example.com/' },
-    }),
+    serviceTemplate(stepTypes),
     resourceTemplate('sql', stepTypes),
     template('Call', 'call', 'step', 'Dispatch a step to a worker', { call: 'step.type' }),
     template('Listen', 'listen', 'event', 'Wait for an event or a signal', {

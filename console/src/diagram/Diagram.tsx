@@ -157,7 +157,7 @@ export function Diagram(props: DiagramProps) {
           isSelected={task === selected}
           isTabStop={task === tabStop}
           isEditable={isEditable}
-          drag={task === dragging.moved ? 'moved' : task === dragging.target ? 'target' : undefined}
+          isMoved={task === dragging.moved}
         />
       );
     }
@@ -233,18 +233,9 @@ export function Diagram(props: DiagramProps) {
               Start
             </span>
             {items.map(renderItem)}
-            <span
-              className="diagram-terminal"
-              style={positionOf(scene.end)}
-              data-drag={dragging.target === 'end' ? 'target' : undefined}
-            >
+            <span className="diagram-terminal" style={positionOf(scene.end)}>
               End
             </span>
-            {dragging.line && (
-              <svg className="diagram-edges" aria-hidden="true">
-                <path className="drawn" d={`M${dragging.line.join('L')}`} />
-              </svg>
-            )}
           </div>
         </div>
       </div>

@@ -4,7 +4,7 @@ import { Icon } from '../ui/Icon';
 import { compensationOf, describeTask, describeUndo, roleOf } from './describe';
 import type { Task } from './graph';
 import { KindIcon } from './KindIcon';
-import { portOffset, type Box } from './layout';
+import type { Box } from './layout';
 import type { Heat, Mark, RunCount, TaskState } from './overlay';
 import { conditionWords } from './words';
 
@@ -19,7 +19,7 @@ interface TaskCardProps {
   isSelected: boolean;
   isTabStop: boolean;
   isEditable: boolean;
-  drag?: 'moved' | 'target';
+  isMoved: boolean;
 }
 
 const STATE_ICONS = {
@@ -37,20 +37,6 @@ const STATE_WORDS: Partial<Record<TaskState, string>> = {
   current: 'open',
   overdue: 'deadline passed',
 };
-
-/** The handle from which a transition is drawn. The inspector offers the same by keyboard. */
-function Port({ task, caseIndex }: { task: Task; caseIndex?: number }) {
-  const addsCase = task.kind === 'switch' && caseIndex === undefined;
-  return (
-    <span
-      className="diagram-port"
-      data-port={caseIndex ?? ''}
-      draggable
-      style={{ top: portOffset(caseIndex) }}
-      title={addsCase ? 'Drag to a task to add a case' : 'Drag to the task that comes next'}
-    />
-  );
-}
 
 function RunBadges({ open, faulted, incidents = 0, compensating = 0 }: RunCount) {
   const badges = [
@@ -88,7 +74,7 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
       data-task={task.pointer}
       data-state={state}
       data-severity={severity}
-      data-drag={props.drag}
+      data-drag={props.isMoved ? 'moved' : undefined}
     >
       <div className="diagram-head">
         <KindIcon kind={task.kind} role={roleOf(task)} />
@@ -147,9 +133,6 @@ export const TaskCard = memo(function TaskCard(props: TaskCardProps) {
           </span>
         )}
       </div>
-      {isEditable && task.list.role !== 'branches' && task.kind !== 'raise' && <Port task={task} />}
-      {isEditable &&
-        task.cases.map((_, index) => <Port key={index} task={task} caseIndex={index} />)}
     </div>
   );
 });

@@ -15,7 +15,7 @@ import {
 export const CARD_WIDTH = 200;
 export const HEAD_HEIGHT = 50;
 export const ROW_HEIGHT = 26;
-export const TERMINAL = { width: 72, height: 28 };
+const TERMINAL = { width: 72, height: 28 };
 export const EMPTY_SLOT = { width: 128, height: 40 };
 const GAP = 38;
 const PADDING = 12;
@@ -79,7 +79,7 @@ function headHeight(task: Task): number {
   return HEAD_HEIGHT + rows * ROW_HEIGHT;
 }
 
-export function portOffset(caseIndex?: number): number {
+function portOffset(caseIndex?: number): number {
   return caseIndex === undefined ? PORT_OUT : HEAD_HEIGHT + (caseIndex + 0.5) * ROW_HEIGHT;
 }
 
@@ -408,7 +408,7 @@ function remindedBlock(asking: Task, remind: Task, isEditable: boolean): Block {
   };
 }
 
-/** The `try` and the `fork` that the designer writes for a deadline and reminders get no box. */
+/** The `try` and the `fork` that release 0.4.0 wrote for a deadline and reminders get no box. */
 function taskBlock(task: Task, isEditable: boolean): Block {
   const { deadline, reminders } = waitingOf(task) ?? {};
   const inner = task.lists[0]?.tasks[0];

@@ -188,29 +188,15 @@ export function renameCase(task: Task, index: number, name: string): Action {
 }
 
 /** Adds a case before the default. Its condition is false until the user writes one. */
-export function addCase(task: Task, then: string): Action {
+export function addCase(task: Task): Action {
   const fallback = task.cases.findIndex(({ when }) => when === undefined);
   const index = fallback < 0 ? task.cases.length : fallback;
-  const name = uniqueName(DIRECTIVES.includes(then) ? 'case' : then, task.cases);
-  const value = { [name]: { when: 'false', then } };
+  const name = uniqueName('case', task.cases);
+  const value = { [name]: { when: 'false', then: 'continue' } };
   return {
     changes: [{ op: 'insert', path: [...task.path, 'switch'], index, value }],
     select: task.pointer,
   };
-}
-
-/** Draws a transition. From the head of a switch, that adds a case. */
-export function connect(from: Task, caseIndex: number | undefined, to: Task | 'end'): Action {
-  if (to !== 'end' && (to.list !== from.list || from.list.role === 'branches')) {
-    throw new EditError(
-      `A transition cannot leave its list. Move "${to.name}" next to "${from.name}" first.`,
-    );
-  }
-  const target = to === 'end' ? to : to.name;
-  const switchCase = from.cases[caseIndex ?? -1];
-  if (!switchCase && from.kind === 'switch') return addCase(from, target);
-  const path = [...(switchCase?.path ?? from.path), 'then'];
-  return { changes: [{ op: 'set', path, value: target }], select: from.pointer };
 }
 
 export function addRetries(graph: Graph, task: Task): Action {

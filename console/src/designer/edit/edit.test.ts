@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { buildGraph, type Graph, type Task } from '../../diagram/graph';
 import { examples } from '../../diagram/samples';
 import {
+  addCase,
   addRetries,
   addTask,
   clearValue,
-  connect,
   moveTask,
   removeTask,
   renameTask,
@@ -118,15 +118,9 @@ describe('flow directives', () => {
     );
   });
 
-  test('are drawn from a task, a case and the head of a switch', () => {
-    expect(edit(text, (task) => connect(task('a'), undefined, task('b')))).toBe(
-      text.replace('then: c', 'then: b'),
-    );
-    expect(edit(text, (task) => connect(task('s'), 0, 'end'))).toBe(
-      text.replace('then: b', 'then: end'),
-    );
-    expect(edit(text, (task) => connect(task('s'), undefined, task('c')))).toBe(
-      text.replace('{ y:', "{ c: { when: 'false', then: c } }, { y:"),
+  test('get a new case before the default', () => {
+    expect(edit(text, (task) => addCase(task('s')))).toBe(
+      text.replace('{ y:', "{ case: { when: 'false', then: continue } }, { y:"),
     );
   });
 

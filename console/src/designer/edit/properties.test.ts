@@ -14,10 +14,10 @@ import {
   addRetries,
   addTask,
   clearValue,
-  connect,
   moveTask,
   removeTask,
   renameTask,
+  setValue,
   type Action,
 } from './actions';
 import { applyChanges } from './changes';
@@ -114,14 +114,9 @@ function editOf({ value }: Source, graph: Graph, numbers: number[]): Edit {
   }
   if (kind === 'connect') {
     const targets = task.list.role === 'branches' ? [] : task.list.tasks;
-    return {
-      task,
-      action: connect(
-        task,
-        pick([undefined, ...task.cases.keys()]),
-        pick([...targets, 'end' as const]),
-      ),
-    };
+    const from = pick([task, ...task.cases]);
+    const to = pick([...targets.map(({ name }) => name), 'end']);
+    return { task, action: setValue([...from.path, 'then'], to) };
   }
   const path = [
     ...task.path,

@@ -1,4 +1,4 @@
-// Recognises the control flow that the designer writes around a human task or a `listen`:
+// Recognises the control flow that releases 0.3.0 and 0.4.0 wrote around a task that waits:
 //
 //   - with reminders:            a competing fork; its second branch never finishes
 //       - with deadline:         a try, which turns the timeout into the result null
@@ -35,9 +35,9 @@ export interface Waiting extends Partial<Record<Exit, Task>> {
   row: [Task, ...Task[]];
 }
 
-export const NO_ANSWER = '${ null }';
+const NO_ANSWER = '${ null }';
 
-export const exitCondition = (exit: Exit, key = '') =>
+const exitCondition = (exit: Exit, key = '') =>
   exit === 'overdue' ? `$context.${key} == null` : `$context.${key}.value.approved != true`;
 
 export const isApproval = ({ body }: Task) =>

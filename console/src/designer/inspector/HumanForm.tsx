@@ -1,19 +1,15 @@
-// The fields of `call: pawl.human`, with its escalation and its exits.
+// The fields of `call: pawl.human`.
 import { valueAt, type Task } from '../../diagram/graph';
-import { Button, Checkbox } from '../../ui';
 import { useDesigner } from '../context';
 import { ListField, MapField } from '../controls/collections';
 import { SchemaField } from '../controls/SchemaField';
 import { clearValue, setValue } from '../edit/actions';
 import { isEqual } from '../edit/changes';
-import { addEscalation, removeEscalation } from '../edit/escalation';
-import { replaceDecision } from '../edit/intents';
-import { escalationOf, isApproval, waitingOf, type Waiting } from '../edit/waiting';
+import { isApproval } from '../edit/waiting';
 import { EXAMPLE_GROUP, NOT_THE_STARTER } from '../templates';
 import { AS_TEXT, FlagField, ValueField } from './fields';
-import { ThenField, TimeoutField } from './policies';
+import { TimeoutField } from './policies';
 import { FieldOptions } from './requests';
-import { EndingField, ReminderFields } from './WaitingFields';
 
 function Candidates({ task }: { task: Task }) {
   const { source } = useDesigner();
@@ -36,42 +32,9 @@ function Candidates({ task }: { task: Task }) {
   );
 }
 
-function Deadline({ task }: { task: Task }) {
-  const { graph, attempt } = useDesigner();
-  const escalation = escalationOf(task.list.owner);
-
-  if (escalation?.second === task) return <TimeoutField label="Deadline" base={task.path} />;
-  return (
-    <>
-      <TimeoutField
-        label="Deadline"
-        base={task.path}
-
-        isRequired={Boolean(escalation)}
-      />
-      <Checkbox
-        label="Escalate when the deadline passes"
-        checked={Boolean(escalation)}
-        disabled={!escalation && !task.body.timeout}
-        onChange={() =>
-          attempt(() => (escalation ? removeEscalation(escalation) : addEscalation(graph, task)))
-        }
-      />
-      {escalation && (
-        <div className="switch-case stack" role="group" aria-label="Escalation">
-          <Candidates task={escalation.second} />
-          <TimeoutField label="Final deadline" base={escalation.second.path} />
-        </div>
-      )}
-    </>
-  );
-}
-
 export function HumanForm({ task }: { task: Task }) {
   const base = [...task.path, 'with'];
-  const { source, attempt } = useDesigner();
-  const waiting = waitingOf(task) as Waiting;
-  const exits = waiting.decision;
+  const { source } = useDesigner();
   const toReject = [valueAt(task.body, ['with', 'requiredToReject'])].flat();
   const clear = (name: string) => [
     ...['defaults', 'choices'].flatMap((key) =>
@@ -129,20 +92,7 @@ export function HumanForm({ task }: { task: Task }) {
             : 'A yes-or-no field named Approved becomes Approve and Reject.'
         }
       />
-      {exits && (
-        <div className="field-pair">
-          {exits.cases.map(({ name, path }) => (
-            <ThenField key={name} label={`If ${name.toLowerCase()}`} task={exits} base={path} />
-          ))}
-          <Button icon="plus" onClick={() => attempt(() => replaceDecision(source.value, waiting))}>
-            Give Rejected its own tasks
-          </Button>
-        </div>
-      )}
-      {hasButtons && !exits && <EndingField waiting={waiting} exit="rejected" />}
-      <Deadline task={task} />
-      <EndingField waiting={waiting} exit="overdue" />
-      <ReminderFields waiting={waiting} />
+      <TimeoutField label="Deadline" base={task.path} />
     </>
   );
 }

@@ -18,8 +18,7 @@ import {
   moveWithExits,
   openSlot,
   removeWithExits,
-} from '../edit/approval';
-
+} from '../edit/withExits';
 import { AT_MOST_ONCE, setAtMostOnce } from '../edit/repetition';
 import { EditError } from '../edit/source';
 import { exitOf, waitingOf } from '../edit/waiting';
@@ -38,8 +37,8 @@ import { HumanForm } from './HumanForm';
 import { AdvancedListenFields, KIND_FORMS } from './kinds';
 import { StepRetries, ThenField, TimeoutField } from './policies';
 import { RequestFields } from './requests';
+import { TimeField } from './TimeField';
 import { UndoSection } from './UndoSection';
-import { EndingField, ReminderFields } from './WaitingFields';
 
 function RecordField({ label, base }: { label: string; base: Task['path'] }) {
   return (
@@ -334,14 +333,17 @@ function TaskForm({ task }: { task: Task }) {
   );
 }
 
-/** A generated part is changed through the option that it stands for. */
+/** The condition and the export of such a part belong to the task that waits. */
 function PartForm({ task }: { task: Task }) {
   const { source, attempt } = useDesigner();
   const waiting = waitingOf(task);
   const { decision, escalation } = waiting ?? {};
   if (!waiting || [waiting.task, decision, escalation?.second].includes(task))
     return <TaskForm task={task} />;
-  const isReminder = Object.values(waiting.reminders ?? {}).includes(task);
+
+  const { reminders } = waiting;
+  const last = task.lists[0]?.tasks.at(-1);
+  const endsInside = last?.body.then === 'end' && last.body.if === undefined;
   return (
     <>
       <div className="form-head">
@@ -358,11 +360,24 @@ function PartForm({ task }: { task: Task }) {
         value={task.name}
         toAction={(name) => renameTask(task, name.trim())}
       />
-      {isReminder ? (
-        <ReminderFields waiting={waiting} />
-      ) : (
-        <EndingField waiting={waiting} exit={exitOf(task) ?? 'overdue'} />
+      {reminders && Object.values(reminders).includes(task) && (
+        <TimeField
+          label="Remind every"
+          use="time"
+          base={reminders.interval.path}
+          path={['wait']}
+          isInterval
+          isRequired
+        />
       )}
+      {exitOf(task) &&
+        (endsInside ? (
+          <p className="muted">
+            The run ends at “{last.name}”. Delete that task to choose what comes next.
+          </p>
+        ) : (
+          <ThenField label="Next" task={task} base={task.path} absent="The task below" />
+        ))}
     </>
   );
 }

@@ -11,7 +11,7 @@ import { childPath } from '../data/literals';
 import { dateOf } from '../data/moments';
 import { isServiceRequest, resourceOf } from '../data/resources';
 import { addCase, clearValue, renameCase, setValue, type Action } from '../edit/actions';
-import { isOutcome, waitingOf, type Waiting } from '../edit/waiting';
+import { isOutcome } from '../edit/waiting';
 import { STANDARD_ERRORS } from '../templates';
 import {
   AS_ATTRIBUTE,
@@ -27,7 +27,6 @@ import { OutcomeFields } from './requests';
 import { RESOURCE_FORMS } from './resources';
 import { MomentFields } from './TimeField';
 import { WaitForm } from './WaitForm';
-import { EndingField, ReminderFields } from './WaitingFields';
 
 interface FormProps {
   task: Task;
@@ -216,7 +215,7 @@ function SwitchForm({ task }: FormProps) {
           />
         </div>
       ))}
-      <Button icon="plus" onClick={() => attempt(() => addCase(task, 'continue'))}>
+      <Button icon="plus" onClick={() => attempt(() => addCase(task))}>
         Add a case
       </Button>
     </>
@@ -408,13 +407,10 @@ const SINCE_OPTIONS = [
 const GATHER = ['metadata', 'pawl', 'gather'];
 
 function ListenForm({ task }: FormProps) {
-  const waiting = waitingOf(task) as Waiting;
   return (
     <>
       <FilterFields task={task} />
       <TimeoutField label="Deadline" base={task.path} />
-      <EndingField waiting={waiting} exit="overdue" />
-      <ReminderFields waiting={waiting} />
     </>
   );
 }

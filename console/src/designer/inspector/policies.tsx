@@ -25,7 +25,7 @@ interface ThenFieldProps {
   absent?: string;
 }
 
-export function jumpOptions({ list }: Task): [string, string][] {
+function jumpOptions({ list }: Task): [string, string][] {
   const siblings = list.role === 'branches' ? [] : list.tasks.filter((task) => !exitOf(task));
   return siblings.map((task) => [task.name, `Go to ${shownName(task)}`]);
 }

@@ -149,7 +149,7 @@ export function moveBlock(process: Process, id: string, to: Slot): Process {
 }
 
 // Names in the records, the forms and the paths of tasks, and the keywords of jq.
-const RESERVED =
+export const RESERVED =
   `request requester outcome answer reason branches fork switch do try catch if then elif else end
   as def reduce foreach label import include and or not true false null sum count days`.split(
     /\s+/,

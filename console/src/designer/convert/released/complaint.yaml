@@ -25,7 +25,6 @@ do:
         to: ['${ $workflow.input.email }']
         subject: Your complaint about order ${ $workflow.input.order }
         text: Please tell us what happened.
-      metadata: { pawl: { atMostOnce: false } }
   - with reminders:
       fork:
         compete: true
@@ -64,7 +63,6 @@ do:
                             to: ['${ $workflow.input.email }']
                             subject: Reminder about your complaint
                             text: We are waiting for your answer.
-                          metadata: { pawl: { atMostOnce: false } }
                     then: interval
       export: { as: '$context + { answer: . }' }
   - deadline passed:
@@ -101,10 +99,10 @@ do:
         - undo: { call: pawl.compensate, then: end }
       then: end
   - refund:
-      call: api.example
+      call: http
       with:
         method: post
-        path: /refunds
+        endpoint: https://example.com/refunds
         body:
           order: ${ $workflow.input.order }
           amount: ${ $workflow.input.amount }

@@ -1,23 +1,29 @@
-// A task is moved, copied and deleted together with its deadline, its reminders and its exits.
-import { buildGraph, contains, pointerOf, type Slot, type Task } from '../../diagram/graph';
+// Releases 0.3.0 and 0.4.0 wrote a deadline, reminders and exits as tasks around the task that
+// waits. Separating them would change what an answer means, so they are edited as one.
+import {
+  buildGraph,
+  contains,
+  pointerOf,
+  valueAt,
+  type Slot,
+  type Task,
+} from '../../diagram/graph';
 import { parseJson, stringifyJson } from '../../lib/json';
 import { keptKey } from '../data/kept';
 import { freeKey } from '../data/results';
 import {
-  connect,
   moveTask,
   removeTask,
   renameTask,
   shifted,
   uniqueName,
+  unwrap,
   wrap,
   type Action,
 } from './actions';
-import { applyToValue, type Change } from './changes';
-import { removeEscalation } from './escalation';
-import { removeReminders, setEnding } from './intents';
+import { applyToValue, isEqual, type Change } from './changes';
 import { EditError } from './source';
-import { exitOf, isOutcome, waitingOf } from './waiting';
+import { escalationOf, exitOf, isOutcome, waitingOf } from './waiting';
 
 const rowOf = (task: Task): [Task, ...Task[]] => waitingOf(task)?.row ?? [task];
 
@@ -55,22 +61,27 @@ export function slotAfter(task: Task): Slot {
 const tasksAfter = (document: unknown, changes: Change[]) =>
   buildGraph(changes.reduce(applyToValue, document)).tasks;
 
-/** Deleting a generated part turns off the option that it stands for. */
+function removeAfter(document: unknown, { changes }: Action, { pointer }: Task): Action {
+  const next = removeTask(tasksAfter(document, changes).get(pointer) as Task);
+  return { ...next, changes: [...changes, ...next.changes] };
+}
+
+/** Deleting a part also deletes its wrapper, and deleting the task that waits deletes all parts. */
 export function removeWithExits(document: unknown, task: Task): Action {
   const waiting = waitingOf(task);
-  if (!waiting || task === waiting.decision) return removeTask(task);
-  const { escalation, reminders, row } = waiting;
-  if (escalation?.second === task) return removeEscalation(escalation);
-  if (Object.values(reminders ?? {}).includes(task)) return removeReminders(document, waiting);
-  if (task !== waiting.task && task !== escalation?.wrapper)
-    return setEnding(document, waiting, exitOf(task) ?? 'overdue', '');
-  return row.reduceRight<Action>(
-    ({ changes }, { pointer }) => {
-      const next = removeTask(tasksAfter(document, changes).get(pointer) as Task);
-      return { ...next, changes: [...changes, ...next.changes] };
-    },
-    { changes: [] },
-  );
+  if (!waiting) return removeTask(task);
+
+  const { escalation, deadline, overdue, reminders, row } = waiting;
+  if (task === waiting.task || task === escalation?.wrapper)
+    return row.reduceRight<Action>((done, part) => removeAfter(document, done, part), {
+      changes: [],
+    });
+  if (task === escalation?.second) return unwrap(escalation.wrapper);
+  if (reminders && Object.values(reminders).includes(task)) return unwrap(reminders.race);
+  if (!deadline || task === waiting.rejected || task === waiting.decision) return removeTask(task);
+
+  // With only the `try` left, the run would continue without an answer.
+  return overdue ? removeAfter(document, unwrap(deadline), overdue) : unwrap(deadline);
 }
 
 /** A jump cannot leave its list, and "continue" in its place would approve what was rejected. */
@@ -105,23 +116,6 @@ export function moveWithExits(document: unknown, task: Task, wanted: Slot): Acti
     target = tasksAfter(document, changes).get(action.select ?? '') as Task;
   }
   return { changes, select: target.pointer };
-}
-
-/** A transition leads to the wrapper of a task. From an exit, it is the ending of that exit. */
-export function connectWithExits(
-  document: unknown,
-  from: Task,
-  caseIndex: number | undefined,
-  to: Task | 'end',
-): Action {
-  const [waiting, exit] = [waitingOf(from), exitOf(from)];
-  const target = to === 'end' ? to : rowOf(to)[0];
-  if (!waiting || from === waiting.decision) return connect(from, caseIndex, target);
-  const action = connect(waiting.outer, undefined, target);
-  if (exit) return setEnding(document, waiting, exit, target === 'end' ? target : target.name);
-  if (waiting.row.length > 1)
-    throw new EditError('That would skip the exits of this task. Add a Switch below them instead.');
-  return { ...action, select: waiting.task.pointer };
 }
 
 /** Puts a task and its exits into a new group, which can have a condition. */
@@ -172,4 +166,23 @@ export function duplicateWithExits(document: unknown, task: Task): Action {
     pointerOf([...list.path, index + 1, copied()[0]?.name ?? '']),
   );
   return { changes, select: (waitingOf(outer)?.task ?? outer)?.pointer };
+}
+
+/** The arguments that an approval and its escalation have in common. */
+const SHARED = ['title', 'except', 'show', 'form', 'defaults', 'choices', 'requiredToReject'];
+
+/** Repeats the changes to an approval's shared arguments in its escalation, unless they differ. */
+export function withEscalation(task: Task | undefined, action: Action): Action {
+  const { first, second } = escalationOf(task?.list.owner) ?? {};
+  if (!first || !second) return action;
+  const shared = SHARED.filter((key) =>
+    isEqual(valueAt(first.body, ['with', key]), valueAt(second.body, ['with', key])),
+  );
+  const depth = first.path.length;
+  const repeated = action.changes
+    .filter(({ path }) =>
+      shared.some((key) => isEqual(path.slice(0, depth + 2), [...first.path, 'with', key])),
+    )
+    .map((change) => ({ ...change, path: [...second.path, ...change.path.slice(depth)] }));
+  return { ...action, changes: [...action.changes, ...repeated] };
 }

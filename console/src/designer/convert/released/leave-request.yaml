@@ -57,7 +57,6 @@ do:
                             to: ['recipient@example.com']
                             subject: A leave request is waiting
                             text: Please decide in your inbox.
-                          metadata: { pawl: { atMostOnce: false } }
                     then: interval
       export: { as: '$context + { approval: . }' }
   - deadline passed:
@@ -81,5 +80,4 @@ do:
         to: ['recipient@example.com']
         subject: Leave for ${ $workflow.input.employee }
         text: From ${ $workflow.input.firstDay } to ${ $workflow.input.lastDay }.
-      metadata: { pawl: { atMostOnce: false } }
   - done: { set: { outcome: Approved }, then: end }

@@ -62,10 +62,10 @@ do:
               - undo: { call: pawl.compensate, then: end }
             then: end
   - pay:
-      call: api.example
+      call: http
       with:
         method: post
-        path: /payments
+        endpoint: https://example.com/payments
         body:
           employee: ${ $workflow.input.employee }
           amount: ${ $workflow.input.amount }

@@ -20,17 +20,17 @@ input:
         firstDay: { type: string, format: date }
 do:
   - create account:
-      call: api.example
+      call: http
       with:
         method: put
-        path: /accounts/${ $workflow.input.login | @uri }
+        endpoint: https://example.com/accounts/${ $workflow.input.login | @uri }
       metadata:
         pawl:
           compensate:
-            call: api.example
+            call: http
             with:
               method: delete
-              path: /accounts/${ $workflow.input.login | @uri }
+              endpoint: https://example.com/accounts/${ $workflow.input.login | @uri }
   - with deadline:
       try:
         - approval:
@@ -77,5 +77,4 @@ do:
         to: ['${ $workflow.input.email }']
         subject: Welcome
         text: Your login is ${ $workflow.input.login }.
-      metadata: { pawl: { atMostOnce: false } }
   - done: { set: { outcome: Onboarded }, then: end }
