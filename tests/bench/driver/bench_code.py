@@ -51,11 +51,14 @@ RESUMPTIONS_PER_RUN = 4
 
 @contextlib.contextmanager
 def served(
-    language: str, sleepers: int = 0, workers: int = 1
+    language: str, sleepers: int = 0, workers: int = 1, is_race: bool = False
 ) -> Iterator[tuple[GatewayCluster, subprocess.Popen[str]]]:
     """Starts three nodes, a gateway and workers, which deploy a newer version of `steps`."""
     added = {'PAWL_NAMESPACE': NAMESPACE, 'PYTHONPATH': str(ROOT / 'sdk' / 'python' / 'src')}
     words = [*WORKERS[language], sleepers]
+    if is_race and language == 'typescript' and bench_restate.is_installed():
+        words[0] = bench_restate.node()  # the rival's Node.js, because releases differ in speed
+
     with gateway_cluster() as setup, contextlib.ExitStack() as stack:
         environment = setup.environment | added
         started = [stack.enter_context(background(words, environment)) for _ in range(workers)]
@@ -73,7 +76,7 @@ def execute(setup: GatewayCluster, options: argparse.Namespace, name: str, count
 
 def measure_rate(options: argparse.Namespace, language: str, concurrency: int) -> Figures:
     load = [HTTP_LOAD, 'steps', concurrency, 0]
-    with served(language) as (setup, worker):
+    with served(language, is_race=True) as (setup, worker):
         setup.run(*load, 1, options.payload)  # three seconds of warm-up in all, as for the rivals
         words = [*load, options.seconds, options.payload]
         return measure_load(setup, words, options.payload, worker=worker.pid)
