@@ -10,6 +10,7 @@ import pytest
 from cluster import ROOT, SHIPPED, wait_until
 from code_programs import HERE, Programs
 from gateway import token_of
+from named_services import connect, serve
 
 PYTEST = (sys.executable, '-B', '-m', 'pytest', '-p', 'no:cacheprovider', '-o', 'addopts=',
           '-Werror::RuntimeWarning')
@@ -50,6 +51,16 @@ def test_report_and_welcome():
         box.start(welcome, "old", version="1.0.0"), box.start(welcome, "new")
         box.skip(timedelta(days=1))
     assert [text for _, text in box.calls] == ["Welcome, new.", "The report for sales is ready."]
+'''
+SERVICE_WORKER = '''
+import pawl
+{declaration}
+
+@pawl.function("prices", "1.0.0")
+async def prices(ctx, _):
+    return {call}
+
+pawl.Worker(workflows=[prices]).run()
 '''
 
 
@@ -94,6 +105,22 @@ def test_the_guide(test, programs):
     check = test.spawn('check', [*PYTEST, test.path('changed.py'), '-k', 'open_runs'],
                        programs.environment)
     assert check.wait() == 1 and 'now issues payment.charge(6)' in check.log()
+
+
+def test_the_guide_calls_a_named_service(test):
+    guide = pathlib.Path(ROOT, GUIDE).read_text()
+    declaration, permission, call = re.findall(r'`((?:grid =|call:api|await grid)[^`]+)`', guide)
+    stub = serve(test, {'/v1/prices': lambda _: (200, {}, {'cents': 31})})
+    connect(test, {'grid': {'url': stub.at('/v1')}})
+    programs = Programs(test)
+
+    worker = test.write('prices.py', SERVICE_WORKER.format(declaration=declaration, call=call))
+    token = token_of(test, 'own', f'read,deploy,serve:prices:*,{permission}')
+    test.spawn('worker', [sys.executable, worker], programs.environment | {'PAWL_TOKEN': token})
+    wait_deployed(programs, 'prices')
+
+    programs.post('workflows', definition='prices', workflowId='today')
+    assert programs.output('today') == {'cents': 31}
 
 
 def test_the_billing_example(test, programs):
