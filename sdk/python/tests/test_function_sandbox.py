@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 import pawl
-from pawl.testing import Sandbox, replay_open_runs
+from pawl.testing import Sandbox
 
 hold = pawl.step("hold", compensate="free")
 book = pawl.step("book", compensate="unbook", compensate_unknown=True, retries=1)
@@ -475,15 +475,6 @@ def test_real_handlers_and_definitions_take_part():
         run = box.start(flow)
         box.complete_step(keys[0], "Ada")
         assert run.result() == "hello Ada"
-
-
-def test_the_replay_check_rejects_a_workflow_that_it_cannot_check():
-    @pawl.workflow("earlier", "1.0.0", uses=[note])
-    async def earlier(ctx, _):
-        await note(None)
-
-    with pytest.raises(TypeError, match="only functions declared with"):
-        replay_open_runs(None, earlier)
 
 
 def test_nondeterminism_and_a_missing_mock_fail_the_test():

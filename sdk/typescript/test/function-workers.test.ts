@@ -175,6 +175,32 @@ test('an edit needs no version, and the replay check tells which edits are safe'
   expect([await finish('n2'), await finish('new')]).toEqual([4, -10]);
 });
 
+test('the replay check covers the runs of a converted workflow', async () => {
+  const space = await testNamespace();
+  const { client } = space;
+  const [say, proceed] = [
+    released.step<string, null>('say', {}, () => null),
+    released.signal('go'),
+  ];
+  const withUses = (greeting: string) =>
+    released.workflow('greet', '1.0.0', { uses: [say, proceed] }, async () => {
+      await say(greeting);
+      await proceed();
+    });
+  const converted = workflow('greet', '2.0.0', () => go());
+
+  await serve(space, { workflows: [withUses('hello')] });
+  const handle = await client.start('greet');
+  await vi.waitFor(async () => expect((await handle.show()).status).toBe('waiting'), LONG);
+
+  expect(await replayOpenRuns(client, converted, withUses('hello'))).toBe(1);
+  await expect(replayOpenRuns(client, converted, withUses('howdy'))).rejects.toThrow('howdy');
+  await expect(replayOpenRuns(client, converted)).rejects.toThrow('no function serves greet');
+
+  const both = workflow('greet', '2.0.0', () => go(), { also: ['1.0.0'] });
+  await expect(replayOpenRuns(client, both)).rejects.toThrow('other kind');
+});
+
 test('a schedule starts a function', async () => {
   const space = await testNamespace();
   const teams: string[] = [];

@@ -19,7 +19,8 @@ from typing import Any, TypeVar
 from pawl import types as api
 from pawl._client import Client
 from pawl._code.testing import FinishedRun, replay, run
-from pawl._function.testing import Sandbox, SandboxWorkflow, replay_open_runs
+from pawl._function.replay import replay_open_runs
+from pawl._function.testing import Sandbox, SandboxWorkflow
 from pawl._step import Step
 
 __all__ = ["DevCluster", "Namespace", "Reported", "dev_cluster", "make_step", "reported"]

@@ -1,6 +1,9 @@
 /** Checks changed functions against the runs that they will have to continue. */
 import type { BaseClient } from '../client.js';
 import { PawlError } from '../errors.js';
+import type { AnyWorkflow } from '../frozen/declarations.js';
+import { replay as replayWithUses } from '../frozen/testing.js';
+import type { Schemas } from '../types.js';
 import { Warnings } from '../values.js';
 import { WorkflowCodeError } from './errors.js';
 import { Execution } from './execution.js';
@@ -8,35 +11,55 @@ import { Journal } from './journal.js';
 import type { Turn } from './protocol.js';
 import { type AnyFunction, typeOf } from './workflow.js';
 
-async function turnsOf(client: BaseClient, workflowId: string, run: string): Promise<Turn[]> {
+type History = Schemas['HistoryEvent'][];
+
+/** Returns undefined if the run has been deleted since the search. */
+async function historyOf(
+  client: BaseClient,
+  workflowId: string,
+  run: string,
+): Promise<History | undefined> {
   try {
-    const history = await client.workflow(workflowId, run).history();
-    return history
-      .filter(({ event }) => event === 'turn-accepted')
-      .map(({ value }) => value as Turn);
+    return await client.workflow(workflowId, run).history();
   } catch (error) {
-    if (error instanceof PawlError && error.code === 'NOT_FOUND') return []; // deleted meanwhile
+    if (error instanceof PawlError && error.code === 'NOT_FOUND') return undefined;
     throw error;
   }
+}
+
+function serves(workflow: AnyFunction | AnyWorkflow, type: string): boolean {
+  const { versions } = '~function' in workflow ? workflow['~function'] : workflow['~code'];
+  return versions.some((version) => typeOf(workflow.name, version) === type);
+}
+
+async function replayTurns(execution: Execution, history: History): Promise<void> {
+  // Such a run has no turns, so it would pass without being checked.
+  if (history.some(({ task }) => task?.endsWith('/pawl-code'))) {
+    throw new WorkflowCodeError(
+      `version ${execution.version} is of the other kind; keep its workflow with \`uses\` ` +
+        'registered, and do not list it in `also`',
+    );
+  }
+
+  const accepted = history.filter(({ event }) => event === 'turn-accepted');
+  await new Journal(execution).replay(accepted.map(({ value }) => value as Turn));
 }
 
 /**
  * Replays every open run of these functions, without running a step, and returns their number.
  * Rejects with a `WorkflowCodeError` that names the first run whose history differs, or whose
- * version none of the functions serves.
+ * version none of the functions serves. It also takes workflows with `uses`.
  */
 export async function replayOpenRuns(
   client: BaseClient,
-  ...functions: AnyFunction[]
+  ...functions: (AnyFunction | AnyWorkflow)[]
 ): Promise<number> {
   const warnings = new Warnings(console);
   let count = 0;
   for (const name of new Set(functions.map((each) => each.name))) {
     const query = `definition = ${JSON.stringify(name)} and status in (running, waiting, paused)`;
     for await (const { workflowId, run, version } of client.search(query)) {
-      const workflow = functions.find((each) =>
-        each['~function'].versions.some((own) => typeOf(each.name, own) === typeOf(name, version)),
-      );
+      const workflow = functions.find((each) => serves(each, typeOf(name, version)));
       if (!workflow) {
         throw new WorkflowCodeError(
           `workflow ${workflowId}: no function serves ${name} ${version}; list that version in ` +
@@ -44,12 +67,16 @@ export async function replayOpenRuns(
         );
       }
 
-      const turns = await turnsOf(client, workflowId, run);
-      await new Journal(new Execution(workflow, version, warnings))
-        .replay(turns)
-        .catch((cause: Error) => {
-          throw new WorkflowCodeError(`workflow ${workflowId}: ${cause.message}`, { cause });
-        });
+      const history = await historyOf(client, workflowId, run);
+      if (!history) continue;
+
+      const replay =
+        '~function' in workflow
+          ? replayTurns(new Execution(workflow, version, warnings), history)
+          : replayWithUses(workflow, history);
+      await replay.catch((cause: Error) => {
+        throw new WorkflowCodeError(`workflow ${workflowId}: ${cause.message}`, { cause });
+      });
       count++;
     }
   }

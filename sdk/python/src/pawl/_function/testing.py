@@ -1,4 +1,4 @@
-"""Runs functions on the real engine in virtual time, and replays the runs of a cluster."""
+"""Runs functions on the real engine in virtual time."""
 
 import asyncio
 import collections
@@ -10,11 +10,10 @@ import json
 import shutil
 import subprocess
 import warnings
-from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Generic, Self, TypeVar
 
-from pawl._client import Client
 from pawl._declared.declarations import (
     DeclaredEvent,
     DeclaredSignal,
@@ -23,7 +22,7 @@ from pawl._declared.declarations import (
     signal_of,
 )
 from pawl._declared.delivery import Warnings
-from pawl._declared.operations import Duration, Json, WorkflowCodeError, given, milliseconds
+from pawl._declared.operations import Duration, Json, given, milliseconds
 from pawl._errors import PawlError, WorkflowFailed
 from pawl._function.declaration import Function
 from pawl._function.execution import Execution, read_turns
@@ -38,11 +37,10 @@ from pawl._values import convert, encode, to_json
 _T = TypeVar("_T")
 _STEPS_MAX = 100_000  # for one call, after which the run counts as endless
 _ALWAYS_REPLAYED_OPERATIONS = 100
-_OPEN_RUNS = "definition = {} and status in (running, waiting, paused)"
 _FINISHED = ("completed", "faulted", "cancelled", "terminated")
 
 
-def _warnings() -> Warnings:
+def runtime_warnings() -> Warnings:
     return Warnings(lambda message: warnings.warn(message, RuntimeWarning, stacklevel=1))
 
 
@@ -73,7 +71,7 @@ class Sandbox:
         self._mocks = dict(mocks or {})
         self._handlers: dict[str, Handler] = {}
         functions = [each for each in workflows if isinstance(each, Function)]
-        self._registry = Registry(functions, steps, self._handlers, _warnings())
+        self._registry = Registry(functions, steps, self._handlers, runtime_warnings())
         self._held = HeldSteps(lambda: None)
         self._assignments: collections.deque[Json] = collections.deque()
         self._tasks: list[Json] = []
@@ -344,44 +342,3 @@ class SandboxWorkflow(Generic[Output]):
         """Resolve an incident as `pawl wf skip` does."""
         self._sandbox._do("control", workflowId=self.id, action="skip",
                           output=to_json(output, object))
-
-
-def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
-    return [event["value"] for event in history if event["event"] == "turn-accepted"]
-
-
-def replay_turns(function: Function[Any, Any], version: str, turns: Sequence[Json]) -> None:
-    with contextlib.closing(Execution(function, version, _warnings())) as execution:
-        execution.replay(turns)
-
-
-def replay_open_runs(client: Client, *functions: Function[Any, Any]) -> int:
-    """Replay every open run of these functions, and return their number. Changes nothing.
-
-    Raises WorkflowCodeError if the code does not repeat a history, or if none of the functions
-    serves the version of a run that has started. Check the runs of `pawl.workflow` with `replay`.
-    """
-    # The runs of `pawl.workflow` have no turns, so they would pass without being checked.
-    if not all(isinstance(each, Function) for each in functions):
-        raise TypeError("replay_open_runs takes only functions declared with pawl.function; check "
-                        "the runs of a pawl.workflow with pawl.testing.replay")
-
-    served = {(each.name, version): each for each in functions for version in each._versions}
-    count, problems = 0, []
-    for name in dict.fromkeys(each.name for each in functions):
-        for found in client.search(_OPEN_RUNS.format(json.dumps(name))):
-            count += 1
-            id, version = found["workflowId"], found["version"]
-            turns = turns_of(client.workflow(id, run=found["run"]).history())
-            try:
-                if function := served.get((name, version)):
-                    replay_turns(function, version, turns)
-                elif turns:
-                    raise WorkflowCodeError(f"no function serves {name} {version}; list that "
-                                            "version in also=, or keep its function")
-            except WorkflowCodeError as error:
-                problems.append(f"workflow {id!r}: {error}")
-    if problems:
-        raise WorkflowCodeError("\n".join([f"{len(problems)} of {count} open runs do not replay",
-                                           *problems[:20]]))
-    return count
