@@ -1,5 +1,6 @@
 """How a worker serves `pawl.function`, on a real cluster."""
 import asyncio
+import collections
 import decimal
 import queue
 import threading
@@ -7,7 +8,9 @@ import threading
 import pytest
 
 import pawl
-from pawl._function.testing import replay_turns, turns_of
+from pawl._function.host import _Result
+from pawl._function.replay import replay_open_runs, replay_turns, turns_of
+from pawl._held import HeldSteps, Job
 from pawl._session import Session
 
 go = pawl.signal("go")
@@ -40,6 +43,7 @@ def reads(monkeypatch):
 
 def test_the_report_of_a_step_carries_the_next_turn(client, reads, monkeypatch):
     monkeypatch.setattr("pawl._function.host._CARRY_SECONDS_MAX", 60)
+    monkeypatch.setattr("pawl._function.host._STALL_SECONDS", 60)
     value = {"z": 3.0, "a": [2**63 - 1, 1e-7, 0.1, 1 / 3, "é\u2028😀", "${ . }", None], "m": 1e15}
 
     @pawl.function("chain", "1.0.0")
@@ -92,6 +96,16 @@ def test_a_function_that_is_not_idle_does_not_delay_the_result(client, wait_unti
         finally:
             proceed.set()
         assert handle.result() == "kept"
+
+
+@pytest.mark.parametrize(("timeout_ms", "worked_after", "due_after"), [
+    (None, -9, 0.05), (None, 0.3, 0.35), (None, 9, 1), (400, 0.3, 0.1), (0, 0.3, 0),
+])
+def test_a_result_waits_longer_while_turns_make_progress(timeout_ms, worked_after, due_after):
+    step = collections.defaultdict(str, timeoutMs=timeout_ms)
+    result = _Result(Job(HeldSteps(lambda: None), step), b"")
+    start = result.offered_at = result.job.received_at
+    assert result.due_at(start + worked_after) - start == pytest.approx(due_after, abs=1e-4)
 
 
 def test_a_worker_serves_100_functions(client):
@@ -238,3 +252,30 @@ def test_one_worker_serves_both_kinds_and_warns_of_a_missing_handler(client, cap
         assert client.execute(outer, 7) == 7
         client.start(inner, 0)
         wait_until(lambda: "the step forgotten: it has a handler that this worker" in caplog.text)
+
+
+def test_the_replay_check_covers_the_runs_of_a_converted_workflow(client, wait_until):
+    def with_uses(greeting):
+        @pawl.workflow("greet", "1.0.0", uses=[echo, go])
+        async def greet(ctx, _):
+            await echo(greeting)
+            await go()
+        return greet
+
+    @pawl.function("greet", "2.0.0")
+    async def converted(ctx, _):
+        await go()
+
+    with pawl.Worker(workflows=[with_uses("hello")]):
+        handle = client.start("greet", None)
+        wait_until(lambda: handle.show()["status"] == "waiting")
+
+    assert replay_open_runs(client, converted, with_uses("hello")) == 1
+    with pytest.raises(pawl.WorkflowCodeError, match="howdy"):
+        replay_open_runs(client, converted, with_uses("howdy"))
+    with pytest.raises(pawl.WorkflowCodeError, match="no function serves greet"):
+        replay_open_runs(client, converted)
+
+    both = pawl.function("greet", "2.0.0", also=["1.0.0"])(converted.function)
+    with pytest.raises(pawl.WorkflowCodeError, match="other kind"):
+        replay_open_runs(client, both)

@@ -4,6 +4,7 @@ report. All threads of a worker meet here; this module does no I/O."""
 import collections
 import datetime
 import enum
+import math
 import threading
 import time
 from collections.abc import Callable
@@ -28,9 +29,9 @@ class Job:
     """A step with the worker's bookkeeping."""
 
     __slots__ = (
-        "answer", "batch_max", "handler", "has_succeeded", "held", "interrupt", "is_rejected",
-        "is_revoked", "now", "number", "on_release", "on_result", "operation", "received_at",
-        "report", "report_alone", "state", "step",
+        "answer", "batch_max", "expires_at", "handler", "has_succeeded", "held", "interrupt",
+        "is_rejected", "is_revoked", "now", "number", "on_release", "on_result", "operation",
+        "received_at", "report", "report_alone", "state", "step",
     )
 
     def __init__(self, held: "HeldSteps", step: dict[str, Any]) -> None:
@@ -57,6 +58,8 @@ class Job:
         self.operation: int | None = step.get("operation")
         self.now: int = step.get("now", 0)  # the cluster's milliseconds at `received_at`
         self.received_at = time.monotonic()
+        timeout_ms = step.get("timeoutMs")
+        self.expires_at = math.inf if timeout_ms is None else self.received_at + timeout_ms / 1000
         self.handler: Any = None  # replaces the handler of the step type
         self.report_alone = b""  # `report` without its turn
         self.on_result: Callable[[Job, bytes], None] | None = None  # must call `finish`

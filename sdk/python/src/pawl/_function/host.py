@@ -21,7 +21,10 @@ from pawl._logs import current_step, log
 from pawl._values import encode
 
 _THREADS = 4  # More than one, because a thread waits while it reads the turns of a run.
-_CARRY_SECONDS_MAX = 0.05
+# A result is sent without its turn once the worker's turns have stalled. A worker that is only busy
+# waits longer, because the turn step that replaces the turn would make it busier still.
+_STALL_SECONDS = 0.05
+_CARRY_SECONDS_MAX = 1.0
 _LONG_RUN_TURNS = 10_000
 
 
@@ -54,8 +57,15 @@ class _Result:
     def __init__(self, job: Job, report: bytes) -> None:
         self.job = job
         self.report = report
-        self.deadline = time.monotonic() + _CARRY_SECONDS_MAX
+        self.offered_at = time.monotonic()
         self._claim = threading.Lock()
+
+    def due_at(self, worked_at: float) -> float:
+        """Return when to send it alone, given when the worker last made progress with turns."""
+        stalled_at = max(self.offered_at, worked_at) + _STALL_SECONDS
+        # Most of the time until the step's timeout must remain for the report.
+        spare = (self.job.expires_at - self.offered_at) / 4
+        return min(stalled_at, self.offered_at + min(spare, _CARRY_SECONDS_MAX))
 
     @property
     def is_claimed(self) -> bool:
@@ -76,10 +86,13 @@ def _recorded_number(text: str) -> float:
     return int(number) if number.is_integer() else number
 
 
+_decode_recorded = json.JSONDecoder(parse_float=_recorded_number).decode
+
+
 def _as_recorded(report: bytes) -> Json:
     """Return a report as a replay will read it, where 3.0 is 3. It is empty if that is unsure."""
     try:
-        members: Json = json.loads(report, parse_float=_recorded_number)
+        members: Json = _decode_recorded(report.decode())
     except ValueError:
         return {}
     return members
@@ -105,6 +118,7 @@ class Host:
         self._loop = loop
         self._lock = threading.Lock()
         self._is_closed = False
+        self._worked_at = 0.0  # when a thread last finished a piece of work
         self._runs: dict[str, _Run] = {}
         self._idle: collections.OrderedDict[str, _Run] = collections.OrderedDict()
         self._work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
@@ -149,14 +163,17 @@ class Host:
                 work()
             except Exception:
                 log.exception("cannot serve a function")
+            self._worked_at = time.monotonic()
             work = None  # An idle thread must not keep an execution alive.
         self._work.put(None)
 
     def _send_overdue(self) -> None:
         while result := self._results.get():
-            if not result.is_claimed:
-                time.sleep(max(result.deadline - time.monotonic(), 0))
-                result.send_alone()
+            while not result.is_claimed:
+                if (remaining := result.due_at(self._worked_at) - time.monotonic()) > 0:
+                    time.sleep(remaining)
+                else:
+                    result.send_alone()
             result = None
 
     # The order of work, and the cache
