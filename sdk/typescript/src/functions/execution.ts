@@ -13,7 +13,7 @@ import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { Scope, Wait } from './scope.js';
 import { framesOf, sourcesOf } from './source.js';
-import { checked, copied, parsed } from './values.js';
+import { checked, parsed } from './values.js';
 import { Watched } from './watched.js';
 import type { AnyFunction } from './workflow.js';
 
@@ -59,7 +59,12 @@ export class Uncaught extends Error {
   }
 }
 
-/** One call of a function. Discard it after any exception. */
+/**
+ * One call of a function. Discard it after any exception.
+ *
+ * A worker keeps thousands, and V8 lets its heap grow to four times their size. Collections that
+ * are often empty are therefore created on demand, here and in the mailbox and the scopes.
+ */
 export class Execution {
   readonly workflow: AnyFunction;
   readonly version: string;
@@ -77,11 +82,11 @@ export class Execution {
   served: { has(type: string): boolean } | undefined;
   readonly #losers = new Losers();
   readonly #root = new Scope(this);
-  readonly #conditions = new Map<Wait, () => unknown>();
+  #conditions: Map<Wait, () => unknown> | undefined;
   /** The commands that the current input has caused, in order. Operations have their ID as key. */
-  readonly #issued = new Map<number | Command, Command>();
+  #issued: Map<number | Command, Command> | undefined;
   /** The errors of operations since the last `compensate`. */
-  #uncompensated = new WeakSet<Error>();
+  #uncompensated: WeakSet<Error> | undefined;
   /** Errors that nothing had handled when they occurred. */
   #overlooked: { error: unknown; isLost: () => boolean }[] = [];
   #lastId = 0;
@@ -111,10 +116,14 @@ export class Execution {
       : this.operations.has(input.id);
   }
 
-  /** Runs the function until it is idle. Rejects with `Uncaught` or a `WorkflowCodeError`. */
+  /**
+   * Runs the function until it is idle. Rejects with `Uncaught` or a `WorkflowCodeError`. The
+   * function receives the input's value itself, and may change it.
+   */
   async deliver(input: Input): Promise<Command[]> {
     if (this.#defect) throw this.#defect;
     this.now = Math.max(this.now, input.at);
+    const issued = (this.#issued = new Map<number | Command, Command>());
     this.#inputs++;
     this.#unchecked = undefined;
     this.lateWork.beginInput();
@@ -126,8 +135,8 @@ export class Execution {
       await this.#run(() => this.#root.interrupt(new CancelledError('scope')));
     }
 
-    const commands = [...this.#issued.values()];
-    this.#issued.clear();
+    const commands = [...issued.values()];
+    this.#issued = undefined;
     const last = this.#lastCommand(error, input);
     this.isFinished = last !== undefined;
     return last ? [...commands, last] : commands;
@@ -159,7 +168,7 @@ export class Execution {
 
   /** Issues a command without a result. */
   issue(command: Command): void {
-    if (this.#checkActive()) this.#issued.set(command, command);
+    if (this.#checkActive()) this.#issued?.set(command, command);
   }
 
   receive(
@@ -185,8 +194,9 @@ export class Execution {
 
   until(scope: Scope, predicate: () => unknown, timer: Timer | undefined): Promise<unknown> {
     return this.#wait(scope, timer, false, (wait) => {
-      this.#conditions.set(wait, this.lateWork.bind(predicate));
-      wait.onEnd.push(() => this.#conditions.delete(wait));
+      const conditions = (this.#conditions ??= new Map<Wait, () => unknown>());
+      conditions.set(wait, this.lateWork.bind(predicate));
+      wait.onEnd.push(() => conditions.delete(wait));
     });
   }
 
@@ -259,7 +269,7 @@ export class Execution {
   }
 
   noteCompensated(): void {
-    this.#uncompensated = new WeakSet();
+    this.#uncompensated = undefined;
     this.lateWork.noteCompensated();
   }
 
@@ -288,7 +298,7 @@ export class Execution {
 
   /** Wakes one at a time, because the code after a condition can make the others false again. */
   #wakeCondition(): boolean {
-    for (const [wait, predicate] of this.#conditions) {
+    for (const [wait, predicate] of this.#conditions ?? []) {
       if (!predicate()) continue;
       wait.resolve(true);
       return true;
@@ -301,13 +311,13 @@ export class Execution {
     switch (input.input) {
       case 'start':
         this.startedBy = input.startedBy ?? '';
-        return void this.#start(input.value, input.workflowId, input.run);
+        return void this.#start(input.value ?? null, input.workflowId, input.run);
       case 'signal':
-        return void this.#accept(input.type, input.signal, input.value);
+        return void this.#accept(input.type, input.signal, input.value ?? null);
       case 'cancel':
         return void this.#cancel();
       case 'result':
-        return void this.#take(input.id).finish(copied(input.value));
+        return void this.#take(input.id).finish(input.value ?? null);
       case 'error':
         return this.#fail(this.#take(input.id), input.error);
     }
@@ -316,7 +326,7 @@ export class Execution {
   #start(input: unknown, workflowId: string, run: string): void {
     const context = new Context(this, workflowId, run);
     this.#root
-      .run(() => this.workflow['~function'].body(context, copied(input) as never))
+      .run(() => this.workflow['~function'].body(context, input as never))
       .then(
         (output) => this.end({ kind: 'return', value: () => output }),
         (error: unknown) => this.end({ kind: 'throw', error }),
@@ -326,7 +336,7 @@ export class Execution {
   #accept(type: string, signal: string, data: unknown): void {
     const receiver = this.mailbox.receiverOf(type);
     if (!receiver.schema) this.#unchecked = type;
-    const result = parsed(receiver.schema, copied(data));
+    const result = parsed(receiver.schema, data);
     if ('value' in result) return receiver.take(result.value, signal);
 
     this.issue({ command: 'reject', signal, message: result.problem });
@@ -350,7 +360,7 @@ export class Execution {
 
   #fail({ name, wait, fail }: Operation, problem: Problem): StepFailedError {
     const error = new StepFailedError(name, problem);
-    this.#uncompensated.add(error);
+    (this.#uncompensated ??= new WeakSet()).add(error);
     if (!wait.promise.isAwaited) this.#overlook(error, () => !wait.promise.isAwaited);
     fail(error);
     return error;
@@ -394,21 +404,22 @@ export class Execution {
 
   /** The operation is cancelled if its wait ends before its result arrives. */
   #open(command: Command, operation: Omit<Operation, 'fail'>): void {
+    const { name, source, wait, hasEffect, closure } = operation;
     const isCompensation = command.command === 'compensate';
     const finish = isCompensation ? operation.finish : this.lateWork.bind(operation.finish);
-    const fail = this.lateWork.bind((error: StepFailedError) => operation.wait.reject(error));
+    const fail = this.lateWork.bind((error: StepFailedError) => wait.reject(error));
     if (isCompensation) this.lateWork.noteCompensation();
 
     const id = (command.id = ++this.#lastId);
-    this.operations.set(id, { ...operation, finish, fail });
-    this.#issued.set(id, command);
-    operation.wait.onEnd.push(() => this.#withdraw(id));
+    this.operations.set(id, { name, source, wait, hasEffect, closure, finish, fail });
+    this.#issued?.set(id, command);
+    wait.onEnd.push(() => this.#withdraw(id));
   }
 
   #withdraw(id: number): void {
     if (!this.operations.delete(id)) return;
     // The cluster need not learn of an operation that this same input has started.
-    if (!this.#issued.delete(id)) this.issue({ command: 'cancel', id });
+    if (!this.#issued?.delete(id)) this.issue({ command: 'cancel', id });
   }
 
   #isStuck(): boolean {
@@ -423,7 +434,7 @@ export class Execution {
     if (!ending || this.#handlers > 0) {
       if (canResume) return undefined;
       if (this.#isCancelled) return { command: 'return', value: null };
-      if (this.#conditions.size > 0 && !ending) return undefined; // It waits for a cancellation.
+      if (this.#conditions?.size && !ending) return undefined; // It waits for a cancellation.
       throw new WorkflowCodeError(`${this.workflow['~function'].source}: ${FOREIGN}`);
     }
 
@@ -454,7 +465,7 @@ export class Execution {
       throw this.#describe(error, this.#unchecked && advice);
     }
 
-    if (isListed || !this.#uncompensated.has(error)) return problemOf(error);
+    if (isListed || !this.#uncompensated?.has(error)) return problemOf(error);
     if (error === thrown && input.input === 'error') throw new Uncaught(input.id);
     throw this.#describe(
       error,

@@ -1,7 +1,6 @@
 /** Serves the functions of a worker: the cache of suspended ones, their turns and their closures. */
 import type { Logger } from '../caller.js';
 import { invalid, StepError } from '../errors.js';
-import { sleep } from '../platform.js';
 import { Warnings } from '../values.js';
 import { type Ending, failed, unexpected, type WorkerHandler } from '../worker/step.js';
 import { WorkflowCodeError } from './errors.js';
@@ -140,9 +139,7 @@ export class FunctionHost {
     const value = copied(output); // The handler may still hold the original, and change it.
     if (known.isBusy && known.journal && known.journal.lastId < id) {
       // The assignment has overtaken the verdict on the turn that started it.
-      const waited = new AbortController();
-      await Promise.race([this.#whenReleased(known), sleep(VERDICT_WAIT_MS, waited.signal)]);
-      waited.abort();
+      await this.#whenReleased(known, VERDICT_WAIT_MS);
     }
 
     const entry = this.#cache.get(run);
@@ -151,7 +148,7 @@ export class FunctionHost {
     this.#take(run, entry);
     try {
       const next = await journal.next([{ input: 'result', id, value, at }], true);
-      if (next) return { ...this.#withTurn(assigned, entry, next, report), withoutTurn: report };
+      if (next) return this.#withTurn(assigned, entry, next, report);
     } catch {
       entry.journal = undefined; // A turn step meets the same defect, and reports it.
     }
@@ -185,7 +182,7 @@ export class FunctionHost {
 
   #withTurn({ fence, run }: Assignment, entry: Entry, turn: TurnText, report: Ending): Ending {
     this.#inFlight.set(fence, { run, entry, isReusable: turn.isReusable });
-    return { ...report, members: `${report.members},"turn":${turn.text}`, hasTurn: true };
+    return { outcome: report.outcome, members: report.members, turn: turn.text };
   }
 
   #entryOf(run: string): Entry | undefined {
@@ -199,8 +196,14 @@ export class FunctionHost {
     return entry;
   }
 
-  #whenReleased(entry: Entry): Promise<void> {
-    return new Promise((resolve) => entry.waiting.push(resolve));
+  #whenReleased(entry: Entry, timeoutMs?: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs);
+      entry.waiting.push(() => {
+        clearTimeout(timer);
+        resolve();
+      });
+    });
   }
 
   async #acquire(run: string): Promise<Entry> {
@@ -217,9 +220,9 @@ export class FunctionHost {
     entry.isBusy = false;
     this.#busy.delete(run);
     if (entry.journal) this.#cache.set(run, entry);
-    for (const oldest of this.#cache.keys()) {
-      if (this.#cache.size <= this.#cacheSize) break;
-      this.#cache.delete(oldest);
+    if (this.#cache.size > this.#cacheSize) {
+      const [oldest] = this.#cache.keys();
+      this.#cache.delete(oldest as string);
     }
     for (const wake of entry.waiting.splice(0)) wake();
   }

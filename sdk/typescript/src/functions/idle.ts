@@ -16,6 +16,7 @@ export interface Observer {
 /** The promises of functions that had no handler when they were rejected, and have none yet. */
 const unhandled = new WeakSet<Promise<unknown>>();
 let idle: Promise<void> | undefined;
+let drained: Promise<void> | undefined;
 
 /** One for the process, which may have loaded both the ES module and the CommonJS build. */
 export function storage(): AsyncLocalStorage<Observer> {
@@ -65,5 +66,10 @@ export function whenIdle(): Promise<void> {
 /** Resolves when no promise callback is left, before any timer or I/O can run. */
 export function whenDrained(): Promise<void> {
   // A tick that a promise callback schedules runs after all other promise callbacks.
-  return new Promise((resolve) => void Promise.resolve().then(() => nextTick(resolve)));
+  return (drained ??= new Promise((resolve) => {
+    void Promise.resolve().then(() => {
+      drained = undefined; // Callers can share the tick only until it is scheduled.
+      nextTick(resolve);
+    });
+  }));
 }

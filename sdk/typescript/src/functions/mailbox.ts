@@ -12,43 +12,45 @@ interface Waiter extends Receiver {
 }
 
 export class Mailbox {
-  readonly #waiters = new Map<string, Set<Waiter>>();
-  readonly #handlers = new Map<string, Receiver>();
+  #waiters: Map<string, Set<Waiter>> | undefined;
+  #handlers: Map<string, Receiver> | undefined;
 
   types(): string[] {
-    return [...new Set([...this.#waiters.keys(), ...this.#handlers.keys()])].sort();
+    const awaited = this.#waiters ? [...this.#waiters.keys()] : [];
+    return (this.#handlers ? [...new Set([...awaited, ...this.#handlers.keys()])] : awaited).sort();
   }
 
   wants(type: string): boolean {
-    return this.#waiters.has(type) || this.#handlers.has(type);
+    return Boolean(this.#waiters?.has(type) || this.#handlers?.has(type));
   }
 
   /** Returns the oldest waiter, or else the handler. The type must be wanted. */
   receiverOf(type: string): Receiver {
-    const [oldest] = this.#waiters.get(type) ?? [];
-    return oldest ?? (this.#handlers.get(type) as Receiver);
+    const [oldest] = this.#waiters?.get(type) ?? [];
+    return oldest ?? (this.#handlers?.get(type) as Receiver);
   }
 
   hasWaiterBefore(type: string, input: number): boolean {
-    const [oldest] = this.#waiters.get(type) ?? [];
+    const [oldest] = this.#waiters?.get(type) ?? [];
     return oldest !== undefined && oldest.since < input;
   }
 
   /** Returns a function that removes the waiter. */
   addWaiter(type: string, waiter: Waiter): () => void {
-    const waiters = this.#waiters.get(type) ?? new Set();
-    this.#waiters.set(type, waiters.add(waiter));
+    const byType = (this.#waiters ??= new Map<string, Set<Waiter>>());
+    const waiters = byType.get(type) ?? new Set();
+    byType.set(type, waiters.add(waiter));
     return () => {
       waiters.delete(waiter);
-      if (waiters.size === 0) this.#waiters.delete(type);
+      if (waiters.size === 0) byType.delete(type);
     };
   }
 
   setHandler(type: string, handler: Receiver): void {
-    this.#handlers.set(type, handler);
+    (this.#handlers ??= new Map()).set(type, handler);
   }
 
   clearHandlers(): void {
-    this.#handlers.clear();
+    this.#handlers = undefined;
   }
 }

@@ -7,6 +7,7 @@ import {
   completed,
   type Ending,
   failed,
+  reportText,
   type WorkerHandler,
   type WorkerStep,
 } from '../worker/step.js';
@@ -297,19 +298,18 @@ export class Sandbox {
   }
 
   async #serve(assigned: Assigned, signal: AbortSignal): Promise<void> {
-    const { fence, run, step } = assigned;
-    const { outcome, members } = this.#host.isTurn(assigned)
+    const ending = this.#host.isTurn(assigned)
       ? await this.#host.turn(assigned, this.#readTurns)
       : await this.#execute(assigned, signal);
     let answer: { turn?: string } | undefined;
     try {
       if (signal.aborted) return;
-      const report = `${stringify({ fence, run, step, outcome }).slice(0, -1)}${members}}`;
+      const report = reportText(assigned, ending);
       answer = (await this.#simulator.send(`{"request":"report","report":${report}}`)) as Json;
     } catch (error) {
       if (!(error instanceof PawlError) || error.code === 'INVALID') throw error;
     } finally {
-      this.#host.settle(fence, answer?.turn === 'accepted');
+      this.#host.settle(assigned.fence, answer?.turn === 'accepted');
     }
   }
 

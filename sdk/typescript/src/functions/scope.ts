@@ -51,7 +51,7 @@ export class Scope implements Observer {
   /** The result of `ctx.scope`. */
   promise: Watched<unknown> | undefined;
   readonly #parent: Scope | undefined;
-  readonly #children = new Set<Scope>();
+  #children: Set<Scope> | undefined;
   /** A cancellation that found no wait, and fails the next one. */
   #undelivered: CancelledError | undefined;
   #cancellation: CancelledError | undefined;
@@ -61,7 +61,7 @@ export class Scope implements Observer {
     this.execution = execution;
     this.isHandler = isHandler;
     this.#parent = parent;
-    if (parent) parent.owner().#children.add(this);
+    if (parent) parent.owner().#adopt(this);
   }
 
   /** Returns the scope of the running code. */
@@ -95,7 +95,7 @@ export class Scope implements Observer {
   interrupt(error: CancelledError): boolean {
     let hasWaits = this.waits.size > 0;
     for (const wait of [...this.waits]) wait.reject(error);
-    for (const child of [...this.#children]) hasWaits = child.interrupt(error) || hasWaits;
+    for (const child of [...(this.#children ?? [])]) hasWaits = child.interrupt(error) || hasWaits;
     return hasWaits;
   }
 
@@ -114,8 +114,8 @@ export class Scope implements Observer {
 
     // A branch can outlive the scope that started it. The enclosing scope then cancels it.
     const heir = this.#parent.owner();
-    heir.#children.delete(this);
-    for (const child of this.#children) heir.#children.add(child);
+    heir.#children?.delete(this);
+    for (const child of this.#children ?? []) heir.#adopt(child);
     for (const wait of this.waits) {
       wait.scope = heir;
       heir.waits.add(wait);
@@ -130,5 +130,9 @@ export class Scope implements Observer {
   /** Returns the innermost scope that is still open, which owns a new wait. */
   owner(): Scope {
     return this.#isClosed && this.#parent ? this.#parent.owner() : this;
+  }
+
+  #adopt(child: Scope): void {
+    (this.#children ??= new Set()).add(child);
   }
 }

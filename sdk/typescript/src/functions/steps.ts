@@ -86,8 +86,11 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
         'and add it to the option calls of the workflow',
     );
   }
+
+  const { retry, timeoutMs } = limitsOf(options);
   return {
-    ...limitsOf(options),
+    retry,
+    timeoutMs,
     atMostOnce: options.atMostOnce || undefined,
     compensate: options.compensate?.type,
     compensateUnknown: options.compensateUnknown || undefined,
@@ -189,8 +192,10 @@ export function step(
       name,
       source: sourceOf(execution, name, call),
       arguments: checked(`the input of ${name}`, input),
-      ...(isListed ? { call: name, ...limitsOf(options) } : { type, ...membersOf(name, options) }),
+      call: isListed ? name : undefined,
+      type: isListed ? undefined : type,
     };
+    Object.assign(command, isListed ? limitsOf(options) : membersOf(name, options));
     return execution.operate(scope, command, { isReversible: options.compensate !== undefined });
   };
   const wrapped = handler && withCheckedResult(name, handler);

@@ -98,7 +98,7 @@ class Service {
     if (message.kind === 'ended') {
       for (const [fence, ending] of message.endings) {
         const session = this.#holder(fence);
-        if (ending.hasTurn && !session.holds(fence)) this.#settle(fence, false);
+        if (ending.turn && !session.holds(fence)) this.#settle(fence, false);
         session.end(fence, ending);
       }
     } else if (message.kind === 'progress') {

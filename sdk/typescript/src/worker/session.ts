@@ -9,7 +9,14 @@ import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
 import type { Progress } from './progress.js';
-import { type Ending, failed, finalError, REPORT_BYTES_MAX, undeliverable } from './step.js';
+import {
+  type Ending,
+  failed,
+  finalError,
+  REPORT_BYTES_MAX,
+  reportText,
+  undeliverable,
+} from './step.js';
 
 const LEASE_MS_DEFAULT = 10_000;
 const REPORTS_MAX = 256;
@@ -54,11 +61,6 @@ interface Held {
   revoked?: boolean;
   progress?: Progress;
   progressDueAt?: number;
-}
-
-function reportText({ fence, run, step, ending }: Held): string {
-  const head = JSON.stringify({ fence, run, step, outcome: ending?.outcome });
-  return `${head.slice(0, -1)}${ending?.members ?? ''}}`;
 }
 
 function progressEntry({ fence, progress: { value, log } = {} }: Held): string {
@@ -178,7 +180,7 @@ export class Session {
       return;
     }
     held.ending = ending;
-    held.awaitsVerdict = ending.hasTurn ?? false;
+    held.awaitsVerdict = ending.turn !== undefined;
     // A sender takes the queue on its next turn, so only the first entry needs to start one.
     if (this.#unsent.push(held) > 1 || this.#senders.size >= REPORT_REQUESTS_MAX) return;
     const sender: Promise<void> = this.#sendUnsent(() => this.#senders.delete(sender));
@@ -282,7 +284,7 @@ export class Session {
       let count = 0;
       let size = 0;
       for (const { ending } of this.#unsent) {
-        size += Buffer.byteLength(ending?.members ?? '');
+        size += Buffer.byteLength(ending?.members ?? '') + Buffer.byteLength(ending?.turn ?? '');
         if (count === REPORTS_MAX || (count > 0 && size > REPORT_BYTES_MAX)) break;
         count++;
       }
@@ -332,7 +334,8 @@ export class Session {
 
   /** Releases the fences that the cluster acknowledges. Returns the error of the request. */
   async #sendReports(reports: Held[]): Promise<PawlError | undefined> {
-    const body = `{"reports":[${reports.map(reportText).join()}]}`;
+    const texts = reports.map((held) => reportText(held, held.ending as Ending));
+    const body = `{"reports":[${texts.join()}]}`;
     try {
       const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
       const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
@@ -347,8 +350,8 @@ export class Session {
         const isFirst = this.#delayed.size === 0 && this.isOpen;
         if (isFirst) this.#listener.warn(`cannot report results, retrying: ${error.message}`);
         for (const { fence } of reports) this.#delayed.add(fence);
-      } else if (reports.length === 1 && first.ending?.withoutTurn) {
-        first.ending = first.ending.withoutTurn;
+      } else if (reports.length === 1 && first.ending?.turn && first.ending.members) {
+        delete first.ending.turn; // It may be at fault, and the step's result must count anyway.
         return this.#sendReports(reports);
       } else if (reports.length === 1 && first.ending?.withoutEffect) {
         first.ending = first.ending.withoutEffect;

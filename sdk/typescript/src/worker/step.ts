@@ -132,10 +132,16 @@ export interface Ending {
   members: string;
   /** For gateways before 0.5.0, which reject the effect of a failure. */
   withoutEffect?: Ending | undefined;
-  /** The report carries a turn of a function, whose host waits for the cluster's verdict. */
-  hasTurn?: true;
-  /** The step's own result, in case the gateway rejects the turn. */
-  withoutTurn?: Ending;
+  /** The JSON of a turn of a function, whose host waits for the cluster's verdict. */
+  turn?: string;
+}
+
+export function reportText(
+  { fence, run, step }: { fence: string; run: string; step: number },
+  { outcome, members, turn }: Ending,
+): string {
+  const head = JSON.stringify({ fence, run, step, outcome });
+  return `${head.slice(0, -1)}${members}${turn ? `,"turn":${turn}` : ''}}`;
 }
 
 /** Returns valid Unicode without NUL of at most `size` bytes. */
