@@ -8,6 +8,7 @@ import json
 import random
 import sys
 import uuid
+import weakref
 from dataclasses import dataclass, field
 
 import pytest
@@ -403,3 +404,19 @@ async def takes_a_lock(ctx, _: asyncio.Lock):
 def test_a_wrong_declaration_is_rejected(declare, message):
     with pytest.raises((TypeError, ValueError), match=message):
         declare()
+
+
+def test_a_finished_function_is_freed_without_the_collector():
+    async def flow(ctx, _):
+        return await work(1)
+
+    gc.disable()
+    try:
+        run = Run(flow)
+        run.finish(1)
+        run.execution.close()
+        program = weakref.ref(run.execution._program)
+        del run
+        assert program() is None
+    finally:
+        gc.enable()

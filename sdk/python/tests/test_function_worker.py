@@ -4,6 +4,7 @@ import collections
 import decimal
 import queue
 import threading
+import types
 
 import pytest
 
@@ -43,7 +44,6 @@ def reads(monkeypatch):
 
 def test_the_report_of_a_step_carries_the_next_turn(client, reads, monkeypatch):
     monkeypatch.setattr("pawl._function.host._CARRY_SECONDS_MAX", 60)
-    monkeypatch.setattr("pawl._function.host._STALL_SECONDS", 60)
     value = {"z": 3.0, "a": [2**63 - 1, 1e-7, 0.1, 1 / 3, "é\u2028😀", "${ . }", None], "m": 1e15}
 
     @pawl.function("chain", "1.0.0")
@@ -98,14 +98,13 @@ def test_a_function_that_is_not_idle_does_not_delay_the_result(client, wait_unti
         assert handle.result() == "kept"
 
 
-@pytest.mark.parametrize(("timeout_ms", "worked_after", "due_after"), [
-    (None, -9, 0.05), (None, 0.3, 0.35), (None, 9, 1), (400, 0.3, 0.1), (0, 0.3, 0),
-])
-def test_a_result_waits_longer_while_turns_make_progress(timeout_ms, worked_after, due_after):
-    step = collections.defaultdict(str, timeoutMs=timeout_ms)
-    result = _Result(Job(HeldSteps(lambda: None), step), b"")
-    start = result.offered_at = result.job.received_at
-    assert result.due_at(start + worked_after) - start == pytest.approx(due_after, abs=1e-4)
+@pytest.mark.parametrize(("timeout_ms", "seconds"), [(None, 1), (60_000, 1), (400, 0.1), (0, 0)])
+def test_a_result_waits_for_a_busy_worker_within_its_timeout(monkeypatch, timeout_ms, seconds):
+    for module in ("pawl._held", "pawl._function.host"):
+        monkeypatch.setattr(f"{module}.time", types.SimpleNamespace(monotonic=lambda: 0))
+
+    job = Job(HeldSteps(lambda: None), collections.defaultdict(str, timeoutMs=timeout_ms))
+    assert _Result(job, b"").deadline == seconds
 
 
 def test_a_worker_serves_100_functions(client):

@@ -11,7 +11,7 @@ import pydantic
 import pytest
 
 from pawl import register_shapes
-from pawl._values import convert, encode
+from pawl._values import convert, encode, to_json
 
 
 class Size(enum.Enum):
@@ -120,3 +120,20 @@ def test_an_integer_with_an_exponent_keeps_its_digits():
     register_shapes({Balance: {"wei": "integer"}})
     assert convert({"wei": 1e23}, Balance, "input") == {"wei": 10**23}
     assert convert(-1e23, int, "input") == -(10**23)
+
+
+@pytest.mark.parametrize("part", [
+    "é😀", "\ud800", {"\ud800": 1}, {"é": 1}, {1: True}, (1, None), -0.0, 3.0, math.nan, math.inf,
+    2**64 - 1, 2**64, -(2**63), -(2**63) - 1, enum.IntEnum("Level", "LOW").LOW, Size.SMALL,
+    json.loads("[" * 40 + "]" * 40),
+], ids=ascii)
+def test_a_copy_equals_one_through_the_text(part):
+    value = {"parts": [part]}
+    try:
+        expected = json.loads(encode(value))
+    except ValueError:
+        with pytest.raises(ValueError, match="cannot be serialised"):
+            to_json(value)
+    else:
+        copy = to_json(value)
+        assert repr(copy) == repr(expected) and copy["parts"] is not value["parts"]

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable
 from typing import Any, NoReturn
 
-from pawl._declared.guards import Guarded, caller, watching_coroutines
+from pawl._declared.guards import CoroutineWatch, Guarded, caller
 
 FOREIGN = ("a workflow function can await only its operations; use ctx.all, ctx.race or "
            "ctx.sleep instead of asyncio, and do I/O in a step")
@@ -25,7 +25,7 @@ def guarded(resume: Callable[[Any], Any], result: Any, defects: list[str]) -> An
     outer = asyncio._get_running_loop()
     asyncio._set_running_loop(loop)
     try:
-        with watching_coroutines():
+        with CoroutineWatch():
             return resume(result)
     finally:
         asyncio._set_running_loop(outer)

@@ -236,8 +236,17 @@ def update(type: str, data: type[A]) -> DeclaredUpdate[A, Any]: ...
 def update(type: str, data: type[A], reply: type[B]) -> DeclaredUpdate[A, B]: ...
 
 
+@overload
+def update(type: str, data: type[A], reply: None) -> DeclaredUpdate[A, None]: ...
+
+
+@overload
+def update(type: str, data: None, reply: type[B]) -> DeclaredUpdate[None, B]: ...
+
+
 def update(type: str, data: Any = Any, reply: Any = Any) -> DeclaredUpdate[Any, Any]:
-    """Declare an update, and the types of its data and its reply."""
+    """Declare an update, and the types of its data and its reply. None stands for no value."""
+    data, reply = (types.NoneType if each is None else each for each in (data, reply))
     declared: DeclaredUpdate[Any, Any] = DeclaredUpdate("update", type, data, type=type)
     check_supported(data, f"the data of {type}")
     check_supported(reply, f"the reply to {type}")
@@ -378,7 +387,10 @@ def child(
     workflow: str | Definition[Any, Any], *, name: str | None = None, version: str = "latest",
     wait: bool = True,
 ) -> DeclaredChild[Any, Any]:
-    """Declare a child workflow. Without `wait`, it is independent and its result is None."""
+    """Declare a child workflow. Without `wait`, it is independent.
+
+    Starting an independent child returns its workflow ID, or None in a `pawl.workflow`.
+    """
     declared: DeclaredChild[Any, Any] = DeclaredChild(
         "child", name or name_of(workflow), types_of(workflow)[1] if wait else types.NoneType,
         workflow=name_of(workflow), version=version, wait=wait,

@@ -6,6 +6,7 @@ from typing import Any
 
 from pawl._values import convert, to_json
 from pawl._values.comparison import changes
+from pawl._values.encoding import NotPlain, plain_copy
 
 
 class Warnings:
@@ -29,6 +30,12 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
 
     Raises ValueError if JSON cannot hold it, or if it would arrive as another class of a union.
     """
+    if target is Any:
+        try:
+            return plain_copy(value)
+        except NotPlain:
+            pass
+
     data = to_json(value, target)
     try:
         arrived = convert(data if target is Any else to_json(data), target, "value")

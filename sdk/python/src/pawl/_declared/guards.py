@@ -1,13 +1,11 @@
 """Finds the user's source lines, and coroutines that a function forgets to await."""
 
 import asyncio
-import contextlib
 import functools
 import os
 import sys
 import sysconfig
 import warnings
-from collections.abc import Iterator
 from types import FrameType
 from typing import Any
 
@@ -58,12 +56,13 @@ def _watch_coroutines() -> None:
         setattr(warnings, name, discarded)
 
 
-@contextlib.contextmanager
-def watching_coroutines() -> Iterator[None]:
-    _watch_coroutines()
-    depth = sys.get_coroutine_origin_tracking_depth()
-    sys.set_coroutine_origin_tracking_depth(1)
-    try:
-        yield
-    finally:
-        sys.set_coroutine_origin_tracking_depth(depth)
+class CoroutineWatch:
+    """Within its block, a coroutine that is not awaited is a defect of the running function."""
+
+    def __enter__(self) -> None:
+        _watch_coroutines()
+        self._outer_depth = sys.get_coroutine_origin_tracking_depth()
+        sys.set_coroutine_origin_tracking_depth(1)
+
+    def __exit__(self, *_exception: object) -> None:
+        sys.set_coroutine_origin_tracking_depth(self._outer_depth)

@@ -42,7 +42,7 @@ def shown(command: Json, other: Json | None = None) -> str:
 
 
 def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
-    retry = use.get("retry") or (given(retries=use.get("retries")) or None)
+    retry = {"retries": use["retries"]} if "retries" in use else use.get("retry")
     command = given(command="step", timeoutMs=use.get("timeoutMs"), retry=retry)
     is_declared = use["kind"] == "step"
     if is_declared and operation.name in calls:

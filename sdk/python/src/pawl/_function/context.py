@@ -103,11 +103,19 @@ class Context(Combinators):
         self, message: DeclaredUpdate[A, B], handler: Callable[[A], B | Awaitable[B]]
     ) -> None: ...
 
-    def on(self, message: Any, handler: Callable[[Any], Any]) -> None:
+    @overload
+    def on(self, message: DeclaredSignal[Any], handler: Callable[[], object]) -> None: ...
+
+    @overload
+    def on(
+        self, message: DeclaredUpdate[Any, B], handler: Callable[[], B | Awaitable[B]]
+    ) -> None: ...
+
+    def on(self, message: Any, handler: Callable[..., Any]) -> None:
         """Call a handler, in a task of its own, with the data of each such signal or update.
 
         The handler of an update returns the reply, or raises Rejected. The run does not finish
-        while a handler is running.
+        while a handler is running. A handler that needs no data can omit its parameter.
         """
         if not isinstance(message, DeclaredSignal | DeclaredUpdate):
             raise TypeError(f"ctx.on takes a pawl.signal or a pawl.update, not {message!r}")

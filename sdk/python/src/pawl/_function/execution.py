@@ -32,7 +32,7 @@ class Execution:
         self._source = function._source
         self._program = Program(function, version, warnings, check_served)
         self._operations = self._program.operations
-        self._recorded: dict[str, bytes] = {}  # `signals` and `state`, as it has sent them
+        self._recorded: Json = {}  # `signals` and `state`, as it has sent them
         self._gained_at = 0  # the last turn after which the function wanted another signal
 
     @property
@@ -65,7 +65,7 @@ class Execution:
             return None  # An older signal may now have to come first.
         turn = _Turn(self.number + 1, self.fence)
         members = None
-        if not any(input["input"] == "cancel" for input in inputs):
+        if self._operations.outbox and not any(input["input"] == "cancel" for input in inputs):
             self._add_commands(turn)
 
         for input in inputs:
@@ -94,10 +94,11 @@ class Execution:
         if defaults := self._program.defaults.take_unrecorded():
             members["memo"] = {"defaults": defaults}
         for key in members.keys() & {"signals", "state"}:
-            text = encode(members[key])
-            if self._recorded.get(key) == text:
+            # As values, a state of 1 would equal one of true.
+            current = encode(members[key]) if key == "state" else members[key]
+            if self._recorded.get(key) == current:
                 del members[key]
-            self._recorded[key] = text
+            self._recorded[key] = current
 
         self.number, self.fence = turn.number, fence
         return {"number": turn.number, "previous": turn.previous, "events": turn.events} | members
@@ -189,15 +190,16 @@ class _Turn:
         self.previous = previous
         self.events: list[Json] = []
         self.is_full = False
-        self._commands = 0
+        self._commands: list[Json] = []
         self._size = 0
 
     def add(self, command: Json) -> bool:
         """Return whether the command fits. The cluster rejects one that is too large by itself."""
-        self._size += len(encode(command))
-        self._commands += 1
-        is_too_large = self._size > _TURN_BYTES_MAX and self._commands > 1
-        self.is_full = is_too_large or self._commands > _COMMANDS_MAX
+        self._commands.append(command)
+        if len(self._commands) > 1:  # Most turns have one command, which needs no measuring.
+            self._size = (self._size or len(encode(self._commands[0]))) + len(encode(command))
+
+        self.is_full = self._size > _TURN_BYTES_MAX or len(self._commands) > _COMMANDS_MAX
         if not self.is_full:
             self.events.append(command)
         return not self.is_full

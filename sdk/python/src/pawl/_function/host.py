@@ -21,10 +21,10 @@ from pawl._logs import current_step, log
 from pawl._values import encode
 
 _THREADS = 4  # More than one, because a thread waits while it reads the turns of a run.
-# A result is sent without its turn once the worker's turns have stalled. A worker that is only busy
-# waits longer, because the turn step that replaces the turn would make it busier still.
-_STALL_SECONDS = 0.05
+# A result waits this long for its turn. That must exceed the queue of a busy worker, because a
+# result that is sent alone needs a turn step, which makes the worker busier still.
 _CARRY_SECONDS_MAX = 1.0
+_OVERDUE_CHECK_SECONDS = 0.025
 _LONG_RUN_TURNS = 10_000
 
 
@@ -57,15 +57,11 @@ class _Result:
     def __init__(self, job: Job, report: bytes) -> None:
         self.job = job
         self.report = report
-        self.offered_at = time.monotonic()
         self._claim = threading.Lock()
 
-    def due_at(self, worked_at: float) -> float:
-        """Return when to send it alone, given when the worker last made progress with turns."""
-        stalled_at = max(self.offered_at, worked_at) + _STALL_SECONDS
         # Most of the time until the step's timeout must remain for the report.
-        spare = (self.job.expires_at - self.offered_at) / 4
-        return min(stalled_at, self.offered_at + min(spare, _CARRY_SECONDS_MAX))
+        now = time.monotonic()
+        self.deadline = now + min((job.expires_at - now) / 4, _CARRY_SECONDS_MAX)
 
     @property
     def is_claimed(self) -> bool:
@@ -118,7 +114,6 @@ class Host:
         self._loop = loop
         self._lock = threading.Lock()
         self._is_closed = False
-        self._worked_at = 0.0  # when a thread last finished a piece of work
         self._runs: dict[str, _Run] = {}
         self._idle: collections.OrderedDict[str, _Run] = collections.OrderedDict()
         self._work: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
@@ -163,18 +158,24 @@ class Host:
                 work()
             except Exception:
                 log.exception("cannot serve a function")
-            self._worked_at = time.monotonic()
             work = None  # An idle thread must not keep an execution alive.
         self._work.put(None)
 
     def _send_overdue(self) -> None:
-        while result := self._results.get():
-            while not result.is_claimed:
-                if (remaining := result.due_at(self._worked_at) - time.monotonic()) > 0:
-                    time.sleep(remaining)
-                else:
+        waiting: list[_Result] = []
+        while True:
+            while not (waiting and self._results.empty()):
+                if (result := self._results.get()) is None:
+                    return
+                waiting.append(result)
+
+            time.sleep(_OVERDUE_CHECK_SECONDS)
+            now = time.monotonic()
+            for result in waiting:
+                if result.deadline <= now:
                     result.send_alone()
-            result = None
+            waiting = [each for each in waiting if not each.is_claimed]
+            result = None  # An idle thread must not keep a large payload alive.
 
     # The order of work, and the cache
 

@@ -2,15 +2,14 @@
 
 import asyncio
 import collections
-import contextlib
 import contextvars
 import functools
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from types import AsyncGeneratorType, FrameType
 from typing import Any, NoReturn
 
-from pawl._declared.guards import Guarded, caller, watching_coroutines
+from pawl._declared.guards import CoroutineWatch, Guarded, caller
 from pawl._function.losers import AS_COMPLETED, Contender
 from pawl._logs import log
 
@@ -52,6 +51,10 @@ def _asyncio_caller(frame: FrameType | None) -> str:
     return name
 
 
+def _ignore_timer(_duration_ms: int, _action: Callable[[], None]) -> Callable[[], None]:
+    return lambda: None
+
+
 @functools.cache
 def _warn_of_wait_for(source: str) -> None:
     log.warning("%s: asyncio.wait_for orders tasks differently from Python 3.12 on, so open runs "
@@ -85,15 +88,15 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
     def tasks(self) -> list[asyncio.Task[Any]]:
         return list(self._tasks)
 
-    @contextlib.contextmanager
-    def running(self) -> Iterator[None]:
+    def run_inside(self, action: Callable[..., None], *args: Any) -> None:
+        """Call `action` with this loop as the running one."""
         outer, hooks = asyncio._get_running_loop(), sys.get_asyncgen_hooks()
         self._budget = _CALLBACKS_MAX
         asyncio._set_running_loop(self)
         sys.set_asyncgen_hooks(self._keep_generator, None)
         try:
-            with watching_coroutines():
-                yield
+            with CoroutineWatch():
+                action(*args)
         finally:
             sys.set_asyncgen_hooks(*hooks)
             asyncio._set_running_loop(outer)
@@ -111,24 +114,27 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
     def evict(self) -> None:
         """Unwind every task. The caller must discard what they ask for meanwhile."""
         self.is_evicted = True
-        if not (self._tasks or self._generators):
-            return
-        with self.running():
-            for _ in range(_CANCELS_MAX):  # Each `await` in a `finally` suspends a task again.
-                if not self._tasks:
-                    generators, self._generators = self._generators, []
-                    if not generators:
-                        return
-                    for generator in generators:
-                        self.create_task(generator.aclose())
-                    self.run_until_idle()
-                tasks = self.tasks()
-                for task in tasks:
-                    task.cancel()
+        self._start_timer = _ignore_timer
+        if self._tasks or self._generators:
+            self.run_inside(self._unwind)
+
+    def _unwind(self) -> None:
+        for _ in range(_CANCELS_MAX):  # Each `await` in a `finally` suspends a task again.
+            if not self._tasks:
+                generators, self._generators = self._generators, []
+                if not generators:
+                    return
+                for generator in generators:
+                    self.create_task(generator.aclose())
                 self.run_until_idle()
-                for task in tasks:
-                    if task.done() and not task.cancelled():
-                        task.exception()  # The run has not met this error, so it is not logged.
+
+            tasks = self.tasks()
+            for task in tasks:
+                task.cancel()
+            self.run_until_idle()
+            for task in tasks:
+                if task.done() and not task.cancelled():
+                    task.exception()  # The run has not met this error, so it is not logged.
         _unclosable.append(self)
 
     def _keep_generator(self, generator: Any) -> None:

@@ -50,6 +50,13 @@ def _resolve(future: "asyncio.Future[Any]", value: Any = None) -> None:
         future.set_result(value)
 
 
+def _takes_data(handler: Callable[..., Any]) -> bool:
+    try:
+        return bool(inspect.signature(handler).parameters)
+    except ValueError:  # Some builtins, such as `set.add`, have no signature.
+        return True
+
+
 @functools.lru_cache(maxsize=4096)
 def _check_result(target: Any, name: str) -> None:
     check_supported(target, f"the result of {name}")
@@ -77,7 +84,7 @@ class Program:
         self._place = ""  # identifies the current input, for its generated defaults
 
         self._root: asyncio.Task[Any] | None = None
-        self._handlers: dict[str, tuple[Declaration, Callable[[Any], Any]]] = {}
+        self._handlers: dict[str, tuple[Declaration, Callable[..., Any]]] = {}
         self._running_handlers: dict[asyncio.Task[Any], None] = {}
         self._waiters: dict[str, collections.deque[_Waiter]] = {}
         self._conditions: dict[asyncio.Future[Any], Callable[[], object]] = {}
@@ -96,10 +103,15 @@ class Program:
     def close(self) -> None:
         self.loop.evict()
 
+        # These refer back to the program. Collecting such cycles takes a tenth of a worker's time.
+        self._root = None
+        self._context = Context(self._version, "", "")
+        self._variables = contextvars.Context()
+
     # Inputs
 
     def wanted_signals(self) -> set[str]:
-        if self._is_cancelled or self.is_finished:
+        if not (self._waiters or self._handlers) or self._is_cancelled or self.is_finished:
             return set()
         is_open = self._root and not self._root.done() and not self._handler_error
         return self._waiters.keys() | (self._handlers.keys() if is_open else ())
@@ -115,7 +127,10 @@ class Program:
         return input["id"] in self.operations.open and not self.is_finished
 
     def deliver(self, input: Json) -> None:
-        """Raises Uncaught or WorkflowCodeError if the function cannot continue."""
+        """Raises Uncaught or WorkflowCodeError if the function cannot continue.
+
+        The function receives the input's value itself, and may change it.
+        """
         self.loop.now_ms = max(self.loop.now_ms, input["at"])
         self._place = str(input.get("id") or input.get("signal") or "")
         self._delivered_error = None
@@ -124,22 +139,25 @@ class Program:
             self._context = Context(self._version, input["workflowId"], input["run"])
         self._context._time = self.loop.time()
 
-        with self.loop.running():
-            match input["input"]:
-                case "start":
-                    self._start(input)
-                case "cancel":
-                    self._cancel()
-                case "signal":
-                    self._receive(input)
-                case _:
-                    self.operations.open.pop(input["id"]).finish(input)
-            self._run_until_idle()
-            self._finish_if_done()
+        self.loop.run_inside(self._apply, input)
         if self.loop.defects:
             raise WorkflowCodeError(self.loop.defects[0])
         if not self.is_finished:
             self.operations.arm_timers()
+
+    def _apply(self, input: Json) -> None:
+        match input["input"]:
+            case "start":
+                self._start(input)
+            case "cancel":
+                self._cancel()
+            case "signal":
+                self._receive(input)
+            case _:
+                self.operations.open.pop(input["id"]).finish(input)
+
+        self._run_until_idle()
+        self._finish_if_done()
 
     def _start(self, input: Json) -> None:
         self._context._program = self
@@ -198,7 +216,7 @@ class Program:
         declaration, handler = self._handlers[input["type"]]
         self._late_work.note_handler()
         try:
-            reply = handler(data)
+            reply = handler(data) if _takes_data(handler) else handler()
             reply = await reply if inspect.isawaitable(reply) else reply
             if isinstance(declaration, DeclaredUpdate):
                 value = self._sent(reply, declaration._reply_type, f"the reply to {input['type']}")
@@ -219,7 +237,9 @@ class Program:
     def _run_until_idle(self) -> None:
         """Wake one condition at a time, so that it is still true when its task resumes."""
         self.loop.run_until_idle()
-        while not self.loop.defects and any(map(self._wake_if_true, list(self._conditions))):
+        while self._conditions and not self.loop.defects:
+            if not any(map(self._wake_if_true, list(self._conditions))):
+                break
             self.loop.run_until_idle()
 
     def _wake_if_true(self, future: "asyncio.Future[Any]") -> bool:
@@ -369,10 +389,14 @@ class Program:
             future.set_result(self._read(operation, input.get("value")))
 
     def _read(self, operation: Operation[Any], value: Any) -> Any:
+        use = operation.use or {}
+        if use.get("wait") is False:  # An operator who skips the start can give any value.
+            return value.get("workflowId") if isinstance(value, dict) else None
+
         try:
             return self._variables.run(operation.read, value)
         except _CONVERSION_ERRORS as error:
-            if (operation.use or {}).get("kind") != "event":
+            if use.get("kind") != "event":
                 raise WorkflowCodeError(
                     f"{operation.source}: the result of {operation.name} is invalid: {error}; "
                     "correct its declared type and retry, or fork the run"
@@ -440,7 +464,7 @@ class Program:
         finally:
             del self._conditions[future]
 
-    def add_handler(self, message: Declaration, handler: Callable[[Any], Any]) -> None:
+    def add_handler(self, message: Declaration, handler: Callable[..., Any]) -> None:
         type = message._use["type"]
         if type in self._waiters:
             self.loop.reject(f"the function awaits {type}, so it cannot also have a handler for it")
@@ -465,7 +489,7 @@ class Program:
 
     def _convert(self, value: Any, target: Any) -> Any:
         if target is Any:
-            return to_json(value)
+            return value
         read = functools.partial(convert, target=target, path="value")
         return self.defaults.read(value, read, self._place)
 

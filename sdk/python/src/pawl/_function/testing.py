@@ -2,7 +2,6 @@
 
 import asyncio
 import collections
-import contextlib
 import datetime
 import functools
 import inspect

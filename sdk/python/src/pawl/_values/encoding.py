@@ -9,6 +9,7 @@ import decimal
 import enum
 import json
 import math
+import re
 import uuid
 from collections.abc import Collection, Mapping, Set
 from typing import Any
@@ -18,6 +19,8 @@ _INTEGERS = range(-(2**63), 2**64)
 _DIGITS_TO_ZEROS = bytes.maketrans(b"123456789", b"0" * 9)
 _LONG_NUMBER = b"0" * 19
 _NOT_FINITE = "JSON has no NaN or infinity"
+_PLAIN_DEPTH_MAX = 32
+_SURROGATE = re.compile("[\ud800-\udfff]")
 
 
 def _check_nulls(dumped: Any, original: Any) -> None:
@@ -100,6 +103,33 @@ def _flattened(value: Any) -> Any:
     return _flattened(_replacement(value))
 
 
+class NotPlain(Exception):
+    """JSON could change or reject a part of a value."""
+
+
+def plain_copy(value: Any, depth: int = 0) -> Any:
+    """Copy JSON data, several times faster than through its text. Raises NotPlain."""
+    kind = type(value)
+    if kind is str:
+        if value.isascii() or not _SURROGATE.search(value):
+            return value
+    elif kind is int:
+        if _INTEGERS.start <= value < _INTEGERS.stop:
+            return value
+    elif kind is dict and depth < _PLAIN_DEPTH_MAX:
+        copy = {}
+        for key, member in value.items():
+            if type(key) is not str or not key.isascii():
+                raise NotPlain
+            copy[key] = plain_copy(member, depth + 1)
+        return copy
+    elif kind is list and depth < _PLAIN_DEPTH_MAX:
+        return [plain_copy(item, depth + 1) for item in value]
+    elif value is None or kind is bool or (kind is float and math.isfinite(value)):
+        return value
+    raise NotPlain
+
+
 def to_json(value: Any, target: Any = Any) -> Any:
     """Return a value as JSON data that shares nothing with it. Raises ValueError as `encode` does.
 
@@ -107,7 +137,12 @@ def to_json(value: Any, target: Any = Any) -> Any:
     because nothing else could restore them.
     """
     try:
-        return None if value is None else json.loads(encode(value).decode())
+        return plain_copy(value)
+    except NotPlain:
+        pass
+
+    try:
+        return json.loads(encode(value).decode())
     except ValueError:
         if target is Any:
             raise
