@@ -147,15 +147,17 @@ static enum pawl_error credentials_add(struct call *call, struct request *reques
     return token_add(call, credentials, request, token.text);
 }
 
-/* Telegram and many webhooks have their token in the path, which an error page repeats alone. */
-static enum pawl_error url_mask(struct call *call, const char *url)
+/* Telegram and many webhooks have their token in the path, which a response can repeat alone. */
+static enum pawl_error url_mask(struct call *call, struct credentials *credentials)
 {
+    const char *url = credentials->api->url;
     const struct bytes path = bytes_string(strchr(url + strlen("https://"), '/'));
     TRY(masks_add(&call->masks, &call->arena, bytes_string(url)));
 
     if (path.size < SECRET_PATH_BYTES_MIN)
         return PAWL_OK;
-    return masks_add(&call->masks, &call->arena, path);
+    TRY(masks_add(&call->masks, &call->arena, path));
+    return masks_add(&credentials->service.carried, &call->arena, path);
 }
 
 enum pawl_error credentials_read(struct call *call, const struct api *api,
@@ -179,7 +181,7 @@ enum pawl_error credentials_read(struct call *call, const struct api *api,
 
     /* The URL is read only at the start, and is used without its final slash. */
     const bool is_url_secret = value_kind_of(member_of(api->settings, "url")) == VALUE_MAP;
-    return is_url_secret ? url_mask(call, api->url) : PAWL_OK;
+    return is_url_secret ? url_mask(call, credentials_out) : PAWL_OK;
 }
 
 static enum pawl_error header_forbid(struct call *call, const struct api *api,

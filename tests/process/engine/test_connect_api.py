@@ -137,11 +137,16 @@ def case_an_error_with_status_200_fails_the_step(test):
 
 def case_a_bot_hides_the_token_in_its_path_and_sends_a_typed_file(test):
     path = f'/bot17:{SECRET}'
-    stub = serve(test, {f'{path}/photo': lambda asked: (404, {}, f'Cannot POST {asked.path}')})
+    stub = serve(test, {f'{path}/photo': lambda asked: (404, {}, f'Cannot POST {asked.path}'),
+                        f'{path}/me': lambda asked: (200, {}, {'self': asked.path})})
     shop = connect(test, {'bot': {'url': {'file': test.write('url', stub.at(path))}}})
 
     error = shop.error(call('bot', 'post', '/photo', file={'name': 'a.png', '$base64': 'YWJj'}))
     assert 'Cannot POST ***/photo' in error['detail']
+    assert SECRET not in history(shop)
+
+    assert 'redact: true' in shop.error(call('bot', 'get', '/me', redact=None))['detail']
+    assert shop.result(call('bot', 'get', '/me', redact=True)) == {'self': '***/me'}
     assert SECRET not in history(shop)
     assert stub.asked[0].headers['content-type'] == 'image/png'
 
