@@ -949,7 +949,7 @@ $defs:
       after: { description: The cursor of the previous page. }
       limit: { description: The most rows of a page. }
       format: { enum: [csv, jsonl] }
-      header: { description: 'The line of the header, or false.' }
+      header: { description: 'The name of the first column, the line of the header, or false.' }
       delimiter: { type: string }
       encoding: { type: string }
   fileRead:

@@ -78,15 +78,15 @@ static bool heads_numbers(const struct sample *sample, size_t at)
     return false;
 }
 
-/* Returns true if a row has the last name of a column, above at least that many other values. */
-static bool heads_values(const struct sample *sample, size_t at, size_t count_min)
+/* Returns true if a row has the last name of a column, above several other values. */
+static bool heads_values(const struct sample *sample, size_t at)
 {
     for (size_t column = 0; column < SAMPLE_COLUMNS; column++) {
         const bool is_last_name = sample->rows[at].kinds[column] == CELL_NAME &&
                                   count_below(sample, at, column, CELL_NAME) == 0;
         const size_t count = count_below(sample, at, column, CELL_NUMBER) +
                              count_below(sample, at, column, CELL_CODE);
-        if (is_last_name && count >= count_min)
+        if (is_last_name && count > 1)
             return true;
     }
     return false;
@@ -106,11 +106,11 @@ static bool follows_title(const struct sample *sample, size_t header, size_t at)
         return false;
     if (count_in_row(sample, header, CELL_LABEL) == 1) /* "Account:;Main" */
         return true;
-    if (at == header + 1)
-        return starts_block(sample, at) || heads_values(sample, at, 2);
 
-    /* Further down, an empty row alone is only a gap in the data. */
-    return starts_block(sample, at) && heads_values(sample, at, 1);
+    /* The empty row may be only a gap in the data, but nothing tells that from a title's end. */
+    if (starts_block(sample, at))
+        return true;
+    return at == header + 1 && heads_values(sample, at);
 }
 
 uint64_t header_rival_line(const struct sample *sample, size_t header)
