@@ -8,6 +8,7 @@
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/recovery.h"
 #include "workflow/query/scan/version_uses.h"
+#include "workflow/query/usage/event_mentions.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
@@ -300,6 +301,8 @@ static enum pawl_error list_query(struct query *query, enum request_kind kind, s
         return query_steps(query, &list, answer_out);
     if (kind == REQUEST_LIMIT_LIST)
         return query_limits(query, &list, answer_out);
+    if (kind == REQUEST_QUOTAS && list.has_details)
+        return query_event_mentions(query, &list, answer_out);
     if (kind == REQUEST_QUOTAS)
         return query_quotas(query, list.namespace_name, answer_out);
     if (kind == REQUEST_SCHEDULE_LIST)

@@ -102,18 +102,6 @@ static enum pawl_error sweep_run(const struct space *space, struct sweep *sweep,
     return error;
 }
 
-/* Kept events are normal, so they raise the alert only if they prevent every sweep for days. */
-static enum pawl_error sweep_try(const struct space *space, struct sweep *sweep,
-                                 struct pawl_diag *diag)
-{
-    const enum pawl_error error = sweep_run(space, sweep, diag);
-    if (!sweep->awaits_events || sweep_is_overdue(sweep))
-        return error;
-
-    log_print("info", "the sweep of the files of %s waits for kept events to expire", space->name);
-    return PAWL_OK;
-}
-
 static enum pawl_error space_sweep(const struct space *space, struct pawl_diag *diag)
 {
     struct pawl_answer *status = NULL;
@@ -128,7 +116,7 @@ static enum pawl_error space_sweep(const struct space *space, struct pawl_diag *
 
     if (error == PAWL_OK) {
         sweep_init(&sweep, cluster, buffer_bytes(&note), now_s());
-        error = sweep_is_due(&sweep) ? sweep_try(space, &sweep, diag) : PAWL_OK;
+        error = sweep_is_due(&sweep) ? sweep_run(space, &sweep, diag) : PAWL_OK;
     }
     sweep_done(&sweep);
     buffer_done(&note);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "client/event_mentions.h"
 #include "programs/common/resources/document.h"
 #include "proto/base/failpoint.h"
 
@@ -168,19 +169,30 @@ static enum pawl_error definitions_read(struct reading *reading)
     return error;
 }
 
-/* ---- passes ---- */
+/* ---- events ---- */
 
-static enum pawl_error events_check(struct reading *reading)
+/* New events come last, so this sees every event that is kept when the last page is read. */
+static enum pawl_error events_read(struct reading *reading)
 {
-    struct pawl_answer *answer = NULL;
-    enum pawl_error error =
-        pawl_quotas(reading->pawl, pawl_namespace(reading->pawl), &answer, reading->diag);
+    char after[CURSOR_BYTES] = "";
+    enum pawl_error error;
 
-    if (error == PAWL_OK)
-        error = sweep_see_events(reading->sweep, value_of(answer), reading->diag);
-    pawl_answer_free(answer);
+    do {
+        if (!reading->may_continue())
+            return diag_fail(reading->diag, PAWL_E_CANCELLED, "the part is stopping");
+
+        struct pawl_answer *answer = NULL;
+        error = event_mentions_read(reading->pawl, after, &answer, reading->diag);
+        if (error == PAWL_OK) {
+            cursor_take(answer, "next", after);
+            error = sweep_see_events(reading->sweep, value_of(answer), reading->diag);
+        }
+        pawl_answer_free(answer);
+    } while (error == PAWL_OK && after[0] != '\0');
     return error;
 }
+
+/* ---- passes ---- */
 
 struct feed_page {
     char next[CURSOR_BYTES];
@@ -203,12 +215,11 @@ static enum pawl_error feed_read(struct reading *reading, const char *after, str
 }
 
 /* Each further pass reads the runs that have changed since the start of the one before. If none of
- * them was deleted, the sweep has seen all that any run held when the events were counted.
+ * them was deleted, the sweep has seen all that any run held when the last event was read.
  * Otherwise a deleted run may have passed a reference on, as to a fork, so another pass follows. */
 static enum pawl_error passes_read(struct reading *reading)
 {
     struct feed_page previous, current, changes;
-    TRY(events_check(reading)); /* only saves the work of a sweep that would have to wait */
     TRY(feed_read(reading, "now", &previous));
     TRY(runs_read(reading, NULL));
 
@@ -218,7 +229,7 @@ static enum pawl_error passes_read(struct reading *reading)
         FAILPOINT("sweep-pass-finished");
 
         TRY(feed_read(reading, "now", &current));
-        TRY(events_check(reading));
+        TRY(events_read(reading));
         TRY(runs_read(reading, query));
         if (reading->sweep->unmentioned_count == 0)
             return PAWL_OK;

@@ -6,7 +6,6 @@
 
 #include "programs/connect/call/values.h"
 #include "proto/base/array.h"
-#include "proto/base/limits.h"
 
 /* A note is the line "CLUSTER SINCE FINISHED", and a line for each ID that was not seen. */
 enum { LINE_BYTES = FILE_ID_DIGITS + 1, HEAD_BYTES = 128 };
@@ -61,11 +60,6 @@ bool sweep_is_due(const struct sweep *sweep)
     return sweep->started_s >= sweep->previous_s + SWEEP_DAY_S;
 }
 
-bool sweep_is_overdue(const struct sweep *sweep)
-{
-    return sweep->started_s > sweep->previous_s + SWEEP_DAY_S + EVENT_KEPT_MS_MAX / 1000;
-}
-
 void sweep_add(struct sweep *sweep, struct bytes id, uint64_t stored_s)
 {
     assert(file_id_is_valid(id) && !sweep->is_sorted);
@@ -111,32 +105,17 @@ void sweep_see(struct sweep *sweep, struct bytes data)
     }
 }
 
-static bool may_delete_any(const struct sweep *sweep)
+enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes page, struct pawl_diag *diag)
 {
-    for (size_t i = 0; i < sweep->count; i++)
-        if (sweep_may_delete(sweep, &sweep->files[i]))
-            return true;
-    return false;
-}
+    struct bytes mentions;
+    if (!value_string(value_map_part(page, KEY("mentions")), &mentions)) {
+        sweep_fail(sweep);
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "the leader does not report the files of kept events; finish the upgrade");
+    }
 
-enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes quotas, struct pawl_diag *diag)
-{
-    struct value_cursor usages = elements_of(value_map_part(quotas, KEY("events")));
-    struct bytes usage;
-    int64_t count = 0;
-    const bool is_counted =
-        element_next(&usages, &usage) && value_integer(value_map_part(usage, KEY("count")), &count);
-    if ((is_counted && count == 0) || !may_delete_any(sweep))
-        return PAWL_OK;
-
-    sweep_fail(sweep);
-    if (!is_counted)
-        return diag_fail(diag, PAWL_E_VERSION, "the leader does not report the kept events");
-
-    sweep->awaits_events = true;
-    return diag_fail(diag, PAWL_E_CONFLICT,
-                     "the namespace keeps events, which may mention files; shorten their time to "
-                     "live, or delete files with pawl file rm");
+    sweep_see(sweep, mentions);
+    return PAWL_OK;
 }
 
 void sweep_fail(struct sweep *sweep)

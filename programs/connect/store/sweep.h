@@ -1,14 +1,13 @@
 /* Decides which files of one namespace are no longer needed. Pure.
  *
- * A sweep adds the namespace's files, then sees everything that its runs and definitions hold. A
- * file is deleted only if all of this is true:
+ * A sweep adds the namespace's files, then sees everything that its runs, kept events and
+ * definitions hold. A file is deleted only if all of this is true:
  *
  * 1. Neither this sweep nor the previous one, at least a day earlier, saw its ID.
  * 2. It was last stored more than eight days ago.
  * 3. Every read of this sweep has succeeded.
  * 4. This cluster has swept the namespace for eight days. A restored cluster has a new ID, and a
  *    second cluster that uses the store keeps starting that time again.
- * 5. The namespace keeps no event. Clients cannot read kept events, so each may name any file.
  *
  * A sweep leaves a note in the store for the next one, on whichever machine that runs. */
 #ifndef PAWL_CONNECT_STORE_SWEEP_H
@@ -34,23 +33,19 @@ struct sweep {
     struct swept_file *files;
     size_t count, capacity, unmentioned_count;
     bool is_sorted, has_failed;
-    bool awaits_events; /* it has failed only because the namespace keeps events */
 };
 
 /* `note` is empty or that of the last sweep, and must outlive this one. */
 void sweep_init(struct sweep *sweep, const char *cluster, struct bytes note, uint64_t now_s);
 void sweep_done(struct sweep *sweep);
 bool sweep_is_due(const struct sweep *sweep);
-/* Returns true if the previous sweep is longer ago than the time to live of an event explains. */
-bool sweep_is_overdue(const struct sweep *sweep);
 
 /* Add all files before the first sweep_see. */
 void sweep_add(struct sweep *sweep, struct bytes id, uint64_t stored_s);
 /* Takes any bytes, so that an ID also counts inside a URL or a text of JSON. */
 void sweep_see(struct sweep *sweep, struct bytes data);
-/* Takes the answer of pawl_quotas for the namespace. Fails a sweep that could delete a file, unless
- * the answer shows that no event is kept. */
-MUST_USE enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes quotas,
+/* Takes an answer of event_mentions_read. Fails the sweep if the leader has not read the events. */
+MUST_USE enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes page,
                                           struct pawl_diag *diag);
 void sweep_fail(struct sweep *sweep);
 

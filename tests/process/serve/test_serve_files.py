@@ -122,13 +122,7 @@ def test_a_file_outlasts_a_kept_event(test):
     age(stored, 9)
     sweep(machine, stored.parent)
 
-    days_pass(machine, note, 7)
-    machine.wait_log('waits for kept events')
-    assert stored.exists()
-
-    # A slow listener can hold an event for any time.
-    days_pass(machine, note, 20)
-    machine.wait_log('is repeated later: the namespace keeps events')
+    sweep(machine, stored.parent)
     assert stored.exists()
 
 

@@ -214,13 +214,30 @@ def test_an_event_that_is_published_during_the_last_sweep_keeps_its_file(test: A
     sweep(store)
 
     test.failpoints.pause_at(LISTED)
-    keeper, _ = start_sweep(store)
+    _, earlier = start_sweep(store)
     pause_wait(test, LISTED)
     test.pawl_ok('event', 'publish', 'scanned', '--data', json.dumps(scan))
     test.failpoints.resume(LISTED)
 
-    wait_until('the sweep', lambda: 'waits for kept events' in keeper.log())
+    wait_until('the sweep', lambda: store.note.read_text() != earlier)
     assert store.holds(scan, b'scan')
+
+
+def test_kept_events_keep_only_the_files_that_they_mention(test: Any) -> None:
+    store = Store(test)
+    scans = [store.put(b'scan %d' % number) for number in range(11)]
+    foreign = store.put(b'foreign')
+    store.put(b'unused')
+
+    # The padding spreads the events over three pages.
+    for scan in scans:
+        data = {'link': f'https://pawl.example/{scan["$file"]}', 'padding': 'x' * 60_000}
+        test.pawl_ok('event', 'publish', 'scanned', '--data', json.dumps(data))
+    test.pawl_ok('-n', 'other', 'event', 'publish', 'scanned', '--data', json.dumps(foreign))
+
+    sweep(store)
+    sweep(store)
+    assert set(store.files()) == {store.root / scan['$file'] for scan in scans}
 
 
 def test_a_fork_during_a_sweep_keeps_the_files_that_it_inherits(test: Any) -> None:

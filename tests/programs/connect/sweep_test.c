@@ -16,7 +16,7 @@ static struct world {
     struct buffer note;
     uint64_t stored_s[FILE_COUNT];
     const char *cluster;
-    const char *quotas; /* JSON; NULL: the sweep does not ask */
+    const char *events; /* JSON; NULL: the sweep does not ask */
     bool fails;
 } world;
 
@@ -38,12 +38,12 @@ static void file_show(struct sweep *sweep, char letter)
 
 static void events_show(struct sweep *sweep)
 {
-    struct buffer quotas = {0};
-    assert_int_equal(json_read(bytes_string(world.quotas), NULL, &quotas, NULL), PAWL_OK);
+    struct buffer events = {0};
+    assert_int_equal(json_read(bytes_string(world.events), NULL, &events, NULL), PAWL_OK);
 
-    const enum pawl_error error = sweep_see_events(sweep, buffer_bytes(&quotas), NULL);
+    const enum pawl_error error = sweep_see_events(sweep, buffer_bytes(&events), NULL);
     assert_int_equal(error != PAWL_OK, sweep->has_failed);
-    buffer_done(&quotas);
+    buffer_done(&events);
 }
 
 /* Returns the letters of the files that a sweep at this time deletes. */
@@ -63,7 +63,7 @@ static const char *swept(uint64_t now_s, const char *mentioned)
     sweep_see(&sweep, BYTES_LITERAL("a run without files"));
     for (; *mentioned != '\0'; mentioned++)
         file_show(&sweep, *mentioned);
-    if (world.quotas != NULL)
+    if (world.events != NULL)
         events_show(&sweep);
     if (world.fails)
         sweep_fail(&sweep);
@@ -177,19 +177,19 @@ static void test_a_damaged_note_or_one_from_the_future_starts_the_wait_again(voi
     }
 }
 
-static void test_a_file_stays_unless_no_event_is_kept(void **state)
+static void test_a_file_stays_unless_the_events_were_read(void **state)
 {
-    static const char *const answers[] = {"{\"events\":[{\"count\":1}]}", "{\"events\":[{}]}",
-                                          "{\"events\":[]}", "{}"};
+    static const char *const answers[] = {"{\"events\":[{\"count\":0}]}", "{}"};
     for (size_t i = 0; i < sizeof answers / sizeof *answers; i++) {
         (void)world_reset(state);
-        world.quotas = answers[i];
         cluster_age();
+        world.events = answers[i];
         assert_string_equal(swept(START, ""), "");
         assert_string_equal(swept(START + 99 * DAY, ""), "");
 
-        world.quotas = "{\"events\":[{\"count\":0}]}";
-        assert_string_equal(swept(START + 99 * DAY, ""), "abc");
+        world.events = "{\"mentions\":\"\"}";
+        assert_string_equal(swept(START + 100 * DAY, ""), "");
+        assert_string_equal(swept(START + 101 * DAY, ""), "abc");
     }
 }
 
@@ -204,7 +204,7 @@ int main(void)
         TEST(test_a_file_stays_for_eight_days_after_it_was_last_stored),
         TEST(test_a_failed_read_deletes_nothing_and_is_no_first_miss),
         TEST(test_a_restored_cluster_deletes_nothing_for_eight_days),
-        TEST(test_a_file_stays_unless_no_event_is_kept),
+        TEST(test_a_file_stays_unless_the_events_were_read),
         TEST(test_two_clusters_on_one_store_delete_nothing),
         TEST(test_a_damaged_note_or_one_from_the_future_starts_the_wait_again),
     };

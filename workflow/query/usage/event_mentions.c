@@ -1,0 +1,108 @@
+#include "workflow/query/usage/event_mentions.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "proto/text/file_id.h"
+#include "workflow/rows/topic.h"
+
+enum { PAGE_EVENT_BYTES = 256 << 10 }; /* a page ends with the event that reaches this */
+
+struct page {
+    struct buffer mentions;
+    struct event_number last; /* of the last event that was read */
+    bool has_more;
+};
+
+static bool is_id_digit(uint8_t byte)
+{
+    return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'f');
+}
+
+/* Searches the bytes, so that an ID also counts inside a URL or a text of JSON. */
+static void mentions_append(struct bytes event, struct buffer *out)
+{
+    size_t start = 0;
+    for (size_t i = 0; i <= event.size; i++) {
+        if (i < event.size && is_id_digit(event.data[i]))
+            continue;
+
+        if (i - start >= FILE_ID_DIGITS) {
+            buffer_append(out, event.data + start, i - start);
+            buffer_append(out, " ", 1);
+        }
+        start = i + 1;
+    }
+}
+
+static bool cursor_read(struct bytes text, struct event_number *number_out)
+{
+    uint64_t ordinal;
+    if (!query_number_take(&text, INT64_MAX, &number_out->index) ||
+        !query_number_take(&text, UINT32_MAX - 1, &ordinal))
+        return false;
+
+    number_out->ordinal = (uint32_t)ordinal;
+    return text.size == 0;
+}
+
+/* Starts after `page->last`. The row with number 0 is no event, but the namespace's totals. */
+static enum pawl_error page_read(struct query *query, struct bytes space, struct page *page)
+{
+    const struct view *view = query->rows.view;
+    const struct bytes end = key_event(query->arena, space, (struct event_number){UINT64_MAX, 0});
+
+    for (size_t read_bytes = 0; read_bytes < PAGE_EVENT_BYTES;) {
+        const struct event_number next = {page->last.index, page->last.ordinal + 1};
+        const struct bytes begin = key_event(query->arena, space, next);
+        if (begin.data == NULL || end.data == NULL)
+            return PAWL_E_NO_MEMORY;
+
+        struct row row;
+        size_t count;
+        TRY(view->scan(view->self, TABLE_EVENT, begin, end, 1, &row, &count));
+        if (count == 0)
+            return PAWL_OK;
+
+        mentions_append(row.value, &page->mentions);
+        page->last = key_topic_number(row.key);
+        read_bytes += row.key.size + row.value.size;
+    }
+
+    page->has_more = true;
+    return PAWL_OK;
+}
+
+static enum pawl_error page_pack(struct query *query, const struct page *page,
+                                 struct bytes *answer_out)
+{
+    if (page->mentions.is_failed)
+        return PAWL_E_NO_MEMORY;
+
+    char next[48] = "";
+    if (page->has_more)
+        snprintf(next, sizeof next, "%" PRIu64 "-%" PRIu32, page->last.index, page->last.ordinal);
+
+    const size_t begin = query->scratch->size;
+    pack_map(query->scratch, 2);
+    pack_pair_string(query->scratch, "mentions", buffer_bytes(&page->mentions));
+    pack_pair_string(query->scratch, "next", bytes_string(next));
+    return query_answer_take(query, begin, answer_out);
+}
+
+enum pawl_error query_event_mentions(struct query *query, const struct msg_list *list,
+                                     struct bytes *answer_out)
+{
+    struct page page = {0};
+    if (list->namespace_name.size == 0)
+        return diag_fail(query->diag, PAWL_E_INVALID, "missing the namespace of the events");
+    if (list->after.size > 0 && !cursor_read(list->after, &page.last))
+        return diag_fail(query->diag, PAWL_E_INVALID, "the cursor of the events is invalid");
+
+    enum pawl_error error = page_read(query, list->namespace_name, &page);
+    if (error == PAWL_OK)
+        error = page_pack(query, &page, answer_out);
+
+    buffer_done(&page.mentions);
+    return error;
+}
