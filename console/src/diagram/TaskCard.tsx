@@ -2,7 +2,6 @@ import { memo, type CSSProperties } from 'react';
 import { formatNumber } from '../lib/format';
 import { Icon } from '../ui/Icon';
 import { compensationOf, describeTask, describeUndo, roleOf } from './describe';
-import type { Task } from './graph';
 import { KindIcon } from './KindIcon';
 import type { Box } from './layout';
 import type { Heat, Mark, RunCount, TaskState } from './overlay';
