@@ -1,4 +1,4 @@
-/* Shows a sweep everything that the runs and definitions of a namespace hold. */
+/* Shows a sweep everything that the runs, kept events and definitions of a namespace hold. */
 #ifndef PAWL_CONNECT_STORE_MENTIONS_H
 #define PAWL_CONNECT_STORE_MENTIONS_H
 
