@@ -16,7 +16,7 @@ import {
   stepCall,
   type Scope,
 } from './calls';
-import { DONE, isAsked, REQUEST, type Block, type Branch, type Process } from './process';
+import { DONE, isAsked, isRead, REQUEST, type Block, type Branch, type Process } from './process';
 import {
   computeJq,
   formSchema,
@@ -95,12 +95,15 @@ function choosing(block: Block, cases: [Branch, string?][], scope: Scope): Task[
 const answerOf = (block: Block, label: string): Members =>
   hasAnswer(block) ? { [block.id]: { answer: escaped(label) } } : {};
 
-function caughtJq(branch: Branch): string {
+function caughtJq(block: Block, branch: Branch): string {
   if (branch.on !== 'error') return `.type == "${TIMEOUT}"`;
   const statuses = branch.status === undefined ? REFUSALS : [branch.status];
+
   // With an effect, the service may have done the work, which only an operator can find out.
+  const isHarmless = block.kind === 'step' && isRead(block.action);
   return (
-    `(.status | IN(${statuses.join(', ')})) and .effect == null and ` +
+    `(.status | IN(${statuses.join(', ')})) and ` +
+    (isHarmless ? '' : '.effect == null and ') +
     '(.type | test("/(expression|configuration|timeout|outcome-unknown)$") | not)'
   );
 }
@@ -136,7 +139,7 @@ function calling(block: Block, scope: Scope): Task[] {
   const [first] = caught;
   if (!first) return tasks;
   const tests = caught.map(
-    (branch) => `(${caughtJq(branch)}) then ${JSON.stringify(branch.label)}`,
+    (branch) => `(${caughtJq(block, branch)}) then ${JSON.stringify(branch.label)}`,
   );
   const label = `$error | if ${tests.join(' elif ')} else null end`;
   const missed =
@@ -145,7 +148,7 @@ function calling(block: Block, scope: Scope): Task[] {
       : answerOf(block, first.label);
   const filter = caught.every(({ on }) => on === 'time')
     ? { errors: { with: { type: TIMEOUT } } }
-    : { when: caught.map((branch) => `(${caughtJq(branch)})`).join(' or ') };
+    : { when: caught.map((branch) => `(${caughtJq(block, branch)})`).join(' or ') };
   const handler = { ...filter, do: [task(`${block.id}-missed`, { set: missed })] };
   return [task(`${block.id}-attempt`, { try: tasks, catch: handler })];
 }
