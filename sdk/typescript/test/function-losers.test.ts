@@ -68,3 +68,20 @@ test('a step that loses against a timer is listed, unless it wins a later race',
   });
   expect(ids).toEqual([1]);
 });
+
+test.each([
+  ['race', [1, 2]],
+  ['any', [2]],
+  ['allSettled', []],
+] as const)('%s whose first promise fails lists %j', async (use, expected) => {
+  const ids = await listed(async (ctx) => {
+    const promises = [hold(2000), hold(3000)];
+    const failing = ctx.scope(async () => {
+      await ctx.sleep(1000);
+      throw new Error('declined');
+    });
+    await uses[use]([failing, ...promises]).catch(() => undefined);
+    await ctx.sleep(60_000);
+  });
+  expect(ids).toEqual(expected);
+});

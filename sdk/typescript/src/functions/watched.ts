@@ -2,6 +2,17 @@
 
 /** The callbacks of combinators that have received a result. */
 const called = new WeakSet<object>();
+/** For each such callback, the one beside it that has received an error. */
+const failed = new WeakMap<object, object>();
+
+interface Combinator {
+  onResult: object;
+  onError: object;
+}
+
+/** An error ends a race, whose promises share both callbacks, but not `Promise.any`. */
+const isOver = ({ onResult, onError }: Combinator): boolean =>
+  called.has(onResult) || failed.get(onResult) === onError;
 
 /**
  * `await` only reads the `constructor` of a promise. A combinator reads it, and then calls `then`
@@ -14,7 +25,7 @@ export class Watched<Result> extends Promise<Result> {
   onUse: (() => void) | undefined;
   #isLookedUp = false;
   #isInternal = false;
-  #combinators: object[] | undefined;
+  #combinators: Combinator[] | undefined;
 
   static {
     // With any other constructor, a combinator would wrap the promise and hide its callback.
@@ -35,8 +46,7 @@ export class Watched<Result> extends Promise<Result> {
 
   /** Whether only races that are over wait for this pending promise. */
   get hasLost(): boolean {
-    const callbacks = this.#combinators;
-    return callbacks?.length === this.uses && callbacks.every((each) => called.has(each));
+    return this.#combinators?.length === this.uses && this.#combinators.every(isOver);
   }
 
   override then<Value = Result, Fallback = never>(
@@ -46,18 +56,21 @@ export class Watched<Result> extends Promise<Result> {
     const isCombinator = this.#isLookedUp && onResult?.name === '';
     this.#isLookedUp = false;
 
-    if (isCombinator) {
-      (this.#combinators ??= []).push(onResult);
-      this.observe(() => called.add(onResult));
+    if (isCombinator && onError) {
+      (this.#combinators ??= []).push({ onResult, onError });
+      this.observe(
+        () => called.add(onResult),
+        () => failed.set(onResult, onError),
+      );
     } else {
       this.#noteUse();
     }
     return this.#unnoticed(() => super.then(onResult, onError));
   }
 
-  /** Adds a callback that is no use by the function, and marks a rejection as handled. */
-  observe(onResult?: () => unknown): void {
-    void this.#unnoticed(() => super.then(onResult, () => undefined));
+  /** Adds callbacks that are no use by the function, and marks a rejection as handled. */
+  observe(onResult?: () => unknown, onError: () => unknown = () => undefined): void {
+    void this.#unnoticed(() => super.then(onResult, onError));
   }
 
   /** The native `then` reads the constructor too. */
