@@ -166,6 +166,8 @@ class Host:
         while True:
             while not (waiting and self._results.empty()):
                 if (result := self._results.get()) is None:
+                    for each in waiting:
+                        each.send_alone()
                     return
                 waiting.append(result)
 
