@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { formOf, hintOf, numberError } from '../forms/schema';
+import { formSchema } from '../designer/model/record';
+import { defaultOf, formOf, hintOf, numberError } from '../forms/schema';
 import { submittedOf } from '../forms/submitted';
 import { formatMoney } from '../lib/numbers';
 import { dataOf, decisionFormOf } from './answers';
@@ -26,6 +27,22 @@ test('each choice is a button, and a field says which of them need it', () => {
     { answer: 'go', reason: 'x' },
     { answer: 2, reason: 'x' },
   ]);
+});
+
+test('a form without fields needs only its button', () => {
+  const { form, answers } = decisionFormOf(formSchema([]));
+
+  expect(form).toMatchObject({ kind: 'object', fields: [] });
+  expect(answers.map((answer) => dataOf(form, answer, form && defaultOf(form)))).toEqual([{}]);
+});
+
+test.each([
+  { type: 'object' },
+  { type: 'object', properties: {} },
+  { ...formSchema([]), required: ['name'] },
+  { ...formSchema([]), additionalProperties: { type: 'string' } },
+])('%j is entered as JSON', (schema) => {
+  expect(decisionFormOf(schema).form?.kind).toBe('json');
 });
 
 test('a hidden field is not sent, nor one that depends on it, also in a list', () => {

@@ -46,9 +46,21 @@ function notesOf({ fields, rules }: FormField, answers: Answer[]): Map<string, s
   return notes;
 }
 
+/** The designer's form without fields. Any other object without members is entered as JSON. */
+function asksNothing(schema: unknown): boolean {
+  if (!isObject(schema)) return false;
+
+  const { type, required, properties, ...others } = schema;
+  const isEmpty = (part: unknown) =>
+    (isObject(part) || Array.isArray(part)) && Object.keys(part).length === 0;
+  return type === 'object' && [required, properties, others].every(isEmpty);
+}
+
 /** Buttons take the place of the field with `x-buttons`, or else of a boolean `approved`. */
 export function decisionFormOf(schema: unknown) {
   const whole = formOf(schema);
+  if (asksNothing(schema)) whole.kind = 'object';
+
   const decision =
     whole.fields.find(({ hasButtons, choices }) => hasButtons && choices.length > 0) ??
     whole.fields.find(({ name, kind }) => name === 'approved' && kind === 'boolean');
