@@ -200,6 +200,16 @@ test.each<[string, Block[]]>([
 ])('a deadline gets no warning if %s', (_, blocks) => {
   expect(problemsOf(withBlocks(...blocks))).toEqual([]);
 });
+
+test('a mail without a server is told which setting it lacks', () => {
+  const block = mail('m', 'Hello');
+  if (block.kind === 'step') block.action.call = '';
+
+  expect(designProblems(designOf(withBlocks(block)))).toMatchObject([
+    { message: 'Enter a valid name for the mail server.' },
+  ]);
+});
+
 test('a deployment waits for the linter, and its errors prevent one', () => {
   const lint: Lint = { problems: [], marks: {}, isCurrent: true, error: null };
   const problems = problemsOf(withBlocks(ENDING, PAY));

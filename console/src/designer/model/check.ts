@@ -194,8 +194,17 @@ function checkTime({ amount, from }: Time, filled: Filled, at: At): void {
     at.report('Enter a whole, positive time.');
 }
 
+const CALLED: Record<Action['type'], string> = {
+  service: 'service',
+  sql: 'database',
+  mail: 'mail server',
+  worker: 'step type',
+};
+
 function checkAction(action: Action, filled: Filled, at: At): void {
-  if (!/^[\w-]+(\.[\w-]+)*$/.test(action.call)) at.report('Choose what it calls.');
+  if (!/^[\w-]+(\.[\w-]+)*$/.test(action.call))
+    at.report(`Enter a valid name for the ${CALLED[action.type]}.`);
+
   const values =
     action.type === 'sql' ? action.parameters : action.type === 'mail' ? [] : action.values;
   for (const value of Object.values(values)) checkTemplate(value, filled, at, false);
