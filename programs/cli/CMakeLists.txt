@@ -39,8 +39,8 @@ file(CONFIGURE OUTPUT serve_schema.c CONTENT "const char *const serve_schema = @
 
 pawl_room(cli
   FOLDERS batch code workflow people definition types process files admin serve lifecycle starter .
-  ROOMS admin authoring exec resources shell client trial shape tasks definition schema expression
-    proto
+  ROOMS admin authoring draft exec resources shell client trial shape tasks definition schema
+    expression proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c
     ${CMAKE_CURRENT_BINARY_DIR}/starter_files.c ${CMAKE_CURRENT_BINARY_DIR}/serve_schema.c
   LIBRARIES Threads::Threads PkgConfig::ZSTD PkgConfig::SECCOMP)

@@ -4,8 +4,8 @@ find_library(CSV_LIBRARY csv REQUIRED) # it has no file for pkg-config
 
 pawl_room(connect
   FOLDERS call route stream http openapi api mail model mcp table file store .
-  ROOMS files formats transfer monitor rules resources exec shell client definition schema time
-    expression proto
+  ROOMS draft files formats transfer monitor rules resources exec shell client definition schema
+    time expression proto
   LIBRARIES Threads::Threads PkgConfig::CURL PkgConfig::GNUTLS PkgConfig::SODIUM resolv
     ${CSV_LIBRARY})
 

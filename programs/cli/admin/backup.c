@@ -13,7 +13,7 @@
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/files/mirror.h"
 #include "programs/cli/process/pawld.h"
-#include "programs/common/shell/file_draft.h"
+#include "programs/common/draft/file_draft.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
 

@@ -18,7 +18,7 @@
 #include "client/pawl_admin.h"
 #include "programs/cli/files/local.h"
 #include "programs/cli/files/setup.h"
-#include "programs/common/shell/file_draft.h"
+#include "programs/common/draft/file_draft.h"
 #include "programs/common/shell/print.h"
 #include "proto/base/failpoint.h"
 #include "proto/text/file_id.h"

@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "programs/common/draft/file_draft.h"
 #include "programs/common/files/upkeep.h"
-#include "programs/common/shell/file_draft.h"
 #include "programs/common/shell/session.h"
 #include "programs/connect/store/remote.h"
 #include "programs/connect/stream/media_type.h"

@@ -1,8 +1,8 @@
 /* A file that gets its final name only when it is complete. Where the file system allows
  * it, a draft has no name at all while it is written, so a killed command leaves nothing behind.
  * A function that returns false has set errno. */
-#ifndef PAWL_SHELL_FILE_DRAFT_H
-#define PAWL_SHELL_FILE_DRAFT_H
+#ifndef PAWL_FILE_DRAFT_H
+#define PAWL_FILE_DRAFT_H
 
 #include <limits.h>
 #include <stdbool.h>

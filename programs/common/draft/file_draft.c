@@ -1,4 +1,4 @@
-#include "programs/common/shell/file_draft.h"
+#include "programs/common/draft/file_draft.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,0 +1,2 @@
+pawl_room(draft
+  LIBRARIES PkgConfig::SODIUM)
