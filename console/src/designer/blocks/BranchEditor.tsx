@@ -169,11 +169,20 @@ function firstApproval({ targets, block }: Place): string {
   return (targets.find((target) => ownBlocks([target]).some(approves)) ?? block).id;
 }
 
-/** Starts with what the requester has entered, if there is a requester. */
+/** Returns the last form before the first approval, or else that approval. */
+function formToRepeat(place: Place): string {
+  const approval = firstApproval(place);
+  const position = place.targets.findIndex(({ id }) => id === approval);
+  return place.targets.slice(0, position).findLast(({ kind }) => kind === 'ask')?.id ?? approval;
+}
+
+/** Starts with what the requester has entered or, without a requester, with an earlier form. */
 export function backExit(place: Place, writable: Field[], isRequest: boolean): Exit {
   const isCorrected = isRequest && place.records.at(-1) === REQUEST;
+  if (!isCorrected) return { kind: 'back', to: formToRepeat(place) };
+
   const correct = writable.filter(isAsked).map(({ key }) => key);
-  return { kind: 'back', to: firstApproval(place), ...(isCorrected && { correct }) };
+  return { kind: 'back', to: firstApproval(place), correct };
 }
 
 function ExitEditor({ place, branch, onChange }: ExitProps) {

@@ -1,7 +1,7 @@
 // What belongs to the whole process: its name, its record, and how it starts.
 import { useMemo, useState } from 'react';
 import { isAsked, type Process, type Schedule } from '../model/process';
-import { nextTimes, WEEKDAYS } from '../model/schedule';
+import { MONTHS, nextTimes, WEEKDAYS } from '../model/schedule';
 import { useEditing } from './context';
 import {
   CheckList,
@@ -14,7 +14,7 @@ import {
 } from './controls';
 import { FieldsEditor } from './FieldsEditor';
 
-const PERIODS = ['hour', 'day', 'working day', 'week', 'month'] as const;
+const PERIODS = ['hour', 'day', 'working day', 'week', 'month', 'year'] as const;
 const TIMES_SHOWN = 5;
 
 function ScheduleEditor(props: { schedule: Schedule; onChange: (schedule: Schedule) => void }) {
@@ -33,9 +33,17 @@ function ScheduleEditor(props: { schedule: Schedule; onChange: (schedule: Schedu
           label="Repeat"
           value={schedule.every}
           options={PERIODS.map((period) => [period, `Every ${period}`])}
-          onChange={(every) => onChange({ ...schedule, every, day: 1 })}
+          onChange={(every) => onChange({ every, day: 1, at: schedule.at })}
         />
-        {(schedule.every === 'week' || schedule.every === 'month') && (
+        {schedule.every === 'year' && (
+          <ChoiceField
+            label="In"
+            value={`${schedule.month ?? 1}`}
+            options={MONTHS.map((name, at) => [`${at + 1}`, name] as const)}
+            onChange={(month) => onChange({ ...schedule, month: Number(month) })}
+          />
+        )}
+        {['week', 'month', 'year'].includes(schedule.every) && (
           <ChoiceField
             label="On"
             value={`${schedule.day}`}

@@ -119,9 +119,9 @@ function argumentsOf(action: Action, reader: Reader): Members {
 }
 
 /**
- * A refusal of a second attempt says nothing about a first one whose answer was lost, and only the
- * error of an at-most-once step shows such a doubt to a `catch`. A SQL step finds out by itself
- * whether it has committed, and a mail may always repeat.
+ * A refusal of a second attempt says nothing about a first one whose answer was lost, so a write
+ * with an error exit gets no such attempt. A SQL step finds out by itself whether it has committed,
+ * and a mail may always repeat.
  */
 export function isAtMostOnce(block: Block): boolean {
   if (block.kind !== 'step' || isRead(block.action)) return false;

@@ -151,11 +151,13 @@ export type Block = Settings & {
 };
 
 export interface Schedule {
-  every: 'hour' | 'day' | 'working day' | 'week' | 'month';
+  every: 'hour' | 'day' | 'working day' | 'week' | 'month' | 'year';
   /** `HH:MM`; an hourly schedule uses only the minutes. */
   at: string;
   /** Of the week, from 0 for Sunday, or of the month, up to 28. */
   day: number;
+  /** Of a yearly schedule, from 1 for January. */
+  month?: number;
 }
 
 export interface Process {

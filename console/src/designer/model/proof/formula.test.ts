@@ -154,3 +154,11 @@ test('a schedule has a cron expression and its next times in its zone', () => {
   expect(cronOf(schedule)).toBe('30 8 * * 1-5');
   expect(cronOf({ ...schedule, every: 'month', day: 28 })).toBe('30 8 28 * *');
 });
+
+test('a yearly schedule has five next times, also just after its own', () => {
+  const schedule = { every: 'year', month: 9, day: 2, at: '08:30' } as const;
+  const times = nextTimes(schedule, 'UTC', Date.UTC(2026, 8, 2, 9), 5);
+
+  expect(cronOf(schedule)).toBe('30 8 2 9 *');
+  expect(times).toEqual([2027, 2028, 2029, 2030, 2031].map((year) => Date.UTC(year, 8, 2, 8, 30)));
+});
