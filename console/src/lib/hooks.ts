@@ -3,7 +3,9 @@ import { useSearchParams } from 'react-router-dom';
 import { createStore, useStore } from './store';
 
 const clock = createStore(Date.now());
-setInterval(() => document.hidden || clock.set(Date.now()), 1000);
+// Unit tests load components without a page.
+if (typeof document !== 'undefined')
+  setInterval(() => document.hidden || clock.set(Date.now()), 1000);
 
 /** Returns the current time, and renders again each second. */
 export function useNow(): number {
