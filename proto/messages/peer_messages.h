@@ -100,7 +100,9 @@ enum {
     LEVEL_CODE = 13,         /* the task pawl.code, and the permission call */
     LEVEL_REASONS = 13,      /* the stored warnings of a deployment have reasons */
     LEVEL_BULK_REPAIRS = 13, /* errors of incidents, withdrawals, recovered data, listed batches */
-    RELEASE_LEVEL = 13,
+    LEVEL_HANDLED_FAILURES = 14, /* of repeatable steps; they do not hold back retention */
+    LEVEL_EFFECT_FACTS = 14,     /* accepted and abandoned work is listed; late reports are kept */
+    RELEASE_LEVEL = 14,
 };
 
 struct msg_peer_hello {
