@@ -5,7 +5,7 @@
 enum pawl_error event_mentions_read(struct pawl *pawl, const char *after,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    const struct msg_list message = {.namespace_name = bytes_string(pawl_namespace(pawl)),
+    const struct msg_list message = {.namespace_name = question_namespace(pawl),
                                      .after = bytes_string(after),
                                      .has_details = true};
     const struct question question = {

@@ -4,11 +4,12 @@
 
 #include "client/pawl.h"
 
-/* Reads a page of the kept events of the handle's namespace, oldest first. `after` is "" for the
- * first page, and then the `next` of the previous one.
+/* Reads a page of the kept events of the handle's namespace, or of all if it has none. `after` is
+ * "" for the first page, and then the `next` of the previous one.
  *
  * Answer: mentions, a string with each sequence of digits that is long enough to contain a file's
- * ID; and next, which is "" on the last page. A leader of an older release returns neither. */
+ * ID; and next, which is "" on the last page. A leader of an older release fails, or returns
+ * neither. */
 enum pawl_error event_mentions_read(struct pawl *pawl, const char *after,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
 

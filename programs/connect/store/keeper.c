@@ -1,5 +1,6 @@
 #include "programs/connect/store/keeper.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -8,6 +9,7 @@
 #include "programs/common/monitor/skeleton.h"
 #include "programs/connect/store/mentions.h"
 #include "proto/base/array.h"
+#include "proto/value/value.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 #include "runtime/prometheus.h"
@@ -22,7 +24,8 @@ struct space {
     char name[NAME_BYTES_MAX + 1];
     uint64_t counting, bytes; /* of the survey in progress, and of the last one */
     uint64_t sweep_s;         /* when to look at its note again */
-    bool has_sweep_failed;
+    struct buffer note;       /* of the last sweep, during the next one */
+    bool is_sweeping, has_sweep_failed;
 };
 
 static struct keeper {
@@ -78,70 +81,119 @@ static enum pawl_error files_delete(const struct space *space, const struct swee
     return error;
 }
 
-static enum pawl_error sweep_run(const struct space *space, struct sweep *sweep,
-                                 struct pawl_diag *diag)
+static void sweep_record(struct space *space, enum pawl_error error, const struct pawl_diag *why)
 {
-    const struct pawl_scope scope = {.size = sizeof scope, .namespace_name = space->name};
-    struct pawl *scoped = NULL;
-    struct buffer note = {.limit = NOTE_BYTES_MAX};
+    if (error != PAWL_OK && may_continue())
+        log_print("warn", "the sweep of the files of %s has failed, and is repeated later: %s",
+                  space->name, why->text);
+
+    pthread_mutex_lock(&keeper.mutex);
+    space->is_sweeping = false;
+    space->has_sweep_failed = error != PAWL_OK;
+    space->sweep_s = now_s() + RETRY_S;
+    pthread_mutex_unlock(&keeper.mutex);
+}
+
+/* Lists the files, and sets `is_sweeping`, if the namespace's sweep is due. */
+static enum pawl_error sweep_start(struct space *space, const char *cluster, struct sweep *sweep,
+                                   struct pawl_diag *diag)
+{
+    space->note.limit = NOTE_BYTES_MAX;
+    const enum pawl_error error =
+        file_note_read(keeper.store, space->name, SWEEP_NOTE, &space->note, diag);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+
+    sweep_init(sweep, cluster, buffer_bytes(&space->note), now_s());
+    if (!sweep_is_due(sweep))
+        return PAWL_OK;
+
     TRY(file_store_list(keeper.store, space->name, file_add, sweep, diag));
-    TRY(pawl_scope(keeper.pawl, &scope, &scoped, diag));
-    enum pawl_error error = mentions_read(scoped, sweep, may_continue, diag);
-    pawl_close(scoped);
-    TRY(error);
+    space->is_sweeping = true;
+    return PAWL_OK;
+}
+
+static enum pawl_error sweep_finish(const struct space *space, struct sweep *sweep,
+                                    struct pawl_diag *diag)
+{
+    struct buffer note = {.limit = NOTE_BYTES_MAX};
     if (sweep->has_failed)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the list of files");
 
     TRY(file_store_check(keeper.store, diag));
     TRY(files_delete(space, sweep, diag));
+
     sweep_write_note(sweep, now_s(), &note);
-    error = note.is_failed
-                ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the list of files")
-                : file_note_write(keeper.store, space->name, SWEEP_NOTE, buffer_bytes(&note), diag);
+    const enum pawl_error error =
+        note.is_failed
+            ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the list of files")
+            : file_note_write(keeper.store, space->name, SWEEP_NOTE, buffer_bytes(&note), diag);
     buffer_done(&note);
     return error;
 }
 
-static enum pawl_error space_sweep(const struct space *space, struct pawl_diag *diag)
+/* Reads the cluster once for all namespaces that are due. `sweeps` has an element for each. */
+static void sweeps_run(const char *cluster, struct sweep *sweeps)
 {
-    struct pawl_answer *status = NULL;
-    struct buffer note = {.limit = NOTE_BYTES_MAX};
-    struct sweep sweep = {0};
-    enum pawl_error error = file_note_read(keeper.store, space->name, SWEEP_NOTE, &note, diag);
-    if (error == PAWL_OK || error == PAWL_E_NOT_FOUND)
-        error = pawl_status(keeper.pawl, &status, diag);
-    const char *cluster = error == PAWL_OK ? pawl_answer_text(status, "cluster") : NULL;
-    if (error == PAWL_OK && cluster == NULL)
-        error = diag_fail(diag, PAWL_E_NOT_BOOTSTRAPPED, "the node has no cluster");
-
-    if (error == PAWL_OK) {
-        sweep_init(&sweep, cluster, buffer_bytes(&note), now_s());
-        error = sweep_is_due(&sweep) ? sweep_run(space, &sweep, diag) : PAWL_OK;
+    struct pawl_diag why = {0};
+    for (size_t i = 0; i < keeper.space_count && may_continue(); i++) {
+        struct space *space = &keeper.spaces[i];
+        const enum pawl_error error = sweep_start(space, cluster, &sweeps[i], &why);
+        if (!space->is_sweeping)
+            sweep_record(space, error, &why);
     }
-    sweep_done(&sweep);
-    buffer_done(&note);
-    pawl_answer_free(status);
-    return error;
+
+    const enum pawl_error error =
+        mentions_read(keeper.pawl, sweeps, keeper.space_count, may_continue, &why);
+
+    for (size_t i = 0; i < keeper.space_count; i++) {
+        struct space *space = &keeper.spaces[i];
+        if (space->is_sweeping)
+            sweep_record(space, error != PAWL_OK ? error : sweep_finish(space, &sweeps[i], &why),
+                         &why);
+        sweep_done(&sweeps[i]);
+        buffer_done(&space->note);
+    }
+}
+
+static enum pawl_error cluster_sweep(struct pawl_answer *status, struct pawl_diag *diag)
+{
+    struct bytes value;
+    const char *cluster = pawl_answer_text(status, "cluster");
+    value.data = pawl_answer_msgpack(status, &value.size);
+    if (cluster == NULL)
+        return diag_fail(diag, PAWL_E_NOT_BOOTSTRAPPED, "the node has no cluster");
+    if (value_map_is_true(value, BYTES_LITERAL("paused")))
+        return PAWL_OK;
+
+    assert(keeper.space_count > 0);
+    struct sweep *sweeps = calloc(keeper.space_count, sizeof *sweeps);
+    if (sweeps == NULL)
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the list of namespaces");
+
+    sweeps_run(cluster, sweeps);
+    free(sweeps);
+    return PAWL_OK;
 }
 
 /* Machines look at different times, so usually one sweeps. Two at once are harmless. */
 static void spaces_sweep(void)
 {
-    for (size_t i = 0; i < keeper.space_count && may_continue(); i++) {
-        struct space *space = &keeper.spaces[i];
-        struct pawl_diag why = {0};
-        if (now_s() < space->sweep_s)
-            continue;
+    bool is_due = false;
+    for (size_t i = 0; i < keeper.space_count; i++)
+        is_due |= now_s() >= keeper.spaces[i].sweep_s;
+    if (!is_due)
+        return;
 
-        const enum pawl_error error = space_sweep(space, &why);
-        if (error != PAWL_OK && may_continue())
-            log_print("warn", "the sweep of the files of %s has failed, and is repeated later: %s",
-                      space->name, why.text);
-        pthread_mutex_lock(&keeper.mutex);
-        space->has_sweep_failed = error != PAWL_OK;
-        space->sweep_s = now_s() + RETRY_S;
-        pthread_mutex_unlock(&keeper.mutex);
-    }
+    struct pawl_answer *status = NULL;
+    struct pawl_diag why = {0};
+    enum pawl_error error = pawl_status(keeper.pawl, &status, &why);
+    if (error == PAWL_OK)
+        error = cluster_sweep(status, &why);
+    pawl_answer_free(status);
+
+    for (size_t i = 0; error != PAWL_OK && i < keeper.space_count; i++)
+        sweep_record(&keeper.spaces[i], error, &why);
 }
 
 /* ---- the survey ---- */

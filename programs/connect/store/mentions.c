@@ -6,11 +6,12 @@
 #include "programs/common/resources/document.h"
 #include "proto/base/failpoint.h"
 
-enum { PAGE_RUNS = 200, CURSOR_BYTES = 128, RUN_BYTES = 40, PASSES_MAX = 10 };
+enum { PAGE_RUNS = 200, CURSOR_BYTES = 512, RUN_BYTES = 40, PASSES_MAX = 10 };
 
 struct reading {
     struct pawl *pawl;
-    struct sweep *sweep;
+    struct sweep *sweeps;
+    size_t sweep_count;
     bool (*may_continue)(void);
     struct pawl_diag *diag;
 };
@@ -29,6 +30,14 @@ static void cursor_take(struct pawl_answer *answer, const char *key, char out[CU
     snprintf(out, CURSOR_BYTES, "%s", cursor != NULL ? cursor : "");
 }
 
+static bool has_unmentioned_files(const struct reading *reading)
+{
+    for (size_t i = 0; i < reading->sweep_count; i++)
+        if (reading->sweeps[i].unmentioned_count > 0)
+            return true;
+    return false;
+}
+
 /* ---- runs ---- */
 
 static enum pawl_error history_read(struct reading *reading, const char *run,
@@ -42,7 +51,7 @@ static enum pawl_error history_read(struct reading *reading, const char *run,
         struct pawl_answer *answer = NULL;
         error = pawl_history(reading->pawl, &target, &answer, reading->diag);
         if (error == PAWL_OK) {
-            sweep_see(reading->sweep, value_of(answer));
+            sweeps_see(reading->sweeps, reading->sweep_count, value_of(answer));
             *is_truncated_out = value_map_is_true(value_of(answer), BYTES_LITERAL("truncated"));
             cursor_take(answer, "previous", before);
         }
@@ -58,7 +67,7 @@ static enum pawl_error run_read(struct reading *reading, const char *run)
     bool is_open = false, is_truncated = false;
     enum pawl_error error = pawl_show(reading->pawl, &target, &answer, reading->diag);
     if (error == PAWL_OK) {
-        sweep_see(reading->sweep, value_of(answer));
+        sweeps_see(reading->sweeps, reading->sweep_count, value_of(answer));
         is_open = pawl_answer_text(answer, "endedAt") == NULL;
         error = history_read(reading, run, &is_truncated);
     }
@@ -92,7 +101,7 @@ static enum pawl_error runs_read(struct reading *reading, const char *query)
     char after[CURSOR_BYTES] = "";
     enum pawl_error error = PAWL_OK;
     bool has_more = true;
-    while (error == PAWL_OK && has_more && reading->sweep->unmentioned_count > 0) {
+    while (error == PAWL_OK && has_more && has_unmentioned_files(reading)) {
         const struct pawl_list list = {.size = sizeof list,
                                        .limit = PAGE_RUNS,
                                        .query = query,
@@ -116,19 +125,25 @@ static enum pawl_error runs_read(struct reading *reading, const char *query)
 static enum pawl_error definition_read(struct reading *reading, struct bytes listed,
                                        struct arena *arena)
 {
+    const char *space = arena_string(arena, value_map_string(listed, BYTES_LITERAL("namespace")));
     const char *name = arena_string(arena, value_map_string(listed, BYTES_LITERAL("name")));
     const char *version = arena_string(arena, value_map_string(listed, BYTES_LITERAL("version")));
     struct pawl_answer *answer = NULL;
-    if (name == NULL || version == NULL)
+    if (space == NULL || name == NULL || version == NULL)
         return diag_fail(reading->diag, PAWL_E_NO_MEMORY, "no memory for the list of definitions");
     if (!reading->may_continue())
         return diag_fail(reading->diag, PAWL_E_CANCELLED, "the part is stopping");
 
+    const struct pawl_scope scope = {.size = sizeof scope, .namespace_name = space};
+    struct pawl *scoped = NULL;
+    TRY(pawl_scope(reading->pawl, &scope, &scoped, reading->diag));
+
     /* A version that was deleted meanwhile fails the sweep: its successor may not be listed. */
     const enum pawl_error error =
-        pawl_definition_show(reading->pawl, name, version, &answer, reading->diag);
+        pawl_definition_show(scoped, name, version, &answer, reading->diag);
+    pawl_close(scoped);
     if (error == PAWL_OK)
-        sweep_see(reading->sweep, value_of(answer));
+        sweeps_see(reading->sweeps, reading->sweep_count, value_of(answer));
     pawl_answer_free(answer);
     return error;
 }
@@ -171,7 +186,7 @@ static enum pawl_error definitions_read(struct reading *reading)
 
 /* ---- events ---- */
 
-/* New events come last, so this sees every event that is kept when the last page is read. */
+/* A run that publishes an event meanwhile has changed, and is read afterwards. */
 static enum pawl_error events_read(struct reading *reading)
 {
     char after[CURSOR_BYTES] = "";
@@ -185,7 +200,8 @@ static enum pawl_error events_read(struct reading *reading)
         error = event_mentions_read(reading->pawl, after, &answer, reading->diag);
         if (error == PAWL_OK) {
             cursor_take(answer, "next", after);
-            error = sweep_see_events(reading->sweep, value_of(answer), reading->diag);
+            error = sweeps_see_events(reading->sweeps, reading->sweep_count, value_of(answer),
+                                      reading->diag);
         }
         pawl_answer_free(answer);
     } while (error == PAWL_OK && after[0] != '\0');
@@ -231,7 +247,7 @@ static enum pawl_error passes_read(struct reading *reading)
         TRY(feed_read(reading, "now", &current));
         TRY(events_read(reading));
         TRY(runs_read(reading, query));
-        if (reading->sweep->unmentioned_count == 0)
+        if (!has_unmentioned_files(reading))
             return PAWL_OK;
 
         TRY(feed_read(reading, previous.next, &changes));
@@ -243,12 +259,17 @@ static enum pawl_error passes_read(struct reading *reading)
                      "runs are deleted faster than the sweep reads them; lengthen their retention");
 }
 
-enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweep, bool (*may_continue)(void),
-                              struct pawl_diag *diag)
+enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweeps, size_t sweep_count,
+                              bool (*may_continue)(void), struct pawl_diag *diag)
 {
-    struct reading reading = {pawl, sweep, may_continue, diag};
-    const enum pawl_error error = sweep->unmentioned_count > 0 ? passes_read(&reading) : PAWL_OK;
-    if (error != PAWL_OK)
-        sweep_fail(sweep);
+    const struct pawl_scope all = {.size = sizeof all, .namespace_name = ""};
+    struct reading reading = {NULL, sweeps, sweep_count, may_continue, diag};
+    enum pawl_error error = pawl_scope(pawl, &all, &reading.pawl, diag);
+    if (error == PAWL_OK && has_unmentioned_files(&reading))
+        error = passes_read(&reading);
+    pawl_close(reading.pawl);
+
+    for (size_t i = 0; error != PAWL_OK && i < sweep_count; i++)
+        sweep_fail(&sweeps[i]);
     return error;
 }

@@ -1,4 +1,4 @@
-/* Shows a sweep everything that the runs, kept events and definitions of a namespace hold. */
+/* Shows sweeps everything that the runs, kept events and definitions of the cluster hold. */
 #ifndef PAWL_CONNECT_STORE_MENTIONS_H
 #define PAWL_CONNECT_STORE_MENTIONS_H
 
@@ -9,10 +9,11 @@
 /* Reads the history and the current data of every run, and then of those that changed meanwhile,
  * because a reference may have moved to a run that was already read. The event feed would lack the
  * values that a run has inherited. The definitions come last.
- * `pawl` is a handle of the namespace.
  *
- * Fails the sweep after any error, and once `may_continue` returns false. */
-MUST_USE enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweep,
+ * It reads all namespaces, because a run can hold the file of a child in another namespace.
+ *
+ * Fails every sweep after any error, and once `may_continue` returns false. */
+MUST_USE enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweeps, size_t sweep_count,
                                        bool (*may_continue)(void), struct pawl_diag *diag);
 
 #endif

@@ -85,36 +85,44 @@ static void files_sort(struct sweep *sweep)
     sweep->is_sorted = true;
 }
 
-void sweep_see(struct sweep *sweep, struct bytes data)
+static void id_see(struct sweep *sweep, const uint8_t *id)
 {
-    size_t digits = 0;
-    files_sort(sweep);
+    if (sweep->unmentioned_count == 0)
+        return;
 
-    for (size_t i = 0; i < data.size && sweep->unmentioned_count > 0; i++) {
-        const uint8_t byte = data.data[i];
-        digits = (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'f') ? digits + 1 : 0;
-        if (digits < FILE_ID_DIGITS)
-            continue;
-
-        struct swept_file *file = bsearch(data.data + i + 1 - FILE_ID_DIGITS, sweep->files,
-                                          sweep->count, sizeof *file, id_compare);
-        if (file != NULL && !file->is_mentioned) {
-            file->is_mentioned = true;
-            sweep->unmentioned_count--;
-        }
+    struct swept_file *file = bsearch(id, sweep->files, sweep->count, sizeof *file, id_compare);
+    if (file != NULL && !file->is_mentioned) {
+        file->is_mentioned = true;
+        sweep->unmentioned_count--;
     }
 }
 
-enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes page, struct pawl_diag *diag)
+void sweeps_see(struct sweep *sweeps, size_t count, struct bytes data)
+{
+    size_t digits = 0;
+    for (size_t i = 0; i < count; i++)
+        files_sort(&sweeps[i]);
+
+    for (size_t at = 0; at < data.size; at++) {
+        const uint8_t byte = data.data[at];
+        digits = (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'f') ? digits + 1 : 0;
+        for (size_t i = 0; digits >= FILE_ID_DIGITS && i < count; i++)
+            id_see(&sweeps[i], data.data + at + 1 - FILE_ID_DIGITS);
+    }
+}
+
+enum pawl_error sweeps_see_events(struct sweep *sweeps, size_t count, struct bytes page,
+                                  struct pawl_diag *diag)
 {
     struct bytes mentions;
     if (!value_string(value_map_part(page, KEY("mentions")), &mentions)) {
-        sweep_fail(sweep);
+        for (size_t i = 0; i < count; i++)
+            sweep_fail(&sweeps[i]);
         return diag_fail(diag, PAWL_E_VERSION,
                          "the leader does not report the files of kept events; finish the upgrade");
     }
 
-    sweep_see(sweep, mentions);
+    sweeps_see(sweeps, count, mentions);
     return PAWL_OK;
 }
 

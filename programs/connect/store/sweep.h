@@ -1,7 +1,7 @@
 /* Decides which files of one namespace are no longer needed. Pure.
  *
- * A sweep adds the namespace's files, then sees everything that its runs, kept events and
- * definitions hold. A file is deleted only if all of this is true:
+ * A sweep adds the namespace's files, then sees everything that the runs, kept events and
+ * definitions of all namespaces hold. A file is deleted only if all of this is true:
  *
  * 1. Neither this sweep nor the previous one, at least a day earlier, saw its ID.
  * 2. It was last stored more than eight days ago.
@@ -40,13 +40,13 @@ void sweep_init(struct sweep *sweep, const char *cluster, struct bytes note, uin
 void sweep_done(struct sweep *sweep);
 bool sweep_is_due(const struct sweep *sweep);
 
-/* Add all files before the first sweep_see. */
+/* Add all files before the first sweeps_see. */
 void sweep_add(struct sweep *sweep, struct bytes id, uint64_t stored_s);
 /* Takes any bytes, so that an ID also counts inside a URL or a text of JSON. */
-void sweep_see(struct sweep *sweep, struct bytes data);
-/* Takes an answer of event_mentions_read. Fails the sweep if the leader has not read the events. */
-MUST_USE enum pawl_error sweep_see_events(struct sweep *sweep, struct bytes page,
-                                          struct pawl_diag *diag);
+void sweeps_see(struct sweep *sweeps, size_t count, struct bytes data);
+/* Takes an answer of event_mentions_read. Fails the sweeps unless the leader read the events. */
+MUST_USE enum pawl_error sweeps_see_events(struct sweep *sweeps, size_t count, struct bytes page,
+                                           struct pawl_diag *diag);
 void sweep_fail(struct sweep *sweep);
 
 /* Returns the time up to which a file must have been stored to be deleted. */

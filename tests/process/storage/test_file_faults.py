@@ -48,8 +48,8 @@ class Store:
         return bool(path.exists() and path.read_bytes() == content)
 
 
-def deploy(test: Any, name: str, **tasks: Any) -> None:
-    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+def deploy(test: Any, name: str, namespace: str = 'default', **tasks: Any) -> None:
+    document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0'}
     text = json.dumps({'document': document, 'do': [{key: task} for key, task in tasks.items()]})
     test.pawl_ok('def', 'deploy', test.write(f'{name}.json', text))
 
@@ -208,6 +208,26 @@ def test_a_definition_keeps_its_file(test: Any) -> None:
     assert store.files() == [store.root / terms['$file']]
 
 
+def test_a_mention_in_another_namespace_keeps_a_file(test: Any) -> None:
+    store = Store(test)
+    contents = (b'input', b'constant', b'late', b'unused')
+    given, constant, late, _ = files = [store.put(content) for content in contents]
+    test.pawl_ok('-n', 'sales', 'file', 'put', test.write('own', 'swept at the same time'))
+    deploy(test, 'hold', 'sales', only={'wait': 'P1D'})
+    deploy(test, 'welcome', 'legal', only={'set': {'attachment': constant}})
+    test.pawl_ok('-n', 'sales', 'wf', 'start', 'hold', '-i', json.dumps(given))
+    sweep(store)
+
+    test.failpoints.pause_at(LISTED)
+    _, earlier = start_sweep(store)
+    pause_wait(test, LISTED)
+    test.pawl_ok('-n', 'sales', 'wf', 'start', 'hold', '-i', json.dumps(late))
+    test.failpoints.resume(LISTED)
+
+    wait_until('the sweep', lambda: store.note.read_text() != earlier)
+    assert list(map(store.holds, files, contents)) == [True, True, True, False]
+
+
 def test_an_event_that_is_published_during_the_last_sweep_keeps_its_file(test: Any) -> None:
     store = Store(test)
     scan = store.put(b'scan')
@@ -226,14 +246,13 @@ def test_an_event_that_is_published_during_the_last_sweep_keeps_its_file(test: A
 def test_kept_events_keep_only_the_files_that_they_mention(test: Any) -> None:
     store = Store(test)
     scans = [store.put(b'scan %d' % number) for number in range(11)]
-    foreign = store.put(b'foreign')
     store.put(b'unused')
 
-    # The padding spreads the events over three pages.
-    for scan in scans:
+    # The padding spreads the events over three pages, which end within namespaces.
+    for number, scan in enumerate(scans):
         data = {'link': f'https://pawl.example/{scan["$file"]}', 'padding': 'x' * 60_000}
-        test.pawl_ok('event', 'publish', 'scanned', '--data', json.dumps(data))
-    test.pawl_ok('-n', 'other', 'event', 'publish', 'scanned', '--data', json.dumps(foreign))
+        namespace = ('default', 'a-1', 'other')[number % 3]
+        test.pawl_ok('-n', namespace, 'event', 'publish', 'scanned', '--data', json.dumps(data))
 
     sweep(store)
     sweep(store)

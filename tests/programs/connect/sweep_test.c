@@ -33,7 +33,7 @@ static void file_show(struct sweep *sweep, char letter)
     char text[FILE_ID_DIGITS + 4] = "\x07";
     memset(text + 1, letter, FILE_ID_DIGITS);
     text[FILE_ID_DIGITS + 1] = '7'; /* the next value of a message may look like a digit */
-    sweep_see(sweep, bytes_string(text));
+    sweeps_see(sweep, 1, bytes_string(text));
 }
 
 static void events_show(struct sweep *sweep)
@@ -41,7 +41,7 @@ static void events_show(struct sweep *sweep)
     struct buffer events = {0};
     assert_int_equal(json_read(bytes_string(world.events), NULL, &events, NULL), PAWL_OK);
 
-    const enum pawl_error error = sweep_see_events(sweep, buffer_bytes(&events), NULL);
+    const enum pawl_error error = sweeps_see_events(sweep, 1, buffer_bytes(&events), NULL);
     assert_int_equal(error != PAWL_OK, sweep->has_failed);
     buffer_done(&events);
 }
@@ -60,7 +60,7 @@ static const char *swept(uint64_t now_s, const char *mentioned)
         sweep_add(&sweep, bytes_of(id, sizeof id), world.stored_s[i]);
     }
 
-    sweep_see(&sweep, BYTES_LITERAL("a run without files"));
+    sweeps_see(&sweep, 1, BYTES_LITERAL("a run without files"));
     for (; *mentioned != '\0'; mentioned++)
         file_show(&sweep, *mentioned);
     if (world.events != NULL)

@@ -10,7 +10,9 @@ enum { PAGE_EVENT_BYTES = 256 << 10 }; /* a page ends with the event that reache
 
 struct page {
     struct buffer mentions;
-    struct event_number last; /* of the last event that was read */
+    bool is_of_all;     /* it continues into the following namespaces */
+    struct bytes space; /* with `last`, the last event that was read */
+    struct event_number last;
     bool has_more;
 };
 
@@ -35,27 +37,34 @@ static void mentions_append(struct bytes event, struct buffer *out)
     }
 }
 
-static bool cursor_read(struct bytes text, struct event_number *number_out)
+/* A cursor is INDEX-ORDINAL, followed by -NAMESPACE in a read of all namespaces. */
+static bool cursor_read(struct bytes text, struct page *page)
 {
     uint64_t ordinal;
-    if (!query_number_take(&text, INT64_MAX, &number_out->index) ||
+    if (!query_number_take(&text, INT64_MAX, &page->last.index) ||
         !query_number_take(&text, UINT32_MAX - 1, &ordinal))
         return false;
 
-    number_out->ordinal = (uint32_t)ordinal;
-    return text.size == 0;
+    page->last.ordinal = (uint32_t)ordinal;
+    if (!page->is_of_all)
+        return text.size == 0;
+
+    page->space = text;
+    return text.size <= NAME_BYTES_MAX;
 }
 
-/* Starts after `page->last`. The row with number 0 is no event, but the namespace's totals. */
-static enum pawl_error page_read(struct query *query, struct bytes space, struct page *page)
+/* Starts after `page->last`. The row with number 0 has a namespace's totals, and mentions nothing. */
+static enum pawl_error page_read(struct query *query, struct page *page)
 {
     const struct view *view = query->rows.view;
-    const struct bytes end = key_event(query->arena, space, (struct event_number){UINT64_MAX, 0});
+    const struct bytes end = page->is_of_all ? bytes_of(NULL, 0)
+                                             : key_event(query->arena, page->space,
+                                                         (struct event_number){UINT64_MAX, 0});
 
     for (size_t read_bytes = 0; read_bytes < PAGE_EVENT_BYTES;) {
         const struct event_number next = {page->last.index, page->last.ordinal + 1};
-        const struct bytes begin = key_event(query->arena, space, next);
-        if (begin.data == NULL || end.data == NULL)
+        const struct bytes begin = key_event(query->arena, page->space, next);
+        if (begin.data == NULL || (end.data == NULL && !page->is_of_all))
             return PAWL_E_NO_MEMORY;
 
         struct row row;
@@ -65,6 +74,7 @@ static enum pawl_error page_read(struct query *query, struct bytes space, struct
             return PAWL_OK;
 
         mentions_append(row.value, &page->mentions);
+        page->space = bytes_of(row.key.data, strnlen((const char *)row.key.data, row.key.size));
         page->last = key_topic_number(row.key);
         read_bytes += row.key.size + row.value.size;
     }
@@ -79,9 +89,11 @@ static enum pawl_error page_pack(struct query *query, const struct page *page,
     if (page->mentions.is_failed)
         return PAWL_E_NO_MEMORY;
 
-    char next[48] = "";
+    char next[48 + NAME_BYTES_MAX] = "";
     if (page->has_more)
-        snprintf(next, sizeof next, "%" PRIu64 "-%" PRIu32, page->last.index, page->last.ordinal);
+        snprintf(next, sizeof next, "%" PRIu64 "-%" PRIu32 "%s%.*s", page->last.index,
+                 page->last.ordinal, page->is_of_all ? "-" : "",
+                 page->is_of_all ? (int)page->space.size : 0, (const char *)page->space.data);
 
     const size_t begin = query->scratch->size;
     pack_map(query->scratch, 2);
@@ -93,13 +105,11 @@ static enum pawl_error page_pack(struct query *query, const struct page *page,
 enum pawl_error query_event_mentions(struct query *query, const struct msg_list *list,
                                      struct bytes *answer_out)
 {
-    struct page page = {0};
-    if (list->namespace_name.size == 0)
-        return diag_fail(query->diag, PAWL_E_INVALID, "missing the namespace of the events");
-    if (list->after.size > 0 && !cursor_read(list->after, &page.last))
+    struct page page = {.is_of_all = list->namespace_name.size == 0, .space = list->namespace_name};
+    if (list->after.size > 0 && !cursor_read(list->after, &page))
         return diag_fail(query->diag, PAWL_E_INVALID, "the cursor of the events is invalid");
 
-    enum pawl_error error = page_read(query, list->namespace_name, &page);
+    enum pawl_error error = page_read(query, &page);
     if (error == PAWL_OK)
         error = page_pack(query, &page, answer_out);
 
