@@ -75,7 +75,9 @@ static void decide(struct partition *partition, const struct job *job)
         commands_take(partition, &census, nobody);
     if (job->ended.has_new_rules || job->ended.has_old_runs)
         new_rules_noticed(partition);
-    if (job->error != PAWL_OK) {
+
+    /* A paused cluster keeps what it was restored with, however old that is. */
+    if (job->error != PAWL_OK || partition->members.latest.is.is_paused) {
         go_on_at(partition, beginning, IDLE_US);
     } else if (job->ended.after.size > 0) {
         command = (struct command){.kind = CMD_FORGET, .expired = job->ended.over};

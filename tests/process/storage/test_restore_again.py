@@ -82,3 +82,23 @@ def case_a_signal_during_the_pause_counts_only_before_its_deadline(test):
         return test.pawl_ok('-o', 'json', 'wf', 'show', name).json['status']
     wait_until('the deadline', lambda: status('late') == 'faulted')
     assert status('timely') == 'completed'
+
+
+def case_retention_waits_for_the_end_of_the_pause(test):
+    node = test.cluster(1).form().nodes[0]
+    test.pawl_ok('def', 'deploy', test.write('one.yaml', DEFINITION))
+    test.pawl_ok('wf', 'start', 'one', '--id', 'old')
+    test.pawl_ok('wf', 'terminate', 'old')
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    node.kill()
+    node.data = test.path('restored')
+    test.pawl_ok('backup', 'restore', test.path('backup'), '--paused', *node.words()[1:])
+    node.start()
+    wait_until('the node', lambda: node.status().get('paused'))
+
+    test.pawl_ok('retention', 'set', '10s')
+    time.sleep(13)
+    test.pawl_ok('wf', 'show', 'old')
+
+    test.pawl_ok('cluster', 'resume')
+    wait_until('the deletion', lambda: test.pawl('wf', 'show', 'old').code == 3)
