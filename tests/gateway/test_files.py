@@ -35,7 +35,7 @@ def id_of(reference):
 
 
 def entries(store):
-    return sorted(path.name for path in store.glob('shop/*') if path.name != '.key')
+    return sorted({path.name for path in store.glob('shop/*')} - {'.key', '.usage'})
 
 
 def begin_upload(gateway, length, data=b''):

@@ -4,6 +4,7 @@
  *   NAMESPACE/ID      a file
  *   NAMESPACE/.key    the key of the namespace's IDs
  *   NAMESPACE/.sweep  what the last sweep has found
+ *   NAMESPACE/.usage  the size of the namespace's files
  *   NAMESPACE/.tmp-*  an object that is being written, in a directory
  *
  * An operation returns PAWL_E_NOT_FOUND, PAWL_E_DISK_FULL or PAWL_E_NOT_READY. */

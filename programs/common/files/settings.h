@@ -24,12 +24,7 @@ struct file_store {
     uint64_t file_bytes_max, space_bytes_max, free_bytes_min;
 
     pthread_mutex_t mutex; /* over the usages */
-    struct space_usage {
-        struct space_usage *next;
-        char space[NAME_BYTES_MAX + 1];
-        uint64_t bytes;
-        uint64_t counted_ms, count_duration_ms; /* 0: it was never counted */
-    } *usages;
+    struct space_usage *usages;
 };
 
 #endif

@@ -7,20 +7,17 @@
 
 #include "programs/common/files/settings.h"
 #include "programs/common/files/upkeep.h"
+#include "programs/common/files/usage.h"
 #include "proto/base/failpoint.h"
-#include "runtime/clock.h"
 
 #define KEY_NOTE ".key"
 
 enum { STRETCH_BYTES = 1 << 20, SIZE_BYTES = 32 };
-/* A namespace is counted again after this multiple of the time that the last count took. */
-enum { RECOUNT_FACTOR = 20, RECOUNT_MS_MIN = 1000 };
 
 struct file_writer {
     struct file_store *store;
     char space[NAME_BYTES_MAX + 1], owner[NAME_BYTES_MAX + 1];
     uint8_t key[FILE_KEY_BYTES];
-    struct space_usage *usage;
     struct object_draft draft;
     gnutls_hash_hd_t hash;
     uint64_t flushed_bytes;
@@ -37,62 +34,6 @@ static const char *size_format(uint64_t bytes, char out[SIZE_BYTES])
 }
 
 /* ---- limits ---- */
-
-/* Call this with the mutex held. */
-static struct space_usage *usage_find(struct file_store *store, const char *space)
-{
-    struct space_usage *usage = store->usages;
-    while (usage != NULL && strcmp(usage->space, space) != 0)
-        usage = usage->next;
-    if (usage != NULL || (usage = arena_alloc(&store->arena, sizeof *usage)) == NULL)
-        return usage;
-
-    snprintf(usage->space, sizeof usage->space, "%s", space);
-    usage->next = store->usages;
-    store->usages = usage;
-    return usage;
-}
-
-static void entry_charge(void *total, const struct object_entry *entry)
-{
-    *(uint64_t *)total += file_charged_bytes(entry);
-}
-
-/* Other processes write too, so a process adds its own files to a count that it renews. */
-static enum pawl_error usage_update(struct file_writer *writer, struct pawl_diag *diag)
-{
-    struct file_store *store = writer->store;
-    const uint64_t now_ms = clock_monotonic_ms();
-    uint64_t total = 0;
-
-    pthread_mutex_lock(&store->mutex);
-    struct space_usage *usage = writer->usage = usage_find(store, writer->space);
-    const bool is_recent =
-        usage != NULL && usage->counted_ms != 0 &&
-        now_ms < usage->counted_ms + RECOUNT_MS_MIN + RECOUNT_FACTOR * usage->count_duration_ms;
-    if (usage != NULL && usage->counted_ms != 0 && !is_recent)
-        usage->counted_ms = now_ms; /* other threads need not count too */
-    pthread_mutex_unlock(&store->mutex);
-    if (usage == NULL || is_recent)
-        return usage != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
-
-    TRY(file_store_list(store, writer->space, entry_charge, &total, diag));
-    pthread_mutex_lock(&store->mutex);
-    usage->bytes = total;
-    usage->counted_ms = clock_monotonic_ms();
-    usage->count_duration_ms = usage->counted_ms - now_ms;
-    pthread_mutex_unlock(&store->mutex);
-    return PAWL_OK;
-}
-
-/* Returns the bytes that the namespace then uses. */
-static uint64_t usage_add(struct file_writer *writer, uint64_t bytes)
-{
-    pthread_mutex_lock(&writer->store->mutex);
-    const uint64_t total = writer->usage->bytes += bytes;
-    pthread_mutex_unlock(&writer->store->mutex);
-    return total;
-}
 
 static enum pawl_error size_check(const struct file_store *store, uint64_t size,
                                   struct pawl_diag *diag)
@@ -115,7 +56,9 @@ enum pawl_error file_writer_expect(struct file_writer *writer, uint64_t size,
         size = writer->draft.size;
     TRY(size_check(store, size, diag));
 
-    if (usage_add(writer, 0) + (size > 0 ? size : 1) > store->space_bytes_max)
+    bool fits;
+    TRY(file_usage_check(writer->store, writer->space, size > 0 ? size : 1, &fits, diag));
+    if (!fits)
         return diag_fail(diag, PAWL_E_QUOTA,
                          "the files of the namespace %s would exceed %s; nothing was stored; a "
                          "file is kept as long as a run mentions it, so set a retention for the "
@@ -161,7 +104,6 @@ static enum pawl_error writer_begin(struct file_writer *writer, uint64_t size,
     }
 
     TRY(store->backend->draft(&store->location, writer->space, &writer->draft, diag));
-    TRY(usage_update(writer, diag));
     TRY(file_writer_expect(writer, size, diag));
     return key_load(writer, diag);
 }
@@ -240,7 +182,8 @@ enum pawl_error file_writer_commit(struct file_writer *writer, struct bytes name
     const bool is_new = store->backend->open(&store->location, key, NULL, NULL) != PAWL_OK;
     TRY(store->backend->publish(&store->location, draft, key, diag));
     if (is_new)
-        (void)usage_add(writer, file_charged_bytes(&(struct object_entry){key, draft->size, 0}));
+        file_usage_add(store, writer->space,
+                       file_charged_bytes(&(struct object_entry){key, draft->size, 0}));
     *out = reference;
     return PAWL_OK;
 }

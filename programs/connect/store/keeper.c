@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "programs/common/files/upkeep.h"
+#include "programs/common/files/usage.h"
 #include "programs/common/monitor/skeleton.h"
 #include "programs/connect/store/mentions.h"
 #include "proto/base/array.h"
@@ -246,6 +247,9 @@ static enum pawl_error store_survey(struct pawl_diag *diag)
     for (size_t i = 0; i < keeper.space_count; i++)
         keeper.spaces[i].bytes = keeper.spaces[i].counting;
     pthread_mutex_unlock(&keeper.mutex);
+
+    for (size_t i = 0; i < keeper.space_count; i++)
+        file_usage_correct(keeper.store, keeper.spaces[i].name, keeper.spaces[i].bytes);
     return PAWL_OK;
 }
 

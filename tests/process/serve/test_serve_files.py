@@ -267,7 +267,7 @@ def test_uploads_stop_before_the_disk_is_full(test):
     for body in (bytes(12 * MIB), iter([bytes(MIB)] * 12)):
         status, text = transfer(machine, token, 'POST', 'files', body)
         assert (status, json.loads(text)['code']) == (507, 'DISK_FULL')
-    assert {path.name for path in machine.data.glob('files/shop/*')} <= {'.key', '.sweep'}
+    assert {path.name for path in machine.data.glob('files/shop/*')} <= {'.key', '.sweep', '.usage'}
     machine.deploy('shop', 'quick', {'set': {'done': True}})
     machine.pawl('-n', 'shop', 'wf', 'start', 'quick', '--wait')
 
@@ -374,6 +374,7 @@ def test_a_bucket_in_seaweedfs(test):
     # A list has at most 1,000 objects, and a small file counts as 4 KiB.
     assert s3('PUT', f'{url}/pawl/one/shop/{"0" * 60}[0000-1099]', '--data-binary', 'x',
               '--header', 'Content-Type: text/plain').returncode == 0
+    assert s3('DELETE', f'{url}/pawl/one/shop/.usage').returncode == 0
     rest = test.write('rest', 'x' * (11 * MIB - 1050 * 4096))
     assert file_command(machine, '-n', 'shop', 'put', rest).code == 9
 

@@ -18,10 +18,11 @@ NOTE = 'default/.sweep'
 class Bucket(http.server.ThreadingHTTPServer):
     """As much of S3 as the store uses, without signatures. Every object is years old."""
 
-    def __init__(self, test: Any) -> None:
+    def __init__(self, test: Any, **limits: int) -> None:
         super().__init__(('127.0.0.1', 0), Handler)
         self.objects: dict[str, bytes] = {}
         self.failing: set[str] = set()  # the methods that get 503
+        self.listings = 0
         self.cuts_downloads = False
         threading.Thread(target=self.serve_forever, daemon=True).start()
         test.defer(self.shutdown)
@@ -30,7 +31,7 @@ class Bucket(http.server.ThreadingHTTPServer):
         self.drafts.mkdir()
         test.environment['PAWL_FILES'] = json.dumps({'directory': str(self.drafts), 's3': {
             'url': f'http://127.0.0.1:{self.server_port}', 'region': 'local',
-            'accessKeyId': 'writer', 'secretAccessKey': 'secret'}})
+            'accessKeyId': 'writer', 'secretAccessKey': 'secret'}, **limits})
 
     def files(self) -> list[str]:
         return [key for key in list(self.objects) if '.' not in key]
@@ -53,6 +54,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.command in bucket.failing:
             return 503, b'<Error><Code>SlowDown</Code></Error>'
         if not key:
+            bucket.listings += 1
             return 200, bucket.listing(dict(urllib.parse.parse_qsl(query)).get('prefix', ''))
 
         if self.command == 'PUT':
@@ -127,6 +129,23 @@ def test_a_failing_bucket_neither_sends_nor_repeats_a_post(test: Any) -> None:
     bucket.failing = {'PUT'}
     post(output='file')
     assert len(shop.stub.asked) == 1
+
+
+def test_only_a_full_or_unknown_namespace_is_listed_for_an_upload(test: Any) -> None:
+    bucket = Bucket(test, maxNamespaceBytes=2003 * 4096)
+    bucket.objects |= {f'default/{number:064x}': b'old' for number in range(2000)}
+
+    def put(text: str) -> tuple[int, int]:
+        bucket.listings = 0
+        return test.pawl('file', 'put', test.write('upload', text)).code, bucket.listings
+    assert [put(text) for text in 'abcd'] == [(0, 1), (0, 0), (0, 0), (9, 1)]
+
+    test.pawl_ok('file', 'rm', bucket.files()[0])
+    assert put('d') == (0, 1)
+
+    for note in (b'', b'0 1\n', b'0', b'0' * 1000):  # damaged or outdated
+        bucket.objects['default/.usage'] = note
+        assert put('e') == (9, 1)
 
 
 def test_a_sweep_deletes_nothing_whose_age_it_cannot_confirm(test: Any) -> None:
