@@ -129,7 +129,6 @@ def check_watchdog(machine: Booted) -> None:
 
 
 def check_growth(lab: Lab) -> None:
-    lab.follow('files.md', 'Several machines')
     lab.follow('files.md', 'Moving the store')
     lab.write('site', nodes=[{'name': 'n1', 'host': 'n1.example'}, 'n2.example', 'n3.example'],
               tls='none', files={'directory': STORE})
