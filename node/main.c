@@ -12,6 +12,7 @@
 #include "node/host/say.h"
 #include "node/manual.h"
 #include "node/offline/import.h"
+#include "node/offline/mentions.h"
 #include "node/offline/rescue.h"
 #include "node/offline/trial.h"
 #include "node/settings.h"
@@ -95,6 +96,8 @@ static offline_command *offline_of(int option)
         return offline_inspect;
     case 'V':
         return offline_verify;
+    case 'F':
+        return offline_mentions;
     case 'T':
         return trial_run;
     case 'R':
@@ -115,7 +118,7 @@ static offline_command *offline_of(int option)
 static int run_offline(offline_command *command, const struct offline_options *options)
 {
     struct pawl_diag diag = {0};
-    struct buffer answer = {0}, value = {0}, text = {0};
+    struct buffer answer = {.limit = MENTIONS_BYTES_MAX}, value = answer, text = answer;
     enum pawl_error error = system_begin(&diag);
     if (error == PAWL_OK)
         error = command(options, &answer, &diag);
@@ -233,17 +236,27 @@ static int take_option(struct command_line *line, int option, bool *is_done_out)
 
 static int take_options(struct command_line *line, int argc, char **argv, bool *is_done_out)
 {
-    static const struct option others[] = {
-        {"config", required_argument, NULL, 'c'},  {"check-config", no_argument, NULL, 'C'},
-        {"version", no_argument, NULL, 'v'},       {"help", no_argument, NULL, 'h'},
-        {"inspect", required_argument, NULL, 'I'}, {"verify", required_argument, NULL, 'V'},
-        {"check", no_argument, NULL, 'K'},         {"recover", no_argument, NULL, 'E'},
-        {"abandon", required_argument, NULL, 'A'}, {"trial", required_argument, NULL, 'T'},
-        {"restore", required_argument, NULL, 'R'}, {"import", required_argument, NULL, 'M'},
-        {"new-key", no_argument, NULL, 'N'},       {"once", no_argument, NULL, 'O'},
-        {"paused", no_argument, NULL, 'U'},        {"copy", no_argument, NULL, 'D'},
-        {"yes", no_argument, NULL, 'Y'},           {"rehearsal", required_argument, NULL, 'H'},
-        {"manual", no_argument, NULL, 'P'},        {NULL, 0, NULL, 0}};
+    static const struct option others[] = {{"config", required_argument, NULL, 'c'},
+                                           {"check-config", no_argument, NULL, 'C'},
+                                           {"version", no_argument, NULL, 'v'},
+                                           {"help", no_argument, NULL, 'h'},
+                                           {"inspect", required_argument, NULL, 'I'},
+                                           {"verify", required_argument, NULL, 'V'},
+                                           {"check", no_argument, NULL, 'K'},
+                                           {"recover", no_argument, NULL, 'E'},
+                                           {"abandon", required_argument, NULL, 'A'},
+                                           {"trial", required_argument, NULL, 'T'},
+                                           {"restore", required_argument, NULL, 'R'},
+                                           {"import", required_argument, NULL, 'M'},
+                                           {"new-key", no_argument, NULL, 'N'},
+                                           {"once", no_argument, NULL, 'O'},
+                                           {"paused", no_argument, NULL, 'U'},
+                                           {"copy", no_argument, NULL, 'D'},
+                                           {"yes", no_argument, NULL, 'Y'},
+                                           {"rehearsal", required_argument, NULL, 'H'},
+                                           {"manual", no_argument, NULL, 'P'},
+                                           {"mentions", required_argument, NULL, 'F'},
+                                           {NULL, 0, NULL, 0}};
     struct option options[SETTING_COUNT + sizeof others / sizeof others[0]];
     int option, code = EXIT_SUCCESS;
     for (int i = 0; i < SETTING_COUNT; i++)

@@ -11,6 +11,8 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/commands.h"
+#include "programs/cli/files/copies.h"
+#include "programs/cli/files/layout.h"
 #include "programs/cli/files/mirror.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/common/draft/file_draft.h"
@@ -130,6 +132,34 @@ static enum pawl_error check_place(struct copy *copy, const char *path)
         "%s exists and is not a regular file; nothing was written; choose another path", path);
 }
 
+/* The workflows are worth keeping even without their files. */
+static enum pawl_error copy_finish(struct copy *copy, struct file_draft *draft, const char *path)
+{
+    char incomplete[PATH_BYTES];
+    struct pawl_diag why = {0};
+    if (mirror_update(copy->session.arguments, path, copy->index, copy->fd, &why) == PAWL_OK)
+        return name_file(copy, draft, path);
+
+    snprintf(incomplete, sizeof incomplete, "%s" INCOMPLETE_SUFFIX, path);
+    TRY(check_place(copy, incomplete));
+    TRY(name_file(copy, draft, incomplete));
+    mirror_salvage(incomplete);
+    return diag_fail(&copy->session.diag, PAWL_E_IO,
+                     "the workflows are backed up as %s, but not all stored files: %s", incomplete,
+                     why.text);
+}
+
+/* The connection of a scheduled backup is the socket in the data directory. */
+static void disk_warn(const struct copy *copy)
+{
+    const char *socket = copy->session.arguments->values[OPTION_CONNECTION];
+    struct stat node, backup;
+    if (socket != NULL && stat(socket, &node) == 0 && fstat(copy->fd, &backup) == 0 &&
+        node.st_dev == backup.st_dev)
+        fprintf(stderr, "warning: this backup is on the node's own disk; mount other storage at "
+                        "'backup.to', or copy the backups elsewhere\n");
+}
+
 static enum pawl_error copy_all(struct copy *copy, const char *path)
 {
     char prefix[PATH_BYTES];
@@ -139,18 +169,17 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
     /* The machines watch the draft of a scheduled backup, and delete one that is abandoned. */
     copy->path = path;
     snprintf(prefix, sizeof prefix, "%s.part-", path);
-    if (!file_draft_open(&draft, prefix, 0600, mirror_is_scheduled(path)))
+    if (!file_draft_open(&draft, prefix, 0600, layout_scheduled_s(path) != 0))
         return fail(copy, "create");
     copy->fd = draft.fd;
+    if (layout_scheduled_s(path) != 0)
+        disk_warn(copy);
 
     enum pawl_error error = PAWL_E_NOT_FOUND;
     for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
         error = copy_once(copy);
     if (error == PAWL_OK)
-        error = mirror_update(copy->session.arguments, path, copy->index, copy->fd,
-                              &copy->session.diag);
-    if (error == PAWL_OK)
-        error = name_file(copy, &draft, path);
+        error = copy_finish(copy, &draft, path);
     file_draft_close(&draft);
     return error;
 }
@@ -228,10 +257,28 @@ enum exit_code backup_create(const struct arguments *arguments)
 
 /* ---- what pawld does ---- */
 
+/* An upload that no run mentioned yet may be missing, even if no other file is. */
+static enum exit_code completeness_report(const struct arguments *arguments, enum exit_code code)
+{
+    if (code != EXIT_OK || !layout_is_incomplete(arguments->words[0]))
+        return code;
+    return error_print(arguments, PAWL_E_CORRUPT,
+                       "this backup is incomplete, because the file store could not be copied; its "
+                       "workflows can still be restored",
+                       NULL);
+}
+
 enum exit_code backup_inspect(const struct arguments *arguments)
 {
     const struct pawld_words words = {.word = {"--inspect", arguments->words[0]}};
-    return pawld_ask(arguments, &words);
+    return completeness_report(arguments, pawld_ask(arguments, &words));
+}
+
+/* A stream cannot be read twice. */
+static bool is_regular_file(const char *path)
+{
+    struct stat file;
+    return strcmp(path, "-") != 0 && stat(path, &file) == 0 && S_ISREG(file.st_mode);
 }
 
 enum exit_code backup_verify(const struct arguments *arguments)
@@ -244,11 +291,17 @@ enum exit_code backup_verify(const struct arguments *arguments)
     const enum exit_code code = pawld_ask(arguments, &words);
 
     /* The answer of a trial does not describe the backup. */
-    const bool has_summary = code == EXIT_OK && !must_run;
-    const enum pawl_error error =
-        has_summary ? mirror_verify(arguments, buffer_bytes(&summary), &diag) : PAWL_OK;
+    enum pawl_error error = PAWL_OK;
+    if (code == EXIT_OK && must_run && is_regular_file(arguments->words[0])) {
+        buffer_reset(&summary);
+        error = pawld_read("--inspect", arguments->words[0], &summary, &diag);
+    }
+
+    if (code == EXIT_OK && error == PAWL_OK)
+        error = copies_verify(arguments, buffer_bytes(&summary), &diag);
     buffer_done(&summary);
-    return error == PAWL_OK ? code : error_print(arguments, error, diag.text, NULL);
+    return error == PAWL_OK ? completeness_report(arguments, code)
+                            : error_print(arguments, error, diag.text, NULL);
 }
 
 static enum exit_code node_restore(const struct arguments *arguments, struct pawld_words words,
@@ -261,7 +314,7 @@ static enum exit_code node_restore(const struct arguments *arguments, struct paw
     *has_node_out = code == EXIT_OK;
 
     const enum pawl_error error =
-        *has_node_out ? mirror_restore(arguments, buffer_bytes(&summary), &diag) : PAWL_OK;
+        *has_node_out ? copies_restore(arguments, buffer_bytes(&summary), &diag) : PAWL_OK;
     buffer_done(&summary);
     return error == PAWL_OK ? code : error_print(arguments, error, diag.text, NULL);
 }

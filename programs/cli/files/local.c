@@ -3,9 +3,11 @@
 #include <libgen.h>
 #include <limits.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "programs/cli/process/texts.h"
 #include "programs/common/shell/session.h"
+#include "proto/text/json.h"
 #include "runtime/file.h"
 
 /* Returns the resolved path of the socket or the file that the command connects with. */
@@ -44,4 +46,38 @@ const char *local_files_find(const struct arguments *arguments, struct arena *ar
         settings = arena_string(arena, buffer_bytes(&text));
     buffer_done(&text);
     return settings;
+}
+
+static struct local_store store_describe(struct bytes settings, struct arena *arena)
+{
+    const struct bytes directory = value_map_string(settings, BYTES_LITERAL("directory"));
+    const struct bytes link = value_map_string(settings, BYTES_LITERAL("identity"));
+    struct bytes bucket;
+    if (directory.size == 0 || value_map_get(settings, BYTES_LITERAL("s3"), &bucket))
+        return (struct local_store){.kind = STORE_NONE};
+
+    const char *path =
+        texts_format(arena, "%.*s", (int)directory.size, (const char *)directory.data);
+    if (link.size == 0)
+        return (struct local_store){STORE_LAZY, path, NULL};
+
+    char identity[64] = "";
+    if (readlink(texts_format(arena, "%.*s", (int)link.size, (const char *)link.data), identity,
+                 sizeof identity - 1) <= 0)
+        return (struct local_store){STORE_UNUSED, path, NULL};
+    return (struct local_store){STORE_MOUNTED, path,
+                                texts_format(arena, "%s/.store-%s", path, identity)};
+}
+
+struct local_store local_store_of(const char *settings, struct arena *arena)
+{
+    struct buffer value = {0};
+    if (bytes_string(settings).size == 0)
+        return (struct local_store){.kind = STORE_NONE};
+
+    struct local_store store = {STORE_MOUNTED, settings, settings};
+    if (json_read(bytes_string(settings), NULL, &value, NULL) == PAWL_OK)
+        store = store_describe(buffer_bytes(&value), arena);
+    buffer_done(&value);
+    return store;
 }

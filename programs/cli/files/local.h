@@ -9,4 +9,18 @@
  * connection under pawl dev, the command uses. Returns NULL for any other connection. */
 const char *local_files_find(const struct arguments *arguments, struct arena *arena);
 
+struct local_store {
+    enum local_kind {
+        STORE_NONE,   /* or it is off, or a bucket */
+        STORE_UNUSED, /* the cluster has not recorded it, so nothing was stored */
+        STORE_LAZY,   /* its first file creates the directory */
+        STORE_MOUNTED,
+    } kind;
+    const char *directory;
+    const char *proof; /* STORE_MOUNTED: a path that exists unless the mount is missing */
+};
+
+/* Interprets a result of local_files_find, without touching the store. */
+struct local_store local_store_of(const char *settings, struct arena *arena);
+
 #endif

@@ -198,6 +198,13 @@ void file_setup_allow_claim(const struct file_setup *setup, bool is_allowed, str
         (void)unlink(claim);
 }
 
+void file_setup_note_restore(const struct file_setup *setup, struct arena *arena)
+{
+    (void)mkdir(texts_format(arena, "%s/parts", setup->data), 0700);
+    (void)mkdir(texts_format(arena, "%s/parts/files", setup->data), 0700);
+    text_replace(texts_format(arena, "%s/parts/files/restored", setup->data), "", arena);
+}
+
 void file_setup_publish_identity(const struct file_setup *setup, uint64_t identity,
                                  struct arena *arena)
 {

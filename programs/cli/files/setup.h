@@ -4,6 +4,7 @@
  *   parts/files.json      the settings, for commands that run on this machine
  *   parts/files.identity  a link whose target is the identity that the cluster has recorded
  *   parts/files/claim     lets the part `files` mark a new store with that identity
+ *   parts/files/restored  extends that to a store with another mark
  *   parts/uploads/        files on their way to a bucket */
 #ifndef PAWL_CLI_FILES_SETUP_H
 #define PAWL_CLI_FILES_SETUP_H
@@ -48,6 +49,8 @@ bool file_setup_needs_keeper(struct file_setup *setup);
 bool file_setup_has_identity(const struct file_setup *setup);
 /* Gives or withdraws the permission to mark a new store. */
 void file_setup_allow_claim(const struct file_setup *setup, bool is_allowed, struct arena *arena);
+/* A backup from before `files` was set has no identity, although its store has been marked since. */
+void file_setup_note_restore(const struct file_setup *setup, struct arena *arena);
 void file_setup_publish_identity(const struct file_setup *setup, uint64_t identity,
                                  struct arena *arena);
 

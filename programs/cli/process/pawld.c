@@ -9,7 +9,10 @@
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/sibling.h"
+#include "proto/base/limits.h"
 #include "proto/text/json.h"
+
+enum { PAWLD_ANSWER_BYTES_MAX = 1 << 30 };
 
 const char pawld_missing[] = "pawld was not found; install it, or add its directory to PATH";
 
@@ -178,4 +181,25 @@ enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_w
         code = outcome_print(arguments, buffer_bytes(&output), words);
     buffer_done(&output);
     return code;
+}
+
+enum pawl_error pawld_read(const char *option, const char *file, struct buffer *answer_out,
+                           struct pawl_diag *diag)
+{
+    const struct value_limits limits = {PAWLD_ANSWER_BYTES_MAX, VALUE_DEPTH_MAX, UINT32_MAX};
+    struct buffer output = {.limit = limits.bytes_max}, value = {.limit = limits.bytes_max};
+    struct bytes answer;
+    const int status = run_words(NULL, &(struct pawld_words){.word = {option, file}}, &output);
+    const bool has_answer = status == 0 &&
+                            json_read(buffer_bytes(&output), &limits, &value, NULL) == PAWL_OK &&
+                            value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer);
+
+    answer_out->limit = limits.bytes_max;
+    if (has_answer)
+        pack_value(answer_out, answer);
+    buffer_done(&output);
+    buffer_done(&value);
+    return has_answer && !answer_out->is_failed
+               ? PAWL_OK
+               : diag_fail(diag, PAWL_E_IO, "pawld %s cannot read %s", option, file);
 }

@@ -19,6 +19,9 @@ struct pawld_words {
 
 /* Run it to its end and print what it says. */
 enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_words *words);
+/* Runs it with one option for a file, and appends its answer instead of printing it. */
+MUST_USE enum pawl_error pawld_read(const char *option, const char *file, struct buffer *answer_out,
+                                    struct pawl_diag *diag);
 
 /* The message for PAWLD_NOT_INSTALLED. */
 extern const char pawld_missing[];

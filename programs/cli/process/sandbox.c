@@ -162,6 +162,11 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     }
     system_allow(&ruleset, &arena);
     read_allow(&ruleset, program);
+    if (sandbox->is_trusted) { /* a backup asks it which files it mentions */
+        char pawld[SIBLING_PATH_BYTES];
+        sibling_find("pawld", pawld);
+        read_allow(&ruleset, pawld);
+    }
     rule_add(&ruleset, "/dev/null", all, 0);
     for (size_t i = 0; i < sandbox->readable.count; i++)
         read_allow(&ruleset, sandbox->readable.at[i]);

@@ -2,12 +2,14 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "programs/cli/files/layout.h"
 #include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
 #include "runtime/clock.h"
@@ -17,7 +19,7 @@
 #define TIME_FORMAT "%Y%m%dT%H%M%SZ"
 
 enum { SCAN_MS = 1000, ABANDONED_S = 3600, CLOCK_SKEW_S = 60, RANKS_PER_INTERVAL = 10 };
-enum { STALLED_S = 60, OVERDUE_STAGGER_S = 30 };
+enum { STALLED_S = 60, OVERDUE_STAGGER_S = 30, RETRY_S_MAX = 600 };
 
 /* Returns the time of a backup of this cluster, and the rest of its name; or 0. */
 static uint64_t name_read(const char *name, const char *cluster, const char **rest_out)
@@ -34,19 +36,99 @@ static uint64_t name_read(const char *name, const char *cluster, const char **re
     return (uint64_t)timegm(&civil);
 }
 
+/* ---- the mount ---- */
+
+static dev_t device_of(const char *path)
+{
+    struct stat file;
+    return stat(path, &file) == 0 ? file.st_dev : 0;
+}
+
+/* Shortens a resolved path to the top of its file system. */
+static void mount_point_find(char path[PATH_MAX])
+{
+    const dev_t device = device_of(path);
+    for (char *slash; (slash = strrchr(path, '/')) != NULL;) {
+        *slash = '\0';
+        if (device_of(slash == path ? "/" : path) != device) {
+            *slash = '/';
+            return;
+        }
+    }
+}
+
+/* Without its mount, the directory is an ordinary one on the local disk. So the machine notes where
+ * it has seen the mount, and returns whether that has gone. */
+static bool mount_is_missing(const struct backup_settings *settings)
+{
+    char path[PATH_MAX], noted[PATH_MAX] = "", own[PATH_MAX];
+    if (realpath(settings->directory, path) == NULL)
+        return false; /* the backup itself reports that */
+
+    const bool applies = readlink(settings->mount_note, noted, sizeof noted - 1) > 0 &&
+                         (strcmp(path, noted) == 0 || path_is_below(path, noted));
+    mount_point_find(path);
+    if (applies && strlen(path) <= strlen(noted))
+        return strlen(path) < strlen(noted);
+
+    snprintf(own, sizeof own, "%s", settings->mount_note);
+    if (path[0] != '\0' && device_of(path) != device_of(dirname(own))) {
+        (void)unlink(settings->mount_note);
+        const int ignored = symlink(path, settings->mount_note); /* the next scan tries again */
+        (void)ignored;
+    }
+    return false;
+}
+
+/* ---- the directory ---- */
+
+struct intervals {
+    uint64_t last, count;
+};
+
 struct scan {
-    uint64_t newest_s; /* 0: there is no backup */
+    uint64_t newest_s;     /* 0: there is no complete backup */
+    uint64_t incomplete_s; /* the newest one of this machine, unless a complete one follows it */
+    struct intervals complete, all; /* that have such a backup */
     bool is_in_progress;
 };
 
-/* `keep` counts intervals, so that several backups of one interval displace no older one. A file
- * from the future must not suspend the schedule. */
+static bool interval_add(struct intervals *intervals, uint64_t interval)
+{
+    const bool is_new = intervals->count == 0 || interval != intervals->last;
+    intervals->last = interval;
+    intervals->count += is_new;
+    return is_new;
+}
+
+/* Takes the backups from the newest to the oldest, and returns whether to keep each. `keep` counts
+ * intervals, so that several backups of one interval displace no older one. */
+static bool complete_add(struct scan *scan, const struct backup_settings *settings, uint64_t time_s)
+{
+    if (scan->newest_s == 0)
+        scan->newest_s = time_s;
+
+    (void)interval_add(&scan->all, time_s / settings->every_s);
+    (void)interval_add(&scan->complete, time_s / settings->every_s);
+    return scan->complete.count <= settings->keep;
+}
+
+/* An incomplete backup displaces only its own kind, and any later attempt in its interval replaces
+ * it. */
+static bool incomplete_add(struct scan *scan, const struct backup_settings *settings,
+                           uint64_t time_s, bool is_own)
+{
+    if (is_own && scan->newest_s == 0 && scan->incomplete_s == 0)
+        scan->incomplete_s = time_s;
+    return interval_add(&scan->all, time_s / settings->every_s) &&
+           scan->all.count <= settings->keep;
+}
+
 static struct scan directory_prune(const struct backup_settings *settings, bool may_warn)
 {
     const uint64_t now_s = clock_wall_ms() / 1000;
     struct dirent **entries = NULL;
     struct scan scan = {0};
-    uint64_t interval = UINT64_MAX, interval_count = 0;
     for (int i = scandir(settings->directory, &entries, NULL, alphasort); i-- > 0;
          free(entries[i])) {
         char path[sizeof settings->directory + NAME_MAX + 1];
@@ -55,25 +137,37 @@ static struct scan directory_prune(const struct backup_settings *settings, bool 
         const uint64_t time_s = name_read(entries[i]->d_name, settings->cluster, &rest);
         snprintf(path, sizeof path, "%s/%s", settings->directory, entries[i]->d_name);
 
-        const bool is_complete = strcmp(rest, ".backup") == 0 && time_s <= now_s + CLOCK_SKEW_S;
-        if (is_complete && scan.newest_s == 0)
-            scan.newest_s = time_s;
-        if (is_complete && time_s / settings->every_s != interval) {
-            interval = time_s / settings->every_s;
-            interval_count++;
-        }
+        /* A file from the future must not suspend the schedule. */
+        const bool is_past = time_s <= now_s + CLOCK_SKEW_S;
+        const bool is_own = time_s != 0 && rest[-1] == (char)('1' + settings->rank);
+        bool is_kept = true;
+        if (is_past && strcmp(rest, ".backup") == 0)
+            is_kept = complete_add(&scan, settings, time_s);
+        if (is_past && strcmp(rest, ".backup" INCOMPLETE_SUFFIX) == 0)
+            is_kept = incomplete_add(&scan, settings, time_s, is_own);
 
         const bool is_partial = strncmp(rest, ".backup.part-", 13) == 0 && stat(path, &file) == 0;
         const int64_t idle_s = is_partial ? (int64_t)now_s - file.st_mtime : 0;
-        if (is_partial && rest[-1] != (char)('1' + settings->rank))
+        if (is_partial && !is_own)
             scan.is_in_progress |= idle_s < STALLED_S && idle_s > -CLOCK_SKEW_S;
 
-        if (((is_complete && interval_count > settings->keep) || idle_s > ABANDONED_S) &&
-            unlink(path) != 0 && errno != ENOENT && may_warn)
+        if ((!is_kept || idle_s > ABANDONED_S) && unlink(path) != 0 && errno != ENOENT && may_warn)
             log_print("warn", "cannot delete the old backup %s: %s", path, strerror(errno));
     }
     free((void *)entries);
     return scan;
+}
+
+/* The times outlast their file, which the attempt of another machine may replace. */
+static void incomplete_note(struct backups *backups, const struct scan *scan, bool is_on)
+{
+    if (scan->incomplete_s != 0)
+        backups->incomplete_s = scan->incomplete_s;
+    if (!is_on || backups->incomplete_s <= scan->newest_s)
+        backups->incomplete_s = 0;
+
+    if (backups->first_incomplete_s == 0 || backups->first_incomplete_s > backups->incomplete_s)
+        backups->first_incomplete_s = backups->incomplete_s;
 }
 
 static void *scans_run(void *self)
@@ -85,9 +179,13 @@ static void *scans_run(void *self)
         const struct backup_settings settings = backups->settings;
         pthread_mutex_unlock(&backups->mutex);
         const bool is_on = settings.directory[0] != '\0' && settings.cluster[0] != '\0';
-        const struct scan scan =
-            is_on ? directory_prune(&settings, round % 600 == 0) : (struct scan){0};
+        backups->is_unmounted = is_on && mount_is_missing(&settings);
+
+        const struct scan scan = is_on && !backups->is_unmounted
+                                     ? directory_prune(&settings, round % 600 == 0)
+                                     : (struct scan){0};
         backups->newest_s = scan.newest_s;
+        incomplete_note(backups, &scan, is_on);
         backups->is_in_progress = scan.is_in_progress;
         if (!is_on || backups->watched_ms == 0)
             backups->watched_ms = is_on ? started_ms : 0;
@@ -95,6 +193,8 @@ static void *scans_run(void *self)
     }
     return NULL;
 }
+
+/* ---- the schedule ---- */
 
 enum pawl_error backups_open(struct backups *backups, struct pawl_diag *diag)
 {
@@ -111,11 +211,21 @@ void backups_configure(struct backups *backups, const struct backup_settings *se
     pthread_mutex_unlock(&backups->mutex);
 }
 
+/* Each attempt writes a whole snapshot, so the pause grows with the outage of the file store. */
+static bool is_backing_off(const struct backups *backups)
+{
+    const uint64_t last_s = backups->incomplete_s, outage_s = last_s - backups->first_incomplete_s;
+    const uint64_t every_s = backups->settings.every_s;
+    const uint64_t pause_s_max = every_s < RETRY_S_MAX ? every_s : RETRY_S_MAX;
+
+    return clock_wall_ms() / 1000 < last_s + (outage_s < pause_s_max ? outage_s : pause_s_max);
+}
+
 /* Intervals are aligned to the clock. Each machine leaves the earlier ones time to finish. */
 bool backups_are_due(const struct backups *backups)
 {
     const uint64_t every_s = backups->settings.every_s;
-    if (every_s == 0 || backups->is_in_progress)
+    if (every_s == 0 || backups->is_in_progress || backups->is_unmounted || is_backing_off(backups))
         return false;
 
     /* After a power cut, all machines start together, and each finds the backup overdue. */
@@ -127,6 +237,20 @@ bool backups_are_due(const struct backups *backups)
     const uint64_t now_s =
         clock_wall_ms() / 1000 - backups->settings.rank * every_s / RANKS_PER_INTERVAL;
     return backups->newest_s == 0 || backups->newest_s / every_s < now_s / every_s;
+}
+
+bool backups_problem(const struct backups *backups, char *text_out, size_t size)
+{
+    const uint64_t every_s = backups->settings.every_s;
+    if (backups->is_unmounted)
+        snprintf(text_out, size,
+                 "the storage of 'backup.to' is no longer mounted, so no backup is written; mount "
+                 "it, or delete " MOUNT_NOTE " in the data directory to use the local disk");
+    else if (every_s > 0 && backups->incomplete_s / every_s > backups->newest_s / every_s)
+        snprintf(text_out, size, "the newest backup lacks stored files; the log has the cause");
+    else
+        return false;
+    return true;
 }
 
 char *backups_next_path(const struct backups *backups, struct arena *arena)

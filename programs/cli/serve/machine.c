@@ -196,7 +196,7 @@ static enum pawl_error files_identify(struct machine *machine, struct provision 
         return PAWL_OK;
 
     if (record->file_store == 0 && !provision->is_outdated &&
-        machine->standing.state == STANDING_ACTIVE) {
+        !standing_holds(&machine->standing, ROLE_FILES)) {
         uint8_t random[KEY_BYTES];
         randombytes_buf(random, sizeof random);
         record->file_store = record_digest(bytes_of(random, sizeof random));
@@ -432,6 +432,9 @@ static struct part_status part_describe(const struct machine *machine, const str
     snprintf(status.address, sizeof status.address, "%.23s", part_address(machine, part));
     if (status.pid != 0 && part->child.kill_ms != 0) {
         status.state = PART_STOPPING;
+    } else if (is_job &&
+               backups_problem(&machine->backups, status.problem, sizeof status.problem)) {
+        status.state = PART_UNREADY;
     } else if (part->failure.text[0] != '\0' && (status.pid == 0 || is_job)) {
         status.state = is_job ? PART_UNREADY : PART_FAILED;
         memcpy(status.problem, part->failure.text, sizeof status.problem);
@@ -492,6 +495,7 @@ static void parts_inspect(struct machine *machine)
             continue;
         snprintf(settings.directory, sizeof settings.directory, "%s",
                  part->spec->sandbox.writable.at[0]);
+        snprintf(settings.mount_note, sizeof settings.mount_note, "%s/" MOUNT_NOTE, plan->data);
         memcpy(settings.cluster, machine->cluster, sizeof settings.cluster);
         settings.every_s = (config_duration_ms(member_of(backup, "every")) + 999) / 1000;
         /* An outdated file may have a smaller `keep` than the one that is in force. */

@@ -73,13 +73,14 @@ bool standing_holds(const struct standing *standing, enum role role)
         return standing->state == STANDING_STOPPED;
     case ROLE_STATS: /* it reads the event feed, which a pause closes */
         return standing->state == STANDING_STOPPED || standing->state == STANDING_PAUSED;
+    case ROLE_FILES: /* it must mark the store of a paused restore, and sweeps nothing then */
+        return standing->state == STANDING_STOPPED || standing->state == STANDING_STANDBY;
     case ROLE_TRACES:
     case ROLE_BACKUP:
     case ROLE_CONNECT:
     case ROLE_SQL:
     case ROLE_KAFKA:
     case ROLE_SCRIPTS:
-    case ROLE_FILES:
         break;
     }
     return standing->state != STANDING_ACTIVE;

@@ -119,7 +119,7 @@ static void mark_note(void *is_marked, const struct object_entry *entry)
     *(bool *)is_marked |= bytes_have_prefix(bytes_string(entry->key), BYTES_LITERAL(MARK_PREFIX));
 }
 
-enum pawl_error file_store_claim(struct file_store *store, struct pawl_diag *diag)
+enum pawl_error file_store_claim(struct file_store *store, bool is_forced, struct pawl_diag *diag)
 {
     char mark[OBJECT_KEY_BYTES];
     bool is_marked = false;
@@ -127,7 +127,8 @@ enum pawl_error file_store_claim(struct file_store *store, struct pawl_diag *dia
         return file_store_check(store, diag);
 
     TRY(mark_find(store, mark, diag));
-    TRY(file_store_list(store, "", mark_note, &is_marked, diag));
+    if (!is_forced)
+        TRY(file_store_list(store, "", mark_note, &is_marked, diag));
     if (!is_marked)
         TRY(file_note_write(store, "", mark, BYTES_LITERAL("The file store of a pawl cluster.\n"),
                             diag));

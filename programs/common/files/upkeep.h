@@ -8,8 +8,9 @@
 
 /* Fails unless the store can be reached, and is that of the cluster. */
 MUST_USE enum pawl_error file_store_check(struct file_store *store, struct pawl_diag *diag);
-/* Marks the store as that of the cluster, unless it belongs to another one. */
-MUST_USE enum pawl_error file_store_claim(struct file_store *store, struct pawl_diag *diag);
+/* Marks the store as that of the cluster, unless it has another mark and `is_forced` is false. */
+MUST_USE enum pawl_error file_store_claim(struct file_store *store, bool is_forced,
+                                          struct pawl_diag *diag);
 
 /* A note is a small object in a namespace. A missing one is PAWL_E_NOT_FOUND, without a message. */
 MUST_USE enum pawl_error file_note_read(struct file_store *store, const char *space,

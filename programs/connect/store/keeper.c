@@ -15,8 +15,9 @@
 #include "runtime/log.h"
 #include "runtime/prometheus.h"
 
-#define SWEEP_NOTE ".sweep"
-#define CLAIM_FILE "claim" /* the supervisor creates it */
+#define SWEEP_NOTE    ".sweep"
+#define CLAIM_FILE    "claim"    /* the supervisor creates it */
+#define RESTORED_FILE "restored" /* a restore creates it */
 
 enum { CHECK_MS = 5000, RECHECK_MS = 500, SURVEY_MS = 60000, SURVEY_FACTOR = 20 };
 enum { RETRY_S = 3600, ABANDONED_S = 3600, NOTE_BYTES_MAX = 1 << 30 };
@@ -294,8 +295,9 @@ static enum pawl_error store_check(struct pawl_diag *diag)
 
     if (access(CLAIM_FILE, F_OK) != 0)
         return file_store_check(keeper.store, diag);
-    TRY(file_store_claim(keeper.store, diag));
+    TRY(file_store_claim(keeper.store, access(RESTORED_FILE, F_OK) == 0, diag));
     (void)unlink(CLAIM_FILE);
+    (void)unlink(RESTORED_FILE);
     return PAWL_OK;
 }
 

@@ -203,7 +203,7 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     for command in (verify, restore):
         ran = test.pawl(*command)
         assert ran.code != 0
-        assert "2 of the backup's 3 files are missing or truncated" in ran.err
+        assert "2 of the backup's 3 files are missing or damaged" in ran.err
     assert 'repeat with --once' in ran.err
 
     shutil.copytree(intact, folder, dirs_exist_ok=True)
@@ -309,7 +309,7 @@ def test_machines_share_one_store_and_notice_another(test):
     assert 'is not the file store of this cluster' in third.expect(503, 'monitor', '/readyz/files')
     assert file_command(third, 'put', site.file).code == 5
     backup = test.pawl('--connection', third.data / 'pawl.sock', 'backup', 'create', test.path('b'))
-    assert 'would lack its files' in backup.err
+    assert 'but not all stored files' in backup.err
     assert [path for path in store.rglob('*') if path.is_file()] == []
 
     shutil.rmtree(store)

@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 import shutil
+import subprocess
 import time
 from pathlib import Path
 from typing import Any
@@ -37,17 +38,20 @@ class Manual:
     def command(self, machine: Machine, text: str) -> None:
         for usual, here in (('/var/lib/pawl', machine.data),
                             ('/etc/pawl/pawl.yaml', self.site.file),
+                            ('/mnt/pawl-files', self.test.path('store')),
                             ('monday.pawl', self.test.path('monday.pawl'))):
             text = text.replace(usual, str(here))
         program, *words = shlex.split(text)
 
         if program == 'systemctl':
-            if words[0] in ('stop', 'restart'):
+            if words[0] in ('stop', 'restart') and machine.program.is_running():
                 machine.stop()
             if words[0] in ('start', 'restart', 'enable'):
                 machine.start()
             if words[0] == 'reload':
                 self.test.pawl_ok(*machine.words(), '--reload')
+        elif program in ('chown', 'cp'):
+            subprocess.run(['sh', '-c', text.replace('pawl:pawl', str(os.geteuid()))], check=True)
         elif program == 'mv':
             Path(words[0]).rename(words[1])
         elif program == 'for':  # these machines share one folder
@@ -174,11 +178,13 @@ def test_growth_a_lost_majority_and_a_restore(test: Any) -> None:
     site.write()
     first.start().wait_ready().deploy('shop', 'kept', {'set': {'kept': True}})
     first.pawl('-n', 'shop', 'wf', 'start', 'kept', '--id', 'w')
+    file = first.pawl('file', 'put', test.write('scan', '"scan"'))['$file']
 
     def check() -> None:
         wait_roles(machines)
         wait_until('every problem to end', lambda: not problems(first))
         assert others[0].result('shop', 'w') == {'kept': True}
+        assert others[0].pawl('file', 'get', file, '-') == 'scan'
 
     def lose(*lost: Machine) -> None:
         for machine in lost:
@@ -187,7 +193,9 @@ def test_growth_a_lost_majority_and_a_restore(test: Any) -> None:
             machine.program.wait()
             shutil.rmtree(machine.data)
 
-    site.settings['nodes'] = nodes
+    Path(test.path('store')).mkdir()
+    assert manual.run('files.md', 'Moving the store') == 3
+    site.settings |= {'nodes': nodes, 'files': {'directory': 'store'}}
     site.write()
     assert manual.run('cluster.md', 'From one node to three') == 4
     check()
@@ -198,6 +206,19 @@ def test_growth_a_lost_majority_and_a_restore(test: Any) -> None:
     lose(*machines)
     assert manual.run('backup.md', 'Restore') == 4
     check()
+
+
+@pytest.mark.slow
+def test_three_machines_get_a_file_store(test: Any) -> None:
+    site = Site(test, 3)
+    machines = site.start()
+    Path(test.path('store')).mkdir()
+    site.settings['files'] = {'directory': 'store'}
+    site.write()
+
+    assert Manual(site).run('files.md', 'Several machines') == 4
+    file = machines[0].wait_ready().pawl('file', 'put', test.write('scan', '"scan"'))['$file']
+    assert [at.wait_ready().pawl('file', 'get', file, '-') for at in machines] == ['scan'] * 3
 
 
 def add_standby(site: Site) -> Machine:
@@ -242,6 +263,30 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
     wait_roles(near, far)
     near[0].result('shop', 'open')
     assert not any(map(books, near))
+
+
+def test_a_promoted_standby_is_backed_up_without_the_file_store(test: Any) -> None:
+    site, store = open_site(test, 1), Path(test.path('store'))
+    [first] = site.machines
+    store.mkdir()
+    site.settings |= {'nodes': [{'name': first.name, 'host': first.host}],
+                      'files': {'directory': 'store'}}
+    far = add_standby(site)
+    test.pawl_ok('secret', 'create', site.file)
+    wait_roles([first.start()], far.start())
+    [mark] = wait_until('a copy', lambda: list(store.parent.glob('backups/*.files/.store-*')))
+    wait_until('the standby', (far.data / 'parts/files.identity').is_symlink)
+    index = first.pawl('node', 'status')['commitIndex']
+    wait_until('its log', lambda: far.pawl('node', 'status')['syncedIndex'] >= index)
+    first.stop()
+    shutil.rmtree(store)
+
+    Manual(site, far=far).run('standby.md', 'When the first site is lost')
+    series = f'backups/pawl-{wait_until("far", lambda: far.pawl("node", "status"))["cluster"]}-*'
+    wait_until('an incomplete backup', lambda: list(store.parent.glob(f'{series}.lacks-files')))
+
+    shutil.copytree(mark.parent, store)
+    wait_until('a complete one', lambda: list(store.parent.glob(f'{series}.backup')))
 
 
 def test_a_standby_takes_part_in_the_founding(test: Any) -> None:

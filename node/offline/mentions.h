@@ -1,0 +1,13 @@
+/* Finds the stored files to which the data of a backup refers. */
+#ifndef PAWL_NODE_OFFLINE_MENTIONS_H
+#define PAWL_NODE_OFFLINE_MENTIONS_H
+
+#include "node/offline/offline.h"
+
+enum { MENTIONS_BYTES_MAX = 1 << 30 }; /* the largest answer of any offline command */
+
+/* Answer: files, the NAMESPACE/ID of each reference, in order and without repetitions. */
+MUST_USE enum pawl_error offline_mentions(const struct offline_options *options,
+                                          struct buffer *answer_out, struct pawl_diag *diag);
+
+#endif

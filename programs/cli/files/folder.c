@@ -1,0 +1,325 @@
+#include "programs/cli/files/folder.h"
+
+#include <assert.h>
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include "programs/cli/process/texts.h"
+#include "programs/common/draft/file_draft.h"
+#include "proto/base/failpoint.h"
+#include "proto/text/file_id.h"
+#include "runtime/bounded.h"
+#include "runtime/file.h"
+
+#define DRAFT_PREFIX ".tmp-"
+
+enum { CHUNK_BYTES = 8 << 20 };
+enum { FREE_MIB_MIN = 256 }; /* a node rejects new work below 128 MiB */
+
+static enum pawl_error fail(struct walk *walk, const char *action, const char *path)
+{
+    return diag_fail(walk->diag, PAWL_E_IO, "cannot %s %s: %s", action, path, strerror(errno));
+}
+
+char *folder_join(const char *folder, const char *key, char out[PATH_MAX])
+{
+    if (snprintf(out, PATH_MAX, "%s%s%s", folder, folder[0] != '\0' ? "/" : "", key) >= PATH_MAX)
+        out[0] = '\0';
+    return out;
+}
+
+void walk_done(struct walk *walk)
+{
+    buffer_done(&walk->list);
+    arena_done(&walk->arena);
+}
+
+/* ---- walking ---- */
+
+static enum pawl_error space_walk(struct walk *walk, const char *space, struct texts *spaces_out)
+{
+    char path[PATH_MAX], key[PATH_MAX];
+    DIR *folder = opendir(folder_join(walk->from, space, path));
+    const struct dirent *entry;
+    struct stat file;
+    enum pawl_error error = PAWL_OK;
+    if (folder == NULL)
+        return fail(walk, "list", path);
+
+    const int fd = dirfd(folder);
+    assert(fd >= 0);
+    for (errno = 0; error == PAWL_OK && (entry = readdir(folder)) != NULL; errno = 0) {
+        const char *name = entry->d_name;
+        if (fstatat(fd, name, &file, AT_SYMLINK_NOFOLLOW) != 0) {
+            error = errno == ENOENT ? PAWL_OK : fail(walk, "read a file in", path);
+            continue;
+        }
+
+        bounded_extend();
+        walk->size = (uint64_t)file.st_size;
+        if (S_ISREG(file.st_mode))
+            error = walk->visit(walk, folder_join(space, name, key));
+        else if (S_ISDIR(file.st_mode) && spaces_out != NULL &&
+                 file_space_is_valid(bytes_string(name)))
+            TEXTS_ADD(&walk->arena, spaces_out, "%s", name);
+    }
+
+    if (error == PAWL_OK && errno != 0)
+        error = fail(walk, "list", path);
+    closedir(folder);
+    return error;
+}
+
+enum pawl_error folder_walk(struct walk *walk)
+{
+    struct texts spaces = {0};
+    TRY(space_walk(walk, "", &spaces));
+    for (size_t i = 0; i < spaces.count; i++)
+        TRY(space_walk(walk, spaces.at[i], NULL));
+    return PAWL_OK;
+}
+
+/* Drafts and the notes of sweeps belong to no backup. */
+static bool is_lasting(const char *key)
+{
+    const char *name = strchr(key, '/');
+    if (name == NULL)
+        return bytes_have_prefix(bytes_string(key), BYTES_LITERAL(".store-"));
+    return strcmp(name + 1, ".key") == 0 || file_id_is_valid(bytes_string(name + 1));
+}
+
+static void list_add(struct walk *walk, const char *key)
+{
+    char size[32];
+    snprintf(size, sizeof size, "%" PRIu64 " ", walk->size);
+
+    buffer_append(&walk->list, size, strlen(size));
+    buffer_append(&walk->list, key, strlen(key));
+    buffer_append(&walk->list, "\n", 1);
+}
+
+static enum pawl_error file_list(struct walk *walk, const char *key)
+{
+    if (is_lasting(key))
+        list_add(walk, key);
+    return PAWL_OK;
+}
+
+enum pawl_error folder_list(struct walk *walk)
+{
+    walk->visit = file_list;
+    walk->list.limit = FOLDER_LIST_BYTES_MAX;
+    return folder_walk(walk);
+}
+
+/* ---- contents ---- */
+
+/* Reads the file from its start, and leaves its position unchanged. */
+static bool content_fits(int fd, const char *key)
+{
+    struct bytes space, id;
+    if (!file_path_split(bytes_string(key), &space, &id))
+        return true;
+
+    crypto_hash_sha256_state state;
+    uint8_t chunk[64 << 10], hash[FILE_HASH_BYTES];
+    ssize_t count;
+    (void)crypto_hash_sha256_init(&state);
+    for (off_t at = 0; (count = pread(fd, chunk, sizeof chunk, at)) > 0; at += count) {
+        (void)crypto_hash_sha256_update(&state, chunk, (size_t)count);
+        bounded_extend();
+    }
+
+    (void)crypto_hash_sha256_final(&state, hash);
+    return count == 0 && file_id_fits_content(id, hash);
+}
+
+bool folder_has_intact(const char *folder, const char *key, uint64_t size)
+{
+    char path[PATH_MAX];
+    struct pawl_diag ignored = {0};
+    struct bytes space, id;
+    uint64_t found_size;
+    const int fd = file_open_no_link(folder_join(folder, key, path), &found_size, &ignored);
+    if (fd < 0)
+        return false;
+
+    /* The mark of the store and the keys of the namespaces have no hash. */
+    const bool is_intact = file_path_split(bytes_string(key), &space, &id) ? content_fits(fd, key)
+                                                                           : found_size >= size;
+    close(fd);
+    return is_intact;
+}
+
+/* ---- copying ---- */
+
+/* The service does not run as root, and could not read what root has restored. */
+static bool needs_owner_of(const char *folder, struct stat *folder_out)
+{
+    return geteuid() == 0 && stat(folder, folder_out) == 0;
+}
+
+static bool owner_inherit(const char *path)
+{
+    char copy[PATH_MAX];
+    struct stat parent;
+    return !needs_owner_of(dirname(folder_join("", path, copy)), &parent) ||
+           lchown(path, parent.st_uid, parent.st_gid) == 0 || errno == EPERM;
+}
+
+static enum pawl_error folder_make(struct walk *walk, const char *path)
+{
+    if (mkdir(path, 0700) != 0)
+        return errno == EEXIST ? PAWL_OK : fail(walk, "create", path);
+    return owner_inherit(path) ? PAWL_OK : fail(walk, "set the owner of", path);
+}
+
+/* Backups often share the node's disk, and their copies stay after a failure. */
+static enum pawl_error room_check(struct walk *walk, const char *folder, uint64_t size)
+{
+    struct statvfs disk;
+    if (statvfs(folder, &disk) != 0 || disk.f_blocks == 0 || /* some mounts report no size */
+        (uint64_t)disk.f_bavail * disk.f_frsize >= size + ((uint64_t)FREE_MIB_MIN << 20))
+        return PAWL_OK;
+    return diag_fail(walk->diag, PAWL_E_IO,
+                     "the stored files would leave less than %d MiB free on the disk of %s; "
+                     "free some space, or use another disk",
+                     FREE_MIB_MIN, walk->to);
+}
+
+static enum pawl_error draft_start(struct walk *walk, const char *folder, struct file_draft *draft)
+{
+    char prefix[PATH_MAX];
+    struct stat parent;
+    if (!file_draft_open(draft, folder_join(folder, DRAFT_PREFIX, prefix), 0600, false))
+        return fail(walk, "write to", folder);
+
+    if (!needs_owner_of(folder, &parent) || fchown(draft->fd, parent.st_uid, parent.st_gid) == 0 ||
+        errno == EPERM)
+        return PAWL_OK;
+
+    const enum pawl_error error = fail(walk, "set the owner of a file in", folder);
+    file_draft_close(draft);
+    return error;
+}
+
+/* Closes a draft, and either publishes or deletes it. */
+static enum pawl_error draft_finish(struct walk *walk, struct file_draft *draft, bool is_written,
+                                    const char *target)
+{
+    const bool is_published = is_written && file_draft_publish(draft, target);
+    const enum pawl_error error = is_published ? PAWL_OK : fail(walk, "write", target);
+
+    file_draft_close(draft);
+    return error;
+}
+
+static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size,
+                                    const char *target)
+{
+    char copy[PATH_MAX];
+    struct file_draft draft;
+    const char *folder = dirname(folder_join("", target, copy));
+    TRY(folder_make(walk, walk->to));
+    TRY(folder_make(walk, folder));
+    if (walk->snapshot_fd >= 0)
+        TRY(room_check(walk, folder, size));
+    TRY(draft_start(walk, folder, &draft));
+
+    /* One long flush at the end would look like a mount that hangs. */
+    ssize_t count;
+    while ((count = sendfile(draft.fd, source, NULL, CHUNK_BYTES)) > 0 &&
+           (count < CHUNK_BYTES || fdatasync(draft.fd) == 0)) {
+        bounded_extend();
+        if (walk->snapshot_fd >= 0)
+            (void)futimens(walk->snapshot_fd, NULL);
+    }
+
+    FAILPOINT("backup-file-drafted");
+    return draft_finish(walk, &draft, count == 0, target);
+}
+
+static bool copy_renew(const struct walk *walk, const char *key, const char *target)
+{
+    struct stat file;
+    const bool is_there = walk->trusts_copies
+                              ? lstat(target, &file) == 0 && (uint64_t)file.st_size >= walk->size
+                              : folder_has_intact(walk->to, key, walk->size);
+    return is_there && utimensat(AT_FDCWD, target, NULL, AT_SYMLINK_NOFOLLOW) == 0;
+}
+
+static enum pawl_error file_copy(struct walk *walk, const char *key)
+{
+    char source[PATH_MAX], target[PATH_MAX];
+    struct pawl_diag reason = {0};
+    uint64_t size;
+    if (!is_lasting(key))
+        return PAWL_OK;
+
+    if (walk->count++ % 1000 == 0 && walk->snapshot_fd >= 0)
+        (void)futimens(walk->snapshot_fd, NULL);
+    if (copy_renew(walk, key, folder_join(walk->to, key, target))) {
+        list_add(walk, key);
+        return PAWL_OK;
+    }
+
+    const int fd = file_open_no_link(folder_join(walk->from, key, source), &size, &reason);
+    if (fd < 0) {
+        if (access(source, F_OK) == 0 || errno != ENOENT) /* or it was deleted meanwhile */
+            (void)diag_fail(&walk->skipped, PAWL_E_IO, "cannot read %s: %s", source, reason.text);
+        return PAWL_OK;
+    }
+
+    enum pawl_error error = PAWL_OK;
+    if (content_fits(fd, key)) {
+        error = content_copy(walk, fd, size, target);
+        list_add(walk, key);
+    } else {
+        (void)diag_fail(&walk->skipped, PAWL_E_CORRUPT,
+                        "the stored file %s is damaged; store it again, or delete it with pawl "
+                        "file rm",
+                        key);
+    }
+    close(fd);
+    return error;
+}
+
+enum pawl_error folder_copy(struct walk *walk)
+{
+    walk->visit = file_copy;
+    walk->list.limit = FOLDER_LIST_BYTES_MAX;
+    return folder_walk(walk);
+}
+
+enum pawl_error folder_write_list(struct walk *walk, const char *path)
+{
+    struct file_draft draft;
+    if (walk->list.is_failed)
+        return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
+
+    TRY(draft_start(walk, walk->to, &draft));
+    errno = ENOSPC; /* a short write sets none */
+    const bool is_written =
+        write(draft.fd, walk->list.data, walk->list.size) == (ssize_t)walk->list.size;
+    return draft_finish(walk, &draft, is_written, path);
+}
+
+/* The contents are durable already, but not their names. */
+enum pawl_error folder_flush(struct walk *walk)
+{
+    const int fd = open(walk->to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const enum pawl_error error =
+        fd >= 0 && syncfs(fd) == 0 ? PAWL_OK : fail(walk, "flush", walk->to);
+    if (fd >= 0)
+        close(fd);
+    return error;
+}

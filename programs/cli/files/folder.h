@@ -1,0 +1,42 @@
+/* Lists, copies and checks a folder that has the layout of a file store. A key is NAME or
+ * NAMESPACE/NAME. The ID of a file contains a hash of its content, so a check needs only the key. */
+#ifndef PAWL_CLI_FILES_FOLDER_H
+#define PAWL_CLI_FILES_FOLDER_H
+
+#include <limits.h>
+
+#include "proto/base/arena.h"
+#include "proto/base/error.h"
+
+enum { FOLDER_LIST_BYTES_MAX = 1 << 30 };
+
+struct walk {
+    struct arena arena;
+    const char *from, *to;
+    enum pawl_error (*visit)(struct walk *walk, const char *key);
+    int snapshot_fd;    /* is touched as a sign of progress; -1: none */
+    bool trusts_copies; /* a file that `to` has in its full size is not read again */
+    uint64_t count, oldest_s;
+    uint64_t size;            /* of the file that is being visited */
+    struct buffer list;       /* a line "SIZE KEY" for each file */
+    struct pawl_diag skipped; /* why a file was not copied; empty if all were */
+    struct pawl_diag *diag;
+};
+
+void walk_done(struct walk *walk);
+char *folder_join(const char *folder, const char *key, char out[PATH_MAX]);
+/* Returns whether the file exists, and has the content that its ID stands for. */
+bool folder_has_intact(const char *folder, const char *key, uint64_t size);
+
+/* Calls `visit` for each file of `from`. */
+MUST_USE enum pawl_error folder_walk(struct walk *walk);
+/* Adds the files of `from` to `list`. */
+MUST_USE enum pawl_error folder_list(struct walk *walk);
+/* Copies the files that `to` lacks, renews the time of the others, and adds all to `list`. A damaged
+ * or unreadable file is skipped. Call folder_flush afterwards. */
+MUST_USE enum pawl_error folder_copy(struct walk *walk);
+/* Writes `list` to a path in `to`. */
+MUST_USE enum pawl_error folder_write_list(struct walk *walk, const char *path);
+MUST_USE enum pawl_error folder_flush(struct walk *walk);
+
+#endif

@@ -1,0 +1,168 @@
+"""Backups under pawl serve while the file store or their own storage fails."""
+import json
+import re
+import shutil
+import time
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from cluster import wait_until
+from hung_mount import cover, hang, own_mounts
+from machines import Site
+
+
+class Shop:
+    """One machine with a shared store, where a run holds each file."""
+
+    def __init__(self, test: Any) -> None:
+        self.test = test
+        self.store, self.backups = Path(test.path('store')), Path(test.path('backups'))
+        self.store.mkdir()
+        self.backups.mkdir()
+        self.site = Site(test, files={'directory': str(self.store)})
+        [self.machine] = self.site.machines
+        self.manual = self.backups / 'monday.pawl'
+
+    def open(self) -> 'Shop':
+        self.site.write()
+        self.site.start()
+        self.machine.deploy('default', 'hold', {'call': 'unserved'})
+        return self
+
+    def pawl(self, *words: Any) -> Any:
+        return self.test.pawl('--connection', self.machine.data / 'pawl.sock', *words)
+
+    def hold(self, text: str) -> str:
+        file = self.machine.pawl('file', 'put', self.test.write('upload', text))
+        self.machine.pawl('wf', 'start', 'hold', '--id', text, '-i', json.dumps([file, file]))
+        return str(file['$file'])
+
+    def restore(self, backup: Path, *options: str) -> Any:
+        self.machine.stop()
+        shutil.rmtree(self.machine.data)
+        ran = self.test.pawl('backup', 'restore', backup, '--data', self.machine.data,
+                             '--config', self.site.file, *options)
+        self.machine.start().wait_ready()
+        return ran
+
+    def problem(self) -> str:
+        return str(self.machine.parts().get('backup', {}).get('problem'))
+
+
+def named(ran: Any) -> list[str]:
+    return re.findall(r'^missing or damaged: (.*)', ran.err, re.M)
+
+
+@pytest.mark.parametrize('outage', ['absent', 'hung'])
+def test_a_backup_without_the_store_names_what_it_lacks(test: Any, outage: str) -> None:
+    own_mounts()
+    shop = Shop(test).open()
+    early = shop.hold('early')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    complete, late = shop.manual.read_bytes(), shop.hold('late')
+
+    release = hang(test, shop.store) if outage == 'hung' else cover(test, shop.store, 'tmpfs')
+    created = shop.pawl('backup', 'create', shop.manual)
+    release()
+    assert created.code != 0 and 'lacks 1 of the 2 files' in created.err
+    assert shop.manual.read_bytes() == complete
+    assert not test.pawl_ok('backup', 'verify', shop.manual).err
+
+    incomplete = Path(f'{shop.manual}.lacks-files')
+    assert test.pawl('backup', 'inspect', incomplete).code != 0
+    assert named(test.pawl('backup', 'verify', incomplete)) == [late]
+    assert shop.restore(incomplete).code == 0, 'the store has survived'
+
+    for key in (early, late):
+        (shop.store / key).unlink()
+    restored = shop.restore(incomplete)
+    assert restored.code != 0 and named(restored) == [late]
+    assert shop.pawl('file', 'get', early, '-').out == 'early'
+    assert shop.pawl('wf', 'show', 'late').code == 0
+
+
+def test_scheduled_backups_continue_and_keep_the_complete_one(test: Any) -> None:
+    shop = Shop(test)
+    shop.site.settings['backup'] = {'every': '2s', 'keep': 1, 'to': str(shop.backups)}
+    key = shop.open().hold('scan')
+    wait_until('a copy', lambda: list(shop.backups.glob(f'*.files/{key}')))
+
+    def incomplete() -> set[Path]:
+        return set(shop.backups.glob('*.lacks-files'))
+    [mark] = shop.store.glob('.store-*')
+    mark.unlink()
+    shop.machine.wait_log('lacks 0 of the 1 files')
+    first = wait_until('an incomplete backup', incomplete)
+    wait_until('its successor', lambda: not incomplete() & first)
+    wait_until('the problem', lambda: 'lacks stored files' in shop.problem())
+    test.pawl_ok('backup', 'verify', max(shop.backups.glob('*.backup')))
+
+    mark.touch()
+    wait_until('a complete backup', lambda: not incomplete() and not shop.problem())
+
+
+def test_a_changed_byte_is_found_and_never_copied(test: Any) -> None:
+    shop = Shop(test).open()
+    key = shop.hold('pay100')
+    stored, copy = shop.store / key, Path(f'{shop.manual}.files', key)
+    stored.write_text('pay900')
+    created = shop.pawl('backup', 'create', shop.manual)
+    assert created.code != 0 and key in created.err and not copy.exists()
+
+    stored.write_text('pay100')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    copy.write_text('pay900')
+    for options in ((), ('--boot',)):
+        verified = test.pawl('backup', 'verify', shop.manual, *options)
+        assert verified.code != 0 and named(verified) == [key]
+
+    stored.unlink()
+    restored = shop.restore(shop.manual)
+    assert restored.code != 0 and named(restored) == [key] and not stored.exists()
+
+    # An intact file repairs a damaged one, in either direction.
+    stored.write_text('pay100')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    stored.write_text('pay900')
+    assert shop.restore(shop.manual).code == 0
+    assert stored.read_text() == 'pay100'
+
+
+def test_a_backup_from_before_the_shared_store_is_restored_into_it(test: Any) -> None:
+    shop = Shop(test)
+    files = shop.site.settings.pop('files')
+    key = shop.open().hold('scan')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    shop.site.settings['files'] = files
+    shop.site.write()
+    (shop.store / '.store-0123456789abcdef').touch()
+    shop.machine.reload()
+    wait_until('the rejection', lambda: 'is not the file store' in shop.pawl(
+        'file', 'get', key, '-').err)
+
+    assert shop.restore(shop.manual, '--paused').code == 0
+    assert shop.pawl('file', 'get', key, '-').out == 'scan'
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+
+
+def test_backups_do_not_go_to_the_disk_below_a_missing_mount(test: Any) -> None:
+    own_mounts()
+    shop = Shop(test)
+    unmount = cover(test, shop.backups, 'tmpfs')
+    shop.site.settings['backup'] = {'every': '1d', 'keep': 1, 'to': str(shop.backups)}
+    machine = shop.open().machine
+    wait_until('a backup', lambda: list(shop.backups.glob('*.backup')))
+    machine.stop()
+    assert 'own disk' not in machine.program.log()
+
+    unmount()
+    machine.start()
+    wait_until('the problem', lambda: 'no longer mounted' in shop.problem())
+    time.sleep(2)
+    assert list(shop.backups.iterdir()) == []
+
+    (machine.data / 'parts/backups.mount').unlink()
+    wait_until('a local backup', lambda: list(shop.backups.glob('*.backup')))
+    machine.wait_log("on the node's own disk")
