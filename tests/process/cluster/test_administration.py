@@ -1,4 +1,5 @@
-"""Routine procedures fail no request, interrupt no at-most-once step, and lose nothing."""
+"""Routine procedures fail no request, interrupt no at-most-once step, and lose nothing. A failing
+file server stops only what needs it, and every backup gives back what it took."""
 from typing import Any
 
 import pytest
@@ -8,6 +9,8 @@ from namespaces import private_network
 
 CHANGES = ('reload_parts', 'reload_nodes', 'change_rules', 'renew_certificate', 'back_up')
 OUTAGES = ('restart_all', 'replace_machine')  # these take a machine down themselves
+FAULTS = tuple(f'{part} {fault}' for part in ('files', 'backup')
+               for fault in ('absent', 'hung', 'full'))
 
 
 def administer(test: Any, names: tuple[str, ...], with_one_down: list[str], **node: str) -> None:
@@ -21,8 +24,12 @@ def administer(test: Any, names: tuple[str, ...], with_one_down: list[str], **no
         operator = Operator(cluster, load)
 
         for name in test.random.sample(names, len(names)):
-            operator.perform(name, name in with_one_down)
+            if name in FAULTS:
+                operator.endure(*name.split())
+            else:
+                operator.perform(name, name in with_one_down)
         load.settle()
+        operator.audit_backups()
 
 
 @pytest.mark.slow
@@ -33,7 +40,13 @@ def test_a_few_procedures(test: Any) -> None:
                ['change_rules'], electionTimeout='3s')
 
 
+@pytest.mark.slow
+@pytest.mark.unsanitized
+def test_failing_file_servers(test: Any) -> None:
+    administer(test, FAULTS, [], electionTimeout='3s')
+
+
 @pytest.mark.integration
 def test_procedures_in_random_order(test: Any) -> None:
     """`scripts/hunt operations` runs this with other seeds."""
-    administer(test, CHANGES + OUTAGES, test.random.sample(CHANGES, 2))
+    administer(test, CHANGES + OUTAGES + FAULTS, test.random.sample(CHANGES, 2))

@@ -19,6 +19,8 @@ from typing import Any
 import yaml
 
 from cluster import DEADLINE_S, ROOT, Failed, listens, wait_until
+from file_servers import Books, FileServer, backup_audit
+from hung_mount import own_mounts
 from machines import Machine, webhook
 from mail_server import make_certificate
 from network import TEST, Network, address_of
@@ -27,6 +29,7 @@ from stub import Stub
 BALANCER = address_of(TEST)
 HAPROXY = Path(ROOT, 'build/tools/haproxy')
 PORTS = {'monitor': 4779, 'http': 4780, 'webhooks': 4785}
+SHOP = '/v1/namespaces/shop'
 WEBHOOK_SECRET = 'a-secret-of-the-sender'
 PAUSE_S, STEP_S, REQUESTS_MAX = 0.4, 1, 5000  # so that every machine usually has a running step
 
@@ -42,6 +45,8 @@ class Cluster:
     """Change `settings`, then call distribute()."""
 
     def __init__(self, test: Any) -> None:
+        own_mounts()
+        self.servers = {name: FileServer(test, name) for name in ('files', 'backup')}
         self.test, self.network = test, Network(3, test.seed)
         test.defer(self.network.close)
         self.folder = Path(test.path('site'))
@@ -56,6 +61,8 @@ class Cluster:
         self.settings: dict[str, Any] = {
             'nodes': [{'name': at.name, 'host': at.host} for at in self.machines],
             'tls': {'certificate': 'cert.pem', 'key': 'cert.key'}, 'shutdownDelay': '5s',
+            'files': {'directory': str(self.servers['files'].path)},
+            'backup': {'every': '30s', 'keep': 1000, 'to': str(self.servers['backup'].path)},
             'node': {'workerLease': '2m'}, 'stats': False, 'namespaces': {'shop': self.shop}}
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.tls.check_hostname = False
@@ -97,12 +104,12 @@ class Cluster:
         wait_until('the cluster version',
                    lambda: self.pawl('node', 'status')['clusterVersion'] >= 13)
 
-    def start(self, *machines: Machine) -> None:
+    def start(self, *machines: Machine, check: str = '/readyz') -> None:
         for machine in machines:
             machine.start(within=self.network.words(self.machines.index(machine) + 1, []))
         for machine in machines:  # an empty one is admitted after 30 seconds
             wait_until(f'{machine.name} to be ready',
-                       lambda at=machine: at.request('monitor', '/readyz')[0] == 200, 180)
+                       lambda at=machine: at.request('monitor', check)[0] == 200, 180)
         self.running += machines
 
         def look() -> bool:
@@ -129,11 +136,15 @@ class Cluster:
 
 class Load:
     """Starts orders through the API and through webhooks, and repeats no request. Each order calls
-    a bank at most once, and the bank keeps its own books."""
+    a bank at most once, and the bank keeps its own books. A third client uploads a file for each
+    of its orders."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, test = cluster, cluster.test
-        self.acknowledged: list[str] = []
+        self.acknowledged: dict[str, float] = {}
+        self.files: dict[str, str] = {}
+        self.uploads_may_fail = False
+        self.rejected_uploads = 0
         self.failures: list[str] = []
         self.is_over = threading.Event()
 
@@ -150,17 +161,13 @@ class Load:
         self.token = test.pawl_ok('auth', 'token', '--connection', test.path('till.pawl')).out
 
         self.clients = [threading.Thread(target=self._run, args=(kind,), daemon=True)
-                        for kind in ('api', 'webhook')]
+                        for kind in ('api', 'webhook', 'file')]
         for client in self.clients:
             client.start()
         test.defer(self.is_over.set)
 
-    def _send(self, kind: str, order: str) -> None:
-        port, path, token, body = {
-            'api': (443, '/v1/namespaces/shop/workflows', self.token.strip(),
-                    {'definition': 'order', 'workflowId': order, 'input': {'id': order}}),
-            'webhook': (8443, '/orders', WEBHOOK_SECRET, {'id': order})}[kind]
-        connection = http.client.HTTPSConnection(BALANCER, port, timeout=DEADLINE_S,
+    def _post(self, port: int, path: str, token: str, body: Any, host: str = BALANCER) -> bytes:
+        connection = http.client.HTTPSConnection(host, port, timeout=DEADLINE_S,
                                                  context=self.cluster.tls)
         try:
             connection.request('POST', path, json.dumps(body), {
@@ -168,15 +175,44 @@ class Load:
             response = connection.getresponse()
             if response.status >= 300:
                 raise Failed(f'{response.status} {response.read()!r}')
+            return response.read()
         finally:
             connection.close()
+
+    def upload_to(self, machine: Machine) -> bytes:
+        try:
+            return self._post(PORTS['http'], f'{SHOP}/files', self.token.strip(), '', machine.host)
+        except OSError as error:  # the gateway is restarting
+            raise Failed(str(error)) from None
+
+    def _upload(self, order: str) -> Any:
+        """Returns None while the store is down, and the order then goes without a file."""
+        may_fail = self.uploads_may_fail
+        try:
+            file = json.loads(self._post(443, f'{SHOP}/files', self.token.strip(), order))
+        except Failed:
+            if not (may_fail or self.uploads_may_fail):
+                raise
+            self.rejected_uploads += 1
+            return None
+        self.files[order] = file['$file']
+        return file
+
+    def _send(self, kind: str, order: str) -> None:
+        if kind == 'webhook':
+            self._post(8443, '/orders', WEBHOOK_SECRET, {'id': order})
+            return
+
+        data = {'id': order, 'file': self._upload(order) if kind == 'file' else None}
+        self._post(443, f'{SHOP}/workflows', self.token.strip(),
+                   {'definition': 'order', 'workflowId': order, 'input': data})
 
     def _run(self, kind: str) -> None:
         for number in range(REQUESTS_MAX):
             order = f'{kind}-{number}'
             try:
                 self._send(kind, order)
-                self.acknowledged.append(order)
+                self.acknowledged[order] = time.time()
             except (Failed, OSError, http.client.HTTPException) as error:
                 self.failures.append(f'{order} at {time.strftime("%X")}: {error!r}')
             if self.is_over.wait(PAUSE_S):
@@ -201,7 +237,12 @@ class Load:
             return True
         wait_until('every order to complete', look, every_s=1)
         charges = collections.Counter(json.loads(asked.body)['id'] for asked in self.bank.asked)
-        assert charges == collections.Counter(self.acknowledged)
+        assert charges == collections.Counter(list(self.acknowledged))
+
+        store = self.cluster.servers['files'].disk
+        assert self.files
+        for order, key in self.files.items():
+            assert json.loads((store / key).read_text()) == order
 
 
 class Operator:
@@ -210,6 +251,8 @@ class Operator:
     def __init__(self, cluster: Cluster, load: Load) -> None:
         self.cluster, self.load, self.test = cluster, load, cluster.test
         self.numbers = itertools.count(31)
+        self.manual_backups = Path(self.test.path('manual'))
+        self.manual_backups.mkdir()
 
     def perform(self, name: str, is_one_down: bool) -> None:
         """A machine that was down boots with its old files, and gets the new ones afterwards."""
@@ -277,12 +320,18 @@ class Operator:
             assert machine.name not in before or machine.pids() == before[machine.name]
         return check
 
-    def back_up(self) -> Callable[[Machine], None]:
-        file, count = self.test.path(f'{next(self.numbers)}.backup'), len(self.load.acknowledged)
+    def _back_up(self) -> bool:
+        """Returns whether the backup is complete."""
+        name = time.strftime(f'%Y%m%dT%H%M%SZ-{next(self.numbers)}.backup', time.gmtime())
         machine = self.test.random.choice(self.cluster.running)
-        self.test.pawl_ok('--connection', machine.data / 'pawl.sock', 'backup', 'create', file)
-        verified = self.test.pawl_ok('-o', 'json', 'backup', 'verify', file).json
-        assert verified['runs'] >= count, verified
+        ran = self.test.pawl('--connection', machine.data / 'pawl.sock', 'backup', 'create',
+                             self.manual_backups / name)
+        written = f'{name}.lacks-files' if ran.code else name
+        assert (self.manual_backups / written).exists(), ran.err
+        return bool(ran.code == 0)
+
+    def back_up(self) -> Callable[[Machine], None]:
+        assert self._back_up()
         return lambda _: None
 
     def restart_all(self) -> Callable[[Machine], None]:
@@ -301,3 +350,39 @@ class Operator:
         def check(machine: Machine) -> None:
             assert machine.pawl('node', 'status')['cluster'] == identity
         return check
+
+    def endure(self, part: str, fault: str) -> None:
+        """The directory of a part fails, and a machine boots meanwhile. Orders must continue."""
+        cluster, load = self.cluster, self.load
+        self.test.note(f'{time.strftime("%X")} the directory of {part} is {fault}')
+        load.uploads_may_fail, load.rejected_uploads = part == 'files', 0
+        repair = getattr(cluster.servers[part], fault)()
+
+        machine = self.test.random.choice(cluster.machines)
+        cluster.stop(machine)
+        cluster.start(machine, check='/readyz/gateway')
+        if part == 'files':
+            wait_until('a rejected upload', lambda: load.rejected_uploads)
+        if (part, fault) != ('files', 'full'):  # that store can still be read
+            wait_until('a problem', lambda: machine.parts()[part]['problem'], 180, 1)
+        assert self._back_up() == (part != 'files' or fault == 'full')
+        load.wait_served()
+
+        repair()
+        for machine in cluster.machines:
+            wait_until(f'{machine.name} to recover', lambda at=machine: (
+                at.request('monitor', '/readyz')[0] == 200 and load.upload_to(at)), 300, 1)
+        cluster.reload(*cluster.machines)  # waits for the parts that restart for the new mount
+        load.uploads_may_fail = False
+        load.wait_served()
+
+    def audit_backups(self) -> None:
+        for machine in list(self.cluster.running):
+            self.cluster.stop(machine)
+
+        books = Books(self.load.acknowledged, self.load.files)
+        for folder in (self.manual_backups, self.cluster.servers['backup'].disk):
+            backups = [*folder.glob('*.backup'), *folder.glob('*.lacks-files')]
+            assert backups
+            for backup in sorted(backups):
+                backup_audit(self.test, backup, books)
