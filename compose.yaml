@@ -34,10 +34,14 @@ x-node: &node
   healthcheck: { <<: *healthcheck, test: [CMD, pawl, health, 'http://127.0.0.1:4779/readyz/node'] }
 
 x-settings: &settings '${PAWL_FILE:-./packaging/compose/pawl.yaml}:/etc/pawl/pawl.yaml:ro,z'
+x-files: &files 'files:/mnt/pawl-files'
+x-backups: &backups 'backups:/var/backups/pawl'
 
 x-node-environment: &node-environment
   PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl # for docker compose exec
+  PAWL_FILES: /mnt/pawl-files # likewise
   PAWL_SERVE_SECRET: /etc/pawl/secrets/pawl.secret
+  API_TOKEN: ${API_TOKEN:-}
   DATABASE_URL: ${DATABASE_URL:-}
   SMTP_PASSWORD: ${SMTP_PASSWORD:-}
   WEBHOOK_SECRET: ${WEBHOOK_SECRET:-}
@@ -78,18 +82,18 @@ services:
   n1:
     <<: *node
     environment: { <<: *node-environment, PAWL_SERVE_NAME: n1 }
-    volumes: ['n1:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings]
+    volumes: ['n1:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups]
     ports: ['127.0.0.1:${WEBHOOKS_PORT:-4795}:4785']
 
   n2:
     <<: *node
     environment: { <<: *node-environment, PAWL_SERVE_NAME: n2 }
-    volumes: ['n2:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings]
+    volumes: ['n2:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups]
 
   n3:
     <<: *node
     environment: { <<: *node-environment, PAWL_SERVE_NAME: n3 }
-    volumes: ['n3:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings]
+    volumes: ['n3:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups]
 
   # In place of a balancer: one address that outlasts any node.
   gateway:
@@ -103,7 +107,8 @@ services:
       PAWL_GATEWAY_STATS: stats:4781
       PAWL_GATEWAY_STATS_KEY: /etc/pawl/secrets/stats.key
       PAWL_GATEWAY_ACCESS_LOG: errors
-    volumes: ['gateway-secrets:/etc/pawl/secrets:ro']
+      PAWL_FILES: /mnt/pawl-files
+    volumes: ['gateway-secrets:/etc/pawl/secrets:ro', *files]
     ports: ['127.0.0.1:${CONSOLE_PORT:-4780}:4780']
     healthcheck: { <<: *healthcheck, test: [CMD, pawl, health, gateway] }
 
@@ -178,5 +183,7 @@ volumes:
   n1:
   n2:
   n3:
+  files:
+  backups:
   stats:
   prometheus:

@@ -12,15 +12,17 @@ x-pawl: &pawl
   restart: 'no'
 
 services:
-  # Creates the connector's credential at the first start.
+  # Creates the connector's credential at the first start. An existing volume may also have
+  # connector.pawl, which can serve only mail.
   connector-setup:
     <<: *pawl
     command:
       - sh
       - -ec
       - |
-        test -e /var/lib/pawl/connector.pawl || pawl auth create connector --kind worker -n shop \
-            --can 'serve:mail.*' --out /var/lib/pawl/connector.pawl
+        cd /var/lib/pawl
+        test -e resources.pawl || pawl auth create connector-resources --kind worker -n shop \
+            --can 'serve:api.*,serve:mail.*,serve:model.*,serve:pawl.file.*' --out resources.pawl
     environment: { PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl }
     volumes: ['secrets:/etc/pawl/secrets:ro', 'connector-secrets:/var/lib/pawl']
     depends_on:
@@ -30,15 +32,18 @@ services:
     <<: *pawl
     restart: unless-stopped
     stop_grace_period: 40s
-    command: [pawl, connect]
+    command: [pawl, connect, pawl.file.rows, pawl.file.read, pawl.file.write]
     environment:
-      PAWL_CONNECTION: /etc/pawl/secrets/connector.pawl
+      PAWL_CONNECTION: /etc/pawl/secrets/resources.pawl
       PAWL_CONNECT_NAMESPACE: shop
       PAWL_CONNECT_RESOURCES: /etc/pawl/resources.yaml
+      PAWL_FILES: /mnt/pawl-files
+      API_TOKEN: ${API_TOKEN:-}
       SMTP_PASSWORD: ${SMTP_PASSWORD:-}
     volumes:
       - ${RESOURCES_FILE:-./resources.yaml}:/etc/pawl/resources.yaml:ro,z
       - connector-secrets:/etc/pawl/secrets:ro
+      - files:/mnt/pawl-files
     depends_on:
       connector-setup: { condition: service_completed_successfully }
 

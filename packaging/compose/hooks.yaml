@@ -35,10 +35,12 @@ services:
       PAWL_CONNECTION: /etc/pawl/secrets/hooks.pawl
       PAWL_HOOKS_FILE: /etc/pawl/hooks.yaml
       PAWL_HOOKS_ALLOW_PLAIN_HTTP: 'true' # the port is published on loopback only
+      PAWL_FILES: /mnt/pawl-files
       WEBHOOK_SECRET: ${WEBHOOK_SECRET:-}
     volumes:
       - ${HOOKS_FILE:-./hooks.yaml}:/etc/pawl/hooks.yaml:ro,z
       - hooks-secrets:/etc/pawl/secrets:ro
+      - files:/mnt/pawl-files
     ports: ['127.0.0.1:${HOOKS_PORT:-4785}:4785']
     healthcheck:
       { test: [CMD, pawl, health, hooks, --live], interval: 2s, timeout: 5s, start_period: 2m }

@@ -2,7 +2,9 @@
 nodes: [n1, n2, n3]
 tls: none # ports are published on loopback only
 stats: false # the service `gateway` has its own reader
+files: { directory: /mnt/pawl-files } # the service `gateway` uses it too
 
+# backup: { every: 1h, keep: 48, to: /var/backups/pawl }
 # namespaces:
 #   shop:
 #     resources:

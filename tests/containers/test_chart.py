@@ -34,6 +34,9 @@ def test_the_packaged_chart_passes_lint_and_contains_the_alerts(tmp_path):
     ('backup.enabled=true,backup.s3.bucket=b', 'recipients'),
     ('backup.recipients={AGE-SECRET-KEY-1X}', 'recipients'),
     ('backup.s3.bucket=s3://b', 'bucket'),
+    ('files.maxFileSize=1G', 'maxFileSize'),
+    ('files.s3.url=https://b.example,files.s3.region=r', 'secret'),
+    ('files.claim=c,files.s3.url=https://b.example,files.s3.region=r,files.s3.secret=s', 'either'),
     ('image.digest=latest', 'digest'),
     ('fullnameOverride=My.Name', 'fullnameOverride'),
     (r'commonLabels.app\.kubernetes\.io/name=x', 'app.kubernetes.io/name'),
@@ -94,7 +97,7 @@ def test_values_of_an_earlier_chart_are_enough():
         *(f'--set={name}=null' for name in (
             'nameOverride', 'fullnameOverride', 'commonLabels', 'serviceAccount', 'privateCA',
             'image.digest', 'backup.s3', 'backup.recipients', 'backup.identitySecret',
-            'backup.deadlineHours', 'backup.maxAgeHours')))
+            'backup.deadlineHours', 'backup.maxAgeHours', 'backup.paused', 'files')))
 
 
 def test_only_the_public_port_of_hooks_is_exposed(tmp_path):

@@ -48,7 +48,7 @@ gateway:
     className: ''
     tlsSecret: ''
     annotations:
-      nginx.ingress.kubernetes.io/proxy-body-size: 8m
+      nginx.ingress.kubernetes.io/proxy-body-size: 8m # with files, this becomes maxFileSize
       nginx.ingress.kubernetes.io/proxy-read-timeout: '360'
   resources: { requests: { cpu: 100m, memory: 128Mi } }
 
@@ -59,15 +59,28 @@ stats:
   persistence: { size: 5Gi, storageClass: '' }
   resources: { requests: { cpu: 50m, memory: 64Mi } }
 
+# The file store of the gateways, connectors and webhooks. Set either claim or s3.
+files:
+  claim: '' # an existing PersistentVolumeClaim with the access mode ReadWriteMany
+  s3:
+    url: '' # of an existing bucket
+    region: ''
+    prefix: ''
+    secret: '' # with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  maxFileSize: 100MiB
+  maxNamespaceSize: 10GiB
+  credential: { key: stats.pawl } # of the pod that deletes unused files; needs */read
+  resources: { requests: { cpu: 50m, memory: 64Mi } }
+
 # One Deployment for each pawl namespace.
 connectors: []
 # - namespace: shop
-#   credential: { key: connect-shop.pawl }  # needs serve:http and serve:openapi
+#   credential: { key: connect-shop.pawl }  # needs serve:TYPE for each type
 #   replicas: 2                             # or `autoscaled: true`, for KEDA or an HPA
-#   types: [http, openapi]                  # and mcp, which needs serve:mcp
+#   types: [http, openapi]                  # also mcp, and pawl.file.rows, .read and .write
 #   allow: [10.1.0.0/16]                    # default: only the public internet
 #   secrets: shop-secrets                   # a Secret whose keys are the definitions' secrets
-#   resourceFile: { mail: { office: ... } } # the file of --resources; needs serve:mail.*
+#   resourceFile: { mail: { office: ... } } # api, mail and model need serve:api.* and so on
 #   resourceSecrets: shop-mail              # a Secret, mounted at /etc/pawl/resource-secrets
 
 traces:
@@ -131,6 +144,7 @@ backup:
   keep: 7
   credential: { key: admin.pawl } # needs admin
   restore: '' # the name of a backup to restore; only during a restore
+  paused: false # restores paused, and stops backups, sql and kafka; unset it after resuming
   resources: { requests: { cpu: 100m, memory: 128Mi } }
 
 # Only nodes can reach the peer port, and nothing can reach a connector or a backup job. The lists

@@ -22,7 +22,7 @@ http {{
 """
 CONFIGURATIONS = {
     'nginx': """
-    client_max_body_size 8m;
+    client_max_body_size 100m;
     gzip on; gzip_types application/json application/problem+json;
     upstream gateways {{ server {backend} max_fails=0; keepalive 16; }}
     server {{

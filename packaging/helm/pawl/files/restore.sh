@@ -16,14 +16,32 @@ fetch() {
     rclone cat "$BACKUP_BUCKET/$BACKUP_RESTORE"
 }
 
+decrypt() {
+    if [[ $BACKUP_RESTORE == *.age ]]; then
+        age --decrypt --identity "$BACKUP_IDENTITY"
+    else
+        cat
+    fi
+}
+
 # pawld takes the node's name and addresses from the environment.
 restore=(pawl backup restore --data "$PAWLD_DATA")
 # A restore is also the way back to an older image, which does not have this option.
 [[ $(pawl backup restore --help) != *--once* ]] || restore+=(--once)
-if [[ $BACKUP_RESTORE == *.age ]]; then
-    fetch | age --decrypt --identity "$BACKUP_IDENTITY" | "${restore[@]}" -
-elif [[ -n $BACKUP_BUCKET ]]; then
-    fetch | "${restore[@]}" -
+[[ $BACKUP_PAUSED != true ]] || restore+=(--paused)
+
+if [[ ${BACKUP_RESTORE%.age} == *.tar ]]; then
+    fetch | decrypt | tar --extract --directory "$BACKUP_SCRATCH"
+    backup=$BACKUP_SCRATCH/backup
+    [[ -e $backup ]] || backup+=.lacks-files
+    "${restore[@]}" - <"$backup"
+
+    # The repetition adds the files. The node starts without those that an incomplete backup lacks.
+    ln -sfn "${BACKUP_STORE:?this backup has files; set files.claim}" "$PAWLD_DATA/files"
+    "${restore[@]}" "$backup" || [[ $backup == *.lacks-files ]]
+    rm "$PAWLD_DATA/files"
+elif [[ $BACKUP_RESTORE == *.age || -n $BACKUP_BUCKET ]]; then
+    fetch | decrypt | "${restore[@]}" -
 else
     "${restore[@]}" "$BACKUP_DIR/$BACKUP_RESTORE"
 fi

@@ -1,3 +1,12 @@
+{{/* The values of a backup and of a restore, as JSON. No backup contains a bucket's files. */}}
+{{- define "pawl.backup" -}}
+{{- if eq (include "pawl.fileStore" .) "claim" }}
+{{- include "pawl.withFiles" (list . .Values.backup) }}
+{{- else }}
+{{- toJson .Values.backup }}
+{{- end }}
+{{- end }}
+
 {{/* What the containers of a backup and of a restore share. Takes their own variables. */}}
 {{- define "pawl.backupContainer" -}}
 {{- $ := first . }}{{ $values := deepCopy (index . 2) }}
@@ -27,7 +36,7 @@
 The nodes' values during a restore, as JSON. The pod reaches the backups as the backup job does.
 */}}
 {{- define "pawl.restoringNode" -}}
-{{- $node := deepCopy .Values.node }}{{ $backup := .Values.backup }}
+{{- $node := deepCopy .Values.node }}{{ $backup := include "pawl.backup" . | fromJson }}
 {{- if ($backup.s3).bucket }}
 {{- $node = mergeOverwrite $node (pick $backup "serviceAccountName") }}
 {{- end }}

@@ -4,7 +4,7 @@
 {{- end }}
 {{- end }}
 {{- if .Values.backup.enabled }}
-{{- $backup := .Values.backup }}
+{{- $backup := include "pawl.backup" . | fromJson }}
 {{- $this := list . "backup" $backup }}
 {{- $env := dict
   "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
@@ -22,7 +22,7 @@ spec:
   schedule: {{ quote $backup.schedule }}
   timeZone: Etc/UTC
   concurrencyPolicy: Forbid
-  suspend: {{ ne $backup.restore "" }}
+  suspend: {{ or (ne $backup.restore "") ($backup.paused | default false) }}
   jobTemplate:
     spec:
       backoffLimit: 2

@@ -5,7 +5,7 @@
 {{- fail (print "connectors lists the namespace " .namespace " twice; set replicas instead") }}
 {{- end }}
 {{- $seen = append $seen .namespace }}
-{{- $values := . }}
+{{- $values := include "pawl.withFiles" (list $ .) | fromJson }}
 {{- with .resourceFile }}
 {{- /* The annotation restarts the pods when the file changes. */}}
 {{- $checksum := dict "checksum/resources" (toYaml . | sha256sum) }}

@@ -1,4 +1,4 @@
-{{- $gateway := .Values.gateway }}
+{{- $gateway := include "pawl.withFiles" (list . .Values.gateway) | fromJson }}
 {{- $this := list . "gateway" $gateway }}
 {{- $name := include "pawl.name" . }}
 {{- $scheme := ternary "https" "http" (ne $gateway.tlsSecret "") }}
@@ -79,6 +79,13 @@ spec:
 ---
 {{ include "pawl.disruptionBudget" $this }}
 {{- if $gateway.ingress.enabled }}
+{{- /* The default limit suits the API, but not an upload. */}}
+{{- $annotations := $gateway.ingress.annotations | default dict }}
+{{- $limit := "nginx.ingress.kubernetes.io/proxy-body-size" }}
+{{- if and (include "pawl.fileStore" .) (eq (get $annotations $limit) "8m") }}
+{{- $bytes := include "pawl.bytes" (.Values.files.maxFileSize | default "100MiB") | int64 }}
+{{- $_ := set $annotations $limit (print (max 8 (div (add $bytes 1048575) 1048576)) "m") }}
+{{- end }}
 {{- /*
 Everything but /metrics, because an Ingress cannot exclude a path. ingress-nginx accepts a dot only
 in a path of the third type.

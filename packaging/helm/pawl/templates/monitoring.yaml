@@ -4,6 +4,7 @@
 {{- range .Values.connectors }}
 {{- $components = append $components (include "pawl.connector" .namespace) }}
 {{- end }}
+{{- if include "pawl.fileStore" . }}{{ $components = append $components "files" }}{{ end }}
 {{- range $component := $components }}
 {{- $values := get $.Values $component | default dict }}
 {{- $program := dig $component "program" $component $services }}

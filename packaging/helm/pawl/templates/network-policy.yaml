@@ -22,6 +22,9 @@
 {{- range .Values.connectors }}
 {{- $_ := set $rules (include "pawl.connector" .namespace) (list (list 4787 $policy.monitoring)) }}
 {{- end }}
+{{- if include "pawl.fileStore" . }}
+{{- $_ := set $rules "files" (list (list 4789 $policy.monitoring)) }}
+{{- end }}
 {{- /* The gateway serves metrics on its only port, which an empty list must not open to all. */}}
 {{- with $policy.monitoring }}
 {{- $_ := set $rules "gateway" (append $rules.gateway (list 4780 .)) }}

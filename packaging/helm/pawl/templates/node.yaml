@@ -1,4 +1,4 @@
-{{- $backup := .Values.backup }}{{ $restore := $backup.restore }}
+{{- $backup := include "pawl.backup" . | fromJson }}{{ $restore := $backup.restore }}
 {{- $fromClaim := and $restore (not ($backup.s3).bucket) }}
 {{- $node := deepCopy .Values.node }}
 {{- if $restore }}{{ $node = include "pawl.restoringNode" . | fromJson }}{{ end }}
@@ -35,7 +35,9 @@ spec:
       {{- if $restore }}
       {{- $values := merge (pick $backup "env" "extraVolumeMounts") (pick $node "resources") }}
       {{- $variables := dict "BACKUP_RESTORE" $restore "PAWLD_DATA" "/var/lib/pawl"
-        "BACKUP_IDENTITY" "/etc/pawl/age/identity" }}
+        "BACKUP_IDENTITY" "/etc/pawl/age/identity" "BACKUP_SCRATCH" "/mnt/pawl-restore"
+        "BACKUP_STORE" (ternary "/mnt/pawl-files" "" (eq (include "pawl.fileStore" .) "claim"))
+        "BACKUP_PAUSED" ($backup.paused | default false | toString) }}
       {{- $_ := set $values "env" (concat ($node.env | default list) ($backup.env | default list)
         | uniq) }}
       {{- $init := list . "node" $values (merge $variables $env) }}
@@ -45,6 +47,7 @@ spec:
           command: [bash, -c, {{ .Files.Get "files/restore.sh" | quote }}]
           {{- include "pawl.mounts" $init | nindent 10 }}
             - { name: data, mountPath: /var/lib/pawl }
+            - { name: restore-scratch, mountPath: /mnt/pawl-restore }
             {{- if $fromClaim }}
             - { name: backups, mountPath: /backups, readOnly: true }
             {{- end }}
@@ -75,6 +78,9 @@ spec:
                   items: [{ key: formation.json, path: formation.json }]
         {{- else }}
         - {{ include "pawl.secrets" (append $this (list "formation.json")) | indent 10 | trim }}
+        {{- end }}
+        {{- if $restore }}
+        - { name: restore-scratch, emptyDir: {} }
         {{- end }}
         {{- if hasSuffix ".age" $restore }}
         - name: age

@@ -3,6 +3,9 @@
 {{- /* The annotation restarts the pods when the file changes. */}}
 {{- $checksum := dict (print "checksum/" .file) (sha256sum $file) }}
 {{- $values := merge (dict "podAnnotations" $checksum) .values }}
+{{- if eq .program "hooks" }}
+{{- $values = include "pawl.withFiles" (list $ $values) | fromJson }}
+{{- end }}
 {{- $this := list $ $component $values }}
 {{- $env := merge .env (dict "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
   .variable (printf "/etc/pawl/%s/%s.yaml" .program .file)) }}
@@ -24,7 +27,9 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "pawl.metadata" $this | nindent 2 }}
 spec:
-  {{- if not $values.autoscaled }}
+  {{- if and $.Values.backup.paused (has .program (list "sql" "kafka")) }}
+  replicas: 0 # a paused cluster would accept their starts
+  {{- else if not $values.autoscaled }}
   replicas: {{ dig "replicas" 1 $values }}
   {{- end }}
   {{- if $isRouted }}
