@@ -1,11 +1,12 @@
 """The released versions of pawl, and a cached build of each from this repository's history.
 
-Run this file to build them all. The tests also build a release when they first need it.
-With --baseline or --serve-baseline, it builds the optimised programs that scripts/bench compares
-with.
+Run this file to build releases, and today's SDKs. The tests also build a release when they first
+need it.
 """
 
+import argparse
 import fcntl
+import itertools
 import os
 import re
 import shutil
@@ -66,6 +67,7 @@ class Programs:
 
 @dataclass(frozen=True)
 class Release:
+    name: str  # a commit between releases has the name of the release that it is tested with
     commit: str
     has_gateway: bool = False  # and SDKs, feed readers, the Kafka bridge, formation and a chart
     has_services: bool = False  # resource files, SQL, hooks, sign-on and the Java SDK
@@ -73,6 +75,11 @@ class Release:
 
     def __str__(self):
         return self.commit[:8]
+
+    @property
+    def part(self) -> str | None:
+        """The part of the release tier that builds this release, or None if the gate builds it."""
+        return None if self == LAST else f'compat-{self.name.rpartition(".")[0]}'
 
     def build(self):
         """Returns the source tree of the release, with its programs under build/."""
@@ -127,14 +134,16 @@ class Release:
 
 # To add a release, add its commit here. The tests of this folder then cover it.
 RELEASES = (
-    Release('337e0ff21ae357f78d8e7eba3844b5b0eb219275'),  # 0.1.0
-    Release('6eebd39e3938a2457c19b9318ecccb6f55dec44b', has_gateway=True),  # 0.2.0
-    # 0.3.0
-    Release('de53bc001b699e79501d898ba5dbcf71ceeadce6', has_gateway=True, has_services=True),
-    # 0.4.0
-    Release('7c0001175aec347d6660e6770fe104df88007444', has_gateway=True, has_services=True,
-            has_serve=True),
+    Release('0.1.0', '337e0ff21ae357f78d8e7eba3844b5b0eb219275'),
+    Release('0.2.0', '6eebd39e3938a2457c19b9318ecccb6f55dec44b', has_gateway=True),
+    Release('0.3.0', 'de53bc001b699e79501d898ba5dbcf71ceeadce6', has_gateway=True,
+            has_services=True),
+    Release('0.4.0', '7c0001175aec347d6660e6770fe104df88007444', has_gateway=True,
+            has_services=True, has_serve=True),
+    Release('0.5.0', '32dfe08e7ed9b84f5c1a9d5155feb7e144f2144f', has_gateway=True,
+            has_services=True, has_serve=True),
 )
+LAST = RELEASES[-1]
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
 WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
 WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
@@ -145,10 +154,12 @@ WITH_SDK = {**dict.fromkeys(('python', 'typescript', 'go'), WITH_GATEWAY), 'java
 SDKS = [(release, language) for language, releases in WITH_SDK.items() for release in releases]
 
 # The last release that limits the number of kept events.
-VERSION_8 = Release('c6e4df82c388720c8ff306427a673a337a3ec412')
+VERSION_8 = Release('0.1.0', 'c6e4df82c388720c8ff306427a673a337a3ec412')
 
 # The release with store format 4 and no keys. Its data is imported, not opened in place.
-FORMAT_4 = Release('7008bf8892afddfafe55053939ecd6d644edd82f')
+FORMAT_4 = Release('0.1.0', '7008bf8892afddfafe55053939ecd6d644edd82f')
+
+ALL_BUILDS = (*RELEASES, VERSION_8, FORMAT_4)
 
 
 def _cache():
@@ -229,15 +240,32 @@ def compile_java(output, class_path, *sources):
          cwd=ROOT)
 
 
+def _named(name: str) -> list[Release]:
+    found = [LAST] if name == 'last' else [each for each in ALL_BUILDS if each.name == name]
+    if not found:
+        names = ', '.join(release.name for release in RELEASES)
+        raise argparse.ArgumentTypeError(f'unknown release {name}; choose {names} or last')
+    return found
+
+
 def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('groups', metavar='NAME', nargs='*', type=_named, default=[ALL_BUILDS],
+                        help='a version such as 0.1.0, or last (default: all releases)')
+    parser.add_argument('--baseline', action='store_true',
+                        help='build only the optimised programs that scripts/bench compares with')
+    parser.add_argument('--serve-baseline', action='store_true',
+                        help='do the same for the benchmarks of pawl serve')
+    options = parser.parse_args()
+
     try:
-        if sys.argv[1:] == ['--baseline']:
+        if options.baseline:
             print(WITH_GATEWAY[0].optimised())
             return
-        if sys.argv[1:] == ['--serve-baseline']:
+        if options.serve_baseline:
             print(WITH_SERVE[0].optimised())
             return
-        for release in (*RELEASES, VERSION_8, FORMAT_4):
+        for release in itertools.chain(*options.groups):
             print(f'{release}: {release.build()}', flush=True)
         _build_sdks(ROOT)
         _run('scripts/build-java', cwd=ROOT)
