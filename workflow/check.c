@@ -7,6 +7,7 @@
 #include "workflow/engine.h"
 #include "workflow/gate/gate.h"
 #include "workflow/rows/changes.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/values/patch.h"

@@ -1,5 +1,6 @@
 /* What rows tell the replica: keys of timers and of hand-outs, and a hand-out rebuilt. */
 #include "workflow/engine.h"
+#include "workflow/rows/derived/step_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/eval/checkpoint.h"
@@ -113,7 +114,7 @@ static enum pawl_error handout_rebuild(const struct changes *rows, struct handou
     struct run_row instance;
     TRY(find_run(rows, handout.run, &instance));
     const struct step_row *awaited = awaited_step(&instance, handout.step);
-    if (awaited == NULL || awaited->state != STEP_OUT || !fence_equal(&awaited->fence, fence))
+    if (awaited == NULL || !step_is_out_under(awaited, fence))
         return PAWL_E_CORRUPT;
     struct step_row step = *awaited;
     if (step.arguments_value != 0)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/base/suggestion.h"
+#include "workflow/rows/derived/branch_state.h"
 
 static const char called_waiting[] = STATUS_WAITING;
 
@@ -11,9 +12,10 @@ const char *query_status(const struct run_row *row)
     const struct token_row *tokens = row->tokens.elements;
     bool is_waiting = row->status == RUN_RUNNING && row->tokens.count > 0;
     for (size_t i = 0; i < row->tokens.count; i++)
-        is_waiting =
-            is_waiting && (token_row_is_waiting(&tokens[i]) || tokens[i].state == TOKEN_JOINED ||
-                           tokens[i].state == TOKEN_LISTEN || tokens[i].state == TOKEN_QUEUED);
+        is_waiting = is_waiting && (token_row_is_waiting(&tokens[i]) ||
+                                    branch_place(&tokens[i]) == BRANCH_JOINED ||
+                                    branch_place(&tokens[i]) == BRANCH_LISTENING ||
+                                    branch_place(&tokens[i]) == BRANCH_QUEUED);
     return is_waiting ? called_waiting : run_status_name(row->status);
 }
 

@@ -4,6 +4,7 @@
 
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/item.h"
@@ -90,7 +91,8 @@ static bool is_error_of_item(const struct adviser *adviser, const struct token_r
         const struct task *task = adviser->definition->tasks[frames[i].task];
         is_inside |= task->is_batch;
         if (bytes_equal(task->pointer, pointer))
-            return !is_inside || (i + 1 == place->frames.count && place->state == TOKEN_RESUME);
+            return !is_inside ||
+                   (i + 1 == place->frames.count && branch_parked_move(place) == MOVE_RESUME);
     }
     return place->has_failed_item;
 }
@@ -162,9 +164,9 @@ static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
     TRY(wf_step_needs_consent(&adviser->query->rows, adviser->run->id, failed, &is_in_question));
     if (is_in_question)
         wait->help = HELP_NAMED;
-    else if (failed->state == TOKEN_STEP || failed->state == TOKEN_WAIT)
+    else if (branch_place(failed) == BRANCH_CALLING || branch_place(failed) == BRANCH_SLEEPING)
         wait->help = HELP_SKIP;
-    else if (failed->state == TOKEN_RETRY)
+    else if (branch_place(failed) == BRANCH_RETRYING)
         wait->help = HELP_MOVE;
     else if (task_at(adviser, failed) == adviser->definition->tasks[0])
         wait->help = HELP_SET;
@@ -273,7 +275,7 @@ enum pawl_error advice_for_retry(struct adviser *adviser, const struct token_row
         return PAWL_OK;
     TRY(command_probe(adviser, CONTROL_RETRY, bytes_of(NULL, 0), &retry));
     wait->accepted = retry.is_rejected ? 0 : ACCEPTS_RETRY;
-    if (token->halt.kind == HALT_BACKOFF)
+    if (branch_state_of(token).tag == BRANCH_BACKOFF)
         return PAWL_OK;
     if (!token->undoing.is_on)
         return move_confirm(adviser, task_at(adviser, token), wait);

@@ -7,6 +7,7 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/query/scan/loops.h"
 #include "workflow/query/scan/unknown.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
@@ -18,9 +19,9 @@ enum { SHOWN_MAX = 200 }; /* the newest steps, and of what else a run has many *
 /* Past this size, the answer omits variables and the input of steps and compensations. */
 #define SHOWN_BYTES_MAX (FRAME_BYTES_MAX / 2)
 
-static const char *step_state_name(uint8_t state)
+static const char *step_state_name(enum step_state state)
 {
-    switch ((enum step_state)state) {
+    switch (state) {
     case STEP_READY:
         return "ready";
     case STEP_OUT:
@@ -34,7 +35,10 @@ static const char *step_state_name(uint8_t state)
     case STEP_DETACHED:
         return "detached";
     case STEP_HELD:
+    case STEP_SHELVED:
         return "held";
+    case STEP_NONE:
+        break;
     }
     return "unknown";
 }
@@ -71,7 +75,7 @@ static void step_pack(struct buffer *out, uint32_t number, const struct step_row
     pack_pair_string(out, "type", step->type);
     pack_pair_string(out, "task", step->pointer);
     pack_text(out, "state");
-    pack_text(out, step_state_name(step->state));
+    pack_text(out, step_state_name(step_state_of(step)));
     pack_pair_unsigned(out, "attempt", step->attempt);
     pack_text(out, "undo");
     pack_bool(out, step->is_undo);
@@ -287,7 +291,7 @@ static uint32_t places_count(const struct token_row *tokens, size_t count)
 {
     uint32_t places = 0;
     for (size_t i = 0; i < count; i++)
-        places += tokens[i].state != TOKEN_JOINED;
+        places += branch_place(&tokens[i]) != BRANCH_JOINED;
     return places;
 }
 
@@ -300,8 +304,9 @@ static enum pawl_error positions_pack(struct buffer *out, const struct query_run
     const struct token_row *tokens = run->row.tokens.elements;
     const size_t count = run->row.tokens.count;
     /* The first token of a function is idle between its turns. */
-    size_t first = run->row.code.count > 0 && count > 1 && tokens[0].state == TOKEN_LISTEN;
-    while (first + 1 < count && tokens[first].state == TOKEN_JOINED)
+    size_t first =
+        run->row.code.count > 0 && count > 1 && branch_place(&tokens[0]) == BRANCH_LISTENING;
+    while (first + 1 < count && branch_place(&tokens[first]) == BRANCH_JOINED)
         first++;
     TRY(position_pack(out, &run->row, definition, count > 0 ? &tokens[first] : &ended));
     due_pack(out, count > 0 ? &tokens[first] : &ended);
@@ -310,7 +315,7 @@ static enum pawl_error positions_pack(struct buffer *out, const struct query_run
     pack_text(out, "positions");
     pack_array(out, places_count(tokens, count));
     for (size_t i = 0; i < count; i++) {
-        if (tokens[i].state == TOKEN_JOINED)
+        if (branch_place(&tokens[i]) == BRANCH_JOINED)
             continue;
         pack_map(out, 2);
         TRY(position_pack(out, &run->row, definition, &tokens[i]));

@@ -131,7 +131,7 @@ static enum pawl_error limit_tell(struct search *search, const struct step_row *
                                   struct wait *wait)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
-    if (step->state != STEP_READY || step->queued.size == 0)
+    if (step_state_of(step) != STEP_READY || step->queued.size == 0)
         return PAWL_OK;
     TRY(query_hold(search->query, step_type_name(search->run->row.namespace_name, step->type, room),
                    step, &wait->detail, &wait->due_us, &wait->is_limit_paused));
@@ -192,10 +192,10 @@ static enum pawl_error human_tell(struct search *search, const struct step_row *
 static enum pawl_error step_tell(struct search *search, const struct token_row *token)
 {
     const struct step_row *step = &token->awaited;
-    struct wait *wait = wait_add(search, step->state == STEP_OUT
+    struct wait *wait = wait_add(search, step_state_of(step) == STEP_OUT
                                              ? (step->is_child ? WAIT_FOR_CHILD : WAIT_FOR_REPORT)
-                                         : step->state == STEP_HELD ? WAIT_FOR_RESUME
-                                                                    : WAIT_FOR_WORKER);
+                                         : step_is_held(step) ? WAIT_FOR_RESUME
+                                                              : WAIT_FOR_WORKER);
     wait->task = step->pointer;
     wait->type = step->type;
     wait->step = token->step;
@@ -213,7 +213,7 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
                                                     .frame_count = (uint32_t)token->frames.count});
     if (step->human.size > 0)
         return human_tell(search, step, wait);
-    if (step->state == STEP_DETACHED) {
+    if (step_state_of(step) == STEP_DETACHED) {
         wait->cause = WAIT_FOR_OUTCOME;
         wait->due_us = step->deadline_us;
         if (step->has_callback)
@@ -436,12 +436,12 @@ static void drain_tell(struct search *search)
     const char *sequel = row->is_cancelling ? "it compensates and is cancelled" : NULL;
     uint32_t count = 0;
     for (size_t i = 0; i < row->tokens.count; i++) {
-        const struct halt *halt = &tokens[i].halt;
+        const uint32_t scope = branch_led_scope(&tokens[i]);
         count += token_row_is_draining(&tokens[i]);
-        if (halt->scope != 0)
-            sequel = halt->error != 0   ? "an error ends their branches"
-                     : halt->scope == 1 ? "it ends"
-                                        : "the winning branch continues";
+        if (scope != 0)
+            sequel = branch_sequel(&tokens[i]) == SEQUEL_ERROR ? "an error ends their branches"
+                     : scope == 1                              ? "it ends"
+                                                               : "the winning branch continues";
     }
     if (sequel == NULL)
         return;
@@ -461,7 +461,7 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
         return advice_for_incident(&search->adviser, token, wait);
     }
     case BRANCH_DRAINING: /* a quarantine may have revoked its step */
-        return token->awaited.state == STEP_OUT ? step_tell(search, token) : PAWL_OK;
+        return step_state_of(&token->awaited) == STEP_OUT ? step_tell(search, token) : PAWL_OK;
     case BRANCH_CALLING:
         return step_tell(search, token);
     case BRANCH_STOPPED:

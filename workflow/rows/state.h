@@ -81,6 +81,7 @@ static inline bool frame_has_discarded(const struct task_frame *frame)
     return frame->item_offset == 1 && frame->round + (frame->phase == PHASE_ROUND) > 1;
 }
 
+/* The stored form of a branch's place. Use derived/branch_state.h instead. */
 enum token_state {
     TOKEN_ENTER = 1,   /* about to enter `task` with `value` */
     TOKEN_STEP = 2,    /* `step` is ready or out */
@@ -111,7 +112,9 @@ struct undoing {
     uint32_t last;     /* the newest compensation when it started beside other branches, or 0 */
 };
 
+/* derived/step_state.h decodes it. */
 enum step_state {
+    STEP_NONE = 0, /* the token has no step, or the step has not been offered yet */
     STEP_READY = 1,
     STEP_OUT = 2,
     STEP_COMPLETED = 3, /* by a report under its fence; so is the next */
@@ -119,6 +122,7 @@ enum step_state {
     STEP_ABANDONED = 5, /* without one: timed out, lost, or its run ended */
     STEP_HELD = 6,      /* awaited as well; it is offered when its run is resumed */
     STEP_DETACHED = 7,  /* awaited, without a lease: run/commands/finish.c */
+    STEP_SHELVED = 8,   /* held between two attempts; stored as STEP_HELD with `is_shelved` */
 };
 
 /* What failed attempts have done to the outside world. Of two attempts, the higher value counts.
@@ -176,13 +180,6 @@ struct step_row {
     struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
 };
 
-/* Its run waits for it. */
-static inline bool step_is_awaited(const struct step_row *step)
-{
-    return step->state == STEP_READY || step->state == STEP_OUT || step->state == STEP_HELD ||
-           step->state == STEP_DETACHED;
-}
-
 static inline bool step_was_out(const struct step_row *step)
 {
     return step->fence.index != 0;
@@ -237,36 +234,6 @@ struct token_row {
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
     struct bytes request;    /* that `pawl.reply` answers here (run/events/reply.h); empty: none */
 };
-
-/* Only a moment in time moves it on. */
-static inline bool token_row_is_waiting(const struct token_row *token)
-{
-    return token->state == TOKEN_WAIT || token->state == TOKEN_RETRY ||
-           token->halt.kind == HALT_BACKOFF;
-}
-
-static inline bool token_row_has_incident(const struct token_row *token)
-{
-    return token->state == TOKEN_STOPPED || token->halt.kind == HALT_INCIDENT;
-}
-
-/* Its scope drains, so it starts nothing. A compensation continues nevertheless. */
-static inline bool token_row_is_frozen(const struct token_row *token)
-{
-    return token->halt.frozen != 0 && !token->undoing.is_on;
-}
-
-/* A drain waits for its step. */
-static inline bool token_row_is_draining(const struct token_row *token)
-{
-    return token_row_is_frozen(token) && token->awaited.state == STEP_OUT;
-}
-
-/* The innermost task has completed with `value`; its stored compensation has no arguments. */
-static inline bool token_row_lacks_arguments(const struct token_row *token)
-{
-    return token->state == TOKEN_STOPPED && token->is_settled;
-}
 
 /* The innermost task. */
 static inline const struct task_frame *token_row_top(const struct token_row *token)

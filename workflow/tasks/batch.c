@@ -1,7 +1,7 @@
 /* A batch: a `for` with `concurrency`, `tolerate` or `collect`. Its output is an array of results.
  *
  * 1. A concurrent loop has a token for each lane. A free lane takes the item after the highest one
- * of all lanes, or else waits as TOKEN_JOINED. No two lanes have the same `round`, which is how
+ * of all lanes, or else waits as BRANCH_JOINED. No two lanes have the same `round`, which is how
  * wf_frames_shared tells them apart.
  * 2. The frame's `context` is the item's copy of $context. In a sequential loop it is the item's
  * input instead, which the next item receives if this one fails.
@@ -230,7 +230,7 @@ static const struct task_frame *lanes_scan(const struct run *run, const struct t
         if (lane == NULL)
             continue;
         last = lane->round > last->round ? lane : last;
-        *is_alone_out &= other->row.state == TOKEN_JOINED;
+        *is_alone_out &= branch_place(&other->row) == BRANCH_JOINED;
     }
     return last;
 }
@@ -244,7 +244,7 @@ static enum pawl_error batch_is_finishing(struct decide *decide, struct run *run
 
 static bool is_idle_lane(const struct token *token, const struct token *other)
 {
-    return other != token && other->row.state == TOKEN_JOINED &&
+    return other != token && branch_place(&other->row) == BRANCH_JOINED &&
            other->frame_count == token->frame_count && lane_of(token, other) != NULL;
 }
 
@@ -264,7 +264,7 @@ static uint32_t busy_count(const struct run *run, const struct token *token)
 
 static void lane_idle(const struct decide *decide, struct token *token)
 {
-    wf_token_wait(token, TOKEN_JOINED);
+    wf_token_wait(token, BRANCH_JOINED);
     token->row.joined_us = decide->context->now_us;
 }
 
@@ -409,7 +409,7 @@ static void batch_check(const struct task *task, const struct token_row *token,
     assert(is_tolerated == (is_top && token->undoing.is_on));
     assert(is_tolerated == (frame->error != 0));
     assert(!is_tolerated || (frame->collected != 0 && token->undoing.scope == task->index));
-    assert(!is_top || token->state != TOKEN_JOINED || task->concurrency > 0);
+    assert(!is_top || branch_place(token) != BRANCH_JOINED || task->concurrency > 0);
 }
 
 static const struct task_kind task_batch = {

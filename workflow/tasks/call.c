@@ -197,7 +197,7 @@ static void call_check(const struct task *task, const struct token_row *token,
     assert(token_row_top(token) == frame);
     if (token_row_lacks_arguments(token))
         return;
-    assert(token->state == TOKEN_STEP);
+    assert(branch_place(token) == BRANCH_CALLING);
     assert(token->awaited.task == task->index && !token->awaited.is_undo);
 }
 

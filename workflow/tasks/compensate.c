@@ -81,7 +81,7 @@ static enum pawl_error compensate_run(struct decide *decide, struct run *run, st
         /* The other branches end anyway, and must not complete a step after the compensation. */
         wf_token_leave(token, wf_token_top(token)->input, task->flow);
         wf_move_park(token);
-        wf_token_halt(token, (struct halt){.kind = HALT_COMPENSATE});
+        wf_token_defer_move(token, SEQUEL_COMPENSATE);
         return wf_drain_start(decide, run, token, 1, "end");
     }
     return wf_compensate_begin(decide, run, token, task, RUN_RUNNING);

@@ -1,7 +1,7 @@
 /* fork: tasks side by side.
  *
  * 1. Each branch is one task, which gets the fork's input. While a branch runs it is a token of the
- * run; one that has ended waits as TOKEN_JOINED, with its output, for the others.
+ * run; one that has ended waits as BRANCH_JOINED, with its output, for the others.
  * 2. The output is an array with what each branch has given, as they stand in the definition. Where
  * they compete, the first to end gives the output alone, and the others end with that.
  * 3. Each branch has a $context of its own, which begins as that of the fork. When the fork ends,
@@ -131,7 +131,7 @@ static enum pawl_error ends_find(struct decide *decide, const struct run *run,
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         if (wf_frames_shared(token, other) < depth)
             continue;
-        *are_all_out &= other == token || other->row.state == TOKEN_JOINED;
+        *are_all_out &= other == token || branch_place(&other->row) == BRANCH_JOINED;
         ends_out->branch[other->frames[depth - 1].branch] = other;
     }
     return PAWL_OK;
@@ -207,7 +207,7 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
     if (!spec->is_competing)
         TRY(ends_find(decide, run, token, &ends, &are_all));
     if (!are_all) {
-        wf_token_wait(token, TOKEN_JOINED);
+        wf_token_wait(token, BRANCH_JOINED);
         token->row.joined_us = decide->context->now_us;
         return PAWL_OK;
     }

@@ -327,7 +327,8 @@ static void listen_check(const struct task *task, const struct token_row *token,
                          const struct task_frame *frame)
 {
     const struct listen_spec *spec = task->spec;
-    const bool is_waiting = token->state == TOKEN_LISTEN && token_row_top(token) == frame;
+    const bool is_waiting =
+        branch_place(token) == BRANCH_LISTENING && token_row_top(token) == frame;
     const bool is_timed = spec->gather.quiet.is_given || spec->gather.max.is_given;
     assert(frame->listening.size > 0);
     assert(!is_waiting || (frame->gather_end_us != 0) == (is_timed && frame->round > 0));

@@ -147,7 +147,7 @@ static void subflow_check(const struct task *task, const struct token_row *token
                           const struct task_frame *frame)
 {
     assert(token_row_top(token) == frame);
-    assert(token->state == TOKEN_STEP);
+    assert(branch_place(token) == BRANCH_CALLING);
     assert(token->awaited.task == task->index && token->awaited.is_child);
 }
 

@@ -294,7 +294,8 @@ static enum pawl_error subscription_would_catch(struct decide *decide, struct ru
     const struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
     const struct subscription *spec = task->spec;
-    const struct step_row *step = token->row.awaited.state != 0 ? &token->row.awaited : token->over;
+    const struct step_row *step =
+        step_state_of(&token->row.awaited) != STEP_NONE ? &token->row.awaited : token->over;
     const bool is_over = spec->lifetime.is_given && step != NULL && step->task == task->first &&
                          decide->fault.step != 0 && step->deadline_us <= decide->context->now_us;
     *verdict_out = is_over ? CATCH_HANDLES : CATCH_PASSES;

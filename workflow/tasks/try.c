@@ -261,10 +261,10 @@ static void try_check(const struct task *task, const struct token_row *token,
     assert(frame->phase != PHASE_CATCH || (frame->error != 0 && task->catch_spec->first != 0));
     assert(frame->phase == PHASE_BODY || frame->attempt_timer == 0);
     const bool is_top = token_row_top(token) == frame;
-    assert(!is_top || token->state != TOKEN_RETRY || frame->phase == PHASE_RETRY);
+    assert(!is_top || branch_place(token) != BRANCH_RETRYING || frame->phase == PHASE_RETRY);
     assert(frame->phase != PHASE_RETRY ||
-           (is_top && (token->state == TOKEN_RETRY || token->state == TOKEN_STOPPED ||
-                       token->undoing.is_overdue)));
+           (is_top && (branch_place(token) == BRANCH_RETRYING ||
+                       branch_place(token) == BRANCH_STOPPED || token->undoing.is_overdue)));
 }
 
 static bool try_way(const struct task *task, uint32_t number, struct way_on *way_out)

@@ -94,7 +94,7 @@ static void wait_check(const struct task *task, const struct token_row *token,
 {
     (void)task;
     assert(token_row_top(token) == frame);
-    assert(token->state == TOKEN_WAIT);
+    assert(branch_place(token) == BRANCH_SLEEPING);
 }
 
 const struct task_kind task_wait = {

@@ -3,6 +3,7 @@
 #include "proto/base/array.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/derived/branch_state.h"
 
 enum pawl_error names_add(struct arena *arena, struct bytes name, struct names *names)
 {
@@ -104,7 +105,7 @@ enum pawl_error trail_listens_note(const struct trail *trail, const struct chang
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     const struct token_row *tokens = row.tokens.elements;
     for (size_t i = 0; i < row.tokens.count; i++) {
-        if (tokens[i].state != TOKEN_LISTEN)
+        if (branch_place(&tokens[i]) != BRANCH_LISTENING)
             continue;
         const uint32_t task = token_row_top(&tokens[i])->task;
         if (task >= trail->definition->task_count) /* a successor can have another version */

@@ -6,6 +6,7 @@
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/recovery.h"
+#include "workflow/rows/derived/step_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/planted.h"
 #include "workflow/run/state/visit.h"
@@ -152,9 +153,7 @@ static enum pawl_error waiting_find(const struct changes *rows, struct id128 *ru
     TRY(find_run(rows, parent.run, row));
     const struct step_row *step = awaited_step(row, parent.step);
     *run = parent.run;
-    return step != NULL && step->state == STEP_OUT && fence_equal(&step->fence, &parent.fence)
-               ? PAWL_OK
-               : PAWL_E_NOT_FOUND;
+    return step != NULL && step_is_out_under(step, &parent.fence) ? PAWL_OK : PAWL_E_NOT_FOUND;
 }
 
 /* The batch ends runs, and will come to one that waits for this one, or for one that does. If the

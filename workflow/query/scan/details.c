@@ -4,6 +4,7 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/query/scan/unknown.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 
@@ -56,7 +57,7 @@ static enum pawl_error tasks_pack(struct query *query, const struct run_row *row
         const uint32_t own = is_inside ? token_row_top(token)->task : token->task;
         const struct bytes path =
             path_of(definition, own != 0 ? own : run_compensated_task(row, token));
-        bool is_new = path.size > 0 && token->state != TOKEN_JOINED;
+        bool is_new = path.size > 0 && branch_place(token) != BRANCH_JOINED;
         for (uint32_t k = 0; is_new && k < count; k++)
             is_new = !bytes_equal(paths[k], path);
         if (is_new)

@@ -1,6 +1,7 @@
 #include "workflow/query/scan/loops.h"
 
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/decision/loop.h"
 
 enum { LOOPS_MAX = 32 }; /* each one reads its array of items */
@@ -26,8 +27,9 @@ static void items_count(const struct token_row *row, const struct token_row *end
         if (wf_frames_shared(&first, &token) <= loop->depth)
             break;
         const uint32_t item = token.frames[loop->depth].round;
-        const bool is_idle = token.frame_count == loop->depth + 1 &&
-                             (row->state == TOKEN_JOINED || row->state == TOKEN_LEAVE);
+        const bool is_idle =
+            token.frame_count == loop->depth + 1 &&
+            (branch_place(row) == BRANCH_JOINED || branch_parked_move(row) == MOVE_LEAVE);
         loop->running += !is_idle && item != previous;
         loop->started = item >= loop->started ? item + 1 : loop->started;
         previous = item;
@@ -37,7 +39,7 @@ static void items_count(const struct token_row *row, const struct token_row *end
 /* A run can fail in the `output` of a loop that has finished. */
 static bool is_leaving(const struct token_row *row, uint32_t depth)
 {
-    return row->state == TOKEN_LEAVE && row->frames.count == depth + 1;
+    return branch_parked_move(row) == MOVE_LEAVE && row->frames.count == depth + 1;
 }
 
 static uint32_t loops_find(const struct run_row *run, const struct definition *definition,

@@ -1,6 +1,7 @@
 #include "workflow/rows/derived/attention.h"
 
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/derived/step_state.h"
 
 struct bytes key_concern(struct arena *arena, struct bytes namespace_name, enum concern concern,
                          const struct id128 *run)
@@ -43,7 +44,8 @@ uint8_t run_concerns(const struct run_row *row)
 
 uint64_t step_assigned_us(const struct run_row *row, const struct step_row *step)
 {
-    if (!run_status_is_open(row->status) || step->state != STEP_OUT || step->assigned_s == 0)
+    if (!run_status_is_open(row->status) || step_state_of(step) != STEP_OUT ||
+        step->assigned_s == 0)
         return 0;
     return row->started_us + (uint64_t)(step->assigned_s - 1) * 1000000;
 }

@@ -16,36 +16,65 @@ static struct branch_state tagged(enum branch_tag tag)
 
 struct branch_state branch_state_of(const struct token_row *row)
 {
-    /* In a drain or a halt, `state` only records where the branch will continue. */
-    if (token_row_is_frozen(row) && row->state != 0) {
-        if (row->state == TOKEN_STEP && !row->awaited.is_shelved)
-            return tagged(BRANCH_DRAINING);
-        return (struct branch_state){BRANCH_FROZEN, .sequel = (enum halt_kind)row->halt.kind};
+    const enum branch_tag place = branch_place(row);
+
+    if (token_row_is_frozen(row) && place != BRANCH_MOVING) {
+        const bool has_attempt =
+            place == BRANCH_CALLING && step_state_of(&row->awaited) != STEP_SHELVED;
+        return tagged(has_attempt ? BRANCH_DRAINING : BRANCH_FROZEN);
     }
     if (row->halt.kind == HALT_BACKOFF)
         return tagged(BRANCH_BACKOFF);
     if (row->halt.kind == HALT_INCIDENT)
         return tagged(BRANCH_FAILED);
 
-    switch ((enum token_state)row->state) {
-    case TOKEN_QUEUED:
-        return tagged(BRANCH_QUEUED);
-    case TOKEN_ENTER:
-    case TOKEN_LEAVE:
-    case TOKEN_RESUME:
-        return tagged(BRANCH_PARKED);
-    case TOKEN_STEP:
-        return (struct branch_state){BRANCH_CALLING, .is_held = row->awaited.state == STEP_HELD};
-    case TOKEN_WAIT:
-        return tagged(BRANCH_SLEEPING);
-    case TOKEN_LISTEN:
-        return tagged(BRANCH_LISTENING);
-    case TOKEN_JOINED:
-        return tagged(BRANCH_JOINED);
-    case TOKEN_RETRY:
-        return tagged(BRANCH_RETRYING);
-    case TOKEN_STOPPED:
-        return (struct branch_state){BRANCH_STOPPED, .cause = stop_cause_of(row)};
+    if (place == BRANCH_CALLING)
+        return (struct branch_state){place, .is_held = step_is_held(&row->awaited)};
+    if (place == BRANCH_STOPPED)
+        return (struct branch_state){place, .cause = stop_cause_of(row)};
+    return tagged(place);
+}
+
+enum drain_sequel branch_sequel(const struct token_row *row)
+{
+    switch ((enum halt_kind)row->halt.kind) {
+    case HALT_COMPENSATE:
+        return SEQUEL_COMPENSATE;
+    case HALT_MOVE:
+        return SEQUEL_MOVE;
+    case HALT_INCIDENT:
+    case HALT_ERROR:
+    case HALT_TIMEOUT:
+    case HALT_ATTEMPT:
+        return SEQUEL_ERROR;
+    case HALT_BACKOFF:
+        return SEQUEL_BACKOFF;
+    case HALT_NONE:
+        break;
     }
-    return tagged(BRANCH_MOVING);
+    return SEQUEL_PLACE;
+}
+
+struct kept_error branch_kept_error(const struct token_row *row)
+{
+    const struct halt *halt = &row->halt;
+    struct kept_error error = {.value = halt->error,
+                               .source = ERROR_OF_TASK,
+                               .depth = halt->depth,
+                               .is_caught = halt->is_caught,
+                               .is_final = halt->is_final,
+                               .is_deliberate = halt->is_deliberate,
+                               .step = halt->step,
+                               .retry_after_ms = halt->retry_after_ms};
+
+    if (halt->kind == HALT_TIMEOUT)
+        error.source = ERROR_OF_TIMEOUT;
+    if (halt->kind == HALT_ATTEMPT)
+        error.source = ERROR_OF_ATTEMPT;
+    return error;
+}
+
+uint8_t branch_place_code(const struct token_row *row)
+{
+    return row->state;
 }

@@ -63,7 +63,7 @@ static enum pawl_error awaited_find(struct decide *decide, const struct parent *
         return PAWL_OK;
     TRY(error);
     const struct step_row *step = awaited_step(&row, parent->step);
-    if (step != NULL && step->state == STEP_OUT && fence_equal(&step->fence, &parent->fence))
+    if (step != NULL && step_is_out_under(step, &parent->fence))
         *step_out = step;
     return PAWL_OK;
 }

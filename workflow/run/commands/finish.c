@@ -125,7 +125,7 @@ static enum pawl_error key_compare(struct decide *decide, const struct run *run,
     struct bytes key = {NULL, 0};
     char name[CALLBACK_NAME_BYTES];
     *is_equal_out = false;
-    if (step->state == 0 || (is_callback(decide) && !step->has_callback))
+    if (step_state_of(step) == STEP_NONE || (is_callback(decide) && !step->has_callback))
         return PAWL_OK;
     TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
     if (is_callback(decide)) {
@@ -228,7 +228,7 @@ static enum pawl_error key_admit(struct decide *decide, const struct run *run,
     if (obstacle != NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(KEY_NOT_ACCEPTED),
                          "%s; nothing was changed", obstacle);
-    if (step->state != STEP_OUT && step->state != STEP_DETACHED)
+    if (!step_is_running(step))
         return PAWL_E_BETWEEN_ATTEMPTS;
     return step_was_out(step) ? PAWL_OK : PAWL_E_FORBIDDEN;
 }
@@ -289,8 +289,7 @@ enum pawl_error wf_finish(struct decide *decide)
     TRY(token_find(decide, &run, &token));
     if (token == NULL)
         return idle_answer(decide, &run, false);
-    const uint8_t state = token->row.awaited.state;
-    if (is_callback(decide) && state != STEP_OUT && state != STEP_DETACHED)
+    if (is_callback(decide) && !step_is_running(&token->row.awaited))
         return idle_answer(decide, &run, true);
     TRY(step_finish(decide, &run, token));
     TRY(wf_run_finish(decide, &run));

@@ -10,7 +10,7 @@ static bool is_held_by_sender(const struct command *command, const struct step_r
 {
     if (WF_MUTANT(CHECKPOINT_UNFENCED))
         return step_is_awaited(step);
-    return step->state == STEP_OUT && fence_equal(&step->fence, &command->save.fence) &&
+    return step_is_out_under(step, &command->save.fence) &&
            id128_equal(step->session, command->session);
 }
 

@@ -266,7 +266,8 @@ enum pawl_error wf_task_act(struct decide *decide)
         return replay_check(decide, &act);
     TRY(task_find(decide, &act));
     assert(act.token != NULL && act.task.decided_us == 0);
-    assert(act.token->row.awaited.is_human && act.token->row.awaited.state == STEP_DETACHED);
+    assert(act.token->row.awaited.is_human &&
+           step_state_of(&act.token->row.awaited) == STEP_DETACHED);
     if (!is_operator(decide) && act.task.by.size > 0 &&
         !bytes_equal(act.task.by, act.viewer.name) &&
         !(asked->act == TASK_RELEASE && act.viewer.is_admin))

@@ -88,7 +88,7 @@ uint32_t wf_task_at(const struct run *run, struct bytes pointer)
 
 bool wf_is_before(const struct run *run, const struct token *token, struct bytes pointer)
 {
-    if (token->row.state != TOKEN_ENTER || token->row.task == 0)
+    if (branch_parked_move(&token->row) != MOVE_ENTER || token->row.task == 0)
         return false;
     const struct task *task =
         wf_task_in(run->definition, &run->row, wf_token_top(token), token->row.task);
@@ -133,8 +133,8 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
         wf_frame_adopt(run, &token->frames[i], shared);
     }
     /* who had it works for the other run */
-    if (token->row.awaited.state == STEP_OUT || token->row.awaited.state == STEP_DETACHED)
-        token->row.awaited.state = STEP_HELD;
+    if (step_is_running(&token->row.awaited))
+        wf_step_become(&token->row.awaited, STEP_HELD);
     if (!token->row.awaited.is_child) /* no worker has had it under the key of this run */
         token->row.awaited.fence = (struct msg_fence){.index = 0};
     return PAWL_OK;
@@ -152,7 +152,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
                          "of pawl behaved differently; choose an earlier step",
                          (int)event->task.size, (const char *)event->task.data);
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
-        if (other->row.halt.frozen != 0)
+        if (branch_is_in_drain(&other->row))
             return wf_reject(
                 decide, PAWL_E_CONFLICT,
                 REASON_WITH(decide->arena, FORK_AMONG_BRANCHES, named_text("task", event->task)),
@@ -172,8 +172,9 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     }
     for (token = run->tokens; token != NULL; token = token->next)
         TRY(token_renew(decide, run, token));
+    /* Another version has restarted the timeouts of stopped branches. */
     for (token = run->tokens; token != NULL; token = token->next)
-        if (token->row.state == TOKEN_STOPPED) /* another version has restarted its timeouts */
+        if (branch_place(&token->row) == BRANCH_STOPPED)
             TRY(wf_timeouts_stop(decide, run, token));
         else if (wf_token_state(token).tag == BRANCH_FAILED)
             TRY(wf_halt_timeout_stop(decide, run, token));

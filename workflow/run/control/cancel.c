@@ -16,7 +16,7 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
                          "the run is compensating and has an open incident about an unknown "
                          "outcome; find out whether the step happened, and settle it");
-    if (ending != NULL && ending->row.state == TOKEN_STOPPED)
+    if (ending != NULL && branch_place(&ending->row) == BRANCH_STOPPED)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
                          "the run is compensating and has an open incident; use retry to try "
                          "again, skip to continue without that compensation, or terminate");

@@ -147,7 +147,7 @@ static void warning_pack(struct buffer *out, const struct run *run)
 
 static bool is_child_running(const struct token *token)
 {
-    return token->row.awaited.is_child && token->row.awaited.state == STEP_OUT;
+    return token->row.awaited.is_child && step_state_of(&token->row.awaited) == STEP_OUT;
 }
 
 /* Returns the number of awaited children that keep running although the run was just paused. */
@@ -317,7 +317,7 @@ static enum pawl_error failed_mend(struct decide *decide, struct run *run, const
     TRY(act->carry_out(decide, run));
     for (const struct token *token = run->tokens; token != NULL && run->row.is_held;
          token = token->next)
-        if (token->may_have_run && token->row.state == TOKEN_STEP)
+        if (token->may_have_run && branch_place(&token->row) == BRANCH_CALLING)
             return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
                              "'%.*s' %s: skip it first, or have it tried again by its name",
                              TEXT_OF(token->row.awaited.pointer),
@@ -392,7 +392,7 @@ static enum pawl_error drain_check(struct decide *decide, const struct run *run,
                                    const struct act *act)
 {
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        if (token->row.halt.frozen != 0 &&
+        if (branch_is_in_drain(&token->row) &&
             (act == &acts[CONTROL_MOVE] || act == &acts[CONTROL_MIGRATE]))
             return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_DRAINING),
                              "cannot %s the run while it waits for running steps or compensations "

@@ -52,9 +52,9 @@ bool wf_is_meant(const struct decide *decide, const struct run *run, const struc
                  const struct task_frame *top)
 {
     const struct bytes wanted = decide->command->control.task;
-    const bool is_idle =
-        run->definition->is_code && row->state == TOKEN_LISTEN && top->task == CODE_FUNCTION;
-    return row->state != TOKEN_JOINED && !is_idle &&
+    const bool is_idle = run->definition->is_code && branch_place(row) == BRANCH_LISTENING &&
+                         top->task == CODE_FUNCTION;
+    return branch_place(row) != BRANCH_JOINED && !is_idle &&
            wf_item_is_selected(run, task_at(run, row, top), top, wanted);
 }
 
@@ -103,7 +103,7 @@ static bool accepts_repeated_step(const struct decide *decide)
 static enum pawl_error refuse_unknown(struct decide *decide, const struct run *run,
                                       const struct task_frame *frame)
 {
-    struct step_row step = {.state = 0};
+    struct step_row step = {0};
     if (run->reliving != NULL || accepts_repeated_step(decide))
         return PAWL_OK;
     if (frame->retried_step != 0)
@@ -111,7 +111,7 @@ static enum pawl_error refuse_unknown(struct decide *decide, const struct run *r
 
     /* Below LEVEL_EFFECTS, the `try` did not count the step. */
     const bool is_uncounted = step.outcome == OUTCOME_UNRECORDED && step.is_at_most_once &&
-                              step.state == STEP_ABANDONED && step_was_out(&step);
+                              step_state_of(&step) == STEP_ABANDONED && step_was_out(&step);
     if (frame->unrepeatable_count == 0 && !is_uncounted)
         return PAWL_OK;
     return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
@@ -123,7 +123,8 @@ static enum pawl_error refuse_unknown(struct decide *decide, const struct run *r
 static enum pawl_error repetition_accept(struct decide *decide, const struct run *run,
                                          const struct token *token)
 {
-    if (token->row.state != TOKEN_RETRY || wf_token_top(token)->unrepeatable_count == 0)
+    if (branch_place(&token->row) != BRANCH_RETRYING ||
+        wf_token_top(token)->unrepeatable_count == 0)
         return PAWL_OK;
     TRY(refuse_unknown(decide, run, wf_token_top(token)));
     wf_token_top(token)->unrepeatable_count = 0;
@@ -140,7 +141,7 @@ static enum pawl_error try_retry(struct decide *decide, const struct run *run, s
     frame->held_ms = 0;
     frame->error = 0;
     frame->unrepeatable_count = 0;
-    wf_token_wait(token, TOKEN_RETRY);
+    wf_token_wait(token, BRANCH_RETRYING);
     return PAWL_OK;
 }
 
@@ -208,13 +209,14 @@ static enum pawl_error halted_retry(struct decide *decide, struct run *run, stru
     wf_token_unhalt(token);
     for (uint32_t i = 1; i < token->frame_count; i++)
         TRY(policy_renew(decide, run, token, i));
-    if (token->row.state == TOKEN_STEP || (top->timeout_us != 0 && top->timeout_timer == 0)) {
+    if (branch_place(&token->row) == BRANCH_CALLING ||
+        (top->timeout_us != 0 && top->timeout_timer == 0)) {
         const enum pawl_error error = wf_limits_renew(decide, run, token, top);
         TRY(error == PAWL_E_EXPRESSION ? wf_refuse_fault(decide, "cannot restart the timeout")
                                        : error);
         wf_limit_share(run, token, token->frame_count - 1);
     }
-    token->is_repeating = token->row.state != TOKEN_STEP;
+    token->is_repeating = branch_place(&token->row) != BRANCH_CALLING;
     TRY(repetition_accept(decide, run, token));
     TRY(wf_token_continue(decide, run, token));
     return consent_check(decide, run, token, true);
@@ -241,7 +243,7 @@ enum pawl_error wf_token_retry(struct decide *decide, struct run *run, struct to
         TRY(try_retry(decide, run, token));
         break;
     case STOP_BEFORE_TASK:
-        wf_token_wait(token, TOKEN_ENTER);
+        wf_token_park(token, MOVE_ENTER);
         break;
     }
     return wf_token_fire(decide, run, token);
@@ -280,8 +282,7 @@ static enum pawl_error repetition_check(struct decide *decide, const struct run 
 
 static bool can_retry(const struct token_row *row)
 {
-    return token_row_has_incident(row) || row->state == TOKEN_RETRY ||
-           row->halt.kind == HALT_BACKOFF;
+    return token_row_has_incident(row) || branch_awaits_retry(row);
 }
 
 bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run)
@@ -374,7 +375,7 @@ static enum pawl_error step_drop(struct decide *decide, struct run *run, struct 
     else
         TRY(wf_step_withdraw(decide, run, token, &step));
     step.ready_us = 0;
-    step.state = STEP_ABANDONED;
+    wf_step_become(&step, STEP_ABANDONED);
     TRY(wf_step_put(decide, run, token, &step));
     TRY(wf_effect_unknown(decide, run, token, &step));
     token->row.step = 0;
@@ -398,14 +399,15 @@ static bool is_kept_back(const struct decide *decide, const struct run *run,
 {
     const struct task *task =
         wf_task_in(run->definition, &run->row, top_of(token), token->row.task);
-    return token->row.state == TOKEN_STOPPED &&
+    return branch_place(&token->row) == BRANCH_STOPPED &&
            decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
            (task->compensation != NULL || task->awaits_child);
 }
 
 static bool has_failed_to_start(const struct token *token)
 {
-    return wf_token_state(token).tag == BRANCH_FAILED && token->row.state == TOKEN_ENTER;
+    return wf_token_state(token).tag == BRANCH_FAILED &&
+           branch_parked_move(&token->row) == MOVE_ENTER;
 }
 
 /* Only the row of a function's compensation has the name of its step. */
@@ -430,7 +432,7 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
         return wf_step_revoke(decide, run, token);
     if (token->row.awaited.is_undo && run->definition->is_safe)
         TRY(wf_child_incident_check(decide, run, &token->row.awaited));
-    if (token->row.awaited.is_shelved)
+    if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));
     if (tag == BRANCH_FAILED || tag == BRANCH_BACKOFF)
         wf_token_unhalt(token);
@@ -474,8 +476,9 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
 /* A try that waits to run again, and a task that has not begun, are not awaited: they can be. */
 static bool can_skip(const struct token *token)
 {
-    return token->row.undoing.is_on || token->row.state == TOKEN_STEP ||
-           token->row.state == TOKEN_WAIT || token->row.state == TOKEN_LISTEN || is_asking(token) ||
+    return token->row.undoing.is_on || branch_place(&token->row) == BRANCH_CALLING ||
+           branch_place(&token->row) == BRANCH_SLEEPING ||
+           branch_place(&token->row) == BRANCH_LISTENING || is_asking(token) ||
            has_failed_to_start(token) || token_row_lacks_arguments(&token->row);
 }
 

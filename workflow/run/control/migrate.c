@@ -228,7 +228,8 @@ static enum pawl_error input_find(struct migration *migration, const struct plac
         TRY(wf_correction_replace(decide, migration->run, at, given));
         return wf_value_add(decide, migration->run, given, input_out);
     }
-    if (*input_out != 0 || step->state == 0 || !call_passes_input(migration->tasks.from, task))
+    if (*input_out != 0 || step_state_of(step) == STEP_NONE ||
+        !call_passes_input(migration->tasks.from, task))
         return PAWL_OK;
     *input_out = step->arguments_value;
     return *input_out != 0 ? PAWL_OK
@@ -272,10 +273,10 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     const struct task *from = task_from(migration, frame->task);
     const struct task *to = counterpart(migration, frame->task);
     const struct step_row *step = &place->row->awaited;
-    const bool is_step = step->state != 0 && !step->is_undo;
-    const bool is_listening = place->row->state == TOKEN_LISTEN && frame->items == 0;
-    const bool is_begun = (!is_step && !is_listening) || step->state == STEP_OUT ||
-                          (step->state == STEP_DETACHED && !step->is_human) ||
+    const bool is_step = step_state_of(step) != STEP_NONE && !step->is_undo;
+    const bool is_listening = branch_place(place->row) == BRANCH_LISTENING && frame->items == 0;
+    const bool is_begun = (!is_step && !is_listening) || step_state_of(step) == STEP_OUT ||
+                          (step_state_of(step) == STEP_DETACHED && !step->is_human) ||
                           wf_step_is_unrepeatable(step);
     if (is_step && !is_begun && place->token != NULL && to->is_at_most_once && step_was_out(step))
         return meet(migration, IS_BEGUN, frame->task);
@@ -364,7 +365,7 @@ static enum pawl_error flows_check(struct migration *migration, struct place *pl
                      task_extended(task_from(migration, frame->task))->index));
     }
     place->flow.kind = (enum flow_kind)place->row->flow; /* a parked `then: end` stays one */
-    if (place->row->state != TOKEN_LEAVE)
+    if (branch_parked_move(place->row) != MOVE_LEAVE)
         return PAWL_OK;
     const struct flow *flow = flow_left(migration, place);
     if (flow == NULL)
@@ -509,13 +510,11 @@ static enum pawl_error place_leave(struct migration *migration, struct place *pl
     place->frame_count--;
     if (place->token == NULL) {
         place->row->frames.count--;
-        place->row->awaited = (struct step_row){.state = 0};
-        place->row->step = 0;
+        wf_place_drop_step(place->row);
         return PAWL_OK;
     }
-    if (place->row->halt.kind == HALT_INCIDENT) { /* it stays stopped, as a failed run does */
-        place->row->awaited = (struct step_row){.state = 0};
-        place->row->step = place->row->halt.step = 0;
+    if (branch_state_of(place->row).tag == BRANCH_FAILED) {
+        wf_place_drop_step(place->row); /* it stays stopped, as a failed run does */
         return wf_frame_pop(decide, migration->run, place->token);
     }
     const enum pawl_error error = wf_token_interrupt(decide, migration->run, place->token);
@@ -554,15 +553,16 @@ static void place_carry(const struct migration *migration, struct place *place)
     row->flow = (uint8_t)place->flow.kind;
     row->flow_task = place->flow.task;
     row->undoing.scope = there[row->undoing.scope];
-    if (row->awaited.state != 0 && !row->awaited.is_undo)
+    if (step_state_of(&row->awaited) != STEP_NONE && !row->awaited.is_undo)
         step_carry(migration, &row->awaited);
     if (place->anew == 0 && place->input != 0) {
         top_of(place)->raw_input = place->input;
         top_of(place)->input = place->seen != 0 ? place->seen : place->input;
-    } else if (place->anew != 0 && place->token != NULL && row->halt.kind != HALT_INCIDENT) {
+    } else if (place->anew != 0 && place->token != NULL &&
+               branch_state_of(row).tag != BRANCH_FAILED) {
         wf_token_enter(place->token, place->anew, place->input);
     } else if (place->anew != 0) {
-        row->state = TOKEN_ENTER;
+        wf_place_park(row, MOVE_ENTER);
         row->task = place->anew;
         row->value = place->input;
     }

@@ -24,11 +24,11 @@ static uint32_t list_of(const struct run *run, const struct token *token, uint32
 {
     const struct task_frame *frame = &token->frames[depth];
     const struct task *task = wf_run_task(run, frame);
-    if (token->row.state == TOKEN_LISTEN && depth + 1 == token->frame_count)
+    if (branch_place(&token->row) == BRANCH_LISTENING && depth + 1 == token->frame_count)
         return 0; /* what it does with an event needs one */
     if (token_row_lacks_arguments(&token->row) && depth + 1 == token->frame_count)
         return 0; /* a function that has completed */
-    if (token->row.state == TOKEN_LEAVE && depth + 1 == token->frame_count &&
+    if (branch_parked_move(&token->row) == MOVE_LEAVE && depth + 1 == token->frame_count &&
         task->kind->variable != NULL && task->kind->catch == NULL)
         return 0; /* its rounds are over, and another one would have no item */
     if (task->kind->has_branches)

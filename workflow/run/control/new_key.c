@@ -61,7 +61,7 @@ enum pawl_error wf_key_renew(struct decide *decide, struct run *run, struct toke
     struct step_row *step = &token->row.awaited;
     struct item_buffer buffer;
     bool may_have_effect;
-    if (step->state != STEP_HELD || !wf_step_has_outcome(step))
+    if (!step_is_held(step) || !wf_step_has_outcome(step))
         return reject(decide, REASON(NOT_AT_TASK), "the run has not stopped at a worker's step",
                       "move or fork repeats a task under new keys");
 

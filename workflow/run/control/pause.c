@@ -20,10 +20,10 @@ enum pawl_error wf_pause(struct decide *decide, struct run *run)
     run->row.is_held = true;
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         struct step_row step = token->row.awaited;
-        if (step.state != STEP_READY)
+        if (step_state_of(&step) != STEP_READY)
             continue;
         TRY(wf_step_withdraw(decide, run, token, &step));
-        step.state = STEP_HELD;
+        wf_step_become(&step, STEP_HELD);
         TRY(wf_step_put(decide, run, token, &step));
     }
     const struct journal_event event = {.kind = EV_WORKFLOW_PAUSED,

@@ -38,15 +38,15 @@ static enum pawl_error step_journal(struct decide *decide, struct run *run,
 static enum pawl_error step_hold(struct decide *decide, struct run *run, struct token *token)
 {
     struct step_row step = token->row.awaited;
-    if (step.is_child || (step.state != STEP_READY && step.state != STEP_OUT))
+    if (step.is_child || (step_state_of(&step) != STEP_READY && step_state_of(&step) != STEP_OUT))
         return PAWL_OK;
     TRY(wf_step_withdraw(decide, run, token, &step));
-    if (step.state == STEP_OUT && !step.is_at_most_once) {
+    if (step_state_of(&step) == STEP_OUT && !step.is_at_most_once) {
         TRY(step_journal(decide, run, token, EV_LEASE_LOST));
         step.losses++;
         step.attempt++;
     }
-    step.state = STEP_HELD;
+    wf_step_become(&step, STEP_HELD);
     return wf_step_put(decide, run, token, &step);
 }
 
@@ -164,8 +164,7 @@ static struct token *revoked_find(const struct run *run)
 {
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         const struct step_row *step = &token->row.awaited;
-        if (step->state == STEP_HELD && !step->is_shelved && step->is_at_most_once &&
-            step_was_out(step))
+        if (step_state_of(step) == STEP_HELD && step->is_at_most_once && step_was_out(step))
             return token;
     }
     return NULL;
@@ -190,7 +189,7 @@ static enum pawl_error run_lift(struct decide *decide, struct run *run)
 /* Unlike wf_token_interrupt, this captures no compensation, which would need the definition. */
 static enum pawl_error step_abandon(struct decide *decide, struct run *run, struct token *token)
 {
-    if (token->row.awaited.is_shelved)
+    if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));
     struct step_row step = token->row.awaited;
     if (!step_is_awaited(&step))
@@ -198,7 +197,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
     TRY(step_journal(decide, run, token, EV_STEP_ABANDONED));
     TRY(wf_child_is_former(&step) ? wf_child_withdraw(decide, run, &step)
                                   : wf_step_withdraw(decide, run, token, &step));
-    step.state = STEP_ABANDONED;
+    wf_step_become(&step, STEP_ABANDONED);
     TRY(wf_step_put(decide, run, token, &step));
     token->row.step = 0;
     return wf_effect_unknown(decide, run, token, &step);

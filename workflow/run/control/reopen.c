@@ -173,9 +173,9 @@ static enum pawl_error token_reopen(struct decide *decide, struct run *run, stru
         }
         wf_frame_adopt(run, &token->frames[i], begun);
     }
-    if (token->row.state == TOKEN_STEP)
+    if (branch_place(&token->row) == BRANCH_CALLING)
         return wf_step_reopen(decide, run, token);
-    if ((token->row.state == TOKEN_WAIT || wf_token_is_gathering(token)) &&
+    if ((branch_place(&token->row) == BRANCH_SLEEPING || wf_token_is_gathering(token)) &&
         token->row.due_us > decide->context->now_us)
         return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
     return PAWL_OK;

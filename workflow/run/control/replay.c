@@ -107,7 +107,7 @@ static struct token *waiting_for(const struct replay *replay, const struct journ
 {
     struct token *token = wf_step_token(replay->run, event->step);
     return token != NULL && step_is_awaited(&token->row.awaited) &&
-                   !token->row.awaited.is_shelved &&
+                   step_state_of(&token->row.awaited) != STEP_SHELVED &&
                    bytes_equal(token->row.awaited.pointer, event->task)
                ? token
                : NULL;
@@ -177,7 +177,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
 static enum pawl_error handout_again(struct replay *replay, const struct journal_event *event,
                                      struct token *token)
 {
-    token->row.awaited.state = STEP_OUT;
+    wf_step_become(&token->row.awaited, STEP_OUT);
     token->row.awaited.fence = event->fence;
     token->row.awaited.session = event->session;
     return wf_journal(replay->decide, replay->run, event);
@@ -282,7 +282,7 @@ static struct token *yielded_find(const struct run *run)
 {
     struct token *first = NULL;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        if (token->row.state == TOKEN_ENTER && token->row.timer != 0 &&
+        if (branch_parked_move(&token->row) == MOVE_ENTER && token->row.timer != 0 &&
             (first == NULL || token->row.timer < first->row.timer))
             first = token;
     return first;
@@ -349,7 +349,7 @@ static struct bytes task_helped(const struct replay *replay, const struct lived 
     struct bytes first = {NULL, 0};
     size_t stopped_count = 0, resolved_count = 0;
     for (const struct token *token = replay->run->tokens; token != NULL; token = token->next)
-        stopped_count += token->row.state == TOKEN_STOPPED;
+        stopped_count += branch_place(&token->row) == BRANCH_STOPPED;
     for (const struct journal_event *next = lived->event + 1; next < lived->record_end; next++) {
         if (next->kind == EV_STEP_SKIPPED)
             return next->task;

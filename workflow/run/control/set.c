@@ -52,7 +52,7 @@ struct data {
 static bool rereads_input(const struct run *run, const struct token *token,
                           const struct token_row *row)
 {
-    return row->state == TOKEN_RESUME &&
+    return branch_parked_move(row) == MOVE_RESUME &&
            wf_run_task(run, wf_token_top(token))->reads_input_per_event;
 }
 
@@ -61,7 +61,7 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
 {
     struct data data = {.token = token, .row = row};
     struct step_row *step = step_is_awaited(&row->awaited) ? &row->awaited : NULL;
-    if (step != NULL && step->state == STEP_OUT)
+    if (step != NULL && step_state_of(step) == STEP_OUT)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INPUT_IN_USE),
                          "a worker already has the step with the old input; wait for its report, "
                          "or change only the variables");
@@ -69,7 +69,7 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INPUT_IN_USE),
                          "the arguments of a human task cannot be changed; move the run to the "
                          "task with a new input, or change only the variables");
-    if (step != NULL && step->state == STEP_DETACHED)
+    if (step != NULL && step_state_of(step) == STEP_DETACHED)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INPUT_IN_USE),
                          "the step was detached with the old input; complete or fail it, or "
                          "change only the variables");
@@ -81,9 +81,10 @@ static enum pawl_error data_find(struct decide *decide, struct run *run, struct 
     } else if (step != NULL) {
         data.step = step;
     } else {
-        const bool is_waiting = row->state == TOKEN_WAIT || row->state == TOKEN_RETRY ||
-                                row->state == TOKEN_LISTEN || rereads_input(run, token, row) ||
-                                (row->state == TOKEN_STOPPED && row->task == 0);
+        const bool is_waiting =
+            branch_place(row) == BRANCH_SLEEPING || branch_place(row) == BRANCH_RETRYING ||
+            branch_place(row) == BRANCH_LISTENING || rereads_input(run, token, row) ||
+            (branch_place(row) == BRANCH_STOPPED && row->task == 0);
         data.number = is_waiting ? &wf_token_top(token)->input : &row->value;
     }
     *data_out = data;
@@ -196,8 +197,8 @@ static enum pawl_error data_spread(struct decide *decide, struct run *run, const
     struct task_at at = {token->frames, token->frame_count, row->task};
     enum corrected what = CORRECTED_GIVEN;
     bool is_whole = true;
-    if (data->undo_number != 0 || row->state == TOKEN_LEAVE ||
-        (row->state == TOKEN_RESUME && !rereads_input(run, token, row)))
+    if (data->undo_number != 0 || branch_parked_move(row) == MOVE_LEAVE ||
+        (branch_parked_move(row) == MOVE_RESUME && !rereads_input(run, token, row)))
         return PAWL_OK;                /* it is no input of a task */
     if (data->number != &row->value) { /* it has begun */
         const struct task *task = wf_run_task(run, wf_token_top(token));
@@ -220,7 +221,7 @@ static enum pawl_error queue_follow(struct decide *decide, struct run *run, cons
 {
     struct queues queues;
     bool is_limited = false;
-    if (data->row->awaited.state == STEP_READY)
+    if (step_state_of(&data->row->awaited) == STEP_READY)
         TRY(wf_queues_of(decide, run, &data->row->awaited, &queues, &is_limited));
     return is_limited ? wf_step_requeue(decide, run, data->token, &queues) : PAWL_OK;
 }
@@ -301,7 +302,8 @@ static void variables_warn(struct decide *decide, struct run *run, const struct 
     for (size_t i = 0; token != NULL; token = token->next, i++) {
         const struct step_row *step =
             i < run->failed.count ? &failed[i].awaited : &token->row.awaited;
-        if (!wf_step_has_outcome(step) || (step->state != STEP_HELD && step->state != STEP_READY))
+        if (!wf_step_has_outcome(step) ||
+            (!step_is_held(step) && step_state_of(step) != STEP_READY))
             continue;
         run->warning.reason = "arguments-computed";
         run->warning.message = wf_text(decide,

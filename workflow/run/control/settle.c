@@ -157,7 +157,7 @@ static enum pawl_error listing_update(struct decide *decide, struct run *run,
 static void outcome_replace(const struct run *run, struct token *token, enum work_outcome outcome)
 {
     struct step_row *step = &token->row.awaited;
-    const bool is_counted = step->is_shelved || run->row.status == RUN_FAULTED;
+    const bool is_counted = step_state_of(step) == STEP_SHELVED || run->row.status == RUN_FAULTED;
     const bool was_unrepeatable = wf_outcome_is_unrepeatable(step);
 
     step->outcome = (uint8_t)outcome;
@@ -287,7 +287,8 @@ static enum pawl_error doubt_settle(struct decide *decide, struct run *run, stru
 static const char *nothing_hint(const struct run *run)
 {
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        if (token->row.undoing.is_on && token->row.state == TOKEN_STOPPED && token->row.step != 0)
+        if (token->row.undoing.is_on && branch_place(&token->row) == BRANCH_STOPPED &&
+            token->row.step != 0)
             return "; to settle a failed compensation, specify the key that why gives for it";
     if (run->row.unknown_count > 0)
         return "; specify one of the keys that why lists";

@@ -98,7 +98,7 @@ enum pawl_error wf_settle_doubt_find(struct decide *decide, struct run *run, str
         TRY(wf_settle_undo_find(decide, run, bytes_of(key.data, key.size - suffix.size), &pending));
 
     for (struct token *token = run->tokens; token != NULL && pending != NULL; token = token->next) {
-        const bool has_failed = token->row.state == TOKEN_STOPPED && token->row.step != 0;
+        const bool has_failed = branch_place(&token->row) == BRANCH_STOPPED && token->row.step != 0;
         if (token->row.undoing.undo != pending->number || !has_failed)
             continue;
         TRY(wf_step_get(decide, run, token->row.step, step_out));
@@ -164,12 +164,11 @@ static bool is_selected(const struct selection *selection, struct bytes key,
 static struct obstacle obstacle_of(const struct selection *selection, const struct token *token)
 {
     const struct msg_control *control = selection->control;
-    const uint8_t state = token->row.awaited.state;
     const bool is_stopped = token_row_has_incident(&token->row) ||
                             token_row_is_frozen(&token->row) ||
                             selection->run->row.status == RUN_FAULTED;
 
-    const bool is_running = state == STEP_OUT || state == STEP_DETACHED;
+    const bool is_running = step_is_running(&token->row.awaited);
     const bool lacks_result = control->effect == EFFECT_DONE && control->output.size == 0;
 
     /* "None of the others happened" must not cover a step for which `done` was just rejected. */
@@ -249,7 +248,7 @@ static enum pawl_error stopped_select(struct selection *selection, const struct 
     const bool is_candidate =
         effect == EFFECT_UNKNOWN || (effect == EFFECT_DONE && !selection->control->settles_all);
     struct bytes key;
-    if (step->state != STEP_HELD || !wf_step_has_outcome(step) || !is_candidate)
+    if (!step_is_held(step) || !wf_step_has_outcome(step) || !is_candidate)
         return PAWL_OK;
 
     TRY(wf_idempotency_key(selection->decide->arena, selection->run->id, step, &key));

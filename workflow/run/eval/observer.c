@@ -66,7 +66,7 @@ enum pawl_error wf_observer_want_input(struct decide *decide, struct run *run,
 
     TRY(input_add(decide, observer, position));
     observer->inputs->is_wanted = true;
-    if (step->state == 0 || step->is_undo)
+    if (step_state_of(step) == STEP_NONE || step->is_undo)
         return PAWL_OK;
     return arguments_get(decide, run, step, &observer->inputs->arguments);
 }

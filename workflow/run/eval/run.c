@@ -196,7 +196,7 @@ static enum pawl_error tokens_finish(struct decide *decide, struct run *run)
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
         *rows = token->row;
         if (rows->is_postponed) /* the mark ends with the wait, however that ends */
-            rows->is_postponed = rows->state == TOKEN_RETRY || rows->halt.kind == HALT_BACKOFF;
+            rows->is_postponed = branch_awaits_retry(rows);
         rows++->frames = (struct list){token->frames, token->frame_count};
     }
     return PAWL_OK;
@@ -357,6 +357,6 @@ enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct toke
                              const char *kind, struct bytes pointer, struct bytes detail)
 {
     TRY(wf_timeouts_stop(decide, run, token));
-    wf_token_wait(token, TOKEN_STOPPED);
+    wf_token_wait(token, BRANCH_STOPPED);
     return wf_incident_raise(decide, run, token, kind, pointer, detail);
 }

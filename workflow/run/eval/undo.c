@@ -397,7 +397,7 @@ bool wf_undo_is_inside(const struct run *run, const struct token *token,
     struct item_buffer buffer;
     if (pending->number <= undoing->mark || (undoing->is_overdue && !pending->is_overdue))
         return false;
-    if (token->row.halt.frozen != 0 && undoing->last != 0 && pending->number > undoing->last &&
+    if (branch_is_in_drain(&token->row) && undoing->last != 0 && pending->number > undoing->last &&
         pending->number != undoing->undo)
         return false; /* such as the work of a race's winner */
     if (!undoing->has_scope)

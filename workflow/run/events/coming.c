@@ -15,8 +15,8 @@ static struct event_number later_of(struct event_number a, struct event_number b
 
 static bool is_waiting(const struct token *token, uint32_t depth)
 {
-    return depth + 1 == token->frame_count && token->row.state == TOKEN_LISTEN &&
-           token->move.kind == MOVE_NONE && token->row.halt.frozen == 0;
+    return depth + 1 == token->frame_count && branch_place(&token->row) == BRANCH_LISTENING &&
+           token->move.kind == MOVE_NONE && !branch_is_in_drain(&token->row);
 }
 
 enum pawl_error wf_listeners_find(struct decide *decide, const struct run *run,

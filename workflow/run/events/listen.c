@@ -282,7 +282,7 @@ static enum pawl_error filters_count(struct decide *decide, const struct run *ru
 
 enum pawl_error wf_listen_on(struct decide *decide, struct run *run, struct token *token)
 {
-    wf_token_wait(token, TOKEN_LISTEN);
+    wf_token_wait(token, BRANCH_LISTENING);
     return wf_coming_expect(decide, run);
 }
 

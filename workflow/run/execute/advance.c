@@ -73,7 +73,7 @@ static enum pawl_error function_end(struct decide *decide, struct run *run, stru
 static enum pawl_error run_end(struct decide *decide, struct run *run, struct token *token,
                                uint32_t value)
 {
-    uint32_t shared = token->row.halt.frozen != 0 ? token->row.halt.frozen : 1;
+    uint32_t shared = branch_is_in_drain(&token->row) ? branch_drain_scope(&token->row) : 1;
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
         if (other != token && wf_frames_shared(token, other) > shared)
             shared = wf_frames_shared(token, other);
@@ -393,11 +393,11 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
                          "the history before that step is too large to replay; the limit is %d "
                          "units of work; choose an earlier step, or move the run",
                          PAST_FUEL);
-    if (is_stopped(run, task) && token->row.halt.frozen == 0) {
+    if (is_stopped(run, task) && !branch_is_in_drain(&token->row)) {
         if (run->reliving != NULL && bytes_equal(run->reliving->last_task, task->pointer))
             run->reliving->has_come = true;
         stop_before(token);
-        wf_token_wait(token, TOKEN_ENTER);
+        wf_token_park(token, MOVE_ENTER);
         return PAWL_OK;
     }
     if (run->reliving != NULL ? has_yielded_before(run, task)
@@ -447,7 +447,7 @@ static enum pawl_error move_fail(struct decide *decide, struct run *run, struct 
 static enum pawl_error token_advance(struct decide *decide, struct run *run, struct token *token)
 {
     while (token->move.kind != MOVE_NONE) {
-        if (token->row.halt.frozen != 0 && !wf_frozen_may_move(run, token)) {
+        if (branch_is_in_drain(&token->row) && !wf_frozen_may_move(run, token)) {
             wf_move_park(token);
             break;
         }
@@ -468,7 +468,7 @@ enum pawl_error wf_advance(struct decide *decide, struct run *run)
         has_drain = false;
         for (struct token *token = run->tokens; token != NULL; token = token->next) {
             TRY(token_advance(decide, run, token));
-            has_drain |= token->row.halt.frozen != 0 || token->is_thawed;
+            has_drain |= branch_is_in_drain(&token->row) || token->is_thawed;
         }
         if (has_drain)
             TRY(wf_drain_step(decide, run, &has_drain));

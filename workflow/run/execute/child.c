@@ -388,7 +388,7 @@ enum pawl_error wf_child_at_work(struct decide *decide, const struct run *run,
 {
     struct run_row child;
     TRY(former_find(decide, run, step, &child));
-    const bool is_out = step->is_child && !step->is_undo && step->state == STEP_OUT;
+    const bool is_out = step->is_child && !step->is_undo && step_state_of(step) == STEP_OUT;
     *child_out = is_out || run_status_is_open(child.status) ? step->session : (struct id128){{0}};
     if (run->reliving == NULL || !wf_child_is_former(step))
         return PAWL_OK;
@@ -469,7 +469,7 @@ enum pawl_error wf_child_incident_check(struct decide *decide, const struct run 
 {
     struct run_row child;
     struct id128 id;
-    if (!step->is_child || step->state != STEP_OUT || run->reliving != NULL)
+    if (!step->is_child || step_state_of(step) != STEP_OUT || run->reliving != NULL)
         return PAWL_OK;
     const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);
     if (error != PAWL_OK)

@@ -47,7 +47,7 @@ MUST_USE enum pawl_error wf_child_skip(struct decide *decide, struct run *run,
 /* A child had the step when the run failed, and has not been given it again. */
 static inline bool wf_child_is_former(const struct step_row *step)
 {
-    return step->is_child && !step->is_undo && step->state != STEP_OUT &&
+    return step->is_child && !step->is_undo && step_state_of(step) != STEP_OUT &&
            !id128_is_none(step->session);
 }
 /* It has run all of its compensations, and cannot continue. */

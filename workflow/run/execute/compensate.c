@@ -61,7 +61,8 @@ static bool awaits_arguments(const struct run *run, const struct token *token,
 static bool is_in_function(const struct run *run, const struct token *token,
                            const struct pending_undo *pending)
 {
-    for (uint32_t i = 1; i + (token->row.state != TOKEN_ENTER) < token->frame_count; i++)
+    for (uint32_t i = 1; i + (branch_parked_move(&token->row) != MOVE_ENTER) < token->frame_count;
+         i++)
         if (token->frames[i].task == pending->task)
             return wf_undo_of_call(run, &(struct token){.frames = token->frames,
                                                         .frame_count = i + 1}) == pending->number;
@@ -72,15 +73,15 @@ static bool is_in_function(const struct run *run, const struct token *token,
 static bool is_completing(const struct run *run)
 {
     const struct token *token = run->tokens;
-    while (token != NULL && token->row.halt.scope != 1)
+    while (token != NULL && branch_led_scope(&token->row) != 1)
         token = token->next;
-    return token != NULL && token->row.halt.error == 0;
+    return token != NULL && branch_sequel(&token->row) != SEQUEL_ERROR;
 }
 
 static bool is_running(const struct run *run, const struct token *token,
                        const struct pending_undo *pending)
 {
-    return !(token->row.halt.frozen == 1 && is_completing(run)) &&
+    return !(branch_drain_scope(&token->row) == 1 && is_completing(run)) &&
            (is_repeating(run, token, pending) || is_in_function(run, token, pending) ||
             awaits_arguments(run, token, pending));
 }
@@ -141,7 +142,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
     token->row.undoing.retries = 0;
     token->row.undoing.began_us = decide->context->now_us;
     token->row.step = ++run->row.step_last;
-    wf_token_wait(token, TOKEN_STEP);
+    wf_token_wait(token, BRANCH_CALLING);
     struct journal_event event = {.kind = EV_STEP_SCHEDULED,
                                   .task = undo.pointer,
                                   .items = undo.items,
@@ -414,6 +415,6 @@ enum pawl_error wf_undo_again(struct decide *decide, struct run *run, struct tok
     TRY(wf_step_give(decide, run, undo.arguments, &step));
     step.attempt++;
     step.losses = 0;
-    wf_token_wait(token, TOKEN_STEP);
+    wf_token_wait(token, BRANCH_CALLING);
     return wf_step_offer(decide, run, token, &step);
 }

@@ -44,7 +44,7 @@ static enum pawl_error frame_restart(struct decide *decide, struct run *run,
     const bool lacks_attempt =
         limits_attempts && frame->phase == PHASE_BODY && frame->attempt_us == 0;
     /* A step's own timeout is renewed with the step, whose input may be gone. */
-    const bool is_step = token->row.state == TOKEN_STEP && !token->row.undoing.is_on &&
+    const bool is_step = branch_place(&token->row) == BRANCH_CALLING && !token->row.undoing.is_on &&
                          depth + 1 == token->frame_count;
     const bool lacks_timeout = task->timeout.is_given && !is_step && frame->timeout_us == 0;
     if ((!lacks_timeout && !lacks_attempt) || has_incident(run, token, depth))

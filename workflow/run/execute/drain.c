@@ -32,7 +32,7 @@ enum pawl_error wf_token_continue(struct decide *decide, struct run *run, struct
     case BRANCH_CALLING:
         return state.is_held ? wf_step_repeat(decide, run, token) : PAWL_OK;
     case BRANCH_PARKED:
-        if (token->row.state == TOKEN_ENTER) /* it may have yielded, with a timer */
+        if (branch_parked_move(&token->row) == MOVE_ENTER) /* it may have yielded, with a timer */
             break;
         wf_move_restore(token);
         return PAWL_OK;
@@ -62,18 +62,19 @@ enum pawl_error wf_token_continue(struct decide *decide, struct run *run, struct
 static enum pawl_error token_thaw(struct decide *decide, struct run *run, struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
-    const struct branch_state state = wf_token_state(token);
-    assert(state.tag == BRANCH_THAWED);
+    const enum drain_sequel sequel = branch_sequel(&token->row);
+    assert(wf_token_state(token).tag == BRANCH_THAWED);
 
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-    if (token->row.halt.error != 0)
+    if (sequel == SEQUEL_ERROR)
         return wf_fault_resume(decide, run, token);
 
     wf_token_unhalt(token);
-    if (state.sequel == HALT_BACKOFF)
+    if (sequel == SEQUEL_BACKOFF)
         wf_token_back_off(token);
 
-    if (step->is_shelved && (wf_child_is_former(step) || wf_step_is_unrepeatable(step))) {
+    if (step_state_of(step) == STEP_SHELVED &&
+        (wf_child_is_former(step) || wf_step_is_unrepeatable(step))) {
         (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN,
                        "an error of another branch interrupted it");
         decide->fault.is_final = true;
@@ -81,17 +82,17 @@ static enum pawl_error token_thaw(struct decide *decide, struct run *run, struct
         return wf_halt_with_incident(decide, run, token, decide->fault.problem.detail);
     }
     TRY(wf_limits_rearm(decide, run, token));
-    if (token->row.state == TOKEN_LISTEN)
+    if (branch_place(&token->row) == BRANCH_LISTENING)
         TRY(wf_coming_expect(decide, run));
     return wf_token_continue(decide, run, token);
 }
 
 static enum pawl_error drain_finish(struct decide *decide, struct run *run, struct token *token)
 {
-    const uint32_t scope = token->row.halt.scope;
-    assert(scope != 0 && scope == token->row.halt.frozen);
+    const uint32_t scope = branch_led_scope(&token->row);
+    assert(scope != 0 && scope == branch_drain_scope(&token->row));
 
-    if (token->row.halt.kind == HALT_COMPENSATE) { /* the drain then waits for this token */
+    if (branch_sequel(&token->row) == SEQUEL_COMPENSATE) { /* the drain then waits for this token */
         wf_token_compensate_last(token);
         wf_move_restore(token);
         for (const struct token *other = run->tokens; other != NULL; other = other->next)
@@ -154,28 +155,28 @@ static enum pawl_error frozen_settle(struct decide *decide, struct run *run, str
     return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
 }
 
-/* Returns the thawed token that continues next, or NULL. A token that was about to end others
- * goes before them, so that they start nothing in vain. */
+static bool continues_before(const struct token_row *row, const struct token_row *other)
+{
+    if (branch_sequel(row) != branch_sequel(other))
+        return branch_sequel(row) < branch_sequel(other);
+    return branch_kept_error(row).source < branch_kept_error(other).source;
+}
+
+/* Returns the thawed token that continues next, or NULL. */
 static struct token *thawed_choose(const struct run *run)
 {
-    static const enum halt_kind precedence[] = {
-        HALT_COMPENSATE, HALT_MOVE,                /* these end their scope for certain */
-        HALT_ATTEMPT,    HALT_TIMEOUT, HALT_ERROR, /* these may end it */
-        HALT_BACKOFF,    HALT_NONE,
-    };
-
-    for (size_t i = 0; i < sizeof precedence / sizeof precedence[0]; i++)
-        for (struct token *token = run->tokens; token != NULL; token = token->next)
-            if (token->is_thawed && wf_token_state(token).sequel == precedence[i])
-                return token;
-    return NULL;
+    struct token *first = NULL;
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->is_thawed && (first == NULL || continues_before(&token->row, &first->row)))
+            first = token;
+    return first;
 }
 
 enum pawl_error wf_drain_step(struct decide *decide, struct run *run, bool *has_moved_out)
 {
     *has_moved_out = true;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        if (token->row.halt.frozen != 0)
+        if (branch_is_in_drain(&token->row))
             TRY(frozen_settle(decide, run, token));
 
     struct token *thawed = thawed_choose(run);
@@ -185,8 +186,8 @@ enum pawl_error wf_drain_step(struct decide *decide, struct run *run, bool *has_
     if (run->row.is_cancelling && wf_draining_count(run) == 0)
         return cancel_finish(decide, run);
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        if (token->row.halt.scope != 0 &&
-            !wf_drain_is_needed(decide, run, token, token->row.halt.scope, 0))
+        if (branch_led_scope(&token->row) != 0 &&
+            !wf_drain_is_needed(decide, run, token, branch_led_scope(&token->row), 0))
             return drain_finish(decide, run, token);
 
     *has_moved_out = false;
@@ -202,11 +203,11 @@ enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
     if (!is_needed)
         return cancel_finish(decide, run);
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
-        if (token->row.state == TOKEN_JOINED || wf_drain_awaits_step(decide, run, token))
+        if (branch_place(&token->row) == BRANCH_JOINED || wf_drain_awaits_step(decide, run, token))
             continue;
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
         TRY(wf_token_interrupt(decide, run, token));
-        wf_token_wait(token, TOKEN_RESUME); /* which it never does */
+        wf_token_park(token, MOVE_RESUME); /* which it never does */
     }
     return wf_drain_start(decide, run, run->tokens, 1, "cancel");
 }

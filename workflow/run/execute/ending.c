@@ -50,7 +50,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
         TRY(child_recall(decide, run, token->row.step, &step));
     const bool had_child = wf_child_is_former(&step) && !step_was_out(&step);
     TRY(wf_step_withdraw(decide, run, token, &step));
-    step.state = STEP_ABANDONED;
+    wf_step_become(&step, STEP_ABANDONED);
     TRY(wf_step_put(decide, run, token, &step));
     struct journal_event event = {.kind = EV_STEP_ABANDONED,
                                   .task = step.pointer,
@@ -85,7 +85,7 @@ static enum pawl_error shelved_drop(struct decide *decide, struct run *run, stru
         return PAWL_E_NO_MEMORY;
     *step = token->row.awaited;
     token->over = step;
-    token->row.awaited = (struct step_row){.state = 0};
+    wf_step_become(&token->row.awaited, STEP_NONE);
     token->row.step = 0;
     return wf_child_is_former(step) ? wf_child_leave(decide, run, token, step) : PAWL_OK;
 }
@@ -101,7 +101,7 @@ enum pawl_error wf_step_revoke(struct decide *decide, struct run *run, struct to
 {
     const struct step_row *step = &token->row.awaited;
     const uint32_t number = token->row.step;
-    if (step->state == 0 || step->is_shelved || step->is_undo)
+    if (step_state_of(step) == STEP_NONE || step_state_of(step) == STEP_SHELVED || step->is_undo)
         return PAWL_OK;
     fuel_grant(decide);
     TRY(step_abandon(decide, run, token));
@@ -142,17 +142,18 @@ static enum pawl_error doubt_keep(struct decide *decide, struct run *run, const 
 enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struct token *token)
 {
     TRY(doubt_keep(decide, run, token));
-    if (token->row.state == TOKEN_JOINED) /* the others may have waited since */
+    if (branch_place(&token->row) == BRANCH_JOINED) /* the others may have waited since */
         TRY(wf_limit_extend(decide, run, token, token->row.joined_us));
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
     TRY(wf_incident_resolve(decide, run, token));
     token->row.task = token->row.value = token->row.flow_task = 0;
     token->row.flow = 0;
     token->row.is_settled = false;
-    bool is_step = token->row.state == TOKEN_STEP && token->row.step != 0;
-    enum pawl_error error = token->row.awaited.is_shelved ? shelved_drop(decide, run, token)
-                            : is_step                     ? step_abandon(decide, run, token)
-                                                          : PAWL_OK;
+    bool is_step = branch_place(&token->row) == BRANCH_CALLING && token->row.step != 0;
+    enum pawl_error error = step_state_of(&token->row.awaited) == STEP_SHELVED
+                                ? shelved_drop(decide, run, token)
+                            : is_step ? step_abandon(decide, run, token)
+                                      : PAWL_OK;
     if (token->row.undoing.is_on && !run->row.is_cancelling) /* a cancel continues it */
         TRY(wf_effects_abandon(decide, run, token));
     /* The interrupted compensation may have taken effect. A terminated run needs no keys, and in

@@ -42,7 +42,8 @@ static enum pawl_error is_failed_at(struct decide *decide, struct id128 id,
     struct id128 newest;
     *is_so_out = false;
     for (size_t i = 0; i < row->tokens.count; i++)
-        *is_so_out |= tokens[i].awaited.is_shelved && id128_equal(tokens[i].awaited.session, child);
+        *is_so_out |= step_state_of(&tokens[i].awaited) == STEP_SHELVED &&
+                      id128_equal(tokens[i].awaited.session, child);
     if (row->status != RUN_FAULTED || !id128_is_none(row->heir))
         return PAWL_OK;
     const enum pawl_error error =
@@ -208,7 +209,7 @@ enum pawl_error wf_child_effect_find(struct decide *decide, struct id128 run, st
     const struct token_row *tokens = row.tokens.elements;
     for (size_t i = 0; i < row.tokens.count && *effect_out == EFFECT_UNSTATED; i++) {
         const struct step_row *step = &tokens[i].awaited;
-        if (step->is_child && !step->is_undo && step->state == STEP_OUT)
+        if (step->is_child && !step->is_undo && step_state_of(step) == STEP_OUT)
             TRY(wf_child_effect_find(decide, id, step->session, effect_out));
         else if (wf_step_has_outcome(step) && wf_step_is_unrepeatable(step))
             *effect_out = EFFECT_UNKNOWN;

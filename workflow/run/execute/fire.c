@@ -24,16 +24,17 @@ static enum pawl_error fired(struct decide *decide, struct run *run, const struc
 enum pawl_error wf_token_fire(struct decide *decide, struct run *run, struct token *token)
 {
     token->row.due_us = 0;
-    if (token->row.state == TOKEN_ENTER) {
+    if (branch_parked_move(&token->row) == MOVE_ENTER) {
         wf_token_enter(token, token->row.task, token->row.value);
         return PAWL_OK;
     }
     const struct task_frame *frame = wf_token_top(token);
-    if (token->row.state == TOKEN_LISTEN) {
+    if (branch_place(&token->row) == BRANCH_LISTENING) {
         wf_token_resume(token, frame->items);
         return fired(decide, run, token, frame, "gather");
     }
-    TRY(fired(decide, run, token, frame, token->row.state == TOKEN_WAIT ? "wait" : "retry"));
+    TRY(fired(decide, run, token, frame,
+              branch_place(&token->row) == BRANCH_SLEEPING ? "wait" : "retry"));
     if (wf_token_state(token).tag == BRANCH_BACKOFF) {
         wf_token_unhalt(token);
         return wf_step_repeat(decide, run, token);
@@ -48,14 +49,14 @@ enum pawl_error wf_token_fire(struct decide *decide, struct run *run, struct tok
  * drain of its own scope. */
 static bool is_draining(const struct token *token, uint32_t depth, bool ends_with_scope)
 {
-    const uint32_t scope = token->row.halt.frozen;
+    const uint32_t scope = branch_drain_scope(&token->row);
     return scope != 0 && depth + ends_with_scope >= scope;
 }
 
 static bool is_worker_step(const struct token *token, uint32_t depth)
 {
     const struct step_row *step = &token->row.awaited;
-    return depth + 1 == token->frame_count && step->state != 0 && !step->is_child &&
+    return depth + 1 == token->frame_count && step_state_of(step) != STEP_NONE && !step->is_child &&
            !step->is_human && !step->is_undo;
 }
 
@@ -79,7 +80,8 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
                    is_attempt ? "an attempt of '%.*s' took too long" : "'%.*s' took too long",
                    (int)task->name.size, (const char *)task->name.data);
     decide->fault.is_deliberate = !is_worker_step(token, depth);
-    return wf_fault_interrupt(decide, run, token, is_attempt ? HALT_ATTEMPT : HALT_TIMEOUT, depth);
+    return wf_fault_interrupt(decide, run, token, is_attempt ? ERROR_OF_ATTEMPT : ERROR_OF_TIMEOUT,
+                              depth);
 }
 
 enum pawl_error wf_drain_fire(struct decide *decide, struct run *run, struct token *token)
@@ -101,5 +103,5 @@ enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run, struct t
                    (int)type.size, (const char *)type.data,
                    step_was_out(&token->row.awaited) ? " again" : "");
     decide->fault.retry_after_us = BREAKER_RETRY_US;
-    return wf_fault_interrupt(decide, run, token, HALT_ERROR, token->frame_count - 1);
+    return wf_fault_interrupt(decide, run, token, ERROR_OF_TASK, token->frame_count - 1);
 }

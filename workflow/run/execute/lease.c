@@ -40,7 +40,7 @@ static struct task_frame *retrying_frame(const struct run *run, const struct tok
 static enum pawl_error lease_fault(struct decide *decide, struct run *run, struct token *token,
                                    struct step_row *step)
 {
-    step->state = STEP_ABANDONED;
+    wf_step_become(step, STEP_ABANDONED);
     TRY(wf_step_put(decide, run, token, step));
     decide->fault.step = token->row.step;
     token->row.step = 0;
@@ -56,7 +56,7 @@ static enum pawl_error undo_lost(struct decide *decide, struct run *run, struct 
 {
     if (step->losses <= STEP_LEASE_LOSSES_MAX)
         return wf_step_offer(decide, run, token, step);
-    step->state = STEP_ABANDONED;
+    wf_step_become(step, STEP_ABANDONED);
     step->attempt--; /* there is none yet */
     TRY(wf_step_put(decide, run, token, step));
     (void)wf_fault(decide, PROBLEM_TIMEOUT, "the workers of '%.*s' were lost %u times",
@@ -80,7 +80,7 @@ static enum pawl_error step_requeue(struct decide *decide, struct run *run, stru
                                     struct step_row *step)
 {
     TRY(wf_step_offer(decide, run, token, step));
-    return token->row.halt.frozen != 0 ? wf_advance(decide, run) : PAWL_OK;
+    return branch_is_in_drain(&token->row) ? wf_advance(decide, run) : PAWL_OK;
 }
 
 static enum pawl_error step_lost(struct decide *decide, struct run *run, struct token *token,
@@ -149,7 +149,7 @@ static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t
     if (token == NULL)
         return PAWL_OK; /* it is over */
     struct step_row step = token->row.awaited;
-    if (step.state != STEP_OUT || !fence_equal(&step.fence, fence))
+    if (!step_is_out_under(&step, fence))
         return PAWL_OK; /* it is out under another fence, which is not lost */
     TRY(wf_run_define(decide, run));
     TRY(wf_verdict_end(decide, run, &step));

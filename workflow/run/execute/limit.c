@@ -58,7 +58,7 @@ enum pawl_error wf_limits_renew(struct decide *decide, struct run *run, const st
 
 static bool is_queued(const struct step_row *step)
 {
-    return step->state == STEP_READY && step->queued.size > 0;
+    return step_state_of(step) == STEP_READY && step->queued.size > 0;
 }
 
 static bool is_inside(const struct token *other, const struct token *token, uint32_t depth)
@@ -79,7 +79,7 @@ enum pawl_error wf_limit_stands(struct decide *decide, const struct run *run,
             *stands_out = false; /* a leader of an earlier release would not have it go on */
             break;
         }
-        if (other->row.state == TOKEN_JOINED)
+        if (branch_place(&other->row) == BRANCH_JOINED)
             continue;
         if (is_queued(&other->row.awaited))
             TRY(wf_queue_hold(decide, run, &other->row.awaited, &hold));
@@ -100,9 +100,9 @@ static uint64_t stood_us(const struct decide *decide, const struct run *run,
         const struct token_row *row = &other->row;
         if (other == token || !is_inside(other, token, depth))
             continue;
-        const uint64_t own_us = row->state == TOKEN_JOINED ? row->joined_us
-                                : is_queued(&row->awaited) ? row->awaited.ready_us
-                                                           : now_us;
+        const uint64_t own_us = branch_place(row) == BRANCH_JOINED ? row->joined_us
+                                : is_queued(&row->awaited)         ? row->awaited.ready_us
+                                                                   : now_us;
         since_us = own_us > since_us ? own_us : since_us;
     }
     return now_us > since_us ? now_us - since_us : 0;

@@ -178,17 +178,18 @@ static enum pawl_error functions_complete(struct decide *decide, struct run *run
 
 /* Keeps the fault with the token instead of unwinding. */
 static enum pawl_error fault_keep(struct decide *decide, struct run *run, struct token *token,
-                                  enum halt_kind kind, uint32_t depth,
+                                  enum error_source kind, uint32_t depth,
                                   const struct fault_plan *plan)
 {
     TRY(functions_complete(decide, run, token, plan->scope));
     if (plan->course == FAULT_STOPS)
         return wf_halt_with_incident(decide, run, token, plan->reason);
-    TRY(wf_halt_with_fault(decide, run, token, kind, depth));
+    const bool is_caught = plan->course == FAULT_DRAINS && plan->verdict == CATCH_HANDLES &&
+                           decide->context->level >= LEVEL_EFFECTS;
+    const struct kept_error error = {.source = kind, .depth = depth, .is_caught = is_caught};
+    TRY(wf_halt_with_fault(decide, run, token, error));
     if (plan->course != FAULT_DRAINS)
         return PAWL_OK;
-    token->row.halt.is_caught =
-        plan->verdict == CATCH_HANDLES && decide->context->level >= LEVEL_EFFECTS;
     return wf_drain_start(decide, run, token, plan->scope,
                           plan->verdict == CATCH_RETRIES   ? DRAIN_FOR_RETRY
                           : plan->verdict == CATCH_HANDLES ? "catch"
@@ -212,11 +213,11 @@ enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct to
     struct fault_plan plan;
     decide->fault.is_deliberate |= token->move.kind == MOVE_ENTER && token->move.task == 0;
     TRY(fault_note(decide, run, token));
-    TRY(wf_fault_plan(decide, run, token, HALT_ERROR, depth, &plan));
+    TRY(wf_fault_plan(decide, run, token, ERROR_OF_TASK, depth, &plan));
     if (plan.verdict == CATCH_HANDLES && !has_pausing_try(run, token))
         TRY(wf_effect_caught(decide, run, token));
     if (plan.course != FAULT_UNWINDS)
-        return fault_keep(decide, run, token, HALT_ERROR, depth, &plan);
+        return fault_keep(decide, run, token, ERROR_OF_TASK, depth, &plan);
     TRY(wf_failure_note(decide, run, token));
     return fault_unwind(decide, run, token, false);
 }
@@ -225,7 +226,7 @@ enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct to
  * may have run. */
 static void step_blame(const struct token *token, struct fault *fault)
 {
-    if (token->row.state != TOKEN_STEP || token->row.undoing.is_on)
+    if (branch_place(&token->row) != BRANCH_CALLING || token->row.undoing.is_on)
         return;
     fault->step = token->row.step;
     fault->is_final = wf_step_is_unrepeatable(&token->row.awaited);
@@ -250,15 +251,15 @@ static enum pawl_error inner_error_recall(struct decide *decide, struct run *run
 
 /* The limit that has expired keeps its due time until the places of the failure are recorded. */
 static enum pawl_error limit_replace(struct decide *decide, struct run *run, struct token *token,
-                                     enum halt_kind kind, uint32_t depth, uint64_t *due_us)
+                                     enum error_source kind, uint32_t depth, uint64_t *due_us)
 {
     struct task_frame *frame = &token->frames[depth];
-    uint64_t *own_us = kind == HALT_ATTEMPT ? &frame->attempt_us : &frame->timeout_us;
+    uint64_t *own_us = kind == ERROR_OF_ATTEMPT ? &frame->attempt_us : &frame->timeout_us;
     const uint64_t before_us = *own_us;
-    if (kind == HALT_ERROR)
+    if (kind == ERROR_OF_TASK)
         return PAWL_OK;
     TRY(wf_timer_clear(decide, run, own_us,
-                       kind == HALT_ATTEMPT ? &frame->attempt_timer : &frame->timeout_timer));
+                       kind == ERROR_OF_ATTEMPT ? &frame->attempt_timer : &frame->timeout_timer));
     *own_us = *due_us;
     *due_us = before_us;
     wf_limit_share(run, token, depth);
@@ -267,7 +268,7 @@ static enum pawl_error limit_replace(struct decide *decide, struct run *run, str
 
 /* Ends what the token waits for, and its frames inside the one at `depth`. */
 static enum pawl_error inside_end(struct decide *decide, struct run *run, struct token *token,
-                                  enum halt_kind kind, uint32_t depth)
+                                  enum error_source kind, uint32_t depth)
 {
     struct fault fault = decide->fault;
     fault.is_final |= ends_item_compensation(run, token, depth);
@@ -280,7 +281,7 @@ static enum pawl_error inside_end(struct decide *decide, struct run *run, struct
         TRY(error);
         decide->fault = fault;
     }
-    if (kind != HALT_ERROR)
+    if (kind != ERROR_OF_TASK)
         TRY(wf_functions_interrupt(decide, run, token, depth));
     while (token->frame_count > depth + 1)
         TRY(wf_frame_pop(decide, run, token));
@@ -288,17 +289,17 @@ static enum pawl_error inside_end(struct decide *decide, struct run *run, struct
 }
 
 enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struct token *token,
-                                   enum halt_kind kind, uint32_t depth)
+                                   enum error_source kind, uint32_t depth)
 {
     struct fault_plan plan;
     uint64_t due_us = 0;
-    TRY(inner_error_recall(decide, run, token, depth + (kind == HALT_ATTEMPT)));
+    TRY(inner_error_recall(decide, run, token, depth + (kind == ERROR_OF_ATTEMPT)));
     step_blame(token, &decide->fault);
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
     if (plan.course == FAULT_UNWINDS) {
         TRY(inside_end(decide, run, token, kind, depth));
         TRY(fault_note(decide, run, token));
-        return fault_unwind(decide, run, token, kind == HALT_ATTEMPT);
+        return fault_unwind(decide, run, token, kind == ERROR_OF_ATTEMPT);
     }
     TRY(limit_replace(decide, run, token, kind, depth, &due_us));
     if (plan.course == FAULT_POSTPONED)
@@ -311,7 +312,7 @@ enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struc
 
 /* The history has the fault already. */
 static enum pawl_error fault_continue(struct decide *decide, struct run *run, struct token *token,
-                                      enum halt_kind kind, uint32_t depth)
+                                      enum error_source kind, uint32_t depth)
 {
     struct fault_plan plan;
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
@@ -322,34 +323,35 @@ static enum pawl_error fault_continue(struct decide *decide, struct run *run, st
     if (plan.course != FAULT_UNWINDS)
         return fault_keep(decide, run, token, kind, depth, &plan);
     TRY(inside_end(decide, run, token, kind, depth));
-    return fault_unwind(decide, run, token, kind == HALT_ATTEMPT);
+    return fault_unwind(decide, run, token, kind == ERROR_OF_ATTEMPT);
 }
 
 enum pawl_error wf_fault_resume(struct decide *decide, struct run *run, struct token *token)
 {
-    const struct halt halt = token->row.halt;
+    const struct kept_error error = branch_kept_error(&token->row);
     TRY(wf_halt_fault_get(decide, run, token));
     wf_token_unhalt(token);
     token->over = NULL;
-    if (halt.kind == HALT_TIMEOUT || halt.kind == HALT_ATTEMPT)
-        return fault_continue(decide, run, token, (enum halt_kind)halt.kind, halt.depth);
-    if (token->row.state == TOKEN_ENTER) { /* the task that could not start is the one that fails */
+    if (error.source != ERROR_OF_TASK)
+        return fault_continue(decide, run, token, error.source, error.depth);
+    if (branch_parked_move(&token->row) == MOVE_ENTER) {
+        /* the task that could not start is the one that fails */
         wf_move_restore(token);
         TRY(wf_frame_push(decide, run, token, token->move.task, token->move.value));
     }
-    return fault_continue(decide, run, token, HALT_ERROR, token->frame_count - 1);
+    return fault_continue(decide, run, token, ERROR_OF_TASK, token->frame_count - 1);
 }
 
 enum pawl_error wf_fault_let_go(struct decide *decide, struct run *run, struct token *token)
 {
     const struct task_frame *frame = wf_token_top(token);
     if (wf_token_state(token).tag == BRANCH_STOPPED) { /* the `try` has kept the error */
-        wf_token_wait(token, TOKEN_RETRY);
-        wf_token_halt(token, (struct halt){.kind = HALT_INCIDENT,
-                                           .error = frame->error,
-                                           .step = frame->retried_step});
+        wf_token_wait(token, BRANCH_RETRYING);
+        wf_token_fail(token, &(struct kept_error){.source = ERROR_OF_TASK,
+                                                  .value = frame->error,
+                                                  .step = frame->retried_step});
     }
-    token->row.halt.is_deliberate = true;
+    wf_token_give_up(token);
     TRY(wf_incident_resolve(decide, run, token));
     return wf_fault_resume(decide, run, token);
 }

@@ -15,9 +15,9 @@ MUST_USE enum pawl_error wf_fault_let_go(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_fault_resume(struct decide *decide, struct run *run,
                                          struct token *token);
 /* End everything inside frame number `depth` and raise decide->fault there. `kind` tells which of
- * its limits has expired, or is HALT_ERROR. A try may catch the timeout of its own attempt. */
+ * its limits has expired, or is ERROR_OF_TASK. A try may catch the timeout of its own attempt. */
 MUST_USE enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run,
-                                            struct token *token, enum halt_kind kind,
+                                            struct token *token, enum error_source kind,
                                             uint32_t depth);
 
 #endif

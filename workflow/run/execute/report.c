@@ -61,13 +61,14 @@ static enum pawl_error repeated_find(struct decide *decide, const struct run *ru
     const bool is_last = fence_equal(&step->fence, &report->fence);
     struct bytes nothing;
     if (report->outcome == REPORT_DETACHED) { /* the outcome may have overtaken the report */
-        *is_repeated_out = is_last && (step->state == STEP_DETACHED || step->is_finished_by_key);
+        *is_repeated_out =
+            is_last && (step_state_of(step) == STEP_DETACHED || step->is_finished_by_key);
         return PAWL_OK;
     }
     *is_repeated_out = is_last && !is_returned(report) && !step->is_finished_by_key &&
-                       step->state == (is_failure ? STEP_FAILED : STEP_COMPLETED);
+                       step_state_of(step) == (is_failure ? STEP_FAILED : STEP_COMPLETED);
     if (*is_repeated_out || !is_failure || step->attempt == 1 ||
-        (is_last && step->state == STEP_OUT))
+        (is_last && step_state_of(step) == STEP_OUT))
         return PAWL_OK;
     enum pawl_error error =
         changes_get(&decide->changes, TABLE_ATTEMPT,
@@ -80,7 +81,7 @@ static bool is_current(const struct decide *decide, const struct step_row *step)
 {
     if (WF_MUTANT(FENCE_UNCHECKED))
         return true;
-    return step->state == STEP_OUT && fence_equal(&step->fence, &report_of(decide)->fence) &&
+    return step_is_out_under(step, &report_of(decide)->fence) &&
            id128_equal(step->session, decide->command->session);
 }
 
@@ -118,7 +119,7 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
                                 struct step_row *step, enum step_state state)
 {
     TRY(wf_step_withdraw(decide, run, token, step));
-    step->state = (uint8_t)state;
+    wf_step_become(step, state);
     TRY(wf_step_put(decide, run, token, step));
     token->row.step = 0;
     wf_token_release(token);
@@ -273,11 +274,11 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
                                         .fence = step->fence,
                                         .session = step->session};
     TRY(wf_step_withdraw(decide, run, token, step));
-    step->state = STEP_DETACHED;
+    wf_step_become(step, STEP_DETACHED);
     TRY(wf_journal(decide, run, &event));
     TRY(WF_MUTANT(DETACHED_OFFERED) ? wf_step_offer(decide, run, token, step)
                                     : wf_step_put(decide, run, token, step));
-    return token->row.halt.frozen != 0 ? wf_advance(decide, run) : PAWL_OK;
+    return branch_is_in_drain(&token->row) ? wf_advance(decide, run) : PAWL_OK;
 }
 
 const char *wf_detach_obstacle(const struct run *run, const struct step_row *step)

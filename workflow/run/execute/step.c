@@ -42,7 +42,8 @@ enum pawl_error wf_step_get(struct decide *decide, const struct run *run, uint32
                             struct step_row *step_out)
 {
     const struct token *token = wf_step_token(run, number);
-    if (token != NULL && token->row.awaited.state != 0 && !token->row.awaited.is_shelved) {
+    if (token != NULL && step_state_of(&token->row.awaited) != STEP_NONE &&
+        step_state_of(&token->row.awaited) != STEP_SHELVED) {
         *step_out = token->row.awaited;
         return PAWL_OK;
     }
@@ -78,11 +79,11 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     if (token->row.timer != 0) /* the deadline of a drain */
         TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
     struct step_row over = *step;
-    if (step->state != STEP_COMPLETED)
+    if (step_state_of(step) != STEP_COMPLETED)
         TRY(over_keep(decide, run, token, &over));
     token->ended_task = step->is_undo ? 0 : step->task;
     token->ended_visit = step->visit;
-    token->row.awaited = (struct step_row){.state = 0};
+    wf_step_become(&token->row.awaited, STEP_NONE);
     /* Else the definition does not say it, or nobody knows which of them it is of. */
     if ((run->row.past_versions.count | run->row.code.count) == 0 && !step->is_child)
         over.pointer = over.type = bytes_of(NULL, 0);
@@ -203,7 +204,7 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
                                  struct step_row *step, struct id128 session)
 {
     const uint32_t number = token->row.step;
-    step->state = STEP_OUT;
+    wf_step_become(step, STEP_OUT);
     step->ready_us = 0;
     step->assigned_s =
         is_timed(decide, step) ? step_assigned_s(&run->row, decide->context->now_us) : 0;
@@ -270,7 +271,7 @@ static enum pawl_error ready_put(struct decide *decide, struct run *run, struct 
         TRY(wf_decision_readied(decide, type, 0));
     TRY(ready_key(decide, run, token->row.step, step, &key));
     TRY(ready_add(decide, run, step, key));
-    step->state = STEP_READY;
+    wf_step_become(step, STEP_READY);
     return wf_step_put(decide, run, token, step);
 }
 
@@ -364,7 +365,7 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     }
     if ((run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) || run->reliving != NULL ||
         token_row_is_frozen(&token->row)) {
-        step->state = STEP_HELD;
+        wf_step_become(step, STEP_HELD);
         return wf_step_put(decide, run, token, step);
     }
     if (step->is_child) {
@@ -391,7 +392,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
 {
     if (run->reliving != NULL) /* nobody was asked for it */
         return PAWL_OK;
-    if (step->state == STEP_READY) {
+    if (step_state_of(step) == STEP_READY) {
         struct bytes key;
         TRY(ready_key(decide, run, token->row.step, step, &key));
         if (step->queued.size > 0)
@@ -400,7 +401,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
         step->queued = bytes_of(NULL, 0);
         return wf_ready_delete(decide, step, key);
     }
-    if (step->state != STEP_OUT)
+    if (step_state_of(step) != STEP_OUT)
         return wf_human_close(decide, run, step);
     if (step->is_child)
         return wf_child_withdraw(decide, run, step);
@@ -417,7 +418,8 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
 enum pawl_error wf_attempt_keep(struct decide *decide, const struct run *run, uint32_t number,
                                 const struct step_row *step)
 {
-    if (step->state != STEP_FAILED || step->is_finished_by_key || WF_MUTANT(ATTEMPT_FORGOTTEN))
+    if (step_state_of(step) != STEP_FAILED || step->is_finished_by_key ||
+        WF_MUTANT(ATTEMPT_FORGOTTEN))
         return PAWL_OK;
     return changes_put_new(&decide->changes, TABLE_ATTEMPT,
                            key_attempt(decide->arena, run->id, number, &step->fence),
@@ -435,7 +437,7 @@ enum pawl_error wf_step_reopen(struct decide *decide, struct run *run, struct to
     TRY(wf_step_needs_consent(&decide->changes, run->id, &token->row, &token->may_have_run));
     if (wf_outcome_is_unrepeatable(step)) /* it counts again unless this attempt completes */
         wf_unrepeatable_count(run, token, -1);
-    step->is_shelved = false;
+    wf_step_become(step, STEP_HELD);
     step->fence = (struct msg_fence){.index = 0};
     step->deadline_us = wf_limit_first_us(token);
     if (!is_another)
@@ -449,7 +451,7 @@ enum pawl_error wf_step_reopen(struct decide *decide, struct run *run, struct to
 
 enum pawl_error wf_step_repeat(struct decide *decide, struct run *run, struct token *token)
 {
-    if (token->row.awaited.is_shelved)
+    if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));
     struct step_row step = token->row.awaited;
     step.is_workless = false;
@@ -515,7 +517,7 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
     if (!task->keeps_input && !(task->is_human && decide->context->level >= LEVEL_WIDER_MIGRATION))
         frame->raw_input = frame->input = 0;
     token->row.step = number;
-    wf_token_wait(token, TOKEN_STEP);
+    wf_token_wait(token, BRANCH_CALLING);
     struct journal_event event = {.kind = EV_STEP_SCHEDULED,
                                   .task = step->pointer,
                                   .items = step->items,

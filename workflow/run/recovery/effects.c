@@ -139,9 +139,11 @@ static bool is_reversible(const struct run *run, const struct token *token)
 static bool is_losing(const struct run *run, const struct token *token)
 {
     for (const struct token *leader = run->tokens; leader != NULL; leader = leader->next) {
-        const struct halt *halt = &leader->row.halt;
-        if (halt->scope != 0 && wf_frames_shared(token, leader) >= halt->scope)
-            return halt->kind == HALT_MOVE || halt->kind == HALT_COMPENSATE || halt->is_caught;
+        const uint32_t scope = branch_led_scope(&leader->row);
+        const enum drain_sequel sequel = branch_sequel(&leader->row);
+        if (scope != 0 && wf_frames_shared(token, leader) >= scope)
+            return sequel == SEQUEL_MOVE || sequel == SEQUEL_COMPENSATE ||
+                   branch_kept_error(&leader->row).is_caught;
     }
     return false;
 }
@@ -173,7 +175,7 @@ static enum pawl_error loser_list(struct decide *decide, struct run *run, const 
                                   const struct step_row *step)
 {
     const bool is_reported = !step_is_awaited(step); /* rather than stated by an operator */
-    if (token->row.halt.frozen == 0 || !is_reported || !is_losing(run, token))
+    if (!branch_is_in_drain(&token->row) || !is_reported || !is_losing(run, token))
         return PAWL_OK;
     return unseen_list(decide, run, token, step);
 }
@@ -182,7 +184,7 @@ enum pawl_error wf_effect_caught(struct decide *decide, struct run *run, const s
 {
     const struct step_row *step = token->over;
     const bool was_accepted = step != NULL && step->task == wf_token_top(token)->task &&
-                              step->state == STEP_FAILED && step->outcome == OUTCOME_DONE;
+                              step_state_of(step) == STEP_FAILED && step->outcome == OUTCOME_DONE;
     if (!was_accepted || !run->definition->is_safe || !is_reversible(run, token))
         return PAWL_OK;
 

@@ -14,7 +14,7 @@ bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
                           const struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
-    return run->definition->is_safe && step->state == STEP_OUT && !step->is_child &&
+    return run->definition->is_safe && step_state_of(step) == STEP_OUT && !step->is_child &&
            !step->is_undo && step->fence.index != decide->context->index &&
            wf_compensated_frames(run, token) > 0 && !WF_MUTANT(SCOPE_NOT_DRAINED);
 }
@@ -32,14 +32,14 @@ bool wf_drain_is_needed(const struct decide *decide, const struct run *run,
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         const bool compensates =
-            other->row.undoing.is_on && !other->row.halt.is_expired && !WF_MUTANT(COMPENSATION_CUT);
+            branch_compensation_is_awaited(&other->row) && !WF_MUTANT(COMPENSATION_CUT);
         if ((!compensates && !wf_drain_awaits_step(decide, run, other)) ||
             !wf_is_in_scope(other, token, scope))
             continue;
         if (expired != 0 && wf_is_in_scope(other, token, expired) &&
             !(compensates && outlasts_timeout(run, other, expired)))
             continue;
-        return run->definition->is_safe || token->row.halt.frozen != 0 ||
+        return run->definition->is_safe || branch_is_in_drain(&token->row) ||
                (decide->context->level >= LEVEL_OUTCOMES &&
                 wf_undo_rule_applies(decide, run, NULL, EV_DRAIN_STARTED));
     }
@@ -49,9 +49,9 @@ bool wf_drain_is_needed(const struct decide *decide, const struct run *run,
 void wf_drain_expire(const struct run *run, const struct token *token, uint32_t expired)
 {
     for (struct token *other = run->tokens; other != NULL; other = other->next)
-        if (other->row.undoing.is_on && other->row.halt.kind != HALT_MOVE &&
+        if (other->row.undoing.is_on && branch_sequel(&other->row) != SEQUEL_MOVE &&
             wf_is_in_scope(other, token, expired) && !outlasts_timeout(run, other, expired))
-            other->row.halt.is_expired = true;
+            wf_token_expire(other);
 }
 
 enum pawl_error wf_drain_start(struct decide *decide, struct run *run, struct token *token,
@@ -76,7 +76,8 @@ enum pawl_error wf_drain_start(struct decide *decide, struct run *run, struct to
 static bool is_alone(const struct run *run, const struct token *token, uint32_t scope)
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
-        if (other != token && (other->row.state != TOKEN_JOINED || other->row.halt.scope != 0) &&
+        if (other != token &&
+            (branch_place(&other->row) != BRANCH_JOINED || branch_led_scope(&other->row) != 0) &&
             wf_is_in_scope(other, token, scope))
             return false;
     return true;
@@ -85,22 +86,22 @@ static bool is_alone(const struct run *run, const struct token *token, uint32_t 
 enum pawl_error wf_drain_before_move(struct decide *decide, struct run *run, struct token *token,
                                      uint32_t scope)
 {
-    if (token->row.halt.frozen != 0) {
-        if (scope <= token->row.halt.frozen || !is_alone(run, token, scope))
+    if (branch_is_in_drain(&token->row)) {
+        if (scope <= branch_drain_scope(&token->row) || !is_alone(run, token, scope))
             wf_move_park(token);
         return PAWL_OK;
     }
     if (!wf_drain_is_needed(decide, run, token, scope, 0))
         return PAWL_OK;
     wf_move_park(token);
-    wf_token_halt(token, (struct halt){.kind = HALT_MOVE});
+    wf_token_defer_move(token, SEQUEL_MOVE);
     return wf_drain_start(decide, run, token, scope, scope == 1 ? "end" : "winner");
 }
 
 bool wf_frozen_may_move(const struct run *run, const struct token *token)
 {
-    const struct halt *halt = &token->row.halt;
-    return halt->kind == HALT_NONE && wf_compensated_frames(run, token) > halt->frozen &&
+    return branch_sequel(&token->row) == SEQUEL_PLACE &&
+           wf_compensated_frames(run, token) > branch_drain_scope(&token->row) &&
            (token->move.kind != MOVE_ENTER ||
             run->definition->tasks[token->move.task]->kind->only_computes);
 }

@@ -28,8 +28,9 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     const struct step_row *step = token->over;
     struct task_frame *frame = wf_token_top(token);
     *is_retried_out = false;
-    if (!run->definition->is_safe || WF_MUTANT(STEP_NOT_RETRIED) || token->row.halt.frozen != 0 ||
-        step->is_human || decide->fault.is_final || has_retry_policy(run, token))
+    if (!run->definition->is_safe || WF_MUTANT(STEP_NOT_RETRIED) ||
+        branch_is_in_drain(&token->row) || step->is_human || decide->fault.is_final ||
+        has_retry_policy(run, token))
         return PAWL_OK;
     const struct retry_choice choice = wf_retry_default(decide, frame->retries - frame->forgiven);
     if (!choice.is_retried)
@@ -51,24 +52,29 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     return wf_journal_at(decide, run, token, &event);
 }
 
-enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *run, struct token *token,
-                                   enum halt_kind kind, uint32_t depth)
+/* Makes the token keep its place, and completes `error` from decide->fault. */
+static enum pawl_error fault_store(struct decide *decide, struct run *run, struct token *token,
+                                   struct kept_error *error)
 {
     const struct fault *fault = &decide->fault;
-    if (token->row.halt.kind == HALT_BACKOFF) /* its timer also runs while it is frozen */
+    if (branch_sequel(&token->row) == SEQUEL_BACKOFF) /* its timer also runs while it is frozen */
         TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
     if (wf_token_state(token).tag == BRANCH_FAILED)
         TRY(wf_incident_resolve(decide, run, token));
     TRY(wf_failure_park(decide, run, token));
 
-    struct halt halt = {.kind = (uint8_t)kind,
-                        .depth = (uint8_t)depth,
-                        .is_final = fault->is_final,
-                        .is_deliberate = fault->is_deliberate,
-                        .step = fault->step,
-                        .retry_after_ms = (uint32_t)(fault->retry_after_us / 1000)};
-    TRY(wf_value_add(decide, run, fault->value, &halt.error));
-    wf_token_halt(token, halt);
+    error->is_final = fault->is_final;
+    error->is_deliberate = fault->is_deliberate;
+    error->step = fault->step;
+    error->retry_after_ms = (uint32_t)(fault->retry_after_us / 1000);
+    return wf_value_add(decide, run, fault->value, &error->value);
+}
+
+enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *run, struct token *token,
+                                   struct kept_error error)
+{
+    TRY(fault_store(decide, run, token, &error));
+    wf_token_defer_error(token, &error);
     return PAWL_OK;
 }
 
@@ -77,7 +83,7 @@ enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run, str
 {
     struct task_frame *frame = wf_token_top(token);
     uint64_t due_us = frame->timeout_us;
-    if (token->row.state == TOKEN_ENTER)
+    if (branch_parked_move(&token->row) == MOVE_ENTER)
         return PAWL_OK;
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
         if (other != token && wf_frames_shared(token, other) == token->frame_count)
@@ -92,7 +98,9 @@ enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run, st
     const struct bytes stopped_by = run->stopped_by;
     struct bytes detail;
     TRY(wf_fault_describe(decide, task->name, reason, &detail));
-    TRY(wf_halt_with_fault(decide, run, token, HALT_INCIDENT, token->frame_count - 1));
+    struct kept_error error = {.source = ERROR_OF_TASK, .depth = token->frame_count - 1};
+    TRY(fault_store(decide, run, token, &error));
+    wf_token_fail(token, &error);
     TRY(wf_halt_timeout_stop(decide, run, token));
     TRY(wf_incident_raise(decide, run, token, "fault", task->pointer, detail));
     if (!token->is_repeating) /* a retry that has got past its task is not rejected */
@@ -124,13 +132,13 @@ enum pawl_error wf_halt_repetition(struct decide *decide, struct run *run, struc
 
 enum pawl_error wf_halt_fault_get(struct decide *decide, struct run *run, const struct token *token)
 {
-    const struct halt *halt = &token->row.halt;
+    const struct kept_error error = branch_kept_error(&token->row);
     struct fault *fault = &decide->fault;
-    *fault = (struct fault){.is_final = halt->is_final,
-                            .is_deliberate = halt->is_deliberate,
-                            .step = halt->step,
-                            .retry_after_us = (uint64_t)halt->retry_after_ms * 1000};
-    TRY(wf_value_get(decide, run, halt->error, &fault->value));
+    *fault = (struct fault){.is_final = error.is_final,
+                            .is_deliberate = error.is_deliberate,
+                            .step = error.step,
+                            .retry_after_us = (uint64_t)error.retry_after_ms * 1000};
+    TRY(wf_value_get(decide, run, error.value, &fault->value));
     problem_unpack(fault->value, &fault->problem);
     return PAWL_OK;
 }

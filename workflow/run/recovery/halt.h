@@ -9,11 +9,10 @@
  * decide->fault, which is retryable. */
 MUST_USE enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run,
                                            struct token *token, bool *is_retried_out);
-/* Halts the token with decide->fault, which is packed. `depth` is that of the frame that failed. */
+/* Keeps decide->fault, which is packed, until a drain has finished. `error` has its source, its depth and whether it is caught. */
 MUST_USE enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *run,
-                                            struct token *token, enum halt_kind kind,
-                                            uint32_t depth);
-/* The same with an incident. The timeout of the failed task stops, and the others continue. */
+                                            struct token *token, struct kept_error error);
+/* Keeps it with an incident instead. The timeout of the failed task stops, and the others continue. */
 MUST_USE enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run,
                                                struct token *token, struct bytes reason);
 MUST_USE enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run,

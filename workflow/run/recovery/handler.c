@@ -66,24 +66,24 @@ static bool has_incident(const struct run *run, const struct token *token, uint3
 }
 
 enum pawl_error wf_fault_plan(struct decide *decide, struct run *run, struct token *token,
-                              enum halt_kind kind, uint32_t depth, struct fault_plan *plan_out)
+                              enum error_source kind, uint32_t depth, struct fault_plan *plan_out)
 {
     const struct definition *definition = run->definition;
-    const uint32_t expired = kind == HALT_ERROR ? 0 : depth + 1;
+    const uint32_t expired = kind == ERROR_OF_TASK ? 0 : depth + 1;
     const bool may_stop =
         definition->is_safe && !definition->compensates_on_fault && !WF_MUTANT(ERROR_NOT_STOPPED);
     *plan_out = (struct fault_plan){.course = FAULT_UNWINDS, .scope = 1};
-    if (kind == HALT_ERROR && token->row.halt.frozen != 0) {
+    if (kind == ERROR_OF_TASK && branch_is_in_drain(&token->row)) {
         plan_out->course = FAULT_WAITS;
-        plan_out->scope = token->row.halt.frozen;
+        plan_out->scope = branch_drain_scope(&token->row);
         return PAWL_OK;
     }
     if (!may_stop && !wf_drain_is_needed(decide, run, token, 1, expired))
         return PAWL_OK;
     TRY(wf_fault_pack(decide, wf_run_task(run, &token->frames[depth])->pointer));
-    TRY(handler_find(decide, run, token, depth + (kind == HALT_ATTEMPT), plan_out));
+    TRY(handler_find(decide, run, token, depth + (kind == ERROR_OF_ATTEMPT), plan_out));
     const bool stops = may_stop && plan_out->verdict == CATCH_PASSES;
-    const bool repeats = kind == HALT_ATTEMPT || plan_out->verdict == CATCH_RETRIES;
+    const bool repeats = kind == ERROR_OF_ATTEMPT || plan_out->verdict == CATCH_RETRIES;
     if ((stops || repeats) && expired != 0 && has_incident(run, token, expired))
         plan_out->course = FAULT_POSTPONED;
     else if (stops && !decide->fault.is_deliberate)

@@ -19,10 +19,9 @@ struct fault_plan {
     struct bytes reason; /* of the error that would reach the workflow */
 };
 
-/* Plans decide->fault, which arises in the frame at `depth`. `kind` is HALT_ERROR, HALT_TIMEOUT or
- * HALT_ATTEMPT. Changes nothing in the run. */
+/* Plans decide->fault, which arises in the frame at `depth`. Changes nothing in the run. */
 MUST_USE enum pawl_error wf_fault_plan(struct decide *decide, struct run *run, struct token *token,
-                                       enum halt_kind kind, uint32_t depth,
+                                       enum error_source kind, uint32_t depth,
                                        struct fault_plan *plan_out);
 
 #endif

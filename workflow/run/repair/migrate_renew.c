@@ -31,7 +31,7 @@ static enum pawl_error step_renew(struct decide *decide, struct run *run, struct
                                   const struct undo_row *undo)
 {
     struct step_row *step = &token->row.awaited;
-    if (step->state == STEP_OUT || step->state == STEP_DETACHED)
+    if (step_is_running(step))
         return reject(decide, BYTES_LITERAL("running"),
                       BYTES_LITERAL("a worker is running one of them; wait for its report"));
     if (!bytes_equal(step->type, undo->type))
@@ -42,7 +42,7 @@ static enum pawl_error step_renew(struct decide *decide, struct run *run, struct
 
     struct queues queues;
     bool is_limited = false;
-    if (step->state == STEP_READY)
+    if (step_state_of(step) == STEP_READY)
         TRY(wf_queues_of(decide, run, step, &queues, &is_limited));
     return is_limited ? wf_step_requeue(decide, run, token, &queues) : PAWL_OK;
 }

@@ -25,9 +25,15 @@ static uint64_t numbers_sum(uint64_t sum, const uint64_t *numbers, size_t count)
 static uint64_t token_sum(uint64_t sum, const struct token_row *token)
 {
     const struct task_frame *frames = token->frames.elements;
-    const uint64_t own[] = {token->state, token->task,         token->value,
-                            token->step,  token->incident,     token->undoing.undo,
-                            token->flow,  token->frames.count, token->awaited.arguments_value};
+    const uint64_t own[] = {branch_place_code(token),
+                            token->task,
+                            token->value,
+                            token->step,
+                            token->incident,
+                            token->undoing.undo,
+                            token->flow,
+                            token->frames.count,
+                            token->awaited.arguments_value};
     for (size_t i = 0; i < token->frames.count; i++) {
         const struct task_frame *frame = &frames[i];
         const uint64_t around[] = {frame->task,  frame->phase,   frame->started_us, frame->loops,

@@ -8,9 +8,7 @@
 /* The move that the token was about to make, or could not make. */
 static void move_keep(struct token_row *place, const struct move *move)
 {
-    static const enum token_state states[] = {
-        [MOVE_ENTER] = TOKEN_ENTER, [MOVE_LEAVE] = TOKEN_LEAVE, [MOVE_RESUME] = TOKEN_RESUME};
-    place->state = (uint8_t)states[move->kind];
+    wf_place_park(place, move->kind);
     place->value = move->value;
     place->task = move->task;
     place->flow = (uint8_t)move->flow.kind;
@@ -21,10 +19,11 @@ static void move_keep(struct token_row *place, const struct move *move)
 /* Its step is done again: the same one, in another attempt if anybody has had it. */
 static void step_keep(struct token_row *place, uint32_t number, const struct step_row *step)
 {
-    place->state = TOKEN_STEP;
+    wf_place_wait(place, BRANCH_CALLING);
     place->step = number;
     place->awaited = *step;
-    place->awaited.state = STEP_HELD;
+    if (!step_is_held(step))
+        wf_step_become(&place->awaited, STEP_HELD);
     place->awaited.has_row = true;
     place->awaited.attempt += step_was_out(step);
     place->awaited.losses = 0;
@@ -43,24 +42,31 @@ static void running_keep(const struct decide *decide, struct token_row *place)
     step_keep(place, place->step, &step);
 }
 
-static void place_keep(const struct decide *decide, const struct token *token, bool has_failed,
-                       struct token_row *place)
+/* Turns what the token was doing into a place from which it can continue. */
+static void activity_keep(const struct decide *decide, const struct token *token, bool has_failed,
+                          struct token_row *place)
 {
-    *place = token->row;
-    place->timer = place->incident = 0;
-    place->halt = (struct halt){.kind = HALT_NONE};
-    if (place->awaited.is_shelved)
-        place->awaited.is_shelved = false;
-    else if (token->move.kind != MOVE_NONE)
+    if (token->move.kind != MOVE_NONE)
         move_keep(place, &token->move);
     else if (has_failed && token->over != NULL)
         step_keep(place, decide->fault.step, token->over);
-    else if (token->row.state == TOKEN_STEP)
+    else if (branch_place(place) == BRANCH_CALLING)
         running_keep(decide, place);
-    else if (token_row_lacks_arguments(&token->row))
-        place->state = TOKEN_RESUME;
-    else if (token->row.state == TOKEN_STOPPED)
-        place->state = token->row.task == 0 ? TOKEN_RETRY : TOKEN_ENTER;
+    else if (token_row_lacks_arguments(place))
+        wf_place_park(place, MOVE_RESUME);
+    else if (branch_place(place) == BRANCH_STOPPED && place->task != 0)
+        wf_place_park(place, MOVE_ENTER);
+    else if (branch_place(place) == BRANCH_STOPPED)
+        wf_place_wait(place, BRANCH_RETRYING);
+}
+
+static void place_keep(const struct decide *decide, const struct token *token, bool has_failed,
+                       struct token_row *place)
+{
+    *place = wf_place_of(token);
+    place->timer = place->incident = 0;
+    if (step_state_of(&token->row.awaited) != STEP_SHELVED)
+        activity_keep(decide, token, has_failed, place);
     /* The failure takes back an assignment of this decision, so no worker has seen the step. */
     if (place->awaited.is_at_most_once && place->awaited.fence.index == decide->context->index)
         place->awaited.fence = (struct msg_fence){.index = 0};
@@ -113,15 +119,13 @@ void wf_step_shelve(struct token *token, uint32_t number)
 void wf_move_park(struct token *token)
 {
     move_keep(&token->row, &token->move);
-    wf_token_wait(token, (enum token_state)token->row.state);
+    wf_token_park(token, token->move.kind);
 }
 
 void wf_move_restore(struct token *token)
 {
     struct token_row *row = &token->row;
-    const struct move move = {.kind = row->state == TOKEN_ENTER   ? MOVE_ENTER
-                                      : row->state == TOKEN_LEAVE ? MOVE_LEAVE
-                                                                  : MOVE_RESUME,
+    const struct move move = {.kind = branch_parked_move(row),
                               .task = row->task,
                               .value = row->value,
                               .flow = {.kind = (enum flow_kind)row->flow, .task = row->flow_task},

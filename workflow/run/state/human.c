@@ -298,7 +298,7 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
                                         .detail = wf_text(decide, "%s", id),
                                         .due_us = task.due_us};
     TRY(wf_journal(decide, run, &event));
-    step->state = STEP_DETACHED;
+    wf_step_become(step, STEP_DETACHED);
     if (run->reliving != NULL)
         return PAWL_OK;
     if (decide->context->level >= LEVEL_SUBJECTS)

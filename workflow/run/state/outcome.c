@@ -30,7 +30,7 @@ const struct outcome_rule *wf_outcome_rule(enum work_outcome outcome)
 
 bool wf_step_records_outcome(const struct step_row *step)
 {
-    return step->state != 0 && !step->is_child && !step->is_human;
+    return step_state_of(step) != STEP_NONE && !step->is_child && !step->is_human;
 }
 
 bool wf_step_has_outcome(const struct step_row *step)
@@ -41,8 +41,7 @@ bool wf_step_has_outcome(const struct step_row *step)
 enum work_outcome wf_step_outcome(const struct step_row *step)
 {
     const bool is_unreported =
-        step_was_out(step) &&
-        (step->state == STEP_OUT || step->state == STEP_DETACHED || step->state == STEP_ABANDONED);
+        step_was_out(step) && (step_is_running(step) || step_state_of(step) == STEP_ABANDONED);
     const bool is_doubtful = is_unreported || step->losses > 0 || step->was_handed_over;
 
     if (is_doubtful && wf_step_records_outcome(step) && step->outcome < OUTCOME_UNKNOWN)
@@ -59,7 +58,7 @@ bool wf_outcome_is_unrepeatable(const struct step_row *step)
 
 bool wf_step_is_unrepeatable(const struct step_row *step)
 {
-    const bool is_accounted_for = step->state == STEP_HELD && step->outcome != OUTCOME_UNRECORDED;
+    const bool is_accounted_for = step_is_held(step) && step->outcome != OUTCOME_UNRECORDED;
     return wf_outcome_is_unrepeatable(step) ||
            (step->is_at_most_once && step_was_out(step) && !is_accounted_for);
 }
@@ -75,7 +74,7 @@ enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 r
     struct step_row attempt;
     TRY(changes_get_row(rows, TABLE_STEP, key_run_number(rows->arena, run, token->step),
                         &schema_step_row, &attempt));
-    *needs_out = attempt.state == STEP_ABANDONED;
+    *needs_out = step_state_of(&attempt) == STEP_ABANDONED;
     return PAWL_OK;
 }
 

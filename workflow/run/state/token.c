@@ -27,9 +27,10 @@ void wf_token_resume(struct token *token, uint32_t value)
 enum pawl_error wf_token_wait_until(struct decide *decide, struct run *run, struct token *token,
                                     enum timer_kind kind, uint64_t due_us)
 {
-    static const enum token_state states[] = {
-        [TIMER_WAIT] = TOKEN_WAIT, [TIMER_RETRY] = TOKEN_RETRY, [TIMER_CONTINUE] = TOKEN_ENTER};
-    wf_token_wait(token, states[kind]);
+    if (kind == TIMER_CONTINUE)
+        wf_token_park(token, MOVE_ENTER);
+    else
+        wf_token_wait(token, kind == TIMER_WAIT ? BRANCH_SLEEPING : BRANCH_RETRYING);
     token->row.due_us = due_us;
     return wf_timer_set(decide, run, kind, due_us, &token->row.timer);
 }
@@ -43,11 +44,12 @@ enum pawl_error wf_token_split(struct decide *decide, struct token *token, struc
         return PAWL_E_NO_MEMORY;
     memcpy(frames, token->frames, bytes);
     *other = (struct token){.row.request = token->row.request,
-                            .row.halt.frozen = token->row.halt.frozen,
+
                             .frames = frames,
                             .frame_count = token->frame_count,
                             .frame_capacity = token->frame_count,
                             .next = token->next};
+    wf_token_inherit_drain(other, token);
     token->next = other;
     *other_out = other;
     return PAWL_OK;

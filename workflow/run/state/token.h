@@ -15,12 +15,6 @@ enum { FRAMES_MAX = TASK_DEPTH_MAX + 2 };
 
 struct run;
 
-enum move_kind {
-    MOVE_NONE,   /* the token waits, or has ended */
-    MOVE_ENTER,  /* begin `task` with `value` */
-    MOVE_LEAVE,  /* the innermost task is done with `value`; then `flow` */
-    MOVE_RESUME, /* what it waited for has come, or its list has ended, with `value` */
-};
 struct move {
     enum move_kind kind;
     uint32_t task;
@@ -53,7 +47,7 @@ static inline struct task_frame *wf_token_top(const struct token *token)
 static inline bool token_row_is_gathering(const struct token_row *token,
                                           const struct task_frame *top)
 {
-    return token->state == TOKEN_LISTEN && top->gather_end_us != 0;
+    return branch_place(token) == BRANCH_LISTENING && top->gather_end_us != 0;
 }
 
 static inline bool wf_token_is_gathering(const struct token *token)

@@ -200,7 +200,7 @@ static void token_mark(const struct run *run, const struct token_row *row, struc
 {
     static const struct task_frame none;
     value_mark(run, row->value, 0);
-    value_mark(run, row->halt.error, 0);
+    value_mark(run, branch_kept_error(row).value, 0);
     value_mark(run, row->awaited.arguments_value, 0);
     for (size_t i = 0; i < frames.count; i++) {
         const struct task_frame *frame = (const struct task_frame *)frames.elements + i;

@@ -51,7 +51,7 @@ enum pawl_error wf_id_queue_hold(struct decide *decide, struct run *run)
 {
     const struct journal_event event = {.kind = EV_WORKFLOW_QUEUED};
     if (!WF_MUTANT(QUEUE_OVERTAKEN))
-        wf_token_wait(run->tokens, TOKEN_QUEUED);
+        wf_token_wait(run->tokens, BRANCH_QUEUED);
     return wf_journal(decide, run, &event);
 }
 
@@ -139,7 +139,7 @@ enum pawl_error wf_id_queue_resume(struct decide *decide, const struct run *run)
 enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run)
 {
     const struct journal_event event = {.kind = EV_WORKFLOW_DEQUEUED};
-    if (run->tokens->row.state != TOKEN_QUEUED || run->row.is_held)
+    if (branch_place(&run->tokens->row) != BRANCH_QUEUED || run->row.is_held)
         return PAWL_OK;
     run->row.ahead = none;
     wf_token_release(run->tokens);

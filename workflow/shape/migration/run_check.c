@@ -3,6 +3,7 @@
 #include "proto/base/array.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/repair/migrate_data.h"
@@ -66,7 +67,8 @@ static enum pawl_error seed(struct run_check *check, const struct token *token,
 
 static bool is_idle_lane(const struct run *run, const struct token *token)
 {
-    return token->row.state == TOKEN_JOINED && wf_run_task(run, wf_token_top(token))->is_batch;
+    return branch_place(&token->row) == BRANCH_JOINED &&
+           wf_run_task(run, wf_token_top(token))->is_batch;
 }
 
 /* Seeds the items that are running or have not started. `first` is the loop's first token. */
@@ -120,13 +122,14 @@ static struct position position_of(const struct run *run, const struct token *to
         *value_out = token->move.value;
         return (struct position){token->move.task, STAGE_ENTER};
     }
-    *value_out = row->state == TOKEN_QUEUED ? run->row.input : row->value;
+    *value_out = branch_place(row) == BRANCH_QUEUED ? run->row.input : row->value;
     if (row->task != 0 || token->frame_count == 0)
         return (struct position){row->task, STAGE_ENTER};
     const struct task_frame *top = wf_token_top(token);
     const struct task *task = wf_run_task(run, top);
-    const bool has_returned = row->state == TOKEN_RESUME || row->state == TOKEN_JOINED;
-    if (row->state == TOKEN_LEAVE || token_row_lacks_arguments(row) ||
+    const bool has_returned =
+        branch_parked_move(row) == MOVE_RESUME || branch_place(row) == BRANCH_JOINED;
+    if (branch_parked_move(row) == MOVE_LEAVE || token_row_lacks_arguments(row) ||
         (has_returned && task->kind->resume == NULL))
         return (struct position){top->task, STAGE_RESULT};
     if (list_of(run, top) == 0 || task->extension != NULL)

@@ -27,7 +27,7 @@ static enum pawl_error code_run(struct decide *decide, struct run *run, struct t
     const struct code_spec *spec = task->spec;
     struct task_frame *frame = wf_token_top(token);
     TRY(wf_code_begin(decide, run));
-    wf_token_wait(token, TOKEN_LISTEN);
+    wf_token_wait(token, BRANCH_LISTENING);
     if (run_code(&run->row)->phase != CODE_CLEANING_UP)
         return PAWL_OK;
 
@@ -82,7 +82,7 @@ static enum pawl_error code_resume(struct decide *decide, struct run *run, struc
     if (is_turn_lane(token)) {
         if (code->ending == ENDING_FAIL)
             return failure_raise(decide, run);
-        wf_token_wait(token, TOKEN_LISTEN);
+        wf_token_wait(token, BRANCH_LISTENING);
         return PAWL_OK;
     }
 
@@ -119,7 +119,7 @@ static enum pawl_error code_catch(struct decide *decide, struct run *run, struct
 
     if (is_turn_lane(token)) {
         run_code(&run->row)->ending = ENDING_CANCEL;
-        wf_token_wait(token, TOKEN_LISTEN);
+        wf_token_wait(token, BRANCH_LISTENING);
         return PAWL_OK;
     }
     TRY(wf_value_add(decide, run, decide->fault.value, &error));
@@ -190,7 +190,7 @@ static enum pawl_error code_proceed(struct decide *decide, struct run *run, bool
     const struct bytes turn = run->turn;
     run->turn = bytes_of(NULL, 0);
     *has_moved_out = false;
-    if (first == NULL || !is_turn_lane(first) || first->row.halt.frozen != 0 ||
+    if (first == NULL || !is_turn_lane(first) || branch_is_in_drain(&first->row) ||
         code->phase == CODE_ENDED)
         return PAWL_OK;
 
@@ -215,8 +215,9 @@ static void code_check(const struct task *task, const struct token_row *token,
 {
     (void)task;
     assert(frame->round == frame->item_offset);
-    assert(token->state != TOKEN_JOINED);
-    assert(token_row_top(token) != frame || token->state != TOKEN_LISTEN || frame->round == 0);
+    assert(branch_place(token) != BRANCH_JOINED);
+    assert(token_row_top(token) != frame || branch_place(token) != BRANCH_LISTENING ||
+           frame->round == 0);
 }
 
 const struct task_kind task_code = {

@@ -218,7 +218,7 @@ enum pawl_error code_lane_finish(struct decide *decide, struct run *run, struct 
     if (operation == NULL || !operation_has_lane(operation))
         return PAWL_E_CORRUPT;
 
-    wf_token_wait(token, TOKEN_JOINED);
+    wf_token_wait(token, BRANCH_JOINED);
     token->row.joined_us = decide->context->now_us;
 
     const bool is_cancelled = operation->state == OPERATION_CANCELLED;
@@ -253,9 +253,8 @@ enum pawl_error code_lane_halt(struct decide *decide, struct run *run,
     memcpy(place->frames.elements, token->frames, 2 * sizeof *token->frames);
     token->frames = place->frames.elements;
     token->frame_capacity = token->frame_count = (uint32_t)place->frames.count;
-    token->row = *place;
+    wf_token_return(token, place);
     token->row.has_failed_item = false;
-    token->row.awaited.is_shelved = place->state == TOKEN_STEP;
 
     TRY(wf_listen_again(decide, run, wf_token_top(token)));
     return wf_halt_with_incident(decide, run, token, problem_reason(&decide->fault.problem));
@@ -290,7 +289,7 @@ enum pawl_error code_lanes_sweep(struct decide *decide, struct run *run)
             code_operation_remove(code, operation);
         }
 
-        if (is_cancelled || token->row.state == TOKEN_JOINED)
+        if (is_cancelled || branch_place(&token->row) == BRANCH_JOINED)
             *at = token->next;
         else
             at = &token->next;

@@ -468,7 +468,7 @@ enum pawl_error code_turns_read(struct decide *decide)
     TRY(wf_permit(decide, run.row.namespace_name));
 
     const struct step_row *step = awaited_step(&run.row, asked->step);
-    if (step == NULL || step->state != STEP_OUT || !fence_equal(&step->fence, &asked->fence) ||
+    if (step == NULL || !step_is_out_under(step, &asked->fence) ||
         !id128_equal(step->session, decide->command->session))
         return diag_fail(&decide->decision->diag, PAWL_E_STALE,
                          "this worker no longer holds the step");

@@ -6,6 +6,7 @@
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
+#include "workflow/rows/derived/branch_state.h"
 
 typedef unsigned long long ull;
 
