@@ -4,8 +4,8 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
 
 /* Two names with the same result only share their slots, so the key need not be secret. */
 static uint64_t id_of(struct bytes name)

@@ -9,13 +9,6 @@
 
 enum { TIMEOUT_MS = 10000, RESPONSE_BYTES_MAX = 1 << 20, HTTP_OK = 200 };
 
-static size_t response_take(char *data, size_t size, size_t count, void *user)
-{
-    struct buffer *response = user;
-    buffer_append(response, data, size * count);
-    return response->is_failed || response->size > RESPONSE_BYTES_MAX ? 0 : size * count;
-}
-
 static int cancellation_check(void *user, curl_off_t expected, curl_off_t received,
                               curl_off_t to_send, curl_off_t sent)
 {
@@ -24,7 +17,7 @@ static int cancellation_check(void *user, curl_off_t expected, curl_off_t receiv
     return fetch->is_cancelled != NULL && *fetch->is_cancelled;
 }
 
-static CURLcode request_perform(CURL *curl, const struct fetch *fetch, struct buffer *response)
+static CURLcode request_perform(CURL *curl, const struct fetch *fetch, long *status_out)
 {
     struct curl_slist *headers = curl_slist_append(NULL, "Accept: application/json, */*");
     if (fetch->json != NULL) {
@@ -34,25 +27,14 @@ static CURLcode request_perform(CURL *curl, const struct fetch *fetch, struct bu
     }
     curl_easy_setopt(curl, CURLOPT_URL, fetch->url);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-    transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl-sso/" PAWL_VERSION,
-                                                      .ca_file = fetch->ca_file,
-                                                      .timeout_ms = TIMEOUT_MS});
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, response_take);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, response);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
     curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, cancellation_check);
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, fetch);
-    if (strncmp(fetch->url, "http://", 7) == 0) /* plain text must stay on this machine */
-        curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    if (fetch->bearer != NULL) {
-        curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-        curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, fetch->bearer);
-    }
     if (fetch->basic != NULL)
         curl_easy_setopt(curl, CURLOPT_USERPWD, fetch->basic);
     if (fetch->form != NULL)
         curl_easy_setopt(curl, CURLOPT_POSTFIELDS, fetch->form);
-    const CURLcode code = curl_easy_perform(curl);
+    const CURLcode code = transfer_run(curl, status_out);
     curl_slist_free_all(headers);
     return code;
 }
@@ -82,15 +64,20 @@ static enum pawl_error response_read(const struct fetch *fetch, long status, str
 enum pawl_error fetch_json(const struct fetch *fetch, struct arena *arena, struct bytes *map_out,
                            struct pawl_diag *diag)
 {
-    struct buffer response = {0};
+    struct buffer response = {.limit = RESPONSE_BYTES_MAX};
     long status = 0;
     if (!url_is_protected(fetch->url))
         return diag_fail(diag, PAWL_E_NOT_READY, "'%s' is not an https:// URL", fetch->url);
-    CURL *curl = curl_easy_init();
+    CURL *curl = transfer_new(&(struct transfer_options){
+        .user_agent = "pawl-sso/" PAWL_VERSION,
+        .ca_file = fetch->ca_file,
+        .is_direct = strncmp(fetch->url, "http://", 7) == 0, /* plain text stays on this machine */
+        .timeout_ms = TIMEOUT_MS,
+        .bearer = fetch->bearer,
+        .response = &response});
     if (curl == NULL)
         return PAWL_E_NO_MEMORY;
-    const CURLcode code = request_perform(curl, fetch, &response);
-    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    const CURLcode code = request_perform(curl, fetch, &status);
     curl_easy_cleanup(curl);
     const enum pawl_error error =
         code == CURLE_OK

@@ -59,7 +59,7 @@ void login_logout_url_write(const struct issuer *issuer, struct bytes discovery,
     if (out->size + strlen(hint) + id_token.size > SSO_LOGOUT_URL_BYTES_MAX)
         return;
     buffer_append(out, hint, strlen(hint));
-    url_escape(out, id_token);
+    url_escape(id_token, out);
 }
 
 /* A provider that lists no methods supports Basic (OpenID Connect Discovery, section 3). */
@@ -99,9 +99,9 @@ enum pawl_error login_redeem(const struct issuer *issuer, struct bytes discovery
     form_copy(&form, "code_verifier", query, "verifier");
     form_append(&form, "redirect_uri", bytes_string(issuer->login->redirect_url));
     if (uses_basic) { /* RFC 6749, section 2.3.1 */
-        url_escape(&basic, bytes_string(issuer->login->client_id));
+        url_escape(bytes_string(issuer->login->client_id), &basic);
         buffer_append(&basic, ":", 1);
-        url_escape(&basic, bytes_string(secret));
+        url_escape(bytes_string(secret), &basic);
         fetch.basic = text_take(&basic, arena);
     } else {
         form_append(&form, "client_id", bytes_string(issuer->login->client_id));

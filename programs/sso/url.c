@@ -44,21 +44,7 @@ bool url_has_path(const char *url, const char *path)
     return result;
 }
 
-void url_escape(struct buffer *out, struct bytes text)
-{
-    char *escaped =
-        curl_easy_escape(NULL, text.size > 0 ? (const char *)text.data : "", (int)text.size);
-    out->is_failed |= escaped == NULL;
-    if (escaped != NULL)
-        buffer_append(out, escaped, strlen(escaped));
-    curl_free(escaped);
-}
-
 void form_append(struct buffer *form, const char *name, struct bytes value)
 {
-    if (form->size > 0)
-        buffer_append(form, "&", 1);
-    buffer_append(form, name, strlen(name));
-    buffer_append(form, "=", 1);
-    url_escape(form, value);
+    url_pair_append(bytes_string(name), value, form);
 }

@@ -22,17 +22,16 @@ static size_t response_take(char *data, size_t size, size_t count, void *user)
 
 enum pawl_error collector_open(struct collector *collector, const struct otel_settings *settings)
 {
-    CURL *curl = curl_easy_init();
+    CURL *curl = transfer_new(&(struct transfer_options){.user_agent = "pawl-traces/" PAWL_VERSION,
+                                                         .ca_file = settings->authorities,
+                                                         .timeout_ms = settings->timeout_ms,
+                                                         .problem = collector->problem});
     collector->settings = settings;
     collector->curl = curl;
     if (curl == NULL)
         return PAWL_E_NO_MEMORY;
     curl_easy_setopt(curl, CURLOPT_CURLU, settings->url);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, settings->headers);
-    transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl-traces/" PAWL_VERSION,
-                                                      .ca_file = settings->authorities,
-                                                      .timeout_ms = settings->timeout_ms,
-                                                      .problem = collector->problem});
     curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "gzip");
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, response_take);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &collector->response);
@@ -79,8 +78,7 @@ static enum pawl_error spans_post(struct collector *collector, struct bytes span
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot encode spans: out of memory");
     curl_easy_setopt(collector->curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body->size);
     curl_easy_setopt(collector->curl, CURLOPT_POSTFIELDS, body->data);
-    const CURLcode code = curl_easy_perform(collector->curl);
-    curl_easy_getinfo(collector->curl, CURLINFO_RESPONSE_CODE, status_out);
+    const CURLcode code = transfer_run(collector->curl, status_out);
     curl_easy_getinfo(collector->curl, CURLINFO_RETRY_AFTER, &seconds);
     seconds = seconds < RETRY_AFTER_S_MAX ? seconds : RETRY_AFTER_S_MAX;
     collector->retry_after_ms = seconds > 0 ? (uint32_t)seconds * 1000 : 0;

@@ -80,7 +80,7 @@ ARROWS = {
     "programs/common/formats": (["proto"], ["expat"]),
     "programs/common/draft": ([], ["sodium"]),
     "programs/common/tls": (["proto", "runtime"], ["gnutls", "sodium"]),
-    TRANSFER: (["proto"], ["curl"]),
+    TRANSFER: (["proto"], ["curl", "sodium"]),
     "programs/common/files": (["proto", "runtime", TRANSFER, "programs/common/formats"],
                               ["curl", "gnutls", "sodium"]),
     MONITOR: (["proto", "runtime", "client", SHELL], ["microhttpd", "sodium"]),

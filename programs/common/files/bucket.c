@@ -1,8 +1,5 @@
 /* A store in an S3 bucket. An object is written to a local file first, because its key depends on
- * its content, and is read in ranges.
- *
- * libcurl signs the requests. That of Debian 12 signs a URL as it is spelled, so keys have only
- * unreserved characters, and queries are sorted and encoded here. */
+ * its content, and is read in ranges. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -12,11 +9,11 @@
 
 #include "programs/common/files/backend.h"
 #include "programs/common/formats/xml.h"
+#include "programs/common/transfer/aws.h"
 #include "programs/common/transfer/transfer.h"
+#include "runtime/clock.h"
 
-#define EMPTY_SHA256 "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
-
-enum { WINDOW_BYTES = 4 << 20, URL_BYTES = 4 * PATH_MAX, CONNECT_S = 10, SILENCE_S = 30 };
+enum { WINDOW_BYTES = 4 << 20, URL_BYTES = 4 * PATH_MAX, CONNECT_MS = 10000, SILENCE_S = 30 };
 enum { HTTP_MULTIPLE_CHOICES = 300, HTTP_NOT_FOUND = 404 };
 
 struct exchange {
@@ -31,14 +28,6 @@ struct exchange {
 
 /* ---- requests ---- */
 
-static size_t body_take(char *data, size_t one, size_t size, void *self)
-{
-    struct buffer *body = self;
-    (void)one;
-    buffer_append(body, data, size);
-    return body->is_failed ? 0 : size;
-}
-
 static size_t draft_give(char *data, size_t one, size_t size, void *self)
 {
     struct exchange *exchange = self;
@@ -50,28 +39,49 @@ static size_t draft_give(char *data, size_t one, size_t size, void *self)
     return (size_t)count;
 }
 
-static void request_prepare(CURL *curl, struct exchange *exchange)
+/* Sets the URL and the headers. The caller frees the list, also after an error. */
+static enum pawl_error request_sign(CURL *curl, const struct exchange *exchange,
+                                    struct curl_slist **headers, struct pawl_diag *diag)
 {
     const struct file_location *location = exchange->location;
-    char text[URL_BYTES];
+    char url[URL_BYTES];
     if (exchange->key != NULL)
-        snprintf(text, sizeof text, "%s/%s%s", location->url, location->prefix, exchange->key);
+        snprintf(url, sizeof url, "%s/%s%s", location->url, location->prefix, exchange->key);
     else
-        snprintf(text, sizeof text, "%s/?%s", location->url, exchange->query);
-    curl_easy_setopt(curl, CURLOPT_URL, text);
+        snprintf(url, sizeof url, "%s/?%s", location->url, exchange->query);
 
-    snprintf(text, sizeof text, "aws:amz:%s:s3", location->region);
-    curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, text);
-    curl_easy_setopt(curl, CURLOPT_USERNAME, location->access_key_id);
-    curl_easy_setopt(curl, CURLOPT_PASSWORD, location->secret_access_key);
+    const struct aws_account account = {.region = bytes_string(location->region),
+                                        .service = BYTES_LITERAL("s3"),
+                                        .access_key_id = bytes_string(location->access_key_id),
+                                        .secret_access_key =
+                                            bytes_string(location->secret_access_key)};
+    const struct aws_request request = {
+        .method = exchange->method,
+        .url = url,
+        .body_sha256 = exchange->draft != NULL ? exchange->draft->sha256 : NULL};
+    struct aws_signature signature;
+    struct arena arena = {0};
+    enum pawl_error error =
+        aws_sign(&account, &request, (time_t)(clock_wall_us() / 1000000), &arena, &signature);
 
+    for (size_t i = 0; i < signature.header_count && error == PAWL_OK; i++)
+        error = transfer_header_add(headers, signature.headers[i].name, signature.headers[i].value);
+    curl_easy_setopt(curl, CURLOPT_URL, signature.url);
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, *headers);
+    arena_done(&arena);
+
+    if (error == PAWL_E_INVALID)
+        return diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the file store %s: it is not a URL",
+                         location->url);
+    return error;
+}
+
+static void request_prepare(CURL *curl, struct exchange *exchange)
+{
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, exchange->method);
     curl_easy_setopt(curl, CURLOPT_NOBODY, (long)(strcmp(exchange->method, "HEAD") == 0));
     curl_easy_setopt(curl, CURLOPT_RANGE, exchange->range);
     curl_easy_setopt(curl, CURLOPT_FILETIME, 1L);
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, (long)SILENCE_S);
     if (exchange->draft == NULL)
         return;
 
@@ -102,45 +112,51 @@ static enum pawl_error status_judge(const struct exchange *exchange, long status
     return PAWL_E_NOT_READY;
 }
 
-static enum pawl_error exchange_run_on(CURL *curl, struct exchange *exchange,
-                                       struct pawl_diag *diag)
+static enum pawl_error request_send(CURL *curl, struct exchange *exchange, struct pawl_diag *diag)
 {
-    char problem[CURL_ERROR_SIZE] = "", line[128];
+    char problem[CURL_ERROR_SIZE] = "";
     struct buffer discarded = {.limit = WINDOW_BYTES};
     struct buffer *body = exchange->body != NULL ? exchange->body : &discarded;
     long status = 0;
-    snprintf(line, sizeof line, "x-amz-content-sha256: %s",
-             exchange->draft != NULL ? exchange->draft->sha256 : EMPTY_SHA256);
-    struct curl_slist *headers = curl != NULL ? curl_slist_append(NULL, line) : NULL;
-    if (headers == NULL)
-        return PAWL_E_NO_MEMORY;
-
-    transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl", .problem = problem});
+    transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl",
+                                                      .connect_ms = CONNECT_MS,
+                                                      .silence_s = SILENCE_S,
+                                                      .response = body,
+                                                      .problem = problem});
     request_prepare(curl, exchange);
-    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, body_take);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, body);
     buffer_reset(body);
 
-    const CURLcode code = curl_easy_perform(curl);
-    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    const CURLcode code = transfer_run(curl, &status);
     curl_easy_getinfo(curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &exchange->size);
     curl_easy_getinfo(curl, CURLINFO_FILETIME_T, &exchange->stored_s);
     const enum pawl_error error =
         code == CURLE_OK ? status_judge(exchange, status, buffer_bytes(body), diag)
                          : diag_fail(diag, PAWL_E_NOT_READY, "cannot reach the file store %s: %s",
-                                     exchange->location->url,
-                                     problem[0] != '\0' ? problem : curl_easy_strerror(code));
+                                     exchange->location->url, transfer_failure(code, problem));
+
+    buffer_done(&discarded);
+    return error;
+}
+
+static enum pawl_error exchange_run_on(CURL *curl, struct exchange *exchange,
+                                       struct pawl_diag *diag)
+{
+    struct curl_slist *headers = NULL;
+    if (curl == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    enum pawl_error error = request_sign(curl, exchange, &headers, diag);
+    if (error == PAWL_OK)
+        error = request_send(curl, exchange, diag);
 
     curl_easy_reset(curl); /* keeps the connection */
     curl_slist_free_all(headers);
-    buffer_done(&discarded);
     return error;
 }
 
 static enum pawl_error exchange_run(struct exchange *exchange, struct pawl_diag *diag)
 {
-    CURL *curl = curl_easy_init();
+    CURL *curl = transfer_new(&(struct transfer_options){0});
     const enum pawl_error error = exchange_run_on(curl, exchange, diag);
     curl_easy_cleanup(curl);
     return error;
@@ -155,7 +171,7 @@ static enum pawl_error object_open(const struct file_location *location, const c
     if (source == NULL)
         return exchange_run(&exchange, diag);
 
-    source->connection = curl_easy_init();
+    source->connection = transfer_new(&(struct transfer_options){0});
     source->window.limit = WINDOW_BYTES;
     TRY(exchange_run_on(source->connection, &exchange, diag));
     source->size = exchange.size > 0 ? (uint64_t)exchange.size : 0;

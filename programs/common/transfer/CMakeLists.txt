@@ -2,4 +2,4 @@ pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 
 pawl_room(transfer
   ROOMS proto
-  LIBRARIES PkgConfig::CURL)
+  LIBRARIES PkgConfig::CURL PkgConfig::SODIUM)

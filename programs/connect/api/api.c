@@ -4,10 +4,10 @@
 
 #include "programs/common/rules/numbers.h"
 #include "programs/common/shell/text_file.h"
+#include "programs/common/transfer/url.h"
 #include "programs/connect/api/service_account.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/request.h"
-#include "programs/connect/http/url.h"
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/suggestion.h"

@@ -1,10 +1,10 @@
 #include "programs/connect/api/credentials.h"
 
-#include "programs/connect/api/aws.h"
+#include "programs/common/transfer/aws.h"
+#include "programs/common/transfer/url.h"
 #include "programs/connect/api/token.h"
 #include "programs/connect/api/verdict.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
 #include "runtime/clock.h"
 
 enum { CARRIED_BYTES_MIN = 8 };      /* masking a shorter secret would change ordinary data */
@@ -117,6 +117,48 @@ static enum pawl_error password_add(struct call *call, struct credentials *crede
     return carry(call, credentials, password);
 }
 
+static enum pawl_error signature_add(struct call *call, struct bytes aws, struct request *request)
+{
+    const struct aws_account account = {
+        .region = value_map_string(aws, KEY("region")),
+        .service = value_map_string(aws, KEY("service")),
+        .access_key_id = value_map_string(aws, KEY("accessKeyId")),
+        .secret_access_key = value_map_string(aws, KEY("secretAccessKey")),
+        .session_token = value_map_string(aws, KEY("sessionToken"))};
+    if (request->part_count > 0)
+        return call_refuse(call, "configuration", "cannot sign a multipart body for AWS");
+
+    struct aws_pair *headers =
+        arena_array(&call->arena, request->header_count + 1, sizeof *headers);
+    if (headers == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < request->header_count; i++)
+        headers[i] = (struct aws_pair){request->headers[i].name, request->headers[i].value};
+
+    struct aws_request plain = {.method = request->method,
+                                .url = request->uri,
+                                .headers = headers,
+                                .header_count = request->header_count,
+                                .body = request->body};
+    if (request->stream != NULL)
+        plain.body_sha256 = bytes_string(request->stream_sha256).size > 0 ? request->stream_sha256
+                                                                          : AWS_UNSIGNED_PAYLOAD;
+
+    struct aws_signature signature;
+    const enum pawl_error error =
+        aws_sign(&account, &plain, (time_t)(clock_wall_us() / 1000000), &call->arena, &signature);
+    if (error == PAWL_E_INVALID)
+        return call_refuse(call, "configuration", "cannot sign %s, which is not a URL",
+                           request_place(call, request));
+    TRY(error);
+
+    request->uri = signature.url;
+    for (size_t i = 0; i < signature.header_count; i++)
+        TRY(request_header(call, request, bytes_string(signature.headers[i].name),
+                           bytes_string(signature.headers[i].value), true));
+    return PAWL_OK;
+}
+
 static enum pawl_error credentials_add(struct call *call, struct request *request, void *self)
 {
     struct credentials *credentials = self;
@@ -134,7 +176,7 @@ static enum pawl_error credentials_add(struct call *call, struct request *reques
         return password_add(call, credentials, request);
     case API_LOGIN_AWS:
         TRY(carry(call, credentials, value_map_string(aws, KEY("sessionToken"))));
-        return aws_sign(call, aws, (time_t)(clock_wall_us() / 1000000), request);
+        return signature_add(call, aws, request);
     case API_LOGIN_OAUTH:
     case API_LOGIN_SESSION:
     case API_LOGIN_SERVICE_ACCOUNT:

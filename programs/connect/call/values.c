@@ -77,14 +77,6 @@ void value_text_append(struct bytes value, struct buffer *out)
         json_write(value, JSON_COMPACT, out);
 }
 
-struct bytes arena_take(struct arena *arena, struct buffer *buffer)
-{
-    const char *copy = buffer->is_failed ? NULL : arena_string(arena, buffer_bytes(buffer));
-    const struct bytes taken = bytes_of(copy, copy != NULL ? buffer->size : 0);
-    buffer_done(buffer);
-    return taken;
-}
-
 struct bytes json_text_of(struct arena *arena, struct bytes value)
 {
     struct buffer text = {0};

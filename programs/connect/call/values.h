@@ -2,7 +2,7 @@
 #ifndef PAWL_CONNECT_VALUES_H
 #define PAWL_CONNECT_VALUES_H
 
-#include "proto/base/arena.h"
+#include "proto/base/arena_take.h"
 #include "proto/value/value.h"
 
 #define KEY(text) BYTES_LITERAL(text)
@@ -22,9 +22,6 @@ struct bytes map_overlay(struct arena *arena, struct bytes base, struct bytes ov
 bool is_structured(struct bytes value);
 /* Appends a string as it is, and any other value as JSON. */
 void value_text_append(struct bytes value, struct buffer *out);
-/* Moves the content of `buffer` into the arena, with a terminating NUL, and frees the buffer.
- * `data` is NULL if the buffer had failed or the arena is full. */
-struct bytes arena_take(struct arena *arena, struct buffer *buffer);
 /* Returns the JSON text of a value in the arena, like arena_take. */
 struct bytes json_text_of(struct arena *arena, struct bytes value);
 /* Parses JSON into the arena, with the errors of json_read. On an error, the value is empty. */

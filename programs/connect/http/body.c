@@ -1,11 +1,11 @@
 #include "programs/connect/http/body.h"
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/binary.h"
 #include "programs/connect/http/charset.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/style.h"
-#include "programs/connect/http/url.h"
 #include "programs/connect/stream/stream.h"
 #include "proto/base/array.h"
 #include "proto/text/file_id.h"

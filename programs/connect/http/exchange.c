@@ -8,10 +8,10 @@
 
 #include "client/worker/assignment.h"
 #include "programs/common/transfer/transfer.h"
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/redirect.h"
-#include "programs/connect/http/url.h"
 #include "programs/connect/route/route.h"
 #include "programs/connect/stream/download.h"
 #include "programs/connect/stream/stream.h"
@@ -79,7 +79,7 @@ static struct client *client_take(struct connector *connector, bool is_resource)
     if (client != NULL || (client = calloc(1, sizeof *client)) == NULL)
         return client;
     client->many = curl_multi_init();
-    client->one = curl_easy_init();
+    client->one = transfer_new(&(struct transfer_options){0});
     if (client->many != NULL && client->one != NULL)
         return client;
     client_free(client);
@@ -304,16 +304,10 @@ static struct curl_slist *headers_make(const struct request *request)
         const struct header *header = &request->headers[i];
         if (request->part_count > 0 && strcasecmp(header->name, "content-type") == 0)
             continue; /* libcurl writes it, with its boundary */
-        const size_t size = strlen(header->name) + strlen(header->value) + 3;
-        char *line = malloc(size);
-        if (line != NULL) /* libcurl's way to write a header without a value */
-            snprintf(line, size, header->value[0] != '\0' ? "%s: %s" : "%s;%s", header->name,
-                     header->value);
-        struct curl_slist *longer = line != NULL ? curl_slist_append(list, line) : NULL;
-        free(line);
-        if (longer == NULL)
+        if (transfer_header_add(&list, header->name, header->value) != PAWL_OK) {
             curl_slist_free_all(list);
-        list = longer;
+            return NULL;
+        }
     }
     return list;
 }
@@ -404,19 +398,30 @@ static void route_set(CURL *curl, const struct route *route, struct curl_slist *
     }
 }
 
+/* Returns 0 if the step's own deadline ends the request. */
+static long timeout_ms_of(const struct exchange *exchange)
+{
+    const struct request *request = exchange->request;
+    const struct pawl_task *task = exchange->call->task;
+
+    if (request->timeout_ms > 0)
+        return (long)request->timeout_ms;
+    if (request->is_uninterruptible)
+        return UNINTERRUPTIBLE_MS;
+    return task == NULL || pawl_task_deadline_ms(task) == 0 ? UNLIMITED_MS : 0;
+}
+
 static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist *headers)
 {
     const struct request *request = exchange->request;
-    transfer_prepare(
-        curl, &(struct transfer_options){.user_agent = "pawl", .problem = exchange->trouble});
+    transfer_prepare(curl, &(struct transfer_options){
+                               .user_agent = "pawl",
+                               .timeout_ms = timeout_ms_of(exchange),
+                               .connect_ms = CONNECT_MS,
+                               .user = request->user,
+                               .password = request->user != NULL ? request->password : NULL,
+                               .problem = exchange->trouble});
     curl_easy_setopt(curl, CURLOPT_URL, exchange->url.text);
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-    if (request->timeout_ms > 0)
-        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
-    else if (request->is_uninterruptible)
-        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNINTERRUPTIBLE_MS);
-    else if (exchange->call->task == NULL || pawl_task_deadline_ms(exchange->call->task) == 0)
-        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
     curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_open);
@@ -431,12 +436,8 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, exchange);
     curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, header_take);
     curl_easy_setopt(curl, CURLOPT_HEADERDATA, exchange);
-    if (request->user != NULL) {
-        curl_easy_setopt(curl, CURLOPT_HTTPAUTH,
-                         request->is_digest ? (long)CURLAUTH_DIGEST : (long)CURLAUTH_BASIC);
-        curl_easy_setopt(curl, CURLOPT_USERNAME, request->user);
-        curl_easy_setopt(curl, CURLOPT_PASSWORD, request->password);
-    }
+    if (request->user != NULL && request->is_digest)
+        curl_easy_setopt(curl, CURLOPT_HTTPAUTH, (long)CURLAUTH_DIGEST);
 }
 
 /* Until it ends, or nobody waits for it any more: the step is over, or this worker stops and has
@@ -472,9 +473,9 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
     struct call *call = exchange->call;
     const char *const method = exchange->request->method;
     const char *const place = request_place(call, exchange->request);
-    const char *const why = code == CURLE_ABORTED_BY_CALLBACK ? "it would have to be sent again"
-                            : exchange->trouble[0] != '\0'    ? exchange->trouble
-                                                              : curl_easy_strerror(code);
+    const char *const why = code == CURLE_ABORTED_BY_CALLBACK
+                                ? "it would have to be sent again"
+                                : transfer_failure(code, exchange->trouble);
     TRY(streams_check(call));
     if (exchange->request->download != NULL)
         TRY(download_check(exchange->request->download));

@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/kept.h"
-#include "programs/connect/http/url.h"
 #include "proto/text/json.h"
 
 enum {

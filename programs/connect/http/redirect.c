@@ -2,7 +2,7 @@
 
 #include <strings.h>
 
-#include "programs/connect/http/url.h"
+#include "programs/common/transfer/url.h"
 
 /* Keeps the headers that `is_dropped` does not select, in a new array. */
 static enum pawl_error headers_filter(struct call *call, struct request *request,

@@ -6,9 +6,9 @@
 #include <strings.h>
 
 #include "client/worker/assignment.h"
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/style.h"
-#include "programs/connect/http/url.h"
 #include "proto/base/array.h"
 
 /* ---- headers ---- */

@@ -3,8 +3,8 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
 
 #define AT(location) (1U << (location))
 

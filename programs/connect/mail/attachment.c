@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
 
 /* Base64 adds a third, and few servers accept much more than 25 MB. */
 enum { ATTACHMENTS_BYTES_MAX = 20 << 20 };

@@ -167,20 +167,10 @@ static int progress_check(void *user, curl_off_t to_receive, curl_off_t received
 static void options_set(CURL *curl, struct session *session, struct curl_slist *recipients)
 {
     const struct submission *submission = session->submission;
-    transfer_prepare(
-        curl, &(struct transfer_options){.protocols = "smtp,smtps", .problem = session->trouble});
     curl_easy_setopt(curl, CURLOPT_URL, submission->account->url);
     curl_easy_setopt(curl, CURLOPT_USE_SSL,
                      (long)(submission->account->has_tls ? CURLUSESSL_ALL : CURLUSESSL_NONE));
-    curl_easy_setopt(curl, CURLOPT_PROXY, "");
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
     curl_easy_setopt(curl, CURLOPT_CONNECT_ONLY, (long)(submission->content == NULL));
-    if (session->call->task == NULL || pawl_task_deadline_ms(session->call->task) == 0)
-        curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)UNLIMITED_MS);
-    curl_easy_setopt(curl, CURLOPT_USERNAME, submission->account->user);
-    curl_easy_setopt(curl, CURLOPT_PASSWORD,
-                     submission->token == NULL ? submission->password : NULL);
-    curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, submission->token);
     curl_easy_setopt(curl, CURLOPT_LOGIN_OPTIONS, session->mechanisms);
     curl_easy_setopt(curl, CURLOPT_MAIL_FROM, submission->account->from.address);
     curl_easy_setopt(curl, CURLOPT_MAIL_RCPT, recipients);
@@ -208,7 +198,17 @@ static void options_set(CURL *curl, struct session *session, struct curl_slist *
 static CURLcode session_run(struct session *session, struct curl_slist *recipients)
 {
     curl_socket_t connection = CURL_SOCKET_BAD;
-    CURL *curl = curl_easy_init();
+    const struct submission *submission = session->submission;
+    const struct pawl_task *task = session->call->task;
+    CURL *curl = transfer_new(&(struct transfer_options){
+        .protocols = "smtp,smtps",
+        .is_direct = true,
+        .timeout_ms = task == NULL || pawl_task_deadline_ms(task) == 0 ? UNLIMITED_MS : 0,
+        .connect_ms = CONNECT_MS,
+        .user = submission->account->user,
+        .password = submission->token == NULL ? submission->password : NULL,
+        .bearer = submission->token,
+        .problem = session->trouble});
     if (curl == NULL)
         return CURLE_OUT_OF_MEMORY;
     options_set(curl, session, recipients);
@@ -244,7 +244,7 @@ static enum pawl_error failure_note(const struct session *session, CURLcode code
 {
     struct call *call = session->call;
     const char *url = session->submission->account->url;
-    const char *why = session->trouble[0] != '\0' ? session->trouble : curl_easy_strerror(code);
+    const char *why = transfer_failure(code, session->trouble);
     const unsigned status = session->refusal.code;
     TRY(streams_check(call));
     if (status != 0) {

@@ -4,10 +4,10 @@
 #include <strings.h>
 
 #include "client/worker/assignment.h"
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/content.h"
-#include "programs/connect/http/url.h"
 #include "programs/connect/model/attachment.h"
 
 #define COMPLETIONS_PATH "/chat/completions"

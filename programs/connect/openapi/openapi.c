@@ -1,11 +1,11 @@
 #include "programs/connect/openapi/openapi.h"
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/resource.h"
-#include "programs/connect/http/url.h"
 #include "programs/connect/openapi/binding.h"
 #include "programs/connect/openapi/operation.h"
 #include "proto/text/json.h"

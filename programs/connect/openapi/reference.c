@@ -1,7 +1,7 @@
 #include "programs/connect/openapi/reference.h"
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
 #include "proto/base/utf8.h"
 
 enum { CHAIN_MAX = 32 };

@@ -1,7 +1,7 @@
 #include "programs/connect/openapi/server.h"
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
 #include "proto/base/utf8.h"
 
 /* Resolves the URL in `text` against the document's (RFC 3986, 5), and frees `text`. */

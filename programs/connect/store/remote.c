@@ -8,7 +8,7 @@
 #include "programs/common/transfer/transfer.h"
 #include "proto/text/json.h"
 
-enum { URL_BYTES = 4096, REPLY_BYTES_MAX = 64 << 10, CONNECT_S = 10, SILENCE_S = 120 };
+enum { URL_BYTES = 4096, REPLY_BYTES_MAX = 64 << 10, CONNECT_MS = 10000, SILENCE_S = 120 };
 enum { HTTP_OK = 200, HTTP_MULTIPLE_CHOICES = 300 };
 
 struct remote {
@@ -74,18 +74,16 @@ static enum pawl_error remote_open(struct remote *remote, struct pawl_diag *diag
     if (bytes_string(token).size == 0)
         return diag_fail(diag, PAWL_E_UNAUTHENTICATED, "PAWL_URL is set, but PAWL_TOKEN is not");
     TRY(transfers_begin(diag));
-    CURL *curl = remote->curl = curl_easy_init();
+    CURL *curl = remote->curl =
+        transfer_new(&(struct transfer_options){.user_agent = "pawl",
+                                                .connect_ms = CONNECT_MS,
+                                                .silence_s = SILENCE_S,
+                                                .bearer = token,
+                                                .problem = remote->problem});
     if (curl == NULL)
         return PAWL_E_NO_MEMORY;
 
     remote->reply.limit = REPLY_BYTES_MAX;
-    transfer_prepare(curl,
-                     &(struct transfer_options){.user_agent = "pawl", .problem = remote->problem});
-    curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-    curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, token);
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, (long)SILENCE_S);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, body_take);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, remote);
     return PAWL_OK;
@@ -109,8 +107,7 @@ static enum pawl_error remote_send(struct remote *remote, const char *space, con
              (const char *)base.data, space, separator, rest);
     curl_easy_setopt(remote->curl, CURLOPT_URL, url);
 
-    const CURLcode code = curl_easy_perform(remote->curl);
-    curl_easy_getinfo(remote->curl, CURLINFO_RESPONSE_CODE, &status);
+    const CURLcode code = transfer_run(remote->curl, &status);
     if (json_read(buffer_bytes(&remote->reply), NULL, &remote->value, NULL) != PAWL_OK)
         buffer_reset(&remote->value);
 
@@ -121,7 +118,7 @@ static enum pawl_error remote_send(struct remote *remote, const char *space, con
                          remote->source >= 0 ? "read" : "write", strerror(remote->local_errno));
     if (code != CURLE_OK)
         return diag_fail(diag, PAWL_E_NOT_READY, "the transfer with PAWL_URL failed: %s",
-                         remote->problem[0] != '\0' ? remote->problem : curl_easy_strerror(code));
+                         transfer_failure(code, remote->problem));
     return PAWL_OK;
 }
 

@@ -36,23 +36,22 @@ static size_t response_append(char *data, size_t size, size_t count, void *self)
 static enum pawl_error connection_prepare(struct download *download)
 {
     const struct registry_options *options = download->options;
-    CURL *curl = download->curl = curl_easy_init();
-    const char *password;
-    if (curl == NULL)
-        return PAWL_E_NO_MEMORY;
-    transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl-kafka",
-                                                      .ca_file = options->ca_file,
-                                                      .timeout_ms = TIMEOUT_MS,
-                                                      .problem = download->curl_problem});
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, response_append);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, download);
-    if (options->user == NULL)
-        return PAWL_OK;
-    if (secret_source_read(&options->password, &download->scratch, &password, &download->cause) !=
-        PAWL_OK)
+    const char *password = NULL;
+    if (options->user != NULL && secret_source_read(&options->password, &download->scratch,
+                                                    &password, &download->cause) != PAWL_OK)
         return PAWL_E_NOT_READY;
-    curl_easy_setopt(curl, CURLOPT_USERNAME, options->user);
-    curl_easy_setopt(curl, CURLOPT_PASSWORD, password);
+
+    download->curl = transfer_new(&(struct transfer_options){.user_agent = "pawl-kafka",
+                                                             .ca_file = options->ca_file,
+                                                             .timeout_ms = TIMEOUT_MS,
+                                                             .user = options->user,
+                                                             .password = password,
+                                                             .problem = download->curl_problem});
+    if (download->curl == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    curl_easy_setopt(download->curl, CURLOPT_WRITEFUNCTION, response_append);
+    curl_easy_setopt(download->curl, CURLOPT_WRITEDATA, download);
     return PAWL_OK;
 }
 
@@ -89,8 +88,7 @@ static enum pawl_error answer_get(struct download *download, const char *url,
     long status = 0;
     buffer_reset(&download->response);
     curl_easy_setopt(download->curl, CURLOPT_URL, url);
-    const CURLcode code = curl_easy_perform(download->curl);
-    curl_easy_getinfo(download->curl, CURLINFO_RESPONSE_CODE, &status);
+    const CURLcode code = transfer_run(download->curl, &status);
     if (code == CURLE_OK)
         return response_read(download, status, answer_out);
     if (code == CURLE_WRITE_ERROR && status == HTTP_OK &&
@@ -98,8 +96,7 @@ static enum pawl_error answer_get(struct download *download, const char *url,
         return diag_fail(&download->cause, PAWL_E_LIMIT, "it is larger than %d MiB",
                          RESPONSES_BYTES_MAX >> 20);
     return diag_fail(&download->cause, PAWL_E_NOT_READY, "%s",
-                     download->curl_problem[0] != '\0' ? download->curl_problem
-                                                       : curl_easy_strerror(code));
+                     transfer_failure(code, download->curl_problem));
 }
 
 static enum pawl_error reference_url(struct download *download, struct bytes reference,

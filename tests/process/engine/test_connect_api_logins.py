@@ -2,7 +2,6 @@
 import base64
 import ctypes
 import hashlib
-import hmac
 import itertools
 import json
 import struct
@@ -14,6 +13,7 @@ import pytest
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import padding
 
+from aws import authorization
 from cluster import wait_until
 from connector import echo
 from named_services import SECRET, call, connect, history, serve, service_account
@@ -170,18 +170,10 @@ def case_an_aws_request_is_signed(test):
     shop.result(call('aws', 'put', '/a%20b', query={'z': '1', 'a': 'b/c'}, body={}))
 
     headers = stub.asked[0].headers
-    names = 'content-type;host;x-amz-content-sha256;x-amz-date'
-    canonical = '\n'.join(['PUT', '/a%2520b', 'a=b%2Fc&z=1',
-                           *(f'{name}:{headers[name]}' for name in names.split(';')), '', names,
-                           hashlib.sha256(b'{}').hexdigest()])
-    scope = f'{headers["x-amz-date"][:8]}/eu-west-1/lambda/aws4_request'
-    text = '\n'.join(['AWS4-HMAC-SHA256', headers['x-amz-date'], scope,
-                      hashlib.sha256(canonical.encode()).hexdigest()])
-    key = f'AWS4{SECRET}'.encode()
-    for part in (*scope.split('/'), text):
-        key = hmac.digest(key, part.encode(), 'sha256')
-    assert headers['authorization'] == (f'AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/{scope}, '
-                                        f'SignedHeaders={names}, Signature={key.hex()}')
+    assert headers['x-amz-content-sha256'] == hashlib.sha256(b'{}').hexdigest()
+    assert headers['authorization'] == authorization(
+        ['PUT', '/a%2520b', 'a=b%2Fc&z=1'], headers, b'{}', 'eu-west-1/lambda',
+        ('AKIDEXAMPLE', SECRET))
 
 
 @pytest.mark.integration

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import connector
+from aws import authorization
 from cluster import wait_until
 
 CONTENT = bytes(range(256)) * (3 << 12)
@@ -16,7 +17,7 @@ NOTE = 'default/.sweep'
 
 
 class Bucket(http.server.ThreadingHTTPServer):
-    """As much of S3 as the store uses, without signatures. Every object is years old."""
+    """As much of S3 as the store uses. Every object is years old."""
 
     def __init__(self, test: Any) -> None:
         super().__init__(('127.0.0.1', 0), Handler)
@@ -50,6 +51,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def perform(self, body: bytes) -> tuple[int, bytes]:
         bucket = self.server
         key, _, query = self.path[1:].partition('?')
+        headers = {name.lower(): value for name, value in self.headers.items()}
+        request = [self.command, f'/{key}', '&'.join(sorted(query.split('&')))]
+        if headers['authorization'] != authorization(request, headers, body, 'local/s3',
+                                                     ('writer', 'secret')):
+            return 403, b'<Error><Code>SignatureDoesNotMatch</Code></Error>'
         if self.command in bucket.failing:
             return 503, b'<Error><Code>SlowDown</Code></Error>'
         if not key:

@@ -8,10 +8,10 @@
 
 #include <cmocka.h>
 
+#include "programs/common/transfer/url.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
-#include "programs/connect/http/url.h"
 #include "proto/text/json.h"
 
 static enum pawl_error read_text(struct call *call, const char *arguments, struct request *request)

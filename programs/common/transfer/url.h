@@ -1,6 +1,6 @@
 /* URLs (RFC 3986), parsed, resolved and percent-encoded by libcurl. */
-#ifndef PAWL_CONNECT_URL_H
-#define PAWL_CONNECT_URL_H
+#ifndef PAWL_TRANSFER_URL_H
+#define PAWL_TRANSFER_URL_H
 
 #include "proto/base/arena.h"
 

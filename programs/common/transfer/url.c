@@ -1,9 +1,9 @@
-#include "programs/connect/http/url.h"
+#include "programs/common/transfer/url.h"
 
 #include <curl/curl.h>
 #include <strings.h>
 
-#include "programs/connect/call/values.h"
+#include "proto/base/arena_take.h"
 
 static const char *part_get(struct arena *arena, CURLU *parsed, CURLUPart which, unsigned flags)
 {

@@ -1,22 +1,27 @@
-#include "programs/connect/api/aws.h"
+/* The server repeats this computation on the request that it receives, so both sides first reduce
+ * the request to one canonical text: the method, the path, the sorted query, the sorted headers and
+ * the hash of the body. The signature is an HMAC of that text's hash. Its key is derived from the
+ * secret by a chain of HMACs over the day, the region and the service, which form its scope. */
+#include "programs/common/transfer/aws.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "programs/connect/call/values.h"
-#include "programs/connect/http/url.h"
+#include "programs/common/transfer/url.h"
+#include "proto/base/arena_take.h"
 
 #define ALGORITHM "AWS4-HMAC-SHA256"
 
 enum { HASH_BYTES = crypto_hash_sha256_BYTES, HEX_BYTES = 2 * HASH_BYTES + 1, DAY_BYTES = 8 };
 
 struct signing {
-    struct call *call;
-    struct request *request;
-    struct bytes settings;
+    const struct aws_account *account;
+    const struct aws_request *request;
+    struct aws_signature *signature;
+    struct arena *arena;
     bool is_s3;
     char timestamp[sizeof "20260102T030405Z"];
     struct buffer uri, canonical;
@@ -29,9 +34,9 @@ static void text_append(struct buffer *out, const char *text)
     buffer_append(out, text, strlen(text));
 }
 
-static void setting_append(const struct signing *signing, const char *key, struct buffer *out)
+static void bytes_append(struct buffer *out, struct bytes text)
 {
-    value_text_append(value_map_part(signing->settings, bytes_string(key)), out);
+    buffer_append(out, text.data, text.size);
 }
 
 static void hash_format(struct bytes data, char hex_out[HEX_BYTES])
@@ -51,6 +56,46 @@ static void respell(struct bytes text, struct buffer *out)
     url_escape(buffer_bytes(&plain), out);
     out->is_failed |= plain.is_failed;
     buffer_done(&plain);
+}
+
+/* ---- headers ---- */
+
+static size_t header_count(const struct signing *signing)
+{
+    return signing->request->header_count + signing->signature->header_count;
+}
+
+/* The request's own headers come before the added ones. */
+static const struct aws_pair *header_at(const struct signing *signing, size_t index)
+{
+    const size_t own_count = signing->request->header_count;
+
+    return index < own_count ? &signing->request->headers[index]
+                             : &signing->signature->headers[index - own_count];
+}
+
+static const char *header_find(const struct signing *signing, const char *name)
+{
+    for (size_t i = 0; i < header_count(signing); i++)
+        if (strcasecmp(header_at(signing, i)->name, name) == 0)
+            return header_at(signing, i)->value;
+    return NULL;
+}
+
+/* Adds a header unless the request has its own. */
+static enum pawl_error header_add(struct signing *signing, const char *name, struct bytes value)
+{
+    struct aws_signature *signature = signing->signature;
+    if (header_find(signing, name) != NULL)
+        return PAWL_OK;
+
+    const char *copy = arena_string(signing->arena, value);
+    if (copy == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    assert(signature->header_count < AWS_ADDED_HEADERS_MAX);
+    signature->headers[signature->header_count++] = (struct aws_pair){name, copy};
+    return PAWL_OK;
 }
 
 /* ---- the canonical request ---- */
@@ -79,7 +124,7 @@ static void path_append(struct signing *signing, const char *path)
 
 static int pair_compare(const void *left, const void *right)
 {
-    const struct header *a = left, *b = right;
+    const struct aws_pair *a = left, *b = right;
     const int order = strcmp(a->name, b->name);
 
     return order != 0 ? order : strcmp(a->value, b->value);
@@ -93,7 +138,7 @@ static const char *respelled(struct arena *arena, struct bytes text)
     return (const char *)arena_take(arena, &out).data;
 }
 
-static void pair_append(const struct header *pair, bool has_value, struct buffer *out)
+static void pair_append(const struct aws_pair *pair, bool has_value, struct buffer *out)
 {
     text_append(out, pair->name);
     text_append(out, has_value ? "=" : "");
@@ -103,8 +148,8 @@ static void pair_append(const struct header *pair, bool has_value, struct buffer
 /* `query` is empty, or begins with its question mark. */
 static enum pawl_error query_append(struct signing *signing, const char *query)
 {
-    struct arena *arena = &signing->call->arena;
-    struct header *pairs = arena_array(arena, strlen(query) / 2 + 1, sizeof *pairs);
+    struct arena *arena = signing->arena;
+    struct aws_pair *pairs = arena_array(arena, strlen(query) / 2 + 1, sizeof *pairs);
     size_t count = 0;
     if (pairs == NULL)
         return PAWL_E_NO_MEMORY;
@@ -116,7 +161,7 @@ static enum pawl_error query_append(struct signing *signing, const char *query)
 
         const size_t name_size = strcspn(query, "=&");
         const size_t value_at = name_size < size ? name_size + 1 : size;
-        struct header *pair = &pairs[count++];
+        struct aws_pair *pair = &pairs[count++];
         pair->name = respelled(arena, bytes_of(query, name_size));
         pair->value = respelled(arena, bytes_of(query + value_at, size - value_at));
         if (pair->name == NULL || pair->value == NULL)
@@ -152,21 +197,21 @@ static void words_append(const char *text, struct buffer *out)
 
 static enum pawl_error headers_append(struct signing *signing)
 {
-    const struct request *request = signing->request;
-    struct arena *arena = &signing->call->arena;
-    struct header *headers = arena_array(arena, request->header_count, sizeof *headers);
+    struct arena *arena = signing->arena;
+    struct aws_pair *headers = arena_array(arena, header_count(signing), sizeof *headers);
     size_t count = 0;
     if (headers == NULL)
         return PAWL_E_NO_MEMORY;
 
-    for (size_t i = 0; i < request->header_count; i++) {
-        char *name = arena_string(arena, bytes_string(request->headers[i].name));
+    for (size_t i = 0; i < header_count(signing); i++) {
+        char *name = arena_string(arena, bytes_string(header_at(signing, i)->name));
         if (name == NULL)
             return PAWL_E_NO_MEMORY;
         for (char *at = name; *at != '\0'; at++)
             *at = (char)tolower((unsigned char)*at);
         if (is_signed(name))
-            headers[count++] = (struct header){.name = name, .value = request->headers[i].value};
+            headers[count++] =
+                (struct aws_pair){.name = name, .value = header_at(signing, i)->value};
     }
 
     qsort(headers, count, sizeof *headers, pair_compare);
@@ -186,26 +231,21 @@ static enum pawl_error headers_append(struct signing *signing)
 
 static enum pawl_error canonical_build(struct signing *signing)
 {
-    struct call *call = signing->call;
-    struct request *request = signing->request;
-    const struct bytes token = value_map_string(signing->settings, KEY("sessionToken"));
+    const struct aws_request *request = signing->request;
+    const struct bytes token = signing->account->session_token;
     char body_hash[HEX_BYTES];
     struct url url;
-    if (!url_parse(&call->arena, NULL, request->uri, &url))
-        return call_refuse(call, "configuration", "cannot sign %s, which is not a URL",
-                           request_place(call, request));
+    if (!url_parse(signing->arena, NULL, request->url, &url))
+        return PAWL_E_INVALID;
 
     const char *host = strstr(url.text, "://") + 3, *path = host + strcspn(host, "/");
     hash_format(request->body, body_hash);
-    if (request->stream != NULL)
-        snprintf(body_hash, sizeof body_hash, "%s",
-                 bytes_string(request->stream_sha256).size > 0 ? request->stream_sha256
-                                                               : "UNSIGNED-PAYLOAD");
-    TRY(request_header(call, request, KEY("Host"), bytes_of(host, (size_t)(path - host)), true));
-    TRY(request_header(call, request, KEY("X-Amz-Date"), bytes_string(signing->timestamp), true));
-    TRY(request_header(call, request, KEY("X-Amz-Content-Sha256"), bytes_string(body_hash), true));
+    TRY(header_add(signing, "Host", bytes_of(host, (size_t)(path - host))));
+    TRY(header_add(signing, "X-Amz-Date", bytes_string(signing->timestamp)));
+    TRY(header_add(signing, "X-Amz-Content-Sha256",
+                   bytes_string(request->body_sha256 != NULL ? request->body_sha256 : body_hash)));
     if (token.size > 0)
-        TRY(request_header(call, request, KEY("X-Amz-Security-Token"), token, true));
+        TRY(header_add(signing, "X-Amz-Security-Token", token));
 
     buffer_append(&signing->uri, url.text, (size_t)(path - url.text));
     text_append(&signing->canonical, request->method);
@@ -213,7 +253,7 @@ static enum pawl_error canonical_build(struct signing *signing)
     path_append(signing, path);
     TRY(query_append(signing, path + strcspn(path, "?")));
     TRY(headers_append(signing));
-    text_append(&signing->canonical, request_find_header(request, "x-amz-content-sha256")->value);
+    bytes_append(&signing->canonical, bytes_string(header_find(signing, "x-amz-content-sha256")));
     return PAWL_OK;
 }
 
@@ -235,7 +275,7 @@ static enum pawl_error signature_compute(const struct signing *signing, char hex
     uint8_t mac[HASH_BYTES] = {0};
     hash_format(buffer_bytes(&signing->canonical), canonical_hash);
     text_append(&secret, "AWS4");
-    setting_append(signing, "secretAccessKey", &secret);
+    bytes_append(&secret, signing->account->secret_access_key);
 
     text_append(&text, ALGORITHM "\n");
     text_append(&text, signing->timestamp);
@@ -244,9 +284,8 @@ static enum pawl_error signature_compute(const struct signing *signing, char hex
     text_append(&text, "\n");
     text_append(&text, canonical_hash);
 
-    const struct bytes chain[] = {value_map_string(signing->settings, KEY("region")),
-                                  value_map_string(signing->settings, KEY("service")),
-                                  KEY("aws4_request"), buffer_bytes(&text)};
+    const struct bytes chain[] = {signing->account->region, signing->account->service,
+                                  BYTES_LITERAL("aws4_request"), buffer_bytes(&text)};
     const bool is_failed = secret.is_failed || text.is_failed;
     if (!is_failed)
         hmac(buffer_bytes(&secret), bytes_of(signing->timestamp, DAY_BYTES), mac);
@@ -261,19 +300,18 @@ static enum pawl_error signature_compute(const struct signing *signing, char hex
 
 static enum pawl_error authorization_add(struct signing *signing)
 {
-    struct call *call = signing->call;
     struct buffer header = {0};
     char signature[HEX_BYTES];
     buffer_append(&signing->scope, signing->timestamp, DAY_BYTES);
     text_append(&signing->scope, "/");
-    setting_append(signing, "region", &signing->scope);
+    bytes_append(&signing->scope, signing->account->region);
     text_append(&signing->scope, "/");
-    setting_append(signing, "service", &signing->scope);
+    bytes_append(&signing->scope, signing->account->service);
     text_append(&signing->scope, "/aws4_request");
     TRY(signature_compute(signing, signature));
 
     text_append(&header, ALGORITHM " Credential=");
-    setting_append(signing, "accessKeyId", &header);
+    bytes_append(&header, signing->account->access_key_id);
     text_append(&header, "/");
     buffer_append(&header, signing->scope.data, signing->scope.size);
     text_append(&header, ", SignedHeaders=");
@@ -281,25 +319,24 @@ static enum pawl_error authorization_add(struct signing *signing)
     text_append(&header, ", Signature=");
     text_append(&header, signature);
 
-    const struct bytes value = arena_take(&call->arena, &header);
-    signing->request->uri = (const char *)arena_take(&call->arena, &signing->uri).data;
-    if (value.data == NULL || signing->request->uri == NULL || signing->canonical.is_failed ||
+    const struct bytes value = arena_take(signing->arena, &header);
+    signing->signature->url = (const char *)arena_take(signing->arena, &signing->uri).data;
+    if (value.data == NULL || signing->signature->url == NULL || signing->canonical.is_failed ||
         signing->names.is_failed || signing->scope.is_failed)
         return PAWL_E_NO_MEMORY;
-    return request_header(call, signing->request, KEY("Authorization"), value, true);
+    return header_add(signing, "Authorization", value);
 }
 
-enum pawl_error aws_sign(struct call *call, struct bytes settings, time_t now,
-                         struct request *request)
+enum pawl_error aws_sign(const struct aws_account *account, const struct aws_request *request,
+                         time_t now, struct arena *arena, struct aws_signature *signature_out)
 {
-    struct signing signing = {
-        .call = call,
-        .request = request,
-        .settings = settings,
-        .is_s3 = bytes_equal(value_map_string(settings, KEY("service")), KEY("s3"))};
+    struct signing signing = {.account = account,
+                              .request = request,
+                              .signature = signature_out,
+                              .arena = arena,
+                              .is_s3 = bytes_equal(account->service, BYTES_LITERAL("s3"))};
     struct tm utc;
-    if (request->part_count > 0)
-        return call_refuse(call, "configuration", "cannot sign a multipart body for AWS");
+    *signature_out = (struct aws_signature){0};
     (void)strftime(signing.timestamp, sizeof signing.timestamp, "%Y%m%dT%H%M%SZ",
                    gmtime_r(&now, &utc));
 
