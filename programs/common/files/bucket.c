@@ -2,6 +2,7 @@
  * its content, and is read in ranges. */
 #include <errno.h>
 #include <fcntl.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -15,6 +16,8 @@
 
 enum { WINDOW_BYTES = 4 << 20, URL_BYTES = 4 * PATH_MAX, CONNECT_MS = 10000, SILENCE_S = 30 };
 enum { HTTP_MULTIPLE_CHOICES = 300, HTTP_NOT_FOUND = 404 };
+enum { HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429, HTTP_SERVER_ERROR = 500 };
+enum { ATTEMPTS_MAX = 5, FIRST_PAUSE_MS = 100 };
 
 struct exchange {
     const struct file_location *location;
@@ -24,6 +27,9 @@ struct exchange {
     uint64_t sent;
     struct buffer *body; /* may be NULL */
     curl_off_t size, stored_s;
+    uint32_t failure_count;
+    bool is_temporary; /* the failure of the last attempt */
+    struct pawl_diag why;
 };
 
 /* ---- requests ---- */
@@ -112,6 +118,15 @@ static enum pawl_error status_judge(const struct exchange *exchange, long status
     return PAWL_E_NOT_READY;
 }
 
+/* A request that has timed out has kept its caller waiting for long enough. */
+static bool is_temporary(CURLcode code, long status)
+{
+    if (code != CURLE_OK)
+        return code != CURLE_OPERATION_TIMEDOUT && code != CURLE_PEER_FAILED_VERIFICATION;
+    return status >= HTTP_SERVER_ERROR || status == HTTP_TOO_MANY_REQUESTS ||
+           status == HTTP_REQUEST_TIMEOUT;
+}
+
 static enum pawl_error request_send(CURL *curl, struct exchange *exchange, struct pawl_diag *diag)
 {
     char problem[CURL_ERROR_SIZE] = "";
@@ -127,6 +142,7 @@ static enum pawl_error request_send(CURL *curl, struct exchange *exchange, struc
     buffer_reset(body);
 
     const CURLcode code = transfer_run(curl, &status);
+    exchange->is_temporary = is_temporary(code, status);
     curl_easy_getinfo(curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &exchange->size);
     curl_easy_getinfo(curl, CURLINFO_FILETIME_T, &exchange->stored_s);
     const enum pawl_error error =
@@ -138,19 +154,48 @@ static enum pawl_error request_send(CURL *curl, struct exchange *exchange, struc
     return error;
 }
 
-static enum pawl_error exchange_run_on(CURL *curl, struct exchange *exchange,
-                                       struct pawl_diag *diag)
+static enum pawl_error attempt_run(CURL *curl, struct exchange *exchange)
 {
     struct curl_slist *headers = NULL;
+    exchange->sent = 0;
+    exchange->is_temporary = false;
     if (curl == NULL)
         return PAWL_E_NO_MEMORY;
 
-    enum pawl_error error = request_sign(curl, exchange, &headers, diag);
+    enum pawl_error error = request_sign(curl, exchange, &headers, &exchange->why);
     if (error == PAWL_OK)
-        error = request_send(curl, exchange, diag);
+        error = request_send(curl, exchange, &exchange->why);
 
     curl_easy_reset(curl); /* keeps the connection */
     curl_slist_free_all(headers);
+    return error;
+}
+
+/* Returns whether to make another attempt, after a pause. Otherwise reports the last failure. */
+static bool retry_await(struct exchange *exchange, enum pawl_error error, struct pawl_diag *diag)
+{
+    if (error != PAWL_E_NOT_READY)
+        return false;
+    if (!exchange->is_temporary || ++exchange->failure_count == ATTEMPTS_MAX) {
+        (void)diag_fail(diag, error, "%s", exchange->why.text);
+        return false;
+    }
+
+    /* The random part keeps the requests that a bucket has throttled together apart. */
+    const uint32_t least_ms = (uint32_t)FIRST_PAUSE_MS << (exchange->failure_count - 1);
+    const struct timespec pause = clock_timespec(least_ms + randombytes_uniform(least_ms));
+    (void)nanosleep(&pause, NULL);
+    return true;
+}
+
+/* A PUT can be repeated too, because it replaces the object with the same bytes. */
+static enum pawl_error exchange_run_on(CURL *curl, struct exchange *exchange,
+                                       struct pawl_diag *diag)
+{
+    enum pawl_error error;
+    do {
+        error = attempt_run(curl, exchange);
+    } while (retry_await(exchange, error, diag));
     return error;
 }
 
@@ -249,16 +294,30 @@ static enum pawl_error draft_publish(const struct file_location *location,
 
 /* ---- upkeep ---- */
 
+static enum pawl_error removal_attempt(CURL *curl, struct exchange *exchange, uint64_t until_s)
+{
+    exchange->method = "HEAD";
+    TRY(attempt_run(curl, exchange));
+    if ((uint64_t)exchange->stored_s > until_s) /* also if the time is unknown, which is -1 */
+        return PAWL_E_CONFLICT;
+
+    exchange->method = "DELETE";
+    return attempt_run(curl, exchange);
+}
+
+/* Each attempt checks the age again, because the file may be stored again during a pause. */
 static enum pawl_error object_remove(const struct file_location *location, const char *key,
                                      uint64_t until_s, struct pawl_diag *diag)
 {
-    struct exchange exchange = {.location = location, .method = "HEAD", .key = key};
-    TRY(exchange_run(&exchange, diag));
-    if ((uint64_t)exchange.stored_s > until_s) /* also if the time is unknown, which is -1 */
-        return PAWL_E_CONFLICT;
+    struct exchange exchange = {.location = location, .key = key};
+    CURL *curl = transfer_new(&(struct transfer_options){0});
+    enum pawl_error error;
+    do {
+        error = removal_attempt(curl, &exchange, until_s);
+    } while (retry_await(&exchange, error, diag));
 
-    exchange.method = "DELETE";
-    return exchange_run(&exchange, diag);
+    curl_easy_cleanup(curl);
+    return error;
 }
 
 struct listing {

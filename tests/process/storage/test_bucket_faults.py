@@ -23,6 +23,7 @@ class Bucket(http.server.ThreadingHTTPServer):
         super().__init__(('127.0.0.1', 0), Handler)
         self.objects: dict[str, bytes] = {}
         self.failing: set[str] = set()  # the methods that get 503
+        self.hiccups: dict[str, list[int]] = {}  # the next statuses, by method; 0 hangs up
         self.listings = 0
         self.cuts_downloads = False
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -59,6 +60,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return 403, b'<Error><Code>SignatureDoesNotMatch</Code></Error>'
         if self.command in bucket.failing:
             return 503, b'<Error><Code>SlowDown</Code></Error>'
+        if bucket.hiccups.get(self.command):
+            return bucket.hiccups[self.command].pop(0), b''
         if not key:
             bucket.listings += 1
             return 200, bucket.listing(dict(urllib.parse.parse_qsl(query)).get('prefix', ''))
@@ -75,6 +78,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def answer(self) -> None:
         status, body = self.perform(self.rfile.read(int(self.headers.get('Content-Length', 0))))
+        if status == 0:
+            self.close_connection = True
+            return
+
         self.send_response(status)
         self.send_header('Content-Length', str(len(body)))
         self.send_header('Last-Modified', 'Wed, 01 Jan 2020 00:00:00 GMT')
@@ -111,6 +118,21 @@ def test_an_interrupted_transfer_leaves_nothing(test: Any) -> None:
     bucket.cuts_downloads = False
     test.pawl_ok('file', 'get', key, copy)
     assert copy.read_bytes() == CONTENT
+
+
+def test_only_a_temporary_failure_is_retried(test: Any) -> None:
+    bucket = Bucket(test)
+    test.pawl_ok('file', 'put', test.write('first', 'creates the notes'))
+
+    bucket.hiccups = {'PUT': [503, 0, 429, 500]}
+    key = test.pawl_ok('file', 'put', test.write('scan', 'a scan')).json['$file']
+    bucket.hiccups = {'HEAD': [503], 'GET': [0], 'DELETE': [503]}
+    assert test.pawl_ok('file', 'get', key, '-').out == 'a scan'
+    test.pawl_ok('file', 'rm', key)
+    assert key not in bucket.objects and not any(bucket.hiccups.values())
+
+    bucket.hiccups = {'PUT': [403]}
+    assert 'with 403' in test.pawl('file', 'put', test.path('scan')).err
 
 
 def test_a_failing_bucket_neither_sends_nor_repeats_a_post(test: Any) -> None:
