@@ -123,6 +123,9 @@ class Project(Runner):
         self.running += map(self.start, ('n1', 'n2', 'n3', 'gateway'))
         self.wait_ready('PAWL_GATEWAY_LISTEN')
 
+        status = (f'--connection={self.volume("n1")}/pawl.sock', '-o', 'json', 'cluster', 'status')
+        wait_until('three voters', lambda: self.test.pawl(*status).json.get('survives'), 180, 1)
+
     def down(self) -> None:
         for program in self.running:
             program.terminate()
