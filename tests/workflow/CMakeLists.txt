@@ -134,6 +134,8 @@ pawl_test(workflow_redelivery_test SOURCES tasks/redelivery_test.c support/drive
   LIBRARIES support_workflow)
 pawl_test(workflow_owed_work_test SOURCES tasks/owed_work_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
+pawl_test(workflow_handled_test SOURCES recovery/handled_test.c recovery/steps.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_query_show_test SOURCES query/query_show_test.c ROOMS workflow LIBRARIES

@@ -311,6 +311,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, unknown_count, 63, FIELD_U32),
     FIELD(struct run_row, starter_subject, 64, FIELD_BINARY),
     FIELD(struct run_row, submission, 65, FIELD_BINARY),
+    FIELD(struct run_row, handled_count, 66, FIELD_U32),
+    FIELD(struct run_row, may_have_rethrown, 67, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
 };
@@ -404,6 +406,8 @@ static const struct field unknown_step_fields[] = {
     FIELD(struct unknown_step, child, 6, FIELD_ID),
     FIELD(struct unknown_step, is_interrupted, 7, FIELD_BOOL),
     FIELD(struct unknown_step, is_compensated, 8, FIELD_BOOL),
+    FIELD(struct unknown_step, is_handled, 9, FIELD_BOOL),
+    FIELD(struct unknown_step, step, 20, FIELD_U32),
 };
 static const struct schema schema_unknown_step =
     SCHEMA("unknown-step", struct unknown_step, unknown_step_fields);
@@ -430,6 +434,8 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, unknown_before, 19, FIELD_U32),
     FIELD(struct errand, unknown_count, 20, FIELD_U32),
     FIELD(struct errand, starter_subject, 21, FIELD_BINARY),
+    FIELD(struct errand, handled_before, 22, FIELD_U32),
+    FIELD(struct errand, handled_count, 23, FIELD_U32),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

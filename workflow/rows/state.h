@@ -342,6 +342,8 @@ struct unknown_step {
     struct id128 child;      /* a run ID; then nothing else is set */
     bool is_interrupted;     /* it has completed, but its branch or compensation was ended */
     bool is_compensated;     /* but possibly before it took effect */
+    bool is_handled;         /* its failure was caught; of a child: all of them were */
+    uint32_t step;           /* its number, if catching its failure makes it handled; else 0 */
 };
 
 /* In TABLE_ATTEMPT, under the run and the number 0, while `unknown_count` is above zero. */
@@ -386,6 +388,8 @@ struct run_row {
     uint8_t indexed_concerns;   /* a bit for each enum concern that has a row (attention.h) */
     bool is_cancelling;         /* it drains, and is cancelled afterwards */
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
+    uint32_t handled_count;     /* of those; see run/recovery/handled.h */
+    bool may_have_rethrown;     /* when it last finished; `handled_count` then does not apply */
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
     uint64_t since_index; /* the first log entry whose events `since: run` considers; 0: all */
@@ -469,6 +473,7 @@ struct errand {
     bool leaves_work;             /* REPORT: some of it cannot be compensated */
     bool repeats;                 /* RETRY: as in struct msg_control */
     uint32_t unknown_before, unknown_count; /* OUTCOMES */
+    uint32_t handled_before, handled_count; /* likewise */
 };
 
 /* The ID of a deleted event. */

@@ -16,6 +16,7 @@
 #define CHILD  "{ child: { run: { workflow: { namespace: test, name: leaf, version: latest } } } }"
 
 #define TRIED(catch) "{ guard: { try: [ " WORK " ], catch: { " catch " } } }"
+#define DOUBTED      "{ guard: { try: [ " CHARGE " ], catch: {} } }"
 
 enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS };
 
@@ -131,7 +132,7 @@ static void test_pending_compensations_are_found_until_the_run_is_repaired(void 
 static void test_unknown_outcomes_are_unsettled_once_the_run_has_finished(void **state)
 {
     (void)state;
-    driver_deploy(D("d", TRIED("") ", " WORK));
+    driver_deploy(D("d", DOUBTED ", " WORK));
     start("d", "w");
     step_fail(unanswered);
     assert_found("@unknownOutcomes = true", "w");
@@ -154,7 +155,7 @@ static void test_a_settled_family_gets_the_usual_retention(void **state)
         .namespace_name = BYTES_LITERAL("test"), .keep_s = 60, .keep_failed_s = UINT64_MAX};
     assert_int_equal(driver_decide((struct command){.kind = CMD_RETAIN, .retention = rule}),
                      PAWL_OK);
-    driver_deploy(D("leaf", TRIED("")));
+    driver_deploy(D("leaf", DOUBTED));
     driver_deploy(D("parent", CHILD));
     start("parent", "parent");
     step_fail(unanswered);

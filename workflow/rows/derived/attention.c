@@ -23,6 +23,11 @@ uint32_t run_owed_compensations(const struct run_row *row)
     return count == row->undos.count && !id128_is_none(row->heir) ? 0 : count;
 }
 
+uint32_t run_unhandled_outcomes(const struct run_row *row)
+{
+    return row->unknown_count - (row->may_have_rethrown ? 0 : row->handled_count);
+}
+
 uint8_t run_concerns(const struct run_row *row)
 {
     uint8_t concerns = 0;
@@ -36,7 +41,7 @@ uint8_t run_concerns(const struct run_row *row)
 
     if (run_owed_compensations(row) > 0)
         concerns |= 1u << CONCERN_COMPENSATIONS;
-    if (row->unknown_count > 0 && row->status != RUN_FORGOTTEN)
+    if (run_unhandled_outcomes(row) > 0 && row->status != RUN_FORGOTTEN)
         concerns |= 1u << CONCERN_OUTCOMES;
     return concerns;
 }

@@ -13,7 +13,7 @@
 
 enum concern {
     CONCERN_COMPENSATIONS = 0, /* the run has failed with pending compensations */
-    CONCERN_OUTCOMES = 1,      /* it has finished with unknown outcomes */
+    CONCERN_OUTCOMES = 1,      /* it has finished with unknown outcomes that are not handled */
     CONCERN_POSTPONED = 2,     /* a worker has put off a retry by more than POSTPONED_US */
     CONCERN_COUNT,
 };
@@ -42,6 +42,9 @@ static inline bool concerns_have(uint8_t concerns, enum concern concern)
 
 /* Returns the number of compensations that cancelling a failed run would start. */
 uint32_t run_owed_compensations(const struct run_row *row);
+
+/* Returns the number of unknown outcomes that need an operator once the run has finished. */
+uint32_t run_unhandled_outcomes(const struct run_row *row);
 
 /* Encodes the time of an assignment as the second of the run, from 1. Every step stores it, and
  * most need one byte. */

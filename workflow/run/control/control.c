@@ -207,7 +207,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     const bool has_mapping = is_shown && run->mapping.size > 0;
     const bool has_children = run->told_count > 0;
     const uint32_t unpaused = unpaused_count(decide, run);
-    const uint32_t draining = wf_draining_count(run), unknown = run->row.unknown_count;
+    const uint32_t draining = wf_draining_count(run);
+    const uint32_t unknown = decide->command->control.act == CONTROL_DELETE
+                                 ? wf_owed_work(&run->row).counts[OWED_OUTCOMES]
+                                 : run->row.unknown_count;
     pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children +
                       counts_pack(NULL, decide, run) + (unpaused > 0) + (draining > 0) +
                       (unknown > 0) + (run->collected.size > 0) + run->is_unchecked +

@@ -136,8 +136,8 @@ static enum pawl_error owed_work_report(struct decide *decide, struct id128 run,
                : PAWL_E_NO_MEMORY;
 }
 
-/* A parent that can still continue lists the unknown outcomes of this run. This matters only
- * below LEVEL_EFFECTS, where retention deletes unsettled runs. */
+/* A parent that can still continue lists the unknown outcomes of this run. This matters for
+ * handled failures, and below LEVEL_EFFECTS, where retention deletes unsettled runs. */
 static enum pawl_error is_listed_by_parent(struct decide *decide, const struct run_row *row,
                                            bool *is_listed_out)
 {

@@ -17,6 +17,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/freeze.h"
+#include "workflow/run/recovery/handled.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
@@ -312,6 +313,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
         TRY(wf_unknown_has_own(decide, run, &has_unknown));
     if (has_unknown)
         event.detail = BYTES_LITERAL("unknown outcomes");
+    wf_handled_close(run);
     TRY(wf_journal(decide, run, &event));
     TRY(wf_id_queue_leave(decide, run));
     if (run->unknowns != NULL) /* the parent learns of them before it continues */

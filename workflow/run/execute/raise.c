@@ -20,6 +20,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/recovery/handled.h"
 #include "workflow/run/recovery/handler.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
@@ -139,9 +140,10 @@ static enum pawl_error completion_follow(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
-/* Offer the fault to the tries around the innermost frame; is_inside: to that frame first. */
+/* Offer the fault to the tries around the innermost frame; is_inside: to that frame first.
+ * `failed_step` is from wf_handled_cause. */
 static enum pawl_error fault_unwind(struct decide *decide, struct run *run, struct token *token,
-                                    bool is_inside)
+                                    bool is_inside, uint32_t failed_step)
 {
     bool is_caught = false;
     TRY(others_fail(decide, run, token));
@@ -157,7 +159,8 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
         if (is_batch && !is_caught) /* a tolerated error leaves the other items running */
             TRY(others_fail(decide, run, token));
     }
-    return is_caught ? PAWL_OK : uncaught(decide, run, token);
+    return is_caught ? wf_handled_catch(decide, run, token, failed_step)
+                     : uncaught(decide, run, token);
 }
 
 /* Stores the compensations of the functions that have done their work, as unwinding would. */
@@ -218,7 +221,7 @@ enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct to
     if (plan.course != FAULT_UNWINDS)
         return fault_keep(decide, run, token, HALT_ERROR, depth, &plan);
     TRY(wf_failure_note(decide, run, token));
-    return fault_unwind(decide, run, token, false);
+    return fault_unwind(decide, run, token, false, decide->fault.step);
 }
 
 /* The step that the fault ends. One that may run at most once is not tried again by any policy: it
@@ -296,9 +299,10 @@ enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struc
     step_blame(token, &decide->fault);
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
     if (plan.course == FAULT_UNWINDS) {
+        const uint32_t failed_step = wf_handled_cause(decide, token);
         TRY(inside_end(decide, run, token, kind, depth));
         TRY(fault_note(decide, run, token));
-        return fault_unwind(decide, run, token, kind == HALT_ATTEMPT);
+        return fault_unwind(decide, run, token, kind == HALT_ATTEMPT, failed_step);
     }
     TRY(limit_replace(decide, run, token, kind, depth, &due_us));
     if (plan.course == FAULT_POSTPONED)
@@ -321,8 +325,9 @@ static enum pawl_error fault_continue(struct decide *decide, struct run *run, st
     }
     if (plan.course != FAULT_UNWINDS)
         return fault_keep(decide, run, token, kind, depth, &plan);
+    const uint32_t failed_step = wf_handled_cause(decide, token);
     TRY(inside_end(decide, run, token, kind, depth));
-    return fault_unwind(decide, run, token, kind == HALT_ATTEMPT);
+    return fault_unwind(decide, run, token, kind == HALT_ATTEMPT, failed_step);
 }
 
 enum pawl_error wf_fault_resume(struct decide *decide, struct run *run, struct token *token)

@@ -6,6 +6,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/handled.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
 
@@ -123,6 +124,8 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         return PAWL_OK;
     TRY(wf_idempotency_key(decide->arena, run->id, step, &unknown.key));
     TRY(items_find(decide, run, token, &unknown.items));
+    if (call.frame_count == 0)
+        unknown.step = wf_handled_candidate(decide, run, token, step);
     return wf_unknown_add(decide, run, &unknown);
 }
 

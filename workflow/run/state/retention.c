@@ -5,7 +5,7 @@
 
 struct owed_work wf_owed_work(const struct run_row *row)
 {
-    struct owed_work owed = {.counts[OWED_OUTCOMES] = row->unknown_count};
+    struct owed_work owed = {.counts[OWED_OUTCOMES] = run_unhandled_outcomes(row)};
     if (row->status == RUN_FAULTED) {
         owed.counts[OWED_COMPENSATIONS] = run_owed_compensations(row);
         owed.counts[OWED_SIGNALS] = id128_is_none(row->heir) ? (uint32_t)row->arrivals.count : 0;
@@ -99,7 +99,7 @@ enum pawl_error wf_expiry_put(struct decide *decide, struct id128 run, uint64_t 
 enum pawl_error wf_expiry_renew(struct decide *decide, struct id128 run, const struct run_row *row)
 {
     uint64_t until_us;
-    if (run_status_is_open(row->status) || row->unknown_count > 0)
+    if (run_status_is_open(row->status) || run_unhandled_outcomes(row) > 0)
         return PAWL_OK;
     TRY(wf_kept_until(decide, row, &until_us));
     return wf_expiry_put(decide, run, until_us);

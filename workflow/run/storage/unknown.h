@@ -1,5 +1,6 @@
 /* The list of a run's steps whose outcome is unknown. It is one row, which a decision loads only if
- * the header counts such steps. Steps beyond UNKNOWN_LISTED_MAX are counted, and stay so. */
+ * the header counts such steps. Steps beyond UNKNOWN_LISTED_MAX are counted, and stay so. In a
+ * full list, a new step displaces the oldest handled one. */
 #ifndef PAWL_WORKFLOW_RUN_STORAGE_UNKNOWN_H
 #define PAWL_WORKFLOW_RUN_STORAGE_UNKNOWN_H
 
@@ -13,11 +14,13 @@ enum unknown_change {
     UNKNOWN_COMPENSATED, /* that compensation has completed */
 };
 
-/* Adds the step, unless its key is listed already. */
+/* Adds the step. If its key is listed already, that entry is no longer handled. */
 MUST_USE enum pawl_error wf_unknown_add(struct decide *decide, struct run *run,
                                         const struct unknown_step *step);
 MUST_USE enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct bytes key,
                                            enum unknown_change change);
+/* Marks the entry that has this step number as handled, if there is one. */
+MUST_USE enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step);
 /* Returns the entries (struct unknown_step). They are valid until the list changes. */
 MUST_USE enum pawl_error wf_unknown_list(struct decide *decide, struct run *run,
                                          struct list *steps_out);
