@@ -233,7 +233,7 @@ static void wait_for_lease(struct pawl_worker *worker)
 /* What one thread of the pool is doing. */
 struct turn {
     bool is_busy;
-    uint64_t share;
+    struct share_use share;
     bool is_late; /* the time of its task is up */
 };
 
@@ -243,8 +243,8 @@ static struct pawl_task *task_next(struct pawl_worker *worker, struct turn *turn
     struct pawl_task *task = NULL;
     uint64_t now_ms = 0;
     pthread_mutex_lock(&worker->mutex);
-    if (turn->is_busy)
-        shares_leave(worker, turn->share);
+    if (turn->is_busy && worker->shares.share_of != NULL) /* other workers save reading the clock */
+        shares_leave(worker, turn->share, handle_now_ms());
     while (!worker->is_ending &&
            ((task = shares_next(worker)) == NULL || !has_lease(worker, now_ms = handle_now_ms())))
         if (task == NULL)
@@ -256,9 +256,8 @@ static struct pawl_task *task_next(struct pawl_worker *worker, struct turn *turn
 
     if (task != NULL) {
         LIST_REMOVE(&worker->waiting, task, waiting_link);
-        shares_enter(worker, task->share);
         *turn = (struct turn){.is_busy = true,
-                              .share = task->share,
+                              .share = shares_enter(worker, task),
                               .is_late = worker->is_ending || worker->pawl == NULL ||
                                          task->late_at_ms <= now_ms};
     }

@@ -11,6 +11,10 @@
  *    the others can use the remaining threads.
  * 5. A session's credit is for all its types, so such a type can still get a slot that another one
  *    has freed. That step is given back once the type is not offered.
+ * 6. Waiting spends a step's timeout, so a step with a short one borrows an idle thread beyond its
+ *    share. That timeout also ends the loan. A sixteenth of the threads is never lent, and during a
+ *    loan, rule 1 allows one step for each idle thread, so that this reserve serves several shares.
+ * 7. A share whose loan has timed out is silent, and borrows nothing until a step ends in time.
  *
  * The caller holds the worker's mutex.
  */
@@ -19,11 +23,19 @@
 
 #include "client/worker/task.h"
 
+/* A step's use of a thread, which outlasts its task. */
+struct share_use {
+    uint64_t id;
+    uint64_t late_at_ms;
+    bool is_loan;
+};
+
 /* Returns the first waiting task that may begin, or NULL. */
 struct pawl_task *shares_next(const struct pawl_worker *worker);
-/* Count a thread as busy with a step of the share, and as idle again. */
-void shares_enter(struct pawl_worker *worker, uint64_t id);
-void shares_leave(struct pawl_worker *worker, uint64_t id);
+/* Count a thread as busy with a step of the share, and as idle again. Only a worker that has shares
+ * calls shares_leave. */
+struct share_use shares_enter(struct pawl_worker *worker, const struct pawl_task *task);
+void shares_leave(struct pawl_worker *worker, struct share_use use, uint64_t now_ms);
 /* Applies rules 2 to 4. Returns true if the worker's offer has changed. */
 bool shares_review(struct pawl_worker *worker, uint64_t now_ms);
 /* Returns a waiting task that rule 5 gives back, or NULL. */

@@ -21,6 +21,8 @@ struct handler {
     bool is_one_share;
 };
 
+enum { SILENT_SHARES_MAX = 16 };
+
 enum worker_state { WORKER_NEW, WORKER_STARTED, WORKER_STOPPED };
 
 /* What pawl_worker_stop_async waits for. */
@@ -50,8 +52,10 @@ struct pawl_worker {
         void *user;
         uint64_t *busy; /* the share of each thread that runs a step */
         size_t busy_count;
-        _Atomic int32_t extra_credit; /* added to `concurrency`; can be negative */
-        bool is_offer_stale;          /* only assignments_review uses it */
+        size_t lent_count;                  /* of those threads, the ones beyond their share */
+        uint64_t silent[SILENT_SHARES_MAX]; /* shares that may not borrow; 0: a free entry */
+        _Atomic int32_t extra_credit;       /* added to `concurrency`; can be negative */
+        bool is_offer_stale;                /* only assignments_review uses it */
     } shares;
 
     /* Only the loop's thread uses this. */

@@ -17,8 +17,10 @@ struct rig {
     struct handler handlers[TYPE_COUNT];
     uint64_t busy[THREADS];
     struct pawl_task *tasks[TASKS_MAX];
+    struct share_use uses[TASKS_MAX];
     size_t task_count;
     uint64_t now_ms;
+    uint64_t host, timeout_ms; /* of the next steps; 0: the first host, and no timeout */
 };
 
 static uint64_t no_share(const struct pawl_task *task, void *user)
@@ -61,7 +63,9 @@ static void arrive(struct rig *rig, size_t type, size_t count, bool is_at_most_o
         assert_non_null(task);
         rig->tasks[rig->task_count++] = task;
         task->handler = &rig->handlers[type];
-        task->share = type + 1;
+        task->share = type + 1 + TYPE_COUNT * rig->host;
+        task->handout.step = (uint32_t)rig->task_count - 1;
+        task->late_at_ms = rig->timeout_ms > 0 ? rig->now_ms + rig->timeout_ms : UINT64_MAX;
         task->arrived_ms = rig->now_ms;
         task->handout.is_at_most_once = is_at_most_once;
         LIST_APPEND(&worker->open, task, open_link);
@@ -70,7 +74,7 @@ static void arrive(struct rig *rig, size_t type, size_t count, bool is_at_most_o
 
     for (struct pawl_task *task; (task = shares_next(worker)) != NULL;) {
         LIST_REMOVE(&worker->waiting, task, waiting_link);
-        shares_enter(worker, task->share);
+        rig->uses[task->handout.step] = shares_enter(worker, task);
     }
 }
 
@@ -78,7 +82,7 @@ static void finish(struct rig *rig, size_t first, size_t count)
 {
     for (size_t i = first; i < first + count; i++) {
         rig->tasks[i]->is_ended = true;
-        shares_leave(&rig->worker, rig->tasks[i]->share);
+        shares_leave(&rig->worker, rig->uses[i], rig->now_ms);
     }
 }
 
@@ -167,6 +171,61 @@ static void test_many_other_steps_wait_for_a_host(void **state)
     waiting_bound_check(*state, 1000, false);
 }
 
+static void test_only_a_step_with_a_short_timeout_borrows(void **state)
+{
+    struct rig *rig = *state;
+    arrive(rig, HTTP, 50, false);
+    rig->timeout_ms = 300001;
+    arrive(rig, HTTP, 5, false);
+    assert_int_equal(rig->worker.shares.busy_count, 48);
+
+    rig->timeout_ms = 300000;
+    arrive(rig, HTTP, 5, false);
+    assert_int_equal(rig->worker.shares.busy_count, 53);
+}
+
+static void test_three_hosts_that_borrow_leave_a_thread(void **state)
+{
+    struct rig *rig = *state;
+    const size_t busy_counts[] = {60, 62, 63};
+    rig->timeout_ms = 10000;
+    for (rig->host = 0; rig->host < 3; rig->host++) {
+        arrive(rig, HTTP, 100, false);
+        assert_int_equal(rig->worker.shares.busy_count, busy_counts[rig->host]);
+    }
+}
+
+static void test_a_silent_host_borrows_again_once_it_answers(void **state)
+{
+    struct rig *rig = *state;
+    rig->timeout_ms = 10000;
+    while (++rig->host <= SILENT_SHARES_MAX + 1) {
+        arrive(rig, HTTP, 50, false);
+        rig->now_ms += rig->timeout_ms;
+        finish(rig, rig->task_count - 50, 50);
+    }
+
+    rig->host--;
+    arrive(rig, HTTP, 70, false);
+    assert_int_equal(rig->worker.shares.busy_count, 48);
+
+    finish(rig, rig->task_count - 70, 1);
+    arrive(rig, HTTP, 0, false);
+    assert_int_equal(rig->worker.shares.busy_count, 60);
+}
+
+static void test_a_service_asks_for_the_steps_that_it_can_borrow_for(void **state)
+{
+    struct rig *rig = *state;
+    rig->timeout_ms = 10000;
+    arrive(rig, BILLING, 48, false);
+    assert_int_equal(review(rig, 0), 60);
+
+    arrive(rig, BILLING, 12, false);
+    assert_int_equal(review(rig, 0), 60);
+    assert_null(rig->worker.waiting.first);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -174,6 +233,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_a_service_gets_no_more_steps_than_it_can_begin),
         TEST(test_a_slow_service_is_offered_again_when_it_has_room),
+        TEST(test_only_a_step_with_a_short_timeout_borrows),
+        TEST(test_three_hosts_that_borrow_leave_a_thread),
+        TEST(test_a_silent_host_borrows_again_once_it_answers),
+        TEST(test_a_service_asks_for_the_steps_that_it_can_borrow_for),
         TEST(test_the_only_type_stays_offered),
         TEST(test_only_a_slow_service_gives_its_waiting_steps_back),
         TEST(test_few_steps_with_an_effect_wait_for_a_host),

@@ -68,3 +68,32 @@ def case_a_crash_leaves_no_unsent_step_of_a_service_in_doubt(test):
     codes = [test.pawl('wf', 'result', workflow).code for workflow in workflows]
     assert [code == 0 for code in codes] == [False] * 6 + [True] * 4
     assert len({asked.body for asked in silent.asked}) == len(silent.asked) == len(workflows)
+
+
+@pytest.mark.parametrize('kind', ['host', 'service'])
+@pytest.mark.shared
+def case_a_burst_with_timeouts_borrows_idle_slots(test, kind):
+    release = threading.Event()
+
+    def hold(asked):
+        release.wait()
+        return echo(asked)
+
+    slow, other = serve(test, {'/': hold}), serve(test, {'/': echo})
+    test.defer(release.set)
+    shop = connect(test, {'slow': {'url': slow.at('')}}, '--allow', '127.0.0.1', '--concurrency',
+                   '8', types=('http',))
+    task = ({'call': 'api.slow', 'with': {'method': 'post', 'path': '/'}} if kind == 'service' else
+            http('post', slow.at('/')))
+    name = shop.deploy(only({**task, 'timeout': {'after': 'PT4M'}}))
+    workflows = [f'w{number}' for number in range(9)]
+    for workflow in workflows:
+        test.pawl_ok('wf', 'start', name, '--id', workflow)
+    wait_until('more than its share of 6', lambda: len(slow.asked) >= 7)
+
+    shop.result(only(http('get', other.at('/'))))
+    assert len(slow.asked) == 7
+
+    release.set()
+    for workflow in workflows:
+        test.pawl_ok('wf', 'result', workflow)
