@@ -31,6 +31,8 @@ static enum pawl_error code_compile(const struct template_context *context, stru
     return document_fail(context->document, node, "invalid expression: %s", diag.text);
 }
 
+/* Equal scalars, as from `.lines[].order`, are one value. Equal maps or lists are separate items,
+ * of which all but the first would be lost. */
 enum pawl_error template_compile(const struct template_context *context, struct bytes node,
                                  struct bytes code, const struct expression **expression_out)
 {
@@ -38,7 +40,9 @@ enum pawl_error template_compile(const struct template_context *context, struct 
         return code_compile(context, node, code, expression_out);
 
     struct buffer whole = {0};
-    code_append(&whole, "def _single(f): [limit(2; f)] | if length < 2 then .[0] else error(\"an "
+    code_append(&whole, "def _agree: .[0] as $first | ($first | type | . != \"object\" and "
+                        ". != \"array\") and all(. == $first); ");
+    code_append(&whole, "def _single(f): [f] | if length < 2 or _agree then .[0] else error(\"an "
                         "expression has several outputs; put it in [ ], or ");
     code_append(&whole, context->can_split
                             ? "give the rule a list to split, as in 'split: ${ .events }'"

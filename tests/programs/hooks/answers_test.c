@@ -352,11 +352,16 @@ static void test_several_outputs_are_an_error(void **state)
         RULE("/a", "if: '.[] == 1', event: {}")};
     FOR_EACH (at, rules) {
         assert_int_equal(deliver(*at, "[1]", PAWL_OK).verdict, VERDICT_ACCEPTED);
+        assert_int_equal(deliver(*at, "[1, 1, 1]", PAWL_OK).verdict, VERDICT_ACCEPTED);
+        assert_int_equal(deliver(*at, "[1, 1, 2]", PAWL_OK).status, 422);
         assert_int_equal(deliver(*at, "[2, 1]", PAWL_OK).status, 422);
         assert_null(sent.id);
         assert_non_null(strstr(log_text, "outputs"));
     }
     assert_string_equal(call_of(START("input: '${ .[] }'"), "[]").json, "null");
+    assert_string_equal(call_of(START("input: '${ range(10000) | 7 }'"), "1").json, "7");
+    assert_int_equal(deliver(START("input: '${ .[] }'"), "[{}, {}]", PAWL_OK).status, 422);
+    assert_int_equal(deliver(START("input: '${ .[] }'"), "[[1], [1]]", PAWL_OK).status, 422);
 
     static const char filter[] = RULE("/a", "if: '.[] # any', event: {}");
     assert_int_equal(deliver(filter, "[1, true]", PAWL_OK).verdict, VERDICT_ACCEPTED);
