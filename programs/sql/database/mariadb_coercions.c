@@ -52,13 +52,38 @@ static bool column_match(struct connection *connection, const struct statement *
 
 /* ---- before the statement ---- */
 
+static bool starts_like_number(struct bytes item)
+{
+    struct bytes text;
+    return value_string(item, &text) && text.size > 0 &&
+           strchr("0123456789+-. ", text.data[0]) != NULL;
+}
+
+/* Finds out whether the statement also searches the list at `index` for a column with `property`. */
+static bool other_column_match(struct connection *connection, const struct statement *statement,
+                               const struct placeholder *found, size_t index, const char *property,
+                               bool *is_match_out, struct failure *failure)
+{
+    *is_match_out = false;
+    for (size_t i = 0; i < statement->parameter_count && !*is_match_out; i++) {
+        if (i == index ||
+            !bytes_equal(statement->parameters[i].value, statement->parameters[index].value))
+            continue;
+        if (!column_match(connection, statement, found[i].json_column, property, is_match_out,
+                          failure))
+            return false;
+    }
+    return true;
+}
+
 /* JSON converts nothing, so "1" is not among [1], and `not json_contains` matches every row. */
 static bool json_list_check(struct connection *connection, const struct statement *statement,
-                            size_t index, struct bytes column, struct failure *failure)
+                            const struct placeholder *found, size_t index, struct failure *failure)
 {
     /* A longtext can be MariaDB's json, which json_array does not quote. */
     static const char text_property[] = "if(data_type = 'longtext', null, character_set_name)";
     static atomic_bool has_warned;
+    const struct bytes column = found[index].json_column;
     struct node_elements items = node_elements_of(statement->parameters[index].value);
     bool has_string = false, has_number = false, is_numeric = false, is_text = false;
     if (!atomic_exchange(&has_warned, true))
@@ -69,7 +94,7 @@ static bool json_list_check(struct connection *connection, const struct statemen
 
     for (struct bytes item; node_element_next(&items, &item);) {
         const enum value_kind kind = value_kind_of(item);
-        has_string |= kind == VALUE_STRING;
+        has_string |= starts_like_number(item);
         has_number |= kind == VALUE_INTEGER || kind == VALUE_UNSIGNED || kind == VALUE_FLOAT;
     }
     if (has_string &&
@@ -79,7 +104,17 @@ static bool json_list_check(struct connection *connection, const struct statemen
         !column_match(connection, statement, column, text_property, &is_text, failure))
         return false;
 
-    return (!is_numeric && !is_text) ||
+    if (!is_numeric && !is_text)
+        return true;
+
+    /* In a search by ID or SKU, the items that one column misses are meant for the other. */
+    bool is_for_other;
+    if (!other_column_match(connection, statement, found, index,
+                            is_numeric ? "character_set_name" : "numeric_precision", &is_for_other,
+                            failure))
+        return false;
+
+    return is_for_other ||
            failure_set(failure, FAILURE_DATA,
                        "parameter %zu has %s, which json_contains never finds in the %s column "
                        "%.*s; write %.*s in (?) or not in (?)",
@@ -124,7 +159,7 @@ const char *coercions_prevent(struct connection *connection, const struct statem
                                               parameter->type == PARAMETER_JSON, failure)
                                  : failure_no_memory(failure);
         if (found != NULL && is_valid && !is_doubtful && found[i].json_column.size > 0)
-            is_valid = json_list_check(connection, statement, i, found[i].json_column, failure);
+            is_valid = json_list_check(connection, statement, found, i, failure);
         if (found == NULL || !is_doubtful || found[i].use == USE_OTHER)
             continue;
         /* MySQL cuts a bare parameter down to a time without a warning, but not an expression. */

@@ -97,8 +97,14 @@ def check_list_items(shop: Shop) -> None:
     prune = 'delete from stock where not json_contains(?, json_array({}))'
     for column, items in (('id', ['1', '2']), ('stock.`cost`', [2, '1.50']), ('sku', ['a', 2])):
         shop.rejects('in (?) or not in (?)', prune.format(column), items)
-    assert ids('json_contains(?, json_array(id)) or json_contains(?, json_array(sku))',
-               [1], ['b']) == [1, 2]
+    either = 'json_contains(?, json_array(id)) or json_contains(?, json_array(sku))'
+    assert ids(either, [1], ['b']) == [1, 2]
+    for items in ([1, 'b'], [1, 2], ['a', 'b', '77']):
+        assert ids(either, items, items) == [1, 2]
+    assert ids('json_contains(?, json_array(id))', [1, 'b']) == [1]
+    shop.rejects('has strings', f'select id from stock where {either}', ['1'], ['b'])
+    shop.rejects('has strings', f'select id from stock where {either.replace("sku", "cost")}',
+                 ['1'], ['1'])
     assert 'write id in (?)' in shop.program.log()
     shop.values('delete from stock where id not in (?)', ['1', '2'], expect={'rows': 3})
 
