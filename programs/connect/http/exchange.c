@@ -130,6 +130,11 @@ static void effect_note(struct exchange *exchange)
     if (!exchange->request->is_write || !exchange->is_sent)
         return;
 
+    if (redirect_is_unprocessed(exchange->request, exchange->answer.status)) {
+        effect_answer(&call->effect, PAWL_EFFECT_NONE);
+        return;
+    }
+
     const enum key_use first = exchange->request->key;
     const bool is_resent = first != KEY_ABSENT && call->effect.earlier == PAWL_EFFECT_UNKNOWN;
     effect_answer(&call->effect, answer_effect(&exchange->answer, is_resent ? KEY_REUSED : first));

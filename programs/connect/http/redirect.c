@@ -56,6 +56,15 @@ static enum pawl_error strip(struct call *call, struct request *request, const c
     return headers_filter(call, request, is_secret);
 }
 
+/* Browsers repeat a PUT, a PATCH or a DELETE after 301, as after 308, so that status cannot serve
+ * to acknowledge one (see also RFC 9110, 9.3.4). But frameworks send 302 after any write. */
+bool redirect_is_unprocessed(const struct request *request, long status)
+{
+    enum { MOVED_PERMANENTLY = 301 };
+    return status == MOVED_PERMANENTLY && !method_is_read(request->method) &&
+           strcmp(request->method, "POST") != 0;
+}
+
 /* RFC 9110, 15.4. Only 303 changes the method. After 301 or 302 it is unknown whether a POST was
  * processed: a GET could report success for a lost request, and a POST could repeat it. */
 static enum pawl_error method_change(struct call *call, struct request *request, long status,
@@ -63,7 +72,8 @@ static enum pawl_error method_change(struct call *call, struct request *request,
 {
     enum { SEE_OTHER = 303 };
     const bool is_once = request->is_at_most_once && !method_is_read(request->method);
-    if (status < SEE_OTHER && (is_once || strcmp(request->method, "POST") == 0)) {
+    if (status < SEE_OTHER && !redirect_is_unprocessed(request, status) &&
+        (is_once || strcmp(request->method, "POST") == 0)) {
         (void)call_refuse(call, "communication",
                           "%s %s answers %ld, a redirect to %s that is not followed for %s; "
                           "use that endpoint, or set 'redirect: true' to accept the response",

@@ -83,6 +83,22 @@ def case_a_redirect_changes_the_method_only_with_303(test):
 
 
 @pytest.mark.shared
+def case_an_at_most_once_put_follows_301_but_not_302(test):
+    shop = Shop(test, {'/echo': echo, '/301': redirect(301, '/echo'),
+                       '/302': redirect(302, '/echo'), '/gone': redirect(301, '/missing')})
+
+    def once(method, path):
+        return only({**http(method, shop.stub.at(path), body={'a': 1}), **ONCE})
+
+    assert shop.error(once('put', '/302'))['effect'] == 'unknown'
+    assert shop.error(once('post', '/301'))['effect'] == 'unknown'
+    assert 'effect' not in shop.error(once('put', '/gone'))
+
+    shop.result(once('put', '/301'))
+    assert [(asked.method, asked.body) for asked in shop.stub.of('/echo')] == [('PUT', '{"a":1}')]
+
+
+@pytest.mark.shared
 def case_data_cannot_leave_its_path_segment(test):
     shop = Shop(test, {'/orders/7': echo})
     for template in ('/orders/{id}', '/orders/${ .id }/items'):
