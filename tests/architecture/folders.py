@@ -1,40 +1,16 @@
-"""Check the order and the size of the sub-folders of each module, in a finished build.
+"""Check that the sub-folders of each module are small and form no cycle, in a finished build.
 
 Usage: folders.py BUILD_DIR SOURCE_DIR
 """
 import collections
+import graphlib
+import itertools
 import json
 import os
 import pathlib
 import re
 import subprocess
 import sys
-
-# A sub-folder may call and include only those listed before it. "." is the module's own folder.
-ORDER = {
-    "proto": "base value text reasons codec messages",
-    "workflow/expression": "data builtins syntax .",
-    "workflow/definition": "read clauses calls analysis .",
-    "workflow/rows": ". code values derived",
-    "workflow/tasks": "code .",
-    "workflow/run":
-        "decision storage state eval throttle events recovery execute forms repair control "
-        "commands",
-    "workflow/query": "index scan people usage .",
-    "workflow/shape": ". behaviour/support behaviour lint migration",
-    "node/store": ". memory lmdb",
-    "node/replica": "base membership io sessions consensus maintenance requests remote admin .",
-    "node": "storage rivals daemon offline .",
-    "client": "core lib people values worker .",
-    "programs/cli":
-        "batch code workflow people definition types process files admin serve lifecycle "
-        "starter .",
-    "programs/connect": "call route stream http openapi api mail model mcp table file store .",
-    "programs/kafka": "formats config records registry .",
-    "programs/stats": "rows .",
-    "programs/sql": "database steps copy outbox .",
-    "programs/gateway": "base openapi callers http routes workers authoring service files mcp .",
-}
 
 # Headers that lower sub-folders include for their types and constants, as they may any header
 # named "types". Calling a function of these headers from below is still an error.
@@ -54,40 +30,49 @@ TYPE_HEADERS = {
 
 PRODUCT = ("raft", "proto", "runtime", "wire", "workflow", "node", "client", "programs")
 FILES_MAX = 30
-RANKS = {os.path.normpath(f"{module}/{folder}"): (module, rank)
-         for module, folders in ORDER.items() for rank, folder in enumerate(folders.split())}
 
 
-def points_up(user, used):
-    low, high = RANKS.get(os.path.dirname(user)), RANKS.get(os.path.dirname(used))
-    return low is not None and high is not None and low[0] == high[0] and low[1] < high[1]
+def includes(sources):
+    """Returns (user, used file, explanation) for each header that is included for its functions."""
+    return [(path, header, f"{path} includes {header}") for path, text in sources.items()
+            for header in re.findall(r'^#include "(.+)"', text, re.M)
+            if header not in TYPE_HEADERS and not header.endswith("/types.h")]
 
 
-def check_includes(sources):
-    upward = [(path, header) for path, text in sources.items()
-              for header in re.findall(r'^#include "(.+)"', text, re.M)
-              if points_up(path, header) and not header.endswith("/types.h")]
-    return [f"{path} includes {header}, which is in a later sub-folder"
-            for path, header in upward if header not in TYPE_HEADERS]
-
-
-def check_calls(symbols):
+def calls(symbols):
     """symbols: source path -> (the names that its object defines, the names that it needs)"""
     homes = collections.defaultdict(list)
     for path, (defined, _) in symbols.items():
         for name in defined:
             homes[name].append(path)
-    return [f"{path} uses {name} of {home}, which is in a later sub-folder"
+    return [(path, home, f"{path} uses {name} of {home}")
             for path, (_, needed) in symbols.items() for name in sorted(needed)
-            for home in homes[name] if points_up(path, home)]
+            for home in homes[name]]
 
 
-def check_folders(paths, modules):
+def check_cycles(uses, modules):
+    """Returns an example of each arrow in a cycle. arrows.py checks the arrows between modules."""
+    def module_of(folder):
+        return folder if folder in modules or not folder else module_of(os.path.dirname(folder))
+
+    arrows = collections.defaultdict(dict)
+    for user, used, explanation in uses:
+        start, end = os.path.dirname(user), os.path.dirname(used)
+        if start != end and module_of(start) == module_of(end):
+            arrows[start][end] = explanation
+
+    try:
+        graphlib.TopologicalSorter(arrows).prepare()
+    except graphlib.CycleError as error:
+        return [f"cycle of sub-folders: {arrows[start][end]}"
+                for end, start in itertools.pairwise(error.args[1])]
+    return []
+
+
+def check_sizes(paths):
     counts = collections.Counter(os.path.dirname(path) for path in paths)
-    errors = [f"{folder} has {count} source files, {FILES_MAX} at most"
-              for folder, count in counts.items() if count > FILES_MAX]
-    return errors + [f"{folder} is neither a module nor listed in ORDER"
-                     for folder in counts if folder not in RANKS and folder not in modules]
+    return [f"{folder} has {count} source files, {FILES_MAX} at most"
+            for folder, count in counts.items() if count > FILES_MAX]
 
 
 def read_symbols(build, source):
@@ -95,7 +80,7 @@ def read_symbols(build, source):
     for unit in json.loads((build / "compile_commands.json").read_text()):
         path = os.path.relpath(unit["file"], source)
         output = re.search(r" -o (\S+/pawl\w+\.dir/\S+)", unit["command"])
-        if output and os.path.dirname(path) in RANKS:
+        if output and path.startswith(PRODUCT) and (build / output[1]).exists():
             paths[output[1]] = path
     symbols = {path: (set(), set()) for path in paths.values()}
     # One call for all objects: nm loads the compilers' plugins at each start.
@@ -113,13 +98,13 @@ def main():
     modules = {path.parent.relative_to(source).as_posix()
                for top in PRODUCT for path in (source / top).rglob("CMakeLists.txt")}
     symbols = read_symbols(build, source)
-    errors = check_includes(sources) + check_calls(symbols) + check_folders(sources, modules)
+    errors = check_cycles(includes(sources) + calls(symbols), modules) + check_sizes(sources)
     errors += [f"{header} does not exist" for header in TYPE_HEADERS - set(sources)]
     wrong = [
-        check_includes({"proto/base/a.c": '#include "proto/codec/b.h"\n'}),
-        check_calls({"client/core/a.c": (set(), {"b"}), "client/lib/b.c": ({"b"}, set())}),
-        check_folders([f"proto/base/{number}.c" for number in range(FILES_MAX + 1)], set()),
-        check_folders(["proto/unlisted/a.c"], set()),
+        check_cycles(includes({"proto/base/a.c": '#include "proto/codec/b.h"\n'}) +
+                     calls({"proto/codec/b.c": (set(), {"a"}), "proto/base/a.c": ({"a"}, set())}),
+                     modules),
+        check_sizes([f"proto/base/{number}.c" for number in range(FILES_MAX + 1)]),
     ]
     if not all(wrong) or sum(all(names) for names in symbols.values()) < 300:
         errors.append("a wrong fixture passed, or the objects were not found")

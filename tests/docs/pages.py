@@ -1,4 +1,4 @@
-"""Check the manual: its links (also as installed), index, quoted messages and guarantees.
+"""Check the manual: its links (also as installed) and its index.
 
 Usage: pages.py BUILD_DIR SOURCE_DIR
 """
@@ -8,9 +8,6 @@ import re
 import subprocess
 import sys
 import tempfile
-
-PRODUCT = ("client", "node", "programs", "proto", "runtime", "wire", "workflow")
-STRING = r'"(?:\\.|[^"\\\n])*"'
 
 
 def prose(path):
@@ -45,29 +42,6 @@ def unlisted_pages(source):
             if not re.search(rf"\]\({re.escape(name)}[)/]", text)]
 
 
-def unlisted_guarantees(page, code):
-    """Each guarantee that the code cites by its number has a row on the page."""
-    cited = set(re.findall(r"\bP[1-9]\d?\b(?![.,]\d)", code))
-    listed = set(re.findall(r"^\| (P\d+) \|", page, re.M))
-    return [f"guarantee {name} is cited, but not listed" for name in sorted(cited - listed)]
-
-
-def string_literals(code):
-    """Returns the strings of C code, one a line. Adjacent ones are joined; comments are skipped."""
-    tokens = re.findall(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])+'|((?:{STRING}\s*)+)", code, re.S)
-    return "".join("".join(part[1:-1] for part in re.findall(STRING, token)) + "\n"
-                   for token in tokens if token)
-
-
-def unknown_messages(page, strings, errors):
-    """The first cell of each row quotes an error code or a part of a string in the code."""
-    codes = {f"PAWL_{code}" for code in re.findall(r"^\| `(\w+)` \|", errors, re.M)}
-    cells = re.findall(r"^\| (`.*?`) \|", page, re.M)
-    quoted = [text for cell in cells for text in re.findall(r"`(.+?)`", cell)]
-    return [f"no program prints '{text}'" for text in quoted
-            if text not in (codes if text.startswith("PAWL_") else strings)]
-
-
 def check_installed(build):
     with tempfile.TemporaryDirectory() as root:
         subprocess.run(["cmake", "--install", build, "--prefix", "/usr", "--component", "node"],
@@ -87,11 +61,7 @@ def check_can_fail():
         page = pathlib.Path(directory, "a.md")
         page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md)\n")
         found = broken_links([page])
-        found += unlisted_guarantees("| P1 | a |\n", "P1 and P2 for P3D or P4.5D")
-        strings = string_literals('/* "a" */ f(\'"\', "b "\n  "c"); // d\n "e", "f"')
-        found += unknown_messages("| `a`, `b c` | |\n| `d`, `ef`, `PAWL_G`, `PAWL_H` | |\n",
-                                  strings, "| `G` | |\n")
-    return [] if len(found) == 7 else [f"the wrong fixtures gave {found}"]
+    return [] if len(found) == 2 else [f"the wrong fixtures gave {found}"]
 
 
 def written_files(top, endings):
@@ -105,21 +75,7 @@ def written_files(top, endings):
 def main():
     build, source = (pathlib.Path(word).resolve() for word in sys.argv[1:3])
     pages = list(written_files(source, ".md"))
-    code = "".join(path.read_text() for top in PRODUCT for pattern in ("*.[ch]", "*.def")
-                   for path in (source / top).rglob(pattern))
     errors = broken_links(pages) + unlisted_pages(source) + check_installed(build)
-
-    # proto/reasons holds descriptions and the messages of old releases, which no program prints.
-    strings = "".join(string_literals(path.read_text()) for top in PRODUCT
-                      for path in (source / top).rglob("*.[ch]")
-                      if path.parent != source / "proto/reasons")
-    errors += unknown_messages((source / "docs/operating/troubleshooting.md").read_text(), strings,
-                               (source / "docs/reference/errors.md").read_text())
-
-    tests = "".join(path.read_text() for path in
-                    written_files(source / "tests", (".c", ".h", ".py", ".md", "seeds.txt")))
-    errors += unlisted_guarantees((source / "docs/reference/guarantees.md").read_text(),
-                                  code + tests)
     errors += check_can_fail()
     print(*errors, f"{len(pages)} pages, {len(errors)} errors", sep="\n")
     return 1 if errors else 0

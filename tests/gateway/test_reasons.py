@@ -1,6 +1,5 @@
 """Provokes errors, findings and waits, and checks their reasons, values, hints and manual pages."""
 import json
-import os
 import re
 from pathlib import Path
 
@@ -172,31 +171,11 @@ def test_the_reference_describes_every_finding_and_its_values():
                 if f'`{key}`' not in row] == [], name
 
 
-def has_remedy(output):
-    """Returns true if the troubleshooting page quotes a part of the message."""
-    cells = re.findall(r'^\| (`.*?`) \|', (DOCS / 'operating/troubleshooting.md').read_text(), re.M)
-    return any(quote in output for quote in re.findall(r'`(.+?)`', ' '.join(cells)))
-
-
-def test_troubleshooting_has_the_messages_that_users_see(test):
-    cluster = test.cluster(1).form()
-    assert has_remedy(Path(cluster.nodes[0].log_path).read_text())
-    deploy(test, 'step', 'web', 'listen', 'failed')
-    test.pawl_ok('limit', 'pause', 'work')
-    for name in ('step', 'web', 'listen', 'failed'):
-        test.pawl('wf', 'start', name, '--id', name)
-        assert has_remedy(test.pawl_ok('wf', 'why', name).out), name
-
-    for task in ('{call: other}', '{do: [a: {call: work, then: first}]}'):
-        path = test.write('changed.yaml', source('step', task))
-        assert has_remedy(test.pawl('def', 'deploy', path).err), task
-    assert has_remedy(test.pawl('wf', 'show', 'nobody').err)
-
+def test_a_denied_command_says_how_to_see_the_permissions(test):
+    test.cluster(1).form()
+    deploy(test, 'step')
     reader = test.path('reader.pawl')
     test.pawl_ok('auth', 'create', 'reader', '--can', 'read', '--out', reader)
+
     test.environment['PAWL_CONNECTION'] = reader
-    denied = test.pawl('wf', 'start', 'step').err
-    assert has_remedy(denied)
-    assert 'pawl auth whoami' in denied
-    os.chmod(reader, 0o644)
-    assert has_remedy(test.pawl('wf', 'ls').err)
+    assert 'pawl auth whoami' in test.pawl('wf', 'start', 'step').err

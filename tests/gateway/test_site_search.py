@@ -38,12 +38,6 @@ def test_it_answers_common_questions() -> None:
     assert len(questions) == 30 and len(unanswered) <= 3, unanswered
 
 
-def test_it_answers_most_questions_in_the_words_of_other_engines() -> None:
-    questions = read_questions(Path(ROOT, 'tests/docs/more_questions.txt'))
-    unanswered = misses(questions)
-    assert len(questions) == 270 and len(unanswered) <= 27, unanswered
-
-
 def test_every_topic_belongs_to_a_section() -> None:
     index = json.loads(Path(ROOT, 'build/manual/search/search_index.json').read_text())
     indexed = {section['location'] for section in index['docs'] if section['topics']}

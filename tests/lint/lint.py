@@ -3,6 +3,7 @@
 A file that existed at that commit is exempt, also after a move. mypy skips tests. Each tool must
 also reject a deliberately wrong file, so a broken configuration cannot pass unnoticed.
 """
+import argparse
 import collections
 import concurrent.futures
 import hashlib
@@ -12,9 +13,9 @@ import re
 import subprocess
 import sys
 import tempfile
+import zlib
 
 EXEMPT_COMMIT = "337e0ff2"
-LAST_RELEASE = "7c000117"
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build" / "sim"
 VENV = ROOT / "build" / "tools" / "venv" / "bin"
@@ -22,20 +23,20 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 STAMPS = CACHE / "pawl" / "clang-tidy"  # shared by all clones, like the compiler cache
 # The analyzer does not know that a failed cmocka assertion ends the case.
 NOT_FOR_TESTS = "--checks=-clang-analyzer-unix.Stream,-clang-analyzer-unix.StdCLibraryFunctions"
-# A changed header makes clang-tidy read most files again, and the analyzer's search of paths takes
-# nine tenths of that time. A file that has not changed since the last release passed the whole
-# search then, so it gets every check with a shorter search.
-SHORT_SEARCH = [f"--extra-arg={word}"
-                for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000")]
+# The analyzer's search of paths takes nine tenths of clang-tidy's time.
+WITHOUT_ANALYZER = "--checks=-clang-analyzer-*"
 TYPED_TOOLS = r"tests/bench/driver/|tests/runner/(?!test_)|sdk/python/tests/code_types"
 
 Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
+CLANG_TIDY = ["clang-tidy-19", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
+              "--extra-arg-before=-xc", "--extra-arg=-w", f"--extra-arg=-I{ROOT}",
+              f"--extra-arg=-I{ROOT}/client"]  # the examples include libpawl's headers as users do
 TOOLS = {
     "clang-tidy": Tool(
-        ["clang-tidy-19", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
-         "--extra-arg-before=-xc", "--extra-arg=-w", f"--extra-arg=-I{ROOT}",
-         f"--extra-arg=-I{ROOT}/client"],  # the examples include libpawl's headers as users do
-        "wrong.c", "int wrong(void)\n{\n    int *none = 0;\n    return *none;\n}\n",
+        [*CLANG_TIDY, WITHOUT_ANALYZER], "wrong.c", "int wrong(int a)\n{\n    return a == a;\n}\n",
+        "redundant-expression"),
+    "analyzer": Tool(
+        CLANG_TIDY, "wrong.c", "int wrong(void)\n{\n    int *none = 0;\n    return *none;\n}\n",
         "NullDereference"),
     "ruff": Tool(
         [VENV / "ruff", "check", "--quiet", "--no-cache", f"--config={ROOT}/ruff.toml"],
@@ -85,18 +86,13 @@ def new_files():
                   if (ROOT / path).is_file() and "/corpus/" not in path)
 
 
-def changed_since_release():
-    changed = git("diff", "--name-only", "--no-renames", LAST_RELEASE)
-    return set((changed + git("ls-files", "--others", "--exclude-standard")).splitlines())
-
-
 def tools_for(path):
     first_line = (ROOT / path).read_bytes().partition(b"\n")[0]
     interpreter = first_line if first_line.startswith(b"#!") else b""
     if path.startswith(".github/workflows/"):
         return ["actionlint"]
     if path.endswith((".c", ".h")):
-        return ["clang-tidy"]
+        return ["clang-tidy", "analyzer"]
     if path.endswith(".py") or b"python" in interpreter:
         is_test = "/tests/" in f"/{path}" and not re.match(TYPED_TOOLS, path)
         return ["ruff"] if is_test else ["ruff", "mypy"]
@@ -113,11 +109,9 @@ def run(tool, paths):
     return (result.stdout or f"{tool} failed\n") if result.returncode != 0 else ""
 
 
-def run_clang_tidy(path, is_changed):
+def run_clang_tidy(tool, path):
     """Skip a file that has passed with the same text, project headers and configuration."""
-    options = [NOT_FOR_TESTS] if path.startswith("tests/") else []
-    if not is_changed:
-        options += SHORT_SEARCH
+    options = [NOT_FOR_TESTS] if tool == "analyzer" and path.startswith("tests/") else []
 
     texts, waiting = {}, [path, ".clang-tidy"]
     while waiting:
@@ -126,10 +120,10 @@ def run_clang_tidy(path, is_changed):
             texts[name] = (ROOT / name).read_text()
             for header in re.findall(r'^#include "(.+)"', texts[name], re.M):
                 waiting += [header, os.path.join(os.path.dirname(name), header)]
-    digest = hashlib.sha256(repr((path, options, sorted(texts.items()))).encode()).hexdigest()
-    stamp = STAMPS / digest
+    inputs = (tool, path, options, sorted(texts.items()))
+    stamp = STAMPS / hashlib.sha256(repr(inputs).encode()).hexdigest()
 
-    findings = "" if stamp.exists() else run("clang-tidy", [*options, path])
+    findings = "" if stamp.exists() else run(tool, [*options, path])
     if not findings:
         STAMPS.mkdir(parents=True, exist_ok=True)
         stamp.touch()
@@ -141,26 +135,43 @@ def check_can_fail(name):
     with tempfile.TemporaryDirectory() as directory:
         wrong = pathlib.Path(directory, tool.wrong_name)
         wrong.write_text(tool.wrong_text)
-        findings = run(name, [*SHORT_SEARCH, wrong] if name == "clang-tidy" else [wrong])
+        findings = run(name, [wrong])
     return "" if tool.finding in findings else f"{name} accepts a wrong file\n{findings}"
 
 
+def share(text):
+    number, count = map(int, text.split("/"))
+    if not 1 <= number <= count:
+        raise ValueError(text)
+    return number - 1, count
+
+
+def parse():
+    parser = argparse.ArgumentParser("scripts/lint")
+    parser.add_argument("--analyzer", action="store_true")
+    parser.add_argument("--share", type=share, default="1/1")
+    parser.add_argument("files", nargs="*", type=lambda path: os.path.relpath(path, ROOT))
+    options = parser.parse_args()
+    for path in options.files:
+        if not (ROOT / path).is_file():
+            sys.exit(f"lint: {path} is not a file")
+    return options
+
+
 def main():
-    paths = new_files()
-    if sys.argv[1:]:
-        named = {os.path.relpath(path, ROOT) for path in sys.argv[1:]}
-        for path in sorted(named):
-            if not (ROOT / path).is_file():
-                sys.exit(f"lint: {path} is not a file")
-        paths = [path for path in paths if path in named]
+    options = parse()
+    index, count = options.share
+    paths = [path for path in new_files() if zlib.crc32(path.encode()) % count == index
+             and (path in options.files or not options.files)]
+    tools = ["analyzer"] if options.analyzer else [tool for tool in TOOLS if tool != "analyzer"]
+
     failed = False
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for tool in TOOLS:
+        for tool in tools:
             files = [path for path in paths if tool in tools_for(path)]
-            jobs = [] if sys.argv[1:] else [pool.submit(check_can_fail, tool)]
-            if tool == "clang-tidy":
-                changed = changed_since_release()
-                jobs += [pool.submit(run_clang_tidy, path, path in changed) for path in files]
+            jobs = [] if options.files else [pool.submit(check_can_fail, tool)]
+            if tool in ("clang-tidy", "analyzer"):
+                jobs += [pool.submit(run_clang_tidy, tool, path) for path in files]
             else:  # The starters have modules with equal names, which mypy rejects in one run.
                 apart = [path for path in files if path.startswith("examples/starter/")]
                 groups = [[path for path in files if path not in apart], *([p] for p in apart)]

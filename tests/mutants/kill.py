@@ -4,9 +4,9 @@
 Usage: kill.py FAMILY PROGRAM [MUTANT...]
 
 FAMILY.txt, next to this file, has a line for each mutant: its name, a seed that kills it, and any
-options of the program. A seed that no longer kills its mutant is a failure. With PAWL_REWRITE=1,
-which `scripts/hunt --renew-mutants` sets, it is replaced instead, and the options are kept.
-Without MUTANT, the program is asked for its list.
+options of the program. The seed is a hint: if it no longer kills its mutant, other seeds are tried,
+with the same options. With PAWL_REWRITE=1, which `scripts/hunt --renew-mutants` sets, the new seed
+is recorded. Without MUTANT, the program is asked for its list.
 """
 import concurrent.futures
 import functools
@@ -60,9 +60,6 @@ def search(program, mutant, stale, limit):
 def kill(program, mutant, record, limit):
     """Return the record that kills the mutant (None if there is none) and a line for the report."""
     if not failing_seed(program, record, 1, mutant):
-        if not limit:
-            return None, (f"FAILED: mutant {mutant} survives seed {' '.join(record)}; "
-                          "run scripts/hunt --renew-mutants")
         record = search(program, mutant, record, limit)
     if record is None:
         return None, f"FAILED: mutant {mutant} survives {limit} seeds"
@@ -78,7 +75,7 @@ def main():
     mutants = mutants or subprocess.check_output([program, "--list-mutants"], text=True).split()
     path = pathlib.Path(__file__).with_name(f"{family}.txt")
     records = {name: record for name, *record in map(str.split, path.read_text().splitlines())}
-    limit = SEARCH_LIMITS[family] if os.environ.get("PAWL_REWRITE") else 0
+    limit = SEARCH_LIMITS[family]
     survivors = 0
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         jobs = {pool.submit(kill, program, name, records.get(name, ["1"]), limit): name
@@ -87,7 +84,7 @@ def main():
             record, line = job.result()
             print(line, flush=True)
             survivors += record is None
-            if record is not None and limit:
+            if record is not None and os.environ.get("PAWL_REWRITE"):
                 records[jobs[job]] = record
                 path.write_text("".join(f"{name} {' '.join(records[name])}\n"
                                         for name in sorted(records)))

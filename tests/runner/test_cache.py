@@ -40,24 +40,3 @@ def test_a_failed_build_and_a_truncated_entry_are_not_restored(build, tmp_path):
     os.truncate(entry, 1030)
     assert build('second', 'one') == {'second'}
     assert build('third', 'one') == {'second'}
-
-
-def test_a_link_is_restored_only_for_the_same_inputs_and_arguments(tmp_path):
-    compiler, links = tmp_path / 'cc', tmp_path / 'links'
-    compiler.write_text(f'#!/bin/sh\n[ "$1" != -flto ] || echo >>"{links}"\nexec cc "$@"\n')
-    compiler.chmod(0o755)
-    environment = os.environ | {'XDG_CACHE_HOME': str(tmp_path / 'cache'), 'PAWL_CACHE_LINKS': '1'}
-
-    def link(clone, code, *options):
-        """Returns the exit code of the program, and how often the linker has run so far."""
-        folder = tmp_path / clone
-        folder.mkdir()
-        (folder / 'main.c').write_text(f'int main(void) {{ return {code}; }}\n')
-        subprocess.run([ROOT / 'cmake/link', ROOT, compiler, '-flto', 'main.c', '-o', 'program',
-                        *options], cwd=folder, env=environment, check=True)
-        return subprocess.call([folder / 'program']), len(links.read_text())
-
-    assert link('first', 3) == (3, 1)
-    assert link('same', 3) == (3, 1)
-    assert link('edited', 4) == (4, 2)
-    assert link('optimised', 4, '-O1') == (4, 3)

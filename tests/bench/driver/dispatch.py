@@ -23,7 +23,7 @@ def make_parser() -> argparse.ArgumentParser:
         description = module.__doc__ or ''
         command = commands.add_parser(
             path.stem.removeprefix('bench_'),
-            help=description.splitlines()[0],
+            help=description.splitlines()[0].replace('%', '%%'),  # argparse formats it
             description=description,
             formatter_class=layout,
             allow_abbrev=False,

@@ -53,7 +53,9 @@ class Reader:
         assert not tabs or self.language in tabs
         page = TAB.sub(lambda tab: tab[0] if tab[1] == self.language else '', page)
 
-        for language, text, shown in BLOCK.findall(page):
+        blocks = BLOCK.findall(page)
+        assert blocks, 'the page has no block to follow'
+        for language, text, shown in blocks:
             if language != 'sh':
                 file = self.folder / text.split()[1]  # the first comment names it
                 file.parent.mkdir(parents=True, exist_ok=True)
