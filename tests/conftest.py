@@ -1,5 +1,6 @@
 """The pytest options and the `test` fixture of the process and compatibility tests."""
 import contextlib
+import json
 import os
 import re
 import signal
@@ -7,7 +8,7 @@ import types
 
 import pytest
 
-import first_tier
+import selection
 from cluster import ROOT, Test
 from namespaces import private_network
 from sharing import SharedServers
@@ -27,7 +28,8 @@ def pytest_addoption(parser):
                     help='duration of the cases that inject faults for a given time')
     group.addoption('--keep', action='store_true', help='keep the directories of passed cases too')
     group.addoption('--costs', action='store_true', help='print the time and CPU time of each case')
-    group.addoption('--may-be-empty', action='store_true', help='pass if no case is selected')
+    group.addoption('--job', metavar='NAME', help='run only the cases of this job of scripts/test')
+    group.addoption('--list-jobs', metavar='FILE', help='write the jobs of each case as JSON')
 
 
 def pytest_configure():
@@ -42,14 +44,26 @@ def pytest_report_header(config):
     return f'build: {config.option.build}, seed: {config.option.seed}'
 
 
-@pytest.hookimpl(tryfirst=True)  # before -m selects by marker
-def pytest_collection_modifyitems(items):
+@pytest.hookimpl(hookwrapper=True)
+def pytest_collection_modifyitems(config, items):
     for item in items:
         if is_sanitized(item.nodeid) and item.get_closest_marker('unsanitized') is None:
             item.add_marker('sanitized')
-        if item.nodeid.startswith(first_tier.CASES) or item.get_closest_marker('quick'):
-            item.add_marker('first')
     items.sort(key=_start_order)
+
+    yield  # other folders add their markers, and -m selects by them
+
+    if config.option.list_jobs:
+        with open(config.option.list_jobs, 'w') as file:
+            json.dump({item.nodeid: sorted(_jobs_of(item)) for item in items}, file)
+    if config.option.job:
+        items[:] = [item for item in items if config.option.job in _jobs_of(item)]
+
+
+def _jobs_of(item):
+    markers = frozenset(marker.name for marker in item.iter_markers())
+    part = item.get_closest_marker('part')
+    return selection.jobs_of(selection.Case(item.nodeid, markers, part and part.args[0]))
 
 
 def _start_order(item):
@@ -79,7 +93,9 @@ def pytest_runtest_makereport(item):
     item.stash.setdefault(REPORTS, []).append(report)
     case = getattr(item, 'funcargs', {}).get('test')
     if report.failed and case is not None:
-        report.sections.append((f'seed {case.seed}; logs in {case.directory}', case.log_tails()))
+        # A JUnit file has the failure's text, but not the sections of a report.
+        report.longrepr = (f'{report.longreprtext}\n\nseed {case.seed}; logs in {case.directory}\n'
+                           f'{case.log_tails()}')
 
 
 def pytest_terminal_summary(terminalreporter, config):
@@ -87,11 +103,6 @@ def pytest_terminal_summary(terminalreporter, config):
         for report in terminalreporter.getreports(''):
             if cost := dict(report.user_properties).get('cost'):
                 terminalreporter.write_line(f'cost: {cost}, {report.nodeid}')
-
-
-def pytest_sessionfinish(session, exitstatus):
-    if session.config.option.may_be_empty and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
-        session.exitstatus = pytest.ExitCode.OK
 
 
 def _options(request):
@@ -116,6 +127,7 @@ def _cost(request):
     yield
     *cpu, elapsed = (end - start for start, end in zip(before, os.times(), strict=True))
     request.node.user_properties.append(('cost', f'{elapsed:.1f} s, {sum(cpu):.1f} s CPU'))
+    request.node.user_properties.append(('cpu_seconds', sum(cpu)))
 
 
 @pytest.fixture(scope='session')

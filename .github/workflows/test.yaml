@@ -18,7 +18,7 @@ jobs:
         image: ['debian:12', 'debian:13']
     container:
       image: ${{ matrix.image }}
-      # Process 1 must reap orphans. Without privileges, the cases that need namespaces are skipped.
+      # Process 1 must reap orphans. The cases that create namespaces need privileges.
       options: --init --privileged
     steps:
       # Without git, the checkout is an archive that has no history.

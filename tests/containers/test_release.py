@@ -17,6 +17,8 @@ import yaml
 import images
 from cluster import ROOT
 from images import run
+from record import Record
+from tiers import PARTS
 
 VERSION = run(f'{ROOT}/scripts/version').strip()
 CHART, GO, OTEL = f'pawl-{VERSION}.tgz', f'pawl-go-{VERSION}.zip', f'pawl-go-otel-{VERSION}.zip'
@@ -26,7 +28,7 @@ JAVA = f'pawl-java-{VERSION}.tar.gz'
 ARCHIVE = f'pawl-{VERSION}-linux-x86_64.tar.gz'
 TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl_client.h', 'package.json', 'packaging', 'scripts', 'sdk',
-           'docs/guides/java.md', '*/pom.xml')
+           'docs/guides/java.md', '*/pom.xml', 'tests/runner')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
 PROGRAMS = ('bash basename chmod cmp dirname git gzip mkdir mktemp mv nproc paste python3 realpath '
             'rm sed sha256sum tar')
@@ -47,11 +49,14 @@ class Checkout:
         for name in PROGRAMS.split():
             (self.bin / name).symlink_to(shutil.which(name, path=os.defpath))
         self.environment = {'PATH': str(self.bin), 'HOME': str(directory)}
+        self.commit()
+        (self.root / 'build').mkdir()
+        (self.root / 'build/tools').symlink_to(images.TOOLS)
+
+    def commit(self):
         for words in (['init'], ['add', '.'], ['commit', '-m', 'sources']):
             run('git', '-c', 'user.name=test', '-c', 'user.email=test@example.com', *words,
                 cwd=self.root, env=self.environment)
-        (self.root / 'build').mkdir()
-        (self.root / 'build/tools').symlink_to(images.TOOLS)
 
     def mock(self, name, script):
         (self.bin / name).write_text(f'#!/bin/sh\n{script}\n')
@@ -119,7 +124,7 @@ def test_wrong_arguments_and_missing_tools_fail_before_any_build(checkout):
     checkout.fails("unknown option '--publish'", '--publish', code=2)
     checkout.fails("unknown builder 'make'", '--builder', 'make', code=2)
     checkout.fails('--output needs a value', '--output', code=2)
-    checkout.fails('node is not installed')
+    checkout.fails('node is not installed', '--allow-dirty')
     checkout.fails('cmake is not installed', 'go', 'debian')
     checkout.fails('cmake is not installed', 'go', 'archive')
     checkout.mock('docker', 'echo no daemon >&2; exit 1')
@@ -136,6 +141,25 @@ def test_a_dirty_tree_and_a_stale_version_are_rejected(checkout):
     check_files(checkout.root.parent / 'new/set', [GO, OTEL])
     (checkout.root / 'package.json').write_text('{\n  "version": "0.0.1"\n}\n')
     checkout.fails(f'package.json does not have version {VERSION}', '--allow-dirty', 'go')
+
+
+def test_a_whole_release_requires_every_part_of_the_tests(checkout):
+    record, (last, *others) = Record(checkout.root), PARTS
+    for part in others:
+        record.add(part, [], 1)
+    checkout.commit()
+    checkout.fails('1 not run')
+    assert 'warning' in checkout.release('--output', 'untested', 'go').stderr
+
+    record.add(last, [], 1)
+    checkout.commit()
+    checkout.fails('node is not installed')  # the next check
+    assert 'warning' not in checkout.release('--output', 'tested', 'go').stderr
+
+    (checkout.root / 'sdk/go/fix.go').write_text('package pawl\n')
+    checkout.commit()
+    checkout.fails(f'{len(PARTS)} outdated')
+    checkout.fails('node is not installed', '--candidate', record.head)
 
 
 def test_a_failed_build_leaves_nothing(checkout):

@@ -7,14 +7,26 @@ import pytest
 
 from fresh_root import fresh_root
 
+pytestmark = [pytest.mark.integration, pytest.mark.timeout(7200),
+              pytest.mark.skipif(os.geteuid() != 0, reason='needs root for debootstrap')]
 
-@pytest.mark.integration
-@pytest.mark.timeout(7200)  # without its cache, clang-tidy alone needs 40 minutes of CPU time
-@pytest.mark.skipif(os.geteuid() != 0, reason='needs root for debootstrap')
-def test_the_demo_and_the_quick_tests_pass_on_debian_13_with_sudo():
-    with fresh_root('trixie', 'sudo') as root:
-        ended = root.run('scripts/demo && scripts/test --quick', stdout=subprocess.PIPE,
-                         stderr=subprocess.STDOUT)
+
+def skipped_on(codename, account, command):
+    """Fails unless the tests of the command pass. Returns the names of the skipped cases."""
+    with fresh_root(codename, account) as root:
+        ended = root.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     assert ended.returncode == 0, ended.stdout[-8000:]
-    assert re.search(r'^\d{4,} passed, 0 failed, [1-9]\d* skipped$', ended.stdout, re.M)
-    assert 'skipped: needs root to change the owner of a file' in ended.stdout
+    assert re.search(r'^\d{3,} passed, 0 failed, \d+ skipped$', ended.stdout, re.M)
+    return re.findall(r'^SKIPPED (\S+)', ended.stdout, re.M)
+
+
+def test_debian_12_as_root():
+    assert skipped_on('bookworm', 'root', 'scripts/demo && scripts/test') == []
+
+
+def test_debian_13_with_sudo():
+    assert skipped_on('trixie', 'sudo', 'scripts/demo && scripts/test'), 'some cases need root'
+
+
+def test_the_linters_and_the_quick_tests_on_debian_13():
+    assert skipped_on('trixie', 'sudo', 'scripts/test --quick'), 'some cases need root'

@@ -11,14 +11,16 @@ pawl_test(raft_transcript_test SOURCES transcript_test.c ../transcripts/transcri
 # Fewer worlds where every step costs ten times as much.
 if(PAWL_SANITIZE)
   set(random_seeds 150)
-else()
+elseif(PAWL_ALL_SEEDS)
   set(random_seeds 20000)
+else()
+  set(random_seeds 2000)
 endif()
 pawl_test(raft_random_test SOURCES raft_random_test.c world.c world_check.c host.c
           mutant_names.c ROOMS raft
           ARGS --seeds ${random_seeds} TIMEOUT 1800)
-# All of a small space; a smaller one where every step costs ten times as much.
-if(PAWL_SANITIZE)
+# All of a small space; a smaller one in the builds that are not optimised for searches.
+if(NOT PAWL_ALL_SEEDS)
   set(explore_bounds --terms 1)
 endif()
 pawl_test(raft_explore_test

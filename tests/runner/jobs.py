@@ -5,6 +5,7 @@ import enum
 import os
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import time
@@ -23,20 +24,25 @@ class Lane(enum.Enum):
     SERIAL = 'uses at most one processor for most of its time'
 
 
+class Suite(enum.Enum):
+    """The cases that several jobs divide between them."""
+
+    PYTEST = 'pytest'
+    CTEST = 'CTest'
+    BROWSER = 'browser'
+
+
 @dataclasses.dataclass(frozen=True)
 class Job:
     name: str
     lane: Lane
-    command: str  # for the shell, at the top of the tree
+    command: str  # for the shell, at the top of the tree; writes JUnit files to $PAWL_REPORTS
     needs: tuple[str, ...] = ()  # these jobs also run, and must pass first
     after: tuple[str, ...] = ()  # if these jobs run, they finish first
-    arguments: tuple[str, ...] = ()  # of the command
-    is_partial: bool = False  # it runs only some of its cases
+    arguments: tuple[str, ...] = ()  # of the command; they select the cases of the suite
+    suite: Suite | None = None
+    expected_skip: str | None = None  # the reason for which the job's build cannot run some cases
     needs_terminal: bool = False  # for sudo; the other jobs have process groups of their own
-
-    def only(self, *arguments: str) -> 'Job':
-        """Returns the job with arguments that select some of its cases."""
-        return dataclasses.replace(self, arguments=arguments, is_partial=True)
 
     @property
     def line(self) -> str:
@@ -50,6 +56,7 @@ class Outcome:
     output: str = ''
     seconds: float = 0
     cpu_seconds: float = 0
+    reports: tuple[bytes, ...] = ()  # JUnit files
 
 
 def with_needs(chosen: Iterable[Job], table: Mapping[str, Job]) -> list[Job]:
@@ -63,9 +70,14 @@ def with_needs(chosen: Iterable[Job], table: Mapping[str, Job]) -> list[Job]:
 class _Running:
     def __init__(self, job: Job, logs: Path) -> None:
         self.job, self.log, self.started = job, logs / job.name, time.monotonic()
+        self.reports = logs / 'reports' / job.name
+        shutil.rmtree(self.reports, ignore_errors=True)
+        self.reports.mkdir(parents=True)
+
         with self.log.open('w') as log:
             self.process = subprocess.Popen(['bash', '-c', job.line], cwd=ROOT, stdout=log,
                                             stderr=log, stdin=subprocess.DEVNULL,
+                                            env=os.environ | {'PAWL_REPORTS': str(self.reports)},
                                             process_group=None if job.needs_terminal else 0)
 
     def send(self, number: int) -> None:
@@ -81,7 +93,8 @@ class _Running:
             return None
         self.process.returncode = os.waitstatus_to_exitcode(status)
         return Outcome(self.job, self.process.returncode, self.log.read_text(errors='replace'),
-                       time.monotonic() - self.started, usage.ru_utime + usage.ru_stime)
+                       time.monotonic() - self.started, usage.ru_utime + usage.ru_stime,
+                       tuple(file.read_bytes() for file in sorted(self.reports.glob('*.xml'))))
 
     def progress(self) -> str:
         counters = PROGRESS.findall(self.log.read_text(errors='replace'))

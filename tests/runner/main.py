@@ -1,131 +1,129 @@
-"""Install what is missing, build, and run the tests. The verdict depends on the source alone.
-
-Without an option, run the unit tests and the simulator, and test every program, every SDK and the
-console with real processes, all on one C build.
-"""
+"""scripts/test: runs a tier, or parts of the release tests."""
 import argparse
+import collections
+import contextlib
 import fcntl
+import os
 import signal
 import sys
-import textwrap
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
-import changes
 import jobs
 import results
+from arguments import parse
 from jobs import ROOT, Job, Lane
-from tiers import JOBS, STAGES, TIERS
+from record import FILE, Record, RecordError
+from tiers import JOBS, PARTS, STAGES, TIERS
 
 LOGS = ROOT / 'build' / 'test-log'
-EPILOG = """
-A job that fails stops only the jobs that need it. A job also fails if it has fewer cases than
-tests/minimum lists; a case that cannot run here is reported as skipped, and counts. build/test-log
-has the output of each job, and the time of each job and case. scripts/hunt uses fresh seeds.
-"""
 
 
-def _table(title: str, groups: dict[str, tuple[str, ...]]) -> str:
-    rows = (textwrap.fill(f'  {name:13}{" ".join(names)}', 100, subsequent_indent=15 * ' ',
-                          break_on_hyphens=False) for name, names in groups.items())
-    return '\n'.join((title, *rows, ''))
+def _choose(names: Iterable[str]) -> list[Job]:
+    groups = STAGES | PARTS
+    return jobs.with_needs((JOBS[job] for name in names for job in groups.get(name, (name,))), JOBS)
 
 
-def _parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(
-        'scripts/test', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog=_table('jobs of each tier:', TIERS) + _table('\njobs of each stage:', STAGES) +
-        EPILOG, allow_abbrev=False)
-    choice = parser.add_mutually_exclusive_group()
-    for tier, text in (
-            ('thorough', 'run what the default leaves out: the other cases, linters, sanitizers, '
-                         'mutants, more seeds, old releases, the release build and its budget'),
-            ('quick', 'run the linters, the unit tests, some seeds and a few process cases'),
-            ('integration', 'run the cases that need root, large downloads or minutes of set-up')):
-        choice.add_argument(f'--{tier}', dest='tier', action='store_const', const=tier, help=text)
-    choice.add_argument('--changed', nargs='?', const='', metavar='COMMIT',
-                        help='run the tests that the change since COMMIT can affect, and its '
-                             'linters (default: where this branch left the main branch)')
-    choice.add_argument('--only', nargs='+', metavar='NAME', help='run these stages or jobs')
-    parser.add_argument('--list', action='store_true', help='print the commands, and run none')
-    for option in {'--seeds', '--fuzz-seconds', '--mutant-seeds'}.intersection(sys.argv):
-        parser.error(f'{option}: longer searches belong to scripts/hunt')
-    options = parser.parse_args()
-    for name in options.only or ():
-        if name not in STAGES | JOBS:
-            parser.error(f"unknown stage '{name}'; --help lists the stages and jobs")
-    if options.changed is not None:
-        try:
-            options.base, options.paths = changes.since(options.changed)
-        except ValueError as error:
-            parser.error(str(error))
-    options.tier = options.tier or ('only' if options.only else
-                                    'features' if options.changed is None else 'changed')
-    return options
+def _list(names: Iterable[str]) -> int:
+    for job in _choose(names):
+        print(f'{job.name}: {job.line}')
+    return 0
 
 
-def _choose(options: argparse.Namespace) -> list[Job]:
-    if options.tier == 'changed':
-        changes.configure()
-        return jobs.with_needs(changes.select(options.paths, changes.read_users()), JOBS)
-    names = TIERS.get(options.tier) or [name for stage in options.only
-                                        for name in STAGES.get(stage, (stage,))]
-    return jobs.with_needs((JOBS[name] for name in names), JOBS)
-
-
-def _install(tier: str) -> Job:
-    option = '--features' if tier == 'features' else '--tests'
-    return Job('install', Lane.SERIAL, f'scripts/install {option}', needs_terminal=True)
-
-
-def read_minimum() -> dict[str, int]:
-    lines = (ROOT / 'tests' / 'minimum').read_text().splitlines()
-    rows = (line.split() for line in lines if line and not line.startswith('#'))
-    return {name: int(count) for name, count in rows}
-
-
-def _run(chosen: Iterable[Job]) -> list[results.Result]:
-    finished, minimum = [], read_minimum()
-    for outcome in jobs.run(chosen, LOGS):
-        finished.append(results.read(outcome, minimum))
-        print(finished[-1], *finished[-1].notes, sep='\n')
-    return finished
-
-
-def _report(tier: str, finished: list[results.Result], seconds: float) -> None:
-    cpu_seconds = sum(result.outcome.cpu_seconds for result in finished)
-    summary = [*map(str, finished), f'{"total":28}{seconds:5.0f} s{cpu_seconds:6.0f} s CPU']
-    cases, record = results.slowest(finished), LOGS / f'times-{tier}'
-    record.write_text('\n'.join((*summary, '', *cases, '')))
-    if cases:
-        print(f'\n== slowest cases; all are in {record.relative_to(ROOT)}', *cases[:10], sep='\n')
-    print('\n== jobs', *summary, results.totals(finished), sep='\n')
-
-
-def main() -> int:
-    options, started = _parse(), time.monotonic()
-    if options.tier == 'changed':
-        print(f'files changed since {options.base}: {len(options.paths)}')
-        if not options.paths:
-            print('no test ran; to test committed work, name the commit before it')
-            return 0
-    if options.list:
-        print(*(f'{job.name}: {job.line}' for job in _choose(options)), sep='\n')
-        return 0
+@contextlib.contextmanager
+def _locked() -> Iterator[None]:
     LOGS.mkdir(parents=True, exist_ok=True)
     with (LOGS / 'lock').open('w') as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit('scripts/test is already running in this checkout; wait until it finishes')
-        finished = _run([_install(options.tier)])
-        if not finished[0].failed:
-            finished += _run(_choose(options))
-        _report(options.tier, finished, time.monotonic() - started)
-    return int(any(result.failed for result in finished))
+        yield
+
+
+def _report(title: str, finished: list[results.Result], seconds: float) -> None:
+    cpu_seconds = sum(result.outcome.cpu_seconds for result in finished)
+    summary = [*map(str, finished), f'{"total":28}{seconds:5.0f} s{cpu_seconds:6.0f} s CPU']
+    cases, file = results.slowest(finished), LOGS / f'times-{title}'
+    file.write_text('\n'.join((*summary, '', *cases, '')))
+    if cases:
+        print(f'\n== slowest cases; all are in {file.relative_to(ROOT)}', *cases[:10], sep='\n')
+    print('\n== jobs', *summary, results.totals(finished), sep='\n')
+
+
+def _run(title: str, names: Iterable[str], may_skip: bool) -> list[results.Result]:
+    """Installs the tools, runs the jobs, and prints their results."""
+    tools = '--features' if title == 'features' else '--tests'
+    install = Job('install', Lane.SERIAL, f'scripts/install {tools}', needs_terminal=True)
+
+    finished, started = [], time.monotonic()
+    for chosen in ([install], _choose(names)):
+        for outcome in jobs.run(chosen, LOGS):
+            finished.append(results.read(outcome, may_skip))
+            print(finished[-1], *finished[-1].notes, sep='\n')
+        if finished[0].has_failed:
+            break
+
+    _report(title, finished, time.monotonic() - started)
+    return finished
+
+
+def _summary(record: Record) -> str:
+    states = collections.Counter(map(record.state, PARTS))
+    return (f'parts of the release tests for {record.candidate[:8]}: ' +
+            '; '.join(f'{count} {state}' for state, count in sorted(states.items())))
+
+
+def _release(options: argparse.Namespace) -> int:
+    with contextlib.nullcontext() if options.list else _locked():
+        record, started = Record(ROOT, options.candidate or 'HEAD'), time.monotonic()
+        parts = options.release or record.due(PARTS)
+        if options.list:
+            return _list(parts)
+        record.require_unchanged()
+
+        has_failed = False
+        for part in parts:
+            print(f'\n== part {part}')
+            part_started = time.monotonic()
+            finished = _run(part, [part], may_skip=False)
+            record.add(part, finished, time.monotonic() - part_started)
+            has_failed |= not record.entries[part].passed
+            if options.minutes and time.monotonic() - started >= 60 * options.minutes:
+                break
+
+    print(f'\n{_summary(record)}')
+    if parts:
+        print(f'Commit {FILE} to keep these results.')
+    return int(has_failed)
+
+
+def main() -> int:
+    options = parse()
+    if options.parts:
+        print(*PARTS, sep='\n')
+        return 0
+    if options.status:
+        record = Record(ROOT, options.candidate or 'HEAD')
+        print(*map(record.describe, PARTS), _summary(record), sep='\n')
+        return int(bool(record.due(PARTS)))
+    if options.release is not None:
+        return _release(options)
+
+    names = options.only or TIERS[options.tier]
+    if options.list:
+        return _list(names)
+    if options.tier == 'gate':
+        print(f'{_summary(Record(ROOT))} (see scripts/test --status)')
+    with _locked():
+        finished = _run(options.tier, names, may_skip=not os.environ.get('CI'))
+    return int(any(result.has_failed for result in finished))
 
 
 if __name__ == '__main__':
     for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(each, lambda number, _: sys.exit(128 + number))
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except RecordError as error:
+        sys.exit(f'scripts/test: {error}')

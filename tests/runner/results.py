@@ -1,113 +1,112 @@
-"""Reads the cases, their times and their failures from the output of a job."""
-import collections
+"""Judges a job by its exit status and by the JUnit files that it wrote."""
 import dataclasses
+import enum
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
+from xml.etree import ElementTree
 
 from jobs import Outcome
 
-# Each match is one case, or as many as its group says. Skipped cases count.
-CASES = (
-    r'^\[gw\d+\] .* (?:PASSED|SKIPPED) |^\S+::.* (?:PASSED|SKIPPED) .*%\]$',  # pytest
-    r'\[       OK \]|^test_\w+: skipped: ',  # cmocka
-    r'^runs +(\d+)',  # the simulator
-    r'^mutant \S+: killed by seed',
-    r'a step is within its budget.* (\d+) \S+$',
-    r'^--- PASS',  # Go
-    r'Tests run: (\d+), .* -- in ',  # Maven
-    r'^ +(?:Tests +)?(\d+) passed \(',  # Vitest and Playwright
-    r': 0 against the style$|files, clean$',
-)
-SKIPPED = r'^\[gw\d+\] .* SKIPPED |^\S+::.* SKIPPED .*%\]$|^\d+: test_\w+: skipped: '
-SKIP_REASONS = r'^(?:\d+: )?(SKIPPED .*|test_\w+: skipped: .*)'
-CTEST = r'^ *\d+/\d+ Test +#(\d+): (\S+) \.*\W*(.*?) +([\d.]+) sec$'
-PYTEST_COST = r'^cost: ([\d.]+) s, ([\d.]+) s CPU, (.*)'
-PYTEST_FAILED = r'^(?:FAILED|ERROR) \S+\.py'
-PLAYWRIGHT = r'^ +✓ +\d+ \[tests\] › (.*) \(([\d.]+)([sm])\)$'
+# cmocka (under CTest) and Go report a skipped case only in their output.
+SKIP_LINE = re.compile(r'^(?:\d+: \[  SKIPPED \]| *--- SKIP:) ([A-Za-z_]\S*)(?: \([\d.]+s\))?$', re.M)
+TAIL_LINES = 100
 
 
-@dataclasses.dataclass(frozen=True, order=True)
-class Cost:
-    seconds: float
+class Verdict(enum.Enum):
+    PASSED = 'passed'
+    FAILED = 'failed'
+    SKIPPED = 'skipped'
+
+
+@dataclasses.dataclass(frozen=True)
+class Case:
     name: str
-    cpu_seconds: float | None = dataclasses.field(default=None, compare=False)
+    verdict: Verdict
+    detail: str = ''  # the failure, or the reason to skip
+    seconds: float = 0
+    cpu_seconds: float | None = None
 
-    def __str__(self) -> str:
-        cpu = '' if self.cpu_seconds is None else f'{self.cpu_seconds:.1f} s CPU'
-        return f'{self.seconds:7.1f} s {cpu:>12}  {self.name}'
 
-
-@dataclasses.dataclass
+@dataclasses.dataclass(frozen=True)
 class Result:
     outcome: Outcome
-    cases: int = 0
-    skipped: int = 0
-    failed: int = 0
-    notes: list[str] = dataclasses.field(default_factory=list)
-    costs: list[Cost] = dataclasses.field(default_factory=list)
+    cases: Sequence[Case]
+
+    def having(self, verdict: Verdict) -> list[Case]:
+        return [case for case in self.cases if case.verdict is verdict]
+
+    @property
+    def has_failed(self) -> bool:
+        return bool(self.having(Verdict.FAILED))
+
+    @property
+    def notes(self) -> list[str]:
+        return [f'{case.verdict.name} {case.name}: {case.detail}'.removesuffix(': ')
+                for case in self.cases if case.verdict is not Verdict.PASSED]
 
     def __str__(self) -> str:
         outcome = self.outcome
-        verdict = 'NOT RUN' if outcome.status is None else 'FAILED' if self.failed else 'passed'
-        cases = f'{self.cases:6} cases' if self.cases else ''
+        verdict = 'NOT RUN' if outcome.status is None else 'FAILED' if self.has_failed else 'passed'
+        cases = f'{len(self.cases):6} cases' if outcome.reports else ''
         return (f'{outcome.job.name:20}{verdict:8}{outcome.seconds:5.0f} s'
                 f'{outcome.cpu_seconds:6.0f} s CPU{cases}')
 
 
-def _count(text: str) -> int:
-    return sum(int(found[1]) if found.lastindex else 1
-               for pattern in CASES for found in re.finditer(pattern, text, re.M))
+def _tail(text: str) -> str:
+    return ''.join(f'\n{line}' for line in text.splitlines()[-TAIL_LINES:])
 
 
-def _read_ctest(result: Result, text: str) -> None:
-    lines = collections.defaultdict(list)
-    for number, line in re.findall(r'^(\d+): (.*)', text, re.M):
-        lines[number].append(line)
-    for number, name, verdict, seconds in re.findall(CTEST, text, re.M):
-        result.costs.append(Cost(float(seconds), name))
-        if verdict == 'Passed':
-            result.cases += _count('\n'.join(lines[number])) or 1
-        else:
-            result.failed += 1
-            problems = [line for line in lines[number][:-60] if re.search('FAILED|ERROR', line)]
-            result.notes += [f'{name}: {verdict}', *problems[:30], *lines[number][-60:]]
+def _case(element: ElementTree.Element) -> Case:
+    group, name = element.get('classname', ''), element.get('name', '')
+    failures = [*element.iter('failure'), *element.iter('error')]
+    skip = element.find('skipped')
+    cpu = element.find('properties/property[@name="cpu_seconds"]')
+
+    verdict, detail = Verdict.PASSED, ''
+    if failures:
+        verdict = Verdict.FAILED
+        detail = ''.join(f'\n{each.text or each.get("message", "")}' for each in failures)
+        detail += _tail(element.findtext('system-out', ''))
+    elif skip is not None:
+        verdict, detail = Verdict.SKIPPED, skip.get('message', '')
+
+    return Case(name if group in ('', name) else f'{group}::{name}', verdict, detail,
+                float(element.get('time', 0)), None if cpu is None else float(cpu.attrib['value']))
 
 
-def _read_others(result: Result, text: str) -> None:
-    result.cases = _count(text)
-    result.costs += [Cost(float(seconds), name, float(cpu))
-                     for seconds, cpu, name in re.findall(PYTEST_COST, text, re.M)]
-    result.costs += [Cost(float(time) * (60 if unit == 'm' else 1), name)
-                     for name, time, unit in re.findall(PLAYWRIGHT, text, re.M)]
-    failures = re.search(r'^=+ (ERRORS|FAILURES) =.*|^FAILED: .*', text, re.M | re.S)
-    if failures and result.outcome.status != 0:
-        result.failed = len(re.findall(PYTEST_FAILED, text, re.M)) or 1
-        result.notes += [line for line in failures[0].splitlines() if not line.startswith('cost: ')]
+def _cases(report: bytes) -> list[Case]:
+    try:
+        return [_case(element) for element in ElementTree.fromstring(report).iter('testcase')]
+    except ElementTree.ParseError as error:
+        return [Case('JUnit file', Verdict.FAILED, str(error))]
 
 
-def read(outcome: Outcome, minimum: Mapping[str, int]) -> Result:
-    """A job fails by its exit status, or because it ran fewer cases than `minimum` lists."""
-    text, job = outcome.output, outcome.job
-    result = Result(outcome, skipped=len(re.findall(SKIPPED, text, re.M)),
-                    notes=re.findall(SKIP_REASONS, text, re.M))
-    (_read_ctest if text.startswith('Internal ctest') else _read_others)(result, text)
-    if outcome.status != 0 and not result.failed:
-        result.failed = 1
-        result.notes += text.splitlines()[-100:]
-    expected = minimum.get(job.name, result.cases)
-    if not result.failed and not job.is_partial and result.cases != expected:
-        result.failed = int(result.cases < expected)
-        result.notes.append(f'tests/minimum lists {expected} cases; '
-                            + ('some are missing' if result.failed else 'raise it'))
-    return result
+def read(outcome: Outcome, may_skip: bool) -> Result:
+    """Unless `may_skip`, a case fails that is skipped for a reason that its job does not expect."""
+    job = outcome.job
+    cases = [case for report in outcome.reports for case in _cases(report)]
+    cases += [Case(name, Verdict.SKIPPED) for name in sorted(set(SKIP_LINE.findall(outcome.output)))]
+
+    if outcome.status != 0 and not Result(outcome, cases).has_failed:
+        cases.append(Case(job.name, Verdict.FAILED, _tail(outcome.output)))
+    elif job.suite is not None and not cases:
+        cases.append(Case(job.name, Verdict.FAILED, 'no case ran'))
+
+    for index, case in enumerate(cases):
+        if case.verdict is Verdict.SKIPPED and not may_skip and case.detail != job.expected_skip:
+            cases[index] = Case(case.name, Verdict.FAILED, f'unexpected skip: {case.detail}')
+    return Result(outcome, cases)
 
 
 def slowest(results: Sequence[Result]) -> list[str]:
-    costs = [(cost, result.outcome.job.name) for result in results for cost in result.costs]
-    return [f'{cost} ({job})' for cost, job in sorted(costs, reverse=True)]
+    cases = [(case, result.outcome.job.name) for result in results for case in result.cases]
+    lines = []
+    for case, job in sorted(cases, key=lambda pair: -pair[0].seconds):
+        cpu = '' if case.cpu_seconds is None else f'{case.cpu_seconds:.1f} s CPU'
+        lines.append(f'{case.seconds:7.1f} s {cpu:>12}  {case.name} ({job})')
+    return lines
 
 
 def totals(results: Sequence[Result]) -> str:
-    skipped = sum(result.skipped for result in results)
-    return (f'{sum(result.cases for result in results) - skipped} passed, '
-            f'{sum(result.failed for result in results)} failed, {skipped} skipped')
+    return ', '.join(f'{sum(len(result.having(verdict)) for result in results)} {verdict.value}'
+                     for verdict in Verdict)

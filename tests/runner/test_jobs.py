@@ -4,16 +4,16 @@ import sys
 
 import pytest
 
-import first_tier
 import jobs
 import results
-from jobs import ROOT, Job, Lane
-from main import read_minimum
-from tiers import JOBS, STAGES, TIERS
+from completeness import gaps
+from jobs import ROOT, Job, Lane, Suite
+from selection import Case, jobs_of
+from tiers import FIRST, GATE, JOBS, PARTS, REPORT, STAGES
 
 
-def run(tmp_path, *chosen, **minimum):
-    return {outcome.job.name: results.read(outcome, minimum)
+def run(tmp_path, *chosen, may_skip=True):
+    return {outcome.job.name: results.read(outcome, may_skip)
             for outcome in jobs.run(chosen, tmp_path)}
 
 
@@ -31,9 +31,10 @@ def test_a_failure_stops_only_the_jobs_that_need_it(tmp_path):
               Job('child', Lane.SERIAL, 'true', ('build',)),
               Job('grandchild', Lane.SERIAL, 'true', ('child',)),
               Job('later', Lane.SERIAL, 'true', after=('build',)))
-    assert {name: (result.outcome.status, result.failed) for name, result in ran.items()} == {
+    assert {name: (result.outcome.status, result.has_failed)
+            for name, result in ran.items()} == {
         'build': (-9, 1), 'child': (None, 1), 'grandchild': (None, 1), 'later': (0, 0)}
-    assert ran['build'].notes == ['the cause']
+    assert ran['build'].notes == ['FAILED build: \nthe cause']
 
 
 def test_an_interrupted_run_leaves_no_process(tmp_path):
@@ -46,46 +47,65 @@ def test_an_interrupted_run_leaves_no_process(tmp_path):
     subprocess.run(['flock', '--timeout=60', lock, 'true'], check=True)
 
 
-def test_too_few_cases_fail_a_whole_job(tmp_path):
-    job = Job('seeds', Lane.SERIAL, 'echo runs 7')
-    assert run(tmp_path, job, seeds=7)['seeds'].failed == 0
-    assert run(tmp_path, job, seeds=8)['seeds'].failed == 1
-    assert run(tmp_path, job.only(), seeds=8)['seeds'].failed == 0
+def test_a_suite_needs_a_valid_report_of_this_run(tmp_path):
+    for command, has_failed in ((f'echo "<testcase/>" >{REPORT}', False), ('true', True),
+                                (f'echo "<testcase" >{REPORT}', True),
+                                (f'echo "<testcase/>" >{REPORT}; false', True)):
+        job = Job('p', Lane.SERIAL, command, suite=Suite.PYTEST)
+        assert run(tmp_path, job)['p'].has_failed == has_failed, command
 
 
 def test_the_results_of_ctest(tmp_path):
+    (tmp_path / 'skips.c').write_text(
+        '#include <setjmp.h>\n#include <stdarg.h>\n#include <stddef.h>\n#include <stdint.h>\n'
+        '#include <cmocka.h>\nstatic void test_a(void **state) { skip(); }\n'
+        'int main(void) { const struct CMUnitTest tests[] = {cmocka_unit_test(test_a)};\n'
+        'return cmocka_run_group_tests(tests, NULL, NULL); }\n')
+    subprocess.run(['cc', 'skips.c', '-o', 'skips', '-lcmocka'], cwd=tmp_path, check=True)
     (tmp_path / 'CTestTestfile.cmake').write_text(
-        'add_test(seeds echo runs 7)\nadd_test(silent true)\nadd_test(wrong ls /the-cause)\n')
-    result = run(tmp_path, Job('c', Lane.SERIAL, f'ctest -V -j2 --test-dir {tmp_path}'))['c']
-    assert results.totals([result]) == '8 passed, 1 failed, 0 skipped'
-    assert {cost.name for cost in result.costs} == {'seeds', 'silent', 'wrong'}
-    assert '/the-cause' in result.notes[-1]
+        'add_test(skips ./skips)\nadd_test(silent true)\nadd_test(wrong ls /the-cause)\n')
+
+    job = Job('c', Lane.SERIAL, JOBS['ctest'].command, arguments=('--test-dir', str(tmp_path)))
+    result = run(tmp_path, job)['c']
+    assert results.totals([result]) == '2 passed, 1 failed, 1 skipped'
+    assert '/the-cause' in result.notes[0] and result.notes[1] == 'SKIPPED test_a'
 
 
-@pytest.mark.parametrize('workers', [0, 1])
-def test_the_results_of_pytest(tmp_path, workers):
+def test_the_results_of_pytest(tmp_path):
     (tmp_path / 'test_a.py').write_text(
-        'import pytest\ndef test_a(): pass\ndef test_b(): pytest.skip("the reason")\n'
-        'def test_c(): assert 0, "the cause"\ndef test_d(): assert 0\n')
-    command = f'cd {tmp_path} && {sys.executable} -m pytest -v -rsfE -n{workers}'
-    result = run(tmp_path, Job('p', Lane.SERIAL, command))['p']
-    assert results.totals([result]) == '1 passed, 2 failed, 1 skipped'
-    assert 'the reason' in result.notes[0] and 'the cause' in '\n'.join(result.notes)
+        'import pytest\ndef test_a(): pass\ndef test_b(): pytest.skip("expected")\n'
+        'def test_c(): assert 0, "the cause"\ndef test_d(): pytest.skip("the reason")\n')
+    job = Job('p', Lane.SERIAL, f'cd {tmp_path} && {sys.executable} -m pytest --junitxml={REPORT}',
+              expected_skip='expected')
+
+    result = run(tmp_path, job)['p']
+    assert results.totals([result]) == '1 passed, 1 failed, 2 skipped'
+    assert 'the cause' in result.notes[1] and 'the reason' in result.notes[2]
+
+    strict = results.read(result.outcome, may_skip=False)
+    assert results.totals([strict]) == '1 passed, 2 failed, 1 skipped'
 
 
-def test_every_job_is_in_a_tier_and_the_gate_has_a_minimum_for_each():
-    named = [name for names in (*TIERS.values(), STAGES['all-cases']) for name in names]
-    assert jobs.with_needs(map(JOBS.get, named), JOBS) == [*JOBS.values()]
+def test_every_job_belongs_to_the_gate_or_to_one_part():
+    named = [name for names in (FIRST, GATE, *PARTS.values()) for name in names]
+    assert len(named) == len(set(named))
+    assert jobs.with_needs(map(JOBS.get, [*named, 'quick-cases']), JOBS) == [*JOBS.values()]
     assert {name for names in STAGES.values() for name in names} <= JOBS.keys()
     assert {name for job in JOBS.values() for name in job.after} <= JOBS.keys()
-    assert read_minimum().keys() == {*TIERS['features'], *TIERS['thorough']} - {
-        'collect', 'sdk-lint', 'console-lint'}
 
 
-def test_the_first_tier_names_cases_that_exist():
-    for case in first_tier.CASES:
-        path, _, name = case.partition('[')[0].partition('::')
-        assert (ROOT / path).is_dir() or f'def {name}' in (ROOT / path).read_text(), case
+@pytest.mark.parametrize('folder', ['process', 'gateway', 'sdk', 'compat'])
+def test_a_new_case_is_in_the_gate_unless_it_is_slow(folder):
+    def job_with(*markers):
+        [name] = jobs_of(Case(f'tests/{folder}/test_new.py::test_a', frozenset(markers)))
+        return name
+
+    assert job_with() in GATE and job_with('slow') in PARTS and job_with('integration') in PARTS
+
+
+def test_a_lost_case_and_an_empty_job_are_found():
+    assert gaps({'a', 'b'}, {'one': {'a'}, 'two': set()}) == [
+        'no job runs b', 'the job two has no case']
 
 
 def scripts_test(*words):
@@ -97,13 +117,25 @@ def test_the_first_tier_has_one_c_build():
     assert scripts_test().stdout.count('scripts/build ') == 1
 
 
-def test_the_released_stage_names_work():
-    assert scripts_test('--only', *'lint release process sanitized sdk console tsan sim unit style '
-                        'budget fuzz artifacts long ingress kafka debian'.split()).returncode == 0
+def test_the_released_options_and_names_work():
+    names = '''all-cases archive arm64 artifacts asan-ctest browser budget build-console build-dev
+        build-manual build-old build-release build-sdks build-search build-sim build-tsan
+        build-typescript cases collect compat console console-lint console-unit ctest debian
+        first-browser first-cases first-sdk-cases fuzz ingress install-integration instructions
+        kafka layering lint linters long long-cases long-seeds more-browser more-cases
+        more-sdk-cases more-seeds mutants pack-sdks process quick-cases random release release-cases
+        sanitized sdk sdk-cases sdk-libraries sdk-lint sdk-unit seeds sim style style-rules tsan
+        tsan-cases tsan-ctest unit'''
+    for words in (f'--only {names}', '--thorough', '--integration', '--quick', '--changed',
+                  '--changed HEAD'):
+        ended = scripts_test(*words.split())
+        assert ended.returncode == 0 and 'build-sim: ' in ended.stdout, ended
 
 
 @pytest.mark.parametrize('words, message', [
     ('--only lnit', "unknown stage 'lnit'"), ('--changed no-such-commit', 'no-such-commit'),
+    ('--release tsna', "unknown part 'tsna'"), ('--minutes 5', '--release'),
+    ('--release --minutes 0', 'positive'), ('--status --candidate typo', 'typo'),
     ('--quick --thorough', 'not allowed'), ('--seeds 5', 'scripts/hunt')])
 def test_wrong_arguments(words, message):
     ended = scripts_test(*words.split())

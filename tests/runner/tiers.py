@@ -1,18 +1,17 @@
 """The jobs of scripts/test, and the tiers that they form. Within a lane, earlier jobs go first."""
 import os
-import re
-from collections.abc import Collection
+import shlex
 
-import first_tier
-from jobs import ROOT, Job, Lane
+from jobs import Job, Lane, Suite
 
 PROCESSORS = len(os.sched_getaffinity(0))
 WORKERS = 4 * PROCESSORS  # of pytest; its cases mostly wait
-PYTEST = 'python3 -m pytest -v -rsfE --costs'
+REPORT = '"$PAWL_REPORTS/cases.xml"'
 CASE_FOLDERS = ('tests/process', 'tests/gateway', 'tests/containers', 'tests/runner')
-LONG_CASES = ('tests/process/sql', 'tests/process/security/test_issued.py')  # need failpoints
+OLDER_RELEASES = ('0.1', '0.2', '0.3', '0.4')
 # nng counts references with atomics that TSan cannot see, so its frees would look like races.
 TSAN = 'TSAN_OPTIONS=ignore_noninstrumented_modules=1 '
+WITHOUT_FAILPOINTS = 'needs a build with failpoints'
 
 
 def _build(name: str, targets: str) -> Job:
@@ -20,147 +19,185 @@ def _build(name: str, targets: str) -> Job:
 
 
 def _ctest(name: str, preset: str, options: str, prefix: str = '') -> Job:
+    # A test that hangs blocks its lane, and ctest would otherwise wait for 25 minutes.
     return Job(name, Lane.COMPUTING,
-               f'{prefix}ctest --test-dir build/{preset} --no-tests=error -j {PROCESSORS} -V '
-               f'{options}', (f'build-{preset}',))
+               f'{prefix}ctest --no-tests=error -j {PROCESSORS} -V --timeout 900 '
+               f'--test-output-truncation head --output-junit {REPORT}', (f'build-{preset}',),
+               arguments=('--test-dir', f'build/{preset}', *shlex.split(options)),
+               suite=Suite.CTEST)
 
 
-def _pytest(name: str, preset: str, markers: str, *paths: str, needs: tuple[str, ...] = (),
-            after: tuple[str, ...] = (), prefix: str = '') -> Job:
-    return Job(name, Lane.WAITING, f"{prefix}{PYTEST} --build=build/{preset} -m '{markers}'",
-               (f'build-{preset}', *needs), after, (workers(paths), *paths))
+def _pytest(name: str, preset: str | None, *paths: str, needs: tuple[str, ...] = (),
+            workers: int = WORKERS, prefix: str = '') -> Job:
+    """selection.py chooses the cases. The paths only save the workers from collecting others."""
+    command = f'{prefix}python3 -m pytest -v --job={name} -n{workers} --junitxml={REPORT}'
+    if preset is not None:
+        command, needs = f'{command} --build=build/{preset}', (f'build-{preset}', *needs)
+    return Job(name, Lane.WAITING, command, needs, arguments=paths, suite=Suite.PYTEST,
+               expected_skip=WITHOUT_FAILPOINTS if preset == 'release' else None)
 
 
-def workers(paths: Collection[str]) -> str:
-    """Returns the option for pytest. Starting a worker costs more than most cases."""
-    useful = sum(1 if '::' in path else 3 if path.endswith('.py') else WORKERS for path in paths)
-    return f'-n{min(useful or WORKERS, WORKERS)}'
+def _browser(name: str, *arguments: str) -> Job:
+    return Job(name, Lane.SERIAL,
+               f'PLAYWRIGHT_JUNIT_OUTPUT_FILE={REPORT} {_CONSOLE} e2e -- --reporter=list,junit',
+               ('build-sim', 'build-console', 'build-manual'), arguments=arguments,
+               suite=Suite.BROWSER)
 
 
-def _marked(markers: str) -> list[str]:
-    """Returns the files that use one of the markers, so that the workers collect no others."""
-    return sorted(str(file.relative_to(ROOT)) for folder in CASE_FOLDERS
-                  for file in (ROOT / folder).rglob('test_*.py')
-                  if re.search(rf'mark\.({markers})', file.read_text()))
+def _build_release(name: str, release: str) -> Job:
+    return Job(f'build-{name}', Lane.SERIAL, f'nice python3 tests/compat/releases.py {release}',
+               ('build-sdks',))
 
 
-def _first_files(*folders: str) -> list[str]:
-    """Returns the files in the folders that have cases of the first tier."""
-    paths = [ROOT / case.partition('::')[0] for case in first_tier.CASES]
-    files = {str(file.relative_to(ROOT)) for path in paths
-             for file in (path.rglob('test_*.py') if path.is_dir() else [path])}
-    return sorted(file for file in files.union(_marked('quick')) if file.startswith(folders))
-
-
-def _console(name: str, lane: Lane, *scripts: str) -> Job:
-    command = ' && '.join(f'NO_COLOR=1 npm --prefix console run -s {script}' for script in scripts)
-    return Job(name, lane, command, ('build-sim', 'build-console', 'build-manual'))
-
-
-_ORDINARY = 'not integration and not release'
+_CONSOLE = 'NO_COLOR=1 npm --prefix console run -s'
 _WEB = ('build-console', 'build-manual', 'build-typescript')
+_SDKS = ('sdk-libraries', 'pack-sdks')
 _TOOLS = ('install-integration',)
+_SHIPPED = (*_TOOLS, *_WEB, 'build-sim')
+_NOT_QUICK = 'seeds|search|random|sanitized|heavy'
 JOBS = {job.name: job for job in (
     _build('build-sim', 'sim'),
+    Job('build-console', Lane.SERIAL, 'scripts/build-console'),
+    Job('build-manual', Lane.SERIAL, 'scripts/build-manual'),
+    Job('build-typescript', Lane.SERIAL, 'scripts/build-typescript'),
+    Job('style-rules', Lane.SERIAL, 'python3 tests/style/style.py .'),
+    _ctest('layering', 'sim', '-R ^architecture_'),
+    Job('linters', Lane.COMPUTING, 'nice scripts/lint'),
     _build('build-dev', 'dev'),
     _build('build-release', 'release programs budget steps'),
     _build('build-tsan', 'tsan demo client_live_cases threaded_tests'),
     _build('build-search', 'search searches'),
-    Job('build-console', Lane.SERIAL, 'scripts/build-console'),
-    Job('build-manual', Lane.SERIAL, 'scripts/build-manual'),
-    Job('build-typescript', Lane.SERIAL, 'scripts/build-typescript'),
     Job('sdk-unit', Lane.COMPUTING, 'scripts/build-sdks --test', ('build-sim', 'build-typescript')),
     Job('sdk-libraries', Lane.SERIAL, 'scripts/build-sdks --libraries',
         ('build-sim', 'build-typescript'), ('sdk-unit',)),
     Job('build-sdks', Lane.SERIAL, 'scripts/build-sdks', ('build-typescript',),
         ('sdk-unit', 'sdk-libraries')),
     Job('pack-sdks', Lane.SERIAL, 'scripts/pack-sdks', ('build-typescript',), ('sdk-unit',)),
-    Job('build-old', Lane.SERIAL, 'nice python3 tests/compat/releases.py', ('build-sdks',)),
+    _build_release('last', 'last'),
+    *(_build_release(release, f'{release}.0') for release in OLDER_RELEASES),
+    Job('install-integration', Lane.WAITING, 'scripts/install --integration', needs_terminal=True),
 
     # Compiles the cases once. Otherwise all workers would, at the same time.
-    Job('collect', Lane.WAITING, f'{PYTEST} -qqq --collect-only', (), (),
-        (*CASE_FOLDERS, 'tests/sdk')),
-    _pytest('first-cases', 'sim', f'first and {_ORDINARY}', *_first_files(*CASE_FOLDERS),
-            needs=_WEB),
-    _pytest('first-sdk-cases', 'sim', 'first and not integration', 'tests/sdk',
-            needs=('build-sdks',)),
-    _console('first-browser', Lane.SERIAL, f"e2e -- --grep '{first_tier.BROWSER}'"),
-    # A test that hangs blocks its lane, and ctest would otherwise wait for 25 minutes.
-    _ctest('ctest', 'sim',
-           "--timeout 600 -LE 'seeds|search|random|sanitized|style' -E ^architecture_"),
-    _console('console-unit', Lane.COMPUTING, 'test'),
-    _ctest('seeds', 'sim', '-L seeds', 'nice '),
+    Job('collect', Lane.WAITING, 'python3 -m pytest -qq --collect-only',
+        arguments=(*CASE_FOLDERS, 'tests/sdk')),
+    _pytest('first-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
+    _pytest('first-sdk-cases', 'sim', 'tests/sdk', needs=('build-sdks',), workers=3),
+    _browser('first-browser', '--grep', '@first'),
+    _ctest('ctest', 'sim', f"-LE '{_NOT_QUICK}' -E ^architecture_"),
+    Job('console-unit', Lane.COMPUTING,
+        f'{_CONSOLE} test -- --reporter=default --reporter=junit --outputFile={REPORT}',
+        ('build-sim', 'build-console', 'build-manual')),
+    _ctest('seeds', 'sim', '-L seeds -LE heavy', 'nice '),
 
-    # Without sanitizers, a sanitized case would only repeat its checks.
-    _pytest('more-cases', 'sim', f'not first and (plain or not sanitized) and {_ORDINARY}',
-            *CASE_FOLDERS, needs=_WEB),
-    _pytest('more-sdk-cases', 'sim', 'not first and not integration', 'tests/sdk',
-            needs=('sdk-libraries', 'pack-sdks')),
-    _console('more-browser', Lane.SERIAL, f"e2e -- --grep-invert '{first_tier.BROWSER}'"),
-    _pytest('sanitized', 'dev', f'sanitized and {_ORDINARY}', *CASE_FOLDERS, needs=_WEB),
-    _pytest('compat', 'sim', 'not integration', 'tests/compat', needs=('build-old',)),
-    _pytest('release-cases', 'release', '(release or quick) and not integration',
-            *_marked('release|quick'), needs=('build-console',)),
-    _pytest('tsan-cases', 'tsan', 'tsan', *_marked('tsan'), prefix=TSAN),
-    Job('style-rules', Lane.SERIAL, 'python3 tests/style/style.py .'),
+    _pytest('more-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
+    _pytest('more-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
+    _pytest('last-compat', 'sim', 'tests/compat', needs=('build-last',)),
     Job('sdk-lint', Lane.SERIAL, 'scripts/build-sdks --lint', ('build-typescript',), ('sdk-unit',)),
-    _console('console-lint', Lane.SERIAL, 'lint', 'typecheck'),
-    Job('linters', Lane.COMPUTING, 'nice scripts/lint'),
-    _ctest('layering', 'sim', '-R ^architecture_'),
+    Job('console-lint', Lane.SERIAL, f'{_CONSOLE} lint && {_CONSOLE} typecheck',
+        ('build-console',)),
+    Job('completeness', Lane.SERIAL, 'python3 tests/runner/completeness.py', ('build-console',)),
+    _ctest('asan-quick', 'dev', f"-LE '{_NOT_QUICK}|plain'"),
+    _pytest('asan-leader-kill', 'dev', 'tests/process/cluster/test_order.py', workers=0),
+    _ctest('heavy-ctest', 'sim', "-L 'heavy|random' -LE sanitized", 'nice '),
+
+    _pytest('slow-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
+    _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
+    _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last',)),
+    *(_pytest(f'compat-{release}', 'sim', 'tests/compat', needs=(f'build-{release}', 'build-last'))
+      for release in OLDER_RELEASES),
+    _browser('more-browser', '--grep-invert', '@first'),
+    _ctest('asan-ctest', 'dev', "-LE 'seeds|search|plain'"),
+    _pytest('asan-gateway', 'dev', 'tests/gateway', needs=_WEB),
+    _pytest('asan-connectors', 'dev', 'tests/process', needs=_WEB),
+    _ctest('tsan-ctest', 'tsan', '-L threaded', TSAN),
+    _pytest('tsan-cases', 'tsan', *CASE_FOLDERS, workers=3, prefix=TSAN),
     _ctest('mutants', 'search', '-L search -R mutant', 'nice '),
     _ctest('more-seeds', 'search', '-L search -E mutant', 'nice '),
     _ctest('random', 'search', '-L random'),
-    _ctest('asan-ctest', 'dev', "-LE 'seeds|search|style|plain'"),
-    _ctest('tsan-ctest', 'tsan', '-L threaded', TSAN),
+    _pytest('release-cases', 'release', *CASE_FOLDERS, needs=('build-console',)),
     _ctest('instructions', 'release', '-L budget'),
+    _build('build-fuzz', 'fuzz fuzz_targets'),
+    *(Job(f'analyzer-{share}', Lane.COMPUTING, f'nice scripts/lint --analyzer --share {share}/3')
+      for share in (1, 2, 3)),
 
-    # The cases of both tiers on one build, for --changed and --only.
-    _pytest('cases', 'sim', _ORDINARY, *CASE_FOLDERS, needs=_WEB),
-    _pytest('sdk-cases', 'sim', 'not integration', 'tests/sdk',
-            needs=('sdk-libraries', 'pack-sdks')),
-    _console('browser', Lane.SERIAL, 'e2e'),
-
-    _pytest('quick-cases', 'sim', 'quick and not integration', *_marked('quick'),
-            needs=('build-console',)),
-
-    Job('install-integration', Lane.WAITING, 'scripts/install --integration', needs_terminal=True),
-    _pytest('artifacts', 'release', 'integration and not kafka',
-            *(f'--deselect={path}' for path in ('tests/debian', *LONG_CASES)),
-            needs=(*_TOOLS, 'build-sim', 'build-console'), after=('build-sdks',)),
-    _pytest('long-cases', 'sim', 'integration', *LONG_CASES, needs=_TOOLS),
+    _pytest('packages', 'release', 'tests/process/tools', needs=_SHIPPED),
+    _pytest('containers', 'release', 'tests/containers', needs=_SHIPPED),
+    _pytest('kubernetes', 'release', 'tests/containers', needs=_SHIPPED),
+    _pytest('every-artifact', 'release', 'tests/containers', needs=_SHIPPED, workers=0),
+    _pytest('gateway-peers', 'release', 'tests/gateway', needs=(*_SHIPPED, 'build-sdks')),
+    _pytest('process-peers', 'release', 'tests/process', 'tests/compat', needs=_SHIPPED),
+    _pytest('long-cases', 'sim', 'tests/process/security', 'tests/process/sql', needs=_TOOLS),
     _ctest('long-seeds', 'search', '-C long -L long', 'nice '),
-    _pytest('ingress', 'sim', 'integration', 'tests/sdk', needs=('build-sdks',)),
-    _pytest('kafka', 'sim', 'integration and kafka', needs=_TOOLS),
-    Job('debian', Lane.WAITING, f'{PYTEST} tests/debian', _TOOLS,
-        ('artifacts', 'long-cases', 'ingress', 'kafka')),
-    Job('archive', Lane.WAITING, 'tests/portable/archive', (*_TOOLS, 'pack-sdks'), ('artifacts',)),
+    _pytest('ingress', 'sim', 'tests/sdk', needs=('build-sdks', *_SDKS)),
+    _pytest('kafka', 'sim', 'tests/process/kafka', needs=_TOOLS),
+    *(_pytest(f'debian-{kind}', None, 'tests/debian', needs=_TOOLS, workers=0)
+      for kind in ('12', '13', 'quick')),
+    Job('archive', Lane.WAITING, f'tests/portable/archive --junitxml={REPORT}',
+        (*_TOOLS, 'pack-sdks'), arguments=('tests/portable',), suite=Suite.PYTEST,
+        expected_skip=WITHOUT_FAILPOINTS),
     Job('arm64', Lane.COMPUTING, 'nice tests/portable/arm64', _TOOLS),
+
+    _pytest('quick-cases', 'sim', *CASE_FOLDERS, needs=('build-console',)),
 )}
 
+# Every change passes both of these.
+FIRST = ('collect', 'first-cases', 'sdk-unit', 'first-sdk-cases', 'first-browser', 'console-unit',
+         'ctest', 'seeds')
+GATE = ('style-rules', 'linters', 'layering', 'sdk-lint', 'console-lint', 'completeness', 'more-cases',
+        'more-sdk-cases', 'last-compat', 'heavy-ctest', 'asan-quick', 'asan-leader-kill')
+
+
+def _alone(*names: str) -> dict[str, tuple[str, ...]]:
+    return {name: (name,) for name in names}
+
+
+# A release also passes each part. Keep a part within about 20 minutes on two cores, with its builds.
+_OLDER = tuple(f'compat-{release}' for release in OLDER_RELEASES)
+_THOROUGH = {
+    **_alone('slow-cases', 'slow-sdk-cases', 'slow-compat', *_OLDER, 'more-browser', 'asan-ctest',
+             'asan-gateway', 'asan-connectors', 'mutants', 'more-seeds', 'random', 'build-fuzz',
+             'analyzer-1', 'analyzer-2', 'analyzer-3'),
+    'tsan': ('tsan-ctest', 'tsan-cases'),
+    'budget': ('release-cases', 'instructions'),
+}
+_ARTIFACTS = ('packages', 'containers', 'kubernetes', 'every-artifact', 'gateway-peers',
+              'process-peers')
+_DEBIAN = ('debian-12', 'debian-13', 'debian-quick')
+_INTEGRATION = (*_ARTIFACTS, 'long-cases', 'long-seeds', 'ingress', 'kafka', *_DEBIAN, 'archive',
+                'arm64')
+PARTS = _THOROUGH | _alone(*_INTEGRATION)
+
 TIERS = {
-    'features': ('collect', 'first-cases', 'sdk-unit', 'first-sdk-cases', 'first-browser',
-                 'console-unit', 'ctest', 'seeds'),
-    'thorough': ('more-cases', 'more-sdk-cases', 'more-browser',
-                 'style-rules', 'linters', 'sdk-lint', 'console-lint', 'sanitized', 'asan-ctest',
-                 'tsan-ctest', 'tsan-cases', 'mutants', 'more-seeds', 'random', 'compat',
-                 'release-cases', 'instructions', 'layering'),
+    'features': FIRST,
+    'gate': GATE,
+    'changed': (*FIRST, *GATE),
     'quick': ('style-rules', 'linters', 'layering', 'ctest', 'seeds', 'quick-cases'),
-    'integration': ('artifacts', 'long-cases', 'long-seeds', 'ingress', 'kafka', 'debian',
-                    'archive', 'arm64'),
+    'thorough': (*GATE, *(job for jobs in _THOROUGH.values() for job in jobs)),
+    'integration': _INTEGRATION,
 }
 
 # Further names for --only.
-STAGES = {
-    'all-cases': ('collect', 'cases', 'sdk-unit', 'sdk-cases', 'browser', 'console-unit', 'ctest',
-                  'seeds'),
+STAGES: dict[str, tuple[str, ...]] = {
+    'cases': ('first-cases', 'more-cases', 'slow-cases'),
+    'sdk-cases': ('first-sdk-cases', 'more-sdk-cases', 'slow-sdk-cases'),
+    'browser': ('first-browser', 'more-browser'),
+    'compat': ('last-compat', 'slow-compat', *_OLDER),
+    'build-old': tuple(f'build-{release}' for release in ('last', *OLDER_RELEASES)),
     'lint': ('style-rules', 'linters'),
-    'release': ('release-cases', 'instructions'),
-    'process': ('cases', 'compat'),
-    'sdk': ('sdk-lint', 'sdk-unit', 'sdk-cases'),
-    'console': ('console-lint', 'console-unit', 'browser'),
-    'tsan': ('tsan-ctest', 'tsan-cases'),
-    'sim': ('ctest', 'seeds', 'more-seeds', 'mutants', 'random', 'layering'),
+    'sanitized': ('asan-gateway', 'asan-connectors'),
+    'sim': ('ctest', 'heavy-ctest', 'seeds', 'more-seeds', 'mutants', 'random', 'layering'),
     'unit': ('asan-ctest',),
     'long': ('long-cases', 'long-seeds'),
+    'artifacts': _ARTIFACTS,
+    'debian': _DEBIAN,
 }
-STAGES |= {'style': STAGES['lint'], 'budget': STAGES['release'], 'fuzz': STAGES['unit']}
+STAGES |= {
+    'all-cases': (*FIRST, 'heavy-ctest', 'more-cases', 'slow-cases', 'more-sdk-cases',
+                  'slow-sdk-cases', 'more-browser'),
+    'process': (*STAGES['cases'], *STAGES['compat']),
+    'sdk': ('sdk-lint', 'sdk-unit', *STAGES['sdk-cases']),
+    'console': ('console-lint', 'console-unit', *STAGES['browser']),
+    'style': STAGES['lint'],
+    'release': PARTS['budget'],
+    'fuzz': STAGES['unit'],
+}

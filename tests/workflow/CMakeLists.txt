@@ -196,8 +196,10 @@ add_test(NAME workflow_examples_test COMMAND pawl_command def test ${example_sce
 # Fewer plays where every decision costs ten times as much.
 if(PAWL_SANITIZE)
   set(random_seeds 60)
-else()
+elseif(PAWL_ALL_SEEDS)
   set(random_seeds 300)
+else()
+  set(random_seeds 30)
 endif()
 pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c
   support/play_work.c support/author.c support/deeds.c support/taken.c support/play_signals.c

@@ -213,7 +213,6 @@ def check_example(copier):
         assert copier.target.query(digest('recipients')) == copier.source.query(digest('customers'))
 
 
-@pytest.mark.plain
 def case_batches_are_copied_exactly_once(test):
     copier = Copier(test)
     for check in (check_memory, check_values, check_upserts, check_errors, check_crashes,

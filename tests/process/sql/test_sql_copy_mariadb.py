@@ -244,7 +244,6 @@ def check_slow_source(copier):
 
 
 @pytest.mark.parametrize('dialect', ['mariadb', MYSQL])
-@pytest.mark.plain
 def case_batches_are_copied_from_and_to_mariadb(test, dialect):
     copier = Copier(test, dialect)
     for check in (check_memory, check_values, check_keys, check_errors, check_changes,

@@ -1,6 +1,6 @@
 """The programs that pawl ships, and their cases. tools/test_shipped.py keeps the list complete."""
 
-# scripts/test --thorough runs these cases with ASan and UBSan. Some case of each program has the
+# The release tests repeat these cases with ASan and UBSan. Some case of each program has the
 # marker `quick`, and therefore also runs on the release build.
 CASES = {
     'pawl-connect': 'tests/process/engine/test_connect',
