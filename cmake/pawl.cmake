@@ -177,7 +177,13 @@ function(pawl_test name)
   endif()
 endfunction()
 
-# pawl_threaded(TEST...): tests that scripts/test also builds and runs with TSan.
+# pawl_heavy(TEST...): tests that take more than about five seconds of CPU time. They run in
+# scripts/test --gate instead of scripts/test, and with sanitizers only for a release.
+function(pawl_heavy)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS heavy)
+endfunction()
+
+# pawl_threaded(TEST...): tests that the release tests also build and run with TSan.
 function(pawl_threaded)
   if(NOT TARGET threaded_tests)
     add_custom_target(threaded_tests)

@@ -1,7 +1,7 @@
 import { expect, expectAccessible, test } from './fixtures';
 import { button, submit, why, workflowUrl } from './support/pages';
 
-test('the link of pawl dev logs in once', async ({ page, cluster }) => {
+test('the link of pawl dev logs in once @first', async ({ page, cluster }) => {
   await page.context().clearCookies();
   await page.goto(cluster.loginUrl);
   await expect(page.getByLabel('Namespace')).toBeVisible();

@@ -70,7 +70,7 @@ async function downloaded(page: Page): Promise<string> {
   return readFileSync(await (await download).path(), 'utf8');
 }
 
-test('the order saga is built by dragging, tested, deployed, broken and repaired', async ({
+test('the order saga is built by dragging, tested, deployed, broken and repaired @first', async ({
   page,
 }) => {
   await openPlainTasks(page, 'shop');

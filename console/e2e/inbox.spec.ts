@@ -51,7 +51,7 @@ async function expectFitsPhone(page: Page): Promise<void> {
   await expectAccessible(page);
 }
 
-test('two people decide, one of them by keyboard on a phone', async ({
+test('two people decide, one of them by keyboard on a phone @first', async ({
   page,
   browser,
   cluster,

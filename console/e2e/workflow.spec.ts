@@ -11,7 +11,7 @@ import {
   workflowUrl,
 } from './support/pages';
 
-test('a workflow is started from a form, fails and is repaired', async ({ page, cluster }) => {
+test('a workflow is started from a form, fails and is repaired @first', async ({ page, cluster }) => {
   const definitions = '/v1/namespaces/shop/definitions';
   const { source } = await cluster.api<Schemas['Definition']>('GET', `${definitions}/refund`);
   const failing = source?.replace('name: refund', 'name: credit').replace('defaults: safe', '');
@@ -72,7 +72,7 @@ test('a workflow is started from a form, fails and is repaired', async ({ page, 
   await expect(page.getByRole('heading', { name: 'repair-me' })).toBeVisible();
 });
 
-test('an approval is sent from a form, and its incident is resolved by cause', async ({
+test('an approval is sent from a form, and its incident is resolved by cause @first', async ({
   page,
   cluster,
 }) => {
@@ -114,7 +114,7 @@ do:
   - ${second}: { call: nobody.serves, with: { id: '\${ $workflow.input.id }', note: old } }
 `;
 
-test('skip, edit, pause, migrate and cancel keep a 64-bit integer', async ({ page, cluster }) => {
+test('skip, edit, pause, migrate and cancel keep a 64-bit integer @first', async ({ page, cluster }) => {
   await cluster.api('POST', '/v1/namespaces/control/definitions', saga('1.0.0', 'second'));
   await cluster.api('POST', '/v1/namespaces/control/definitions', saga('1.1.0', 'renamed'));
   const start = {
@@ -154,7 +154,7 @@ test('skip, edit, pause, migrate and cancel keep a 64-bit integer', async ({ pag
   await expectStatus(page, 'Cancelled');
 });
 
-test('a long history is loaded completely, and only its visible rows are rendered', async ({
+test('a long history is loaded completely, and only its visible rows are rendered @first', async ({
   page,
   cluster,
 }) => {
@@ -178,7 +178,7 @@ do:
   expect(await rows.count()).toBeLessThan(60);
 });
 
-test('markup in IDs, payloads, errors and task names stays text', async ({ page, cluster }) => {
+test('markup in IDs, payloads, errors and task names stays text @first', async ({ page, cluster }) => {
   const markup = '<img src=x onerror=alert(1)><b>&amp;';
   const id = `${markup}/%2F?#"'`;
   const error = { type: 'https://example.com/markup', status: 400, detail: `detail ${markup}` };
@@ -243,7 +243,7 @@ do:
   - last: { listen: { to: { one: { with: { type: ask } } } } }
 `;
 
-test('a signal waits for its reply, or starts a run', async ({ page, cluster }) => {
+test('a signal waits for its reply, or starts a run @first', async ({ page, cluster }) => {
   const workflow = '/v1/namespaces/signals/workflows';
   await cluster.api('POST', '/v1/namespaces/signals/definitions', COUNTER);
   await cluster.api('POST', workflow, { definition: 'counter', workflowId: 'count' });

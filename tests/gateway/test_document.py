@@ -9,7 +9,11 @@ import re
 import subprocess
 import textwrap
 
+import pytest
+
 from contract import DOCUMENT_PATH, Document
+
+pytestmark = pytest.mark.first
 
 LOCAL = 'uses only local files or processes'
 # Each command's operations, or the reason why it has none.

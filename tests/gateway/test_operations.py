@@ -5,12 +5,16 @@ import re
 import shutil
 import struct
 
+import pytest
+
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
 from http_worker import Worker, detach_new, offer_form, open_task, serve
 from stats import Stats
 from stranger import pack
+
+pytestmark = pytest.mark.first
 
 TRIP = '''# Books a room, charges a card and waits for approval.
 document:

@@ -2,10 +2,14 @@
 import pathlib
 import uuid
 
+import pytest
+
 from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
 from http_worker import offer_form
+
+pytestmark = pytest.mark.first
 
 VERBS = ['start', 'signal', 'control', 'read', 'deploy', 'work', 'request', 'serve:*']
 

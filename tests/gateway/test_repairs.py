@@ -1,11 +1,15 @@
 """Repairs through the API: the `visit` precondition, statistics afterwards, and backfills."""
 import json
 
+import pytest
+
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway
 from http_worker import Worker, serve
 from stats import Stats, current
+
+pytestmark = pytest.mark.first
 
 LISTEN = {'listen': {'to': {'one': {'with': {'type': 'decided'}}}}}
 DECIDED = {'type': 'decided', 'data': {'approved': True}}

@@ -78,6 +78,7 @@ def assert_searches_agree(api, report, runs, condition):
         name: count(api, f'{query} and status in ({words})') for name, words in STATUSES.items()}
 
 
+@pytest.mark.first
 def test_sums_are_exact_across_kills_and_repairs(test):
     _, reader, api = open_shop(test)
     test.spawn('worker', test.words('run', '--type', 'payment.charge,payment.refund',

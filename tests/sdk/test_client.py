@@ -45,6 +45,7 @@ def test_human_tasks(sdk):
 
 
 @pytest.mark.shared
+@pytest.mark.first
 def test_calls(sdk):
     client = sdk.client()
     client.deploy('listen')

@@ -58,6 +58,7 @@ def test_the_stored_definition_and_histories_match(language):
 
 
 @each_language
+@pytest.mark.first
 def test_every_operation(test, programs, language):
     programs.worker(language, 0, PAWL_TOKEN=token_of(test, 'own', 'read,deploy,serve:*'))
     programs.start('tour', *(instruction for instruction, _ in TOUR), ['values'])

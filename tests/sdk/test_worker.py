@@ -16,6 +16,7 @@ FOREVER_MS = 3_600_000
 
 
 @pytest.mark.shared
+@pytest.mark.first
 def test_results_and_errors(sdk):
     client = sdk.client()
     for name in ('echo', 'throw', 'unserialisable', 'large'):

@@ -7,6 +7,8 @@ from gateway import segment, token_of
 from mcp_client import Mcp, definition
 from serving import SHOP, check_problem, open_shop, start
 
+pytestmark = pytest.mark.first
+
 SOURCE = definition('draft', tool=False)
 ANYONE = {'read_reference': {}, 'read_cookbook': {}, 'lint_definition': {'source': SOURCE},
           'test_definition': {'source': SOURCE}, 'diff_definitions': {'from': SOURCE, 'to': SOURCE}}

@@ -17,6 +17,8 @@ import yaml
 from cluster import ROOT, Failed
 from stub import Stub, basic
 
+pytestmark = pytest.mark.first
+
 STANDS_FOR = r'https://(pets\.example\.com|petstore\.swagger\.io|httpbin\.org)(?=/)'
 PETS = {'1': {'id': 1, 'name': 'Rex', 'status': 'available'},
         '2': {'id': 2, 'name': 'Tom', 'status': 'sold'}}

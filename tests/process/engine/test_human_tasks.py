@@ -4,7 +4,11 @@ import json
 import shlex
 import uuid
 
+import pytest
+
 from cluster import wait_until
+
+pytestmark = pytest.mark.first
 
 FORM = {'type': 'object', 'required': ['ok'], 'properties': {'ok': {'type': 'boolean'}}}
 WITH = {'title': 'Refund ${ .n }', 'groups': ['finance', 'legal'], 'users': ['una'],

@@ -2,7 +2,11 @@
 import os
 import re
 
+import pytest
+
 from cluster import SUPPORT, wait_until
+
+pytestmark = pytest.mark.first
 
 
 def _worker(test, name, kind, script, concurrency=1):

@@ -65,6 +65,7 @@ channels: { shop/mail: { bindings: { kafka: { topic: mail } }, publish: { operat
 
 @both_brokers
 @pytest.mark.shared
+@pytest.mark.first
 def test_records_become_starts_signals_events_and_dead_letters(test, is_real):
     test.use_node()
     kafka = kafka_start(test, is_real, {'orders': 1, 'news': 1, 'shop.dead-letters': 1})

@@ -82,6 +82,7 @@ def run_saga(test, gateway, url):
     return started.json['run'].replace('-', '')
 
 
+@pytest.mark.first
 def case_spans_of_runs(test):
     test.cluster(1, worker_lease='5s').form()
     gateway, receiver = Gateway(test).start(), Receiver(test).start()

@@ -17,6 +17,8 @@ from machines import Site, webhook
 from mail_server import make_certificate
 from stub import Stub
 
+pytestmark = pytest.mark.first
+
 
 def service(test: Any, answer: Any) -> Any:
     stub = Stub({'/': answer})

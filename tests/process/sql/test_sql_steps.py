@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from cluster import ROOT, wait_until
-from databases import DIALECTS, PASSWORD, SqlService, server_start, sql_task
+from databases import DIALECTS, MYSQL, PASSWORD, SqlService, server_start, sql_task
 
 RETRY = {'retry': {'limit': {'attempt': {'count': 1}}}}
 BLOB = base64.b64encode(bytes(range(256))).decode()
@@ -394,7 +394,8 @@ def check_stop(shop):
     assert shop.stock() == {**before, 'a': before['a'] - 1, 'b': before['b'] - 1}
 
 
-@pytest.mark.parametrize('dialect', DIALECTS)
+@pytest.mark.parametrize('dialect', [pytest.param('postgresql', marks=pytest.mark.first),
+                                     'mariadb', MYSQL])
 @pytest.mark.shared
 def case_steps_on_a_server(test, dialect):
     shop = Shop(test, dialect)

@@ -7,8 +7,12 @@ import select
 import subprocess
 import uuid
 
+import pytest
+
 from cluster import DEADLINE_S, STALL_S, die_with_parent, wait_until
 from outcomes import fits
+
+pytestmark = pytest.mark.first
 
 ORDER = '''
 document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
