@@ -18,7 +18,9 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "parts=$(scripts/test --parts | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: |
+          parts=$(scripts/test --parts)
+          echo "parts=$(jq -Rnc '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
 
   part:
     needs: list

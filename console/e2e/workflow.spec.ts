@@ -11,7 +11,10 @@ import {
   workflowUrl,
 } from './support/pages';
 
-test('a workflow is started from a form, fails and is repaired @first', async ({ page, cluster }) => {
+test('a workflow is started from a form, fails and is repaired @first', async ({
+  page,
+  cluster,
+}) => {
   const definitions = '/v1/namespaces/shop/definitions';
   const { source } = await cluster.api<Schemas['Definition']>('GET', `${definitions}/refund`);
   const failing = source?.replace('name: refund', 'name: credit').replace('defaults: safe', '');
@@ -114,7 +117,10 @@ do:
   - ${second}: { call: nobody.serves, with: { id: '\${ $workflow.input.id }', note: old } }
 `;
 
-test('skip, edit, pause, migrate and cancel keep a 64-bit integer @first', async ({ page, cluster }) => {
+test('skip, edit, pause, migrate and cancel keep a 64-bit integer @first', async ({
+  page,
+  cluster,
+}) => {
   await cluster.api('POST', '/v1/namespaces/control/definitions', saga('1.0.0', 'second'));
   await cluster.api('POST', '/v1/namespaces/control/definitions', saga('1.1.0', 'renamed'));
   const start = {
@@ -178,7 +184,10 @@ do:
   expect(await rows.count()).toBeLessThan(60);
 });
 
-test('markup in IDs, payloads, errors and task names stays text @first', async ({ page, cluster }) => {
+test('markup in IDs, payloads, errors and task names stays text @first', async ({
+  page,
+  cluster,
+}) => {
   const markup = '<img src=x onerror=alert(1)><b>&amp;';
   const id = `${markup}/%2F?#"'`;
   const error = { type: 'https://example.com/markup', status: 400, detail: `detail ${markup}` };

@@ -8,7 +8,8 @@ from xml.etree import ElementTree
 from jobs import Outcome
 
 # cmocka (under CTest) and Go report a skipped case only in their output.
-SKIP_LINE = re.compile(r'^(?:\d+: \[  SKIPPED \]| *--- SKIP:) ([A-Za-z_]\S*)(?: \([\d.]+s\))?$', re.M)
+SKIP_LINE = re.compile(r'^(?:\d+: \[  SKIPPED \]| *--- SKIP:) ([A-Za-z_]\S*)(?: \([\d.]+s\))?$',
+                       re.M)
 TAIL_LINES = 100
 
 
@@ -85,7 +86,8 @@ def read(outcome: Outcome, may_skip: bool) -> Result:
     """Unless `may_skip`, a case fails that is skipped for a reason that its job does not expect."""
     job = outcome.job
     cases = [case for report in outcome.reports for case in _cases(report)]
-    cases += [Case(name, Verdict.SKIPPED) for name in sorted(set(SKIP_LINE.findall(outcome.output)))]
+    skipped = set(SKIP_LINE.findall(outcome.output))  # cmocka repeats them in its summary
+    cases += [Case(name, Verdict.SKIPPED) for name in sorted(skipped)]
 
     if outcome.status != 0 and not Result(outcome, cases).has_failed:
         cases.append(Case(job.name, Verdict.FAILED, _tail(outcome.output)))

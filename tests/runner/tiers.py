@@ -143,15 +143,16 @@ JOBS = {job.name: job for job in (
 # Every change passes both of these.
 FIRST = ('collect', 'first-cases', 'sdk-unit', 'first-sdk-cases', 'first-browser', 'console-unit',
          'ctest', 'seeds')
-GATE = ('style-rules', 'linters', 'layering', 'sdk-lint', 'console-lint', 'completeness', 'more-cases',
-        'more-sdk-cases', 'last-compat', 'heavy-ctest', 'asan-quick', 'asan-leader-kill')
+GATE = ('style-rules', 'linters', 'layering', 'sdk-lint', 'console-lint', 'completeness',
+        'more-cases', 'more-sdk-cases', 'last-compat', 'heavy-ctest', 'asan-quick',
+        'asan-leader-kill')
 
 
 def _alone(*names: str) -> dict[str, tuple[str, ...]]:
     return {name: (name,) for name in names}
 
 
-# A release also passes each part. Keep a part within about 20 minutes on two cores, with its builds.
+# A release also passes each part. Keep a part and its builds within 20 minutes on two cores.
 _OLDER = tuple(f'compat-{release}' for release in OLDER_RELEASES)
 _THOROUGH = {
     **_alone('slow-cases', 'slow-sdk-cases', 'slow-compat', *_OLDER, 'more-browser', 'asan-ctest',

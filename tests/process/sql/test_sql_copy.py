@@ -4,7 +4,6 @@ import re
 import signal
 from pathlib import Path
 
-import pytest
 
 from cluster import ROOT, wait_until
 from databases import PostgreSQL, SqlService

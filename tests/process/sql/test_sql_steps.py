@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from cluster import ROOT, wait_until
-from databases import DIALECTS, MYSQL, PASSWORD, SqlService, server_start, sql_task
+from databases import MYSQL, PASSWORD, SqlService, server_start, sql_task
 
 RETRY = {'retry': {'limit': {'attempt': {'count': 1}}}}
 BLOB = base64.b64encode(bytes(range(256))).decode()
