@@ -121,9 +121,12 @@ void membership_committed(struct sim *sim, uint64_t index, struct bytes payload)
 
 void membership_entry(struct sim *sim, uint64_t index, const struct entry *entry)
 {
-    for (size_t i = 0; sim->restoration.is_paused && i < entry->write_count; i++)
+    for (size_t i = 0; sim->restoration.is_paused && i < entry->write_count; i++) {
         if (entry->writes[i].table == TABLE_HANDOUT && !entry->writes[i].is_deleted)
             sim_fail(sim, "pause", "entry %llu dispatches a step in a paused cluster", (ull)index);
+        if (entry->writes[i].table == TABLE_INSTANCE && entry->writes[i].is_deleted)
+            sim_fail(sim, "pause", "entry %llu deletes a run in a paused cluster", (ull)index);
+    }
 }
 
 /* The leader may know of a commit that the simulator has not looked at yet. */
