@@ -1,7 +1,5 @@
 #include "node/offline/mentions.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <search.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -9,6 +7,7 @@
 #include "node/backup/block.h"
 #include "proto/text/file_id.h"
 #include "proto/value/value.h"
+#include "runtime/file.h"
 
 /* In MessagePack: the key of a reference, and the head of a string whose size is the next byte. */
 #define REFERENCE_START "\xa5" FILE_MEMBER "\xd9"
@@ -72,9 +71,11 @@ enum pawl_error offline_mentions(const struct offline_options *options, struct b
                                  struct pawl_diag *diag)
 {
     struct mentions mentions = {0};
-    struct block_reader reader = {.fd = open(options->file, O_RDONLY | O_CLOEXEC)};
+    struct pawl_diag why = {0};
+    uint64_t size;
+    struct block_reader reader = {.fd = file_open_regular(options->file, &size, &why)};
     if (reader.fd < 0)
-        return diag_fail(diag, PAWL_E_IO, "cannot open %s: %s", options->file, strerror(errno));
+        return diag_fail(diag, PAWL_E_IO, "cannot open %s: %s", options->file, why.text);
 
     const enum pawl_error error = blocks_search(&mentions, &reader, diag);
     close(reader.fd);

@@ -1,5 +1,5 @@
 /* Lists, copies and checks a folder that has the layout of a file store. A key is NAME or
- * NAMESPACE/NAME. The ID of a file contains a hash of its content, so a check needs only the key. */
+ * NAMESPACE/NAME. A file's ID contains a hash of its content, so a check needs only the key. */
 #ifndef PAWL_CLI_FILES_FOLDER_H
 #define PAWL_CLI_FILES_FOLDER_H
 
@@ -32,8 +32,8 @@ bool folder_has_intact(const char *folder, const char *key, uint64_t size);
 MUST_USE enum pawl_error folder_walk(struct walk *walk);
 /* Adds the files of `from` to `list`. */
 MUST_USE enum pawl_error folder_list(struct walk *walk);
-/* Copies the files that `to` lacks, renews the time of the others, and adds all to `list`. A damaged
- * or unreadable file is skipped. Call folder_flush afterwards. */
+/* Copies the files that `to` lacks, renews the time of the others, and adds all to `list`. A
+ * damaged or unreadable file is skipped. Call folder_flush afterwards. */
 MUST_USE enum pawl_error folder_copy(struct walk *walk);
 /* Writes `list` to a path in `to`. */
 MUST_USE enum pawl_error folder_write_list(struct walk *walk, const char *path);

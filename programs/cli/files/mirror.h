@@ -14,7 +14,7 @@ struct pawl;
  * a file was not copied, and does not wait for a store that hangs. */
 MUST_USE enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,
                                        int64_t index, int snapshot_fd, struct pawl_diag *diag);
-/* For an incomplete backup: keeps the earlier copies that it needs, and reports the missing ones. */
+/* For an incomplete backup: keeps the earlier copies that it needs, and counts the missing. */
 void mirror_salvage(const char *backup);
 
 /* Warns that a backup lacks the files, if the cluster has a store that this command cannot find. */

@@ -49,7 +49,7 @@ bool file_setup_needs_keeper(struct file_setup *setup);
 bool file_setup_has_identity(const struct file_setup *setup);
 /* Gives or withdraws the permission to mark a new store. */
 void file_setup_allow_claim(const struct file_setup *setup, bool is_allowed, struct arena *arena);
-/* A backup from before `files` was set has no identity, although its store has been marked since. */
+/* A backup from before `files` was set has no identity, although its store has a mark by now. */
 void file_setup_note_restore(const struct file_setup *setup, struct arena *arena);
 void file_setup_publish_identity(const struct file_setup *setup, uint64_t identity,
                                  struct arena *arena);

@@ -53,7 +53,7 @@ static bool cursor_read(struct bytes text, struct page *page)
     return text.size <= NAME_BYTES_MAX;
 }
 
-/* Starts after `page->last`. The row with number 0 has a namespace's totals, and mentions nothing. */
+/* Starts after `page->last`. The row with number 0 is no event, but the namespace's totals. */
 static enum pawl_error page_read(struct query *query, struct page *page)
 {
     const struct view *view = query->rows.view;
