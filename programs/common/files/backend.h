@@ -47,6 +47,7 @@ struct object_draft {
     char path[PATH_MAX]; /* "": it has no name */
     uint64_t size;
     char sha256[65];
+    bool is_mounted; /* it belongs to mounted_backend */
 };
 
 /* clang-format off */

@@ -3,8 +3,10 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "programs/common/files/mounted.h"
 #include "programs/common/transfer/transfer.h"
 #include "proto/text/json.h"
+#include "runtime/bounded.h"
 #include "runtime/file.h"
 
 #define VARIABLE "PAWL_FILES"
@@ -35,6 +37,9 @@ static enum pawl_error secret_read(struct file_store *store, struct bytes map, c
     const char *variable = text_of(store, source, "env"), *path = text_of(store, source, "file");
     struct bytes text = variable != NULL ? bytes_string(getenv(variable))
                                          : value_map_string(map, bytes_string(key));
+    if (path != NULL && !path_responds(path, MOUNT_PATIENCE_MS))
+        return diag_fail(diag, PAWL_E_IO, "cannot read %s: its mount does not respond", path);
+
     struct buffer content = {0};
     enum pawl_error error = path != NULL ? file_read_regular(path, key, &content, diag) : PAWL_OK;
     if (path != NULL)
@@ -87,10 +92,11 @@ static enum pawl_error settings_read(struct file_store *store, struct bytes sett
 {
     const struct bytes s3 = value_map_part(settings, BYTES_LITERAL("s3"));
     const char *directory = text_of(store, settings, "directory");
-    store->backend = &directory_backend;
     store->location.directory = directory;
     store->off = text_of(store, settings, "off");
     store->identity_link = text_of(store, settings, "identity");
+    /* Only a store that machines share has an identity. */
+    store->backend = store->identity_link != NULL ? &mounted_backend : &directory_backend;
     store->file_bytes_max = size_of(settings, "maxFileBytes", FILE_BYTES_MAX);
     store->space_bytes_max = size_of(settings, "maxNamespaceBytes", SPACE_BYTES_MAX);
     store->free_bytes_min = size_of(settings, "minFreeBytes", FREE_BYTES_MIN);

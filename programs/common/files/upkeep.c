@@ -6,6 +6,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "programs/common/files/mounted.h"
 #include "programs/common/files/settings.h"
 
 #define MARK_PREFIX ".store-"
@@ -21,6 +22,9 @@ static const char *store_name(const struct file_store *store)
 
 enum pawl_error draft_append(struct object_draft *draft, struct bytes data, struct pawl_diag *diag)
 {
+    if (draft->is_mounted)
+        return mounted_append(draft, data, diag);
+
     for (size_t done = 0; done < data.size;) {
         const ssize_t count =
             TEMP_FAILURE_RETRY(write(draft->fd, data.data + done, data.size - done));
@@ -36,6 +40,11 @@ enum pawl_error draft_append(struct object_draft *draft, struct bytes data, stru
 
 void draft_discard(struct object_draft *draft)
 {
+    if (draft->is_mounted) {
+        mounted_discard(draft);
+        return;
+    }
+
     if (draft->path[0] != '\0')
         (void)unlink(draft->path);
     if (draft->fd >= 0)
@@ -183,7 +192,10 @@ uint64_t file_store_space_bytes_max(const struct file_store *store)
 uint64_t file_store_room_bytes(const struct file_store *store)
 {
     struct statvfs disk;
-    if (store->off != NULL || statvfs(store->location.directory, &disk) != 0)
+    if (store->off != NULL)
+        return 0;
+    if (store->backend == &mounted_backend ? !mounted_measure(&store->location, &disk)
+                                           : statvfs(store->location.directory, &disk) != 0)
         return 0;
 
     const uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;

@@ -123,12 +123,14 @@ enum pawl_error file_writer_expect(struct file_writer *writer, uint64_t size,
                          writer->space, size_format(store->space_bytes_max, limit));
 
     const uint64_t missing_bytes = size > writer->draft.size ? size - writer->draft.size : 0;
-    if (file_store_room_bytes(store) <= missing_bytes)
-        return diag_fail(diag, PAWL_E_DISK_FULL,
-                         "the disk of %s would have less than %s free; nothing was stored; free "
-                         "some space",
-                         store->location.directory, size_format(store->free_bytes_min, limit));
-    return PAWL_OK;
+    if (file_store_room_bytes(store) > missing_bytes)
+        return PAWL_OK;
+
+    TRY(file_store_check(writer->store, diag)); /* a store that hangs has no room either */
+    return diag_fail(diag, PAWL_E_DISK_FULL,
+                     "the disk of %s would have less than %s free; nothing was stored; free "
+                     "some space",
+                     store->location.directory, size_format(store->free_bytes_min, limit));
 }
 
 /* ---- writing ---- */
@@ -212,7 +214,7 @@ enum pawl_error file_writer_write(struct file_writer *writer, struct bytes data,
         return PAWL_OK;
 
     /* One large flush at the end would stall the log of a node on the same disk. */
-    if (draft->path[0] != '\0')
+    if (draft->path[0] != '\0' && !draft->is_mounted)
         (void)sync_file_range(draft->fd, (off_t)writer->flushed_bytes, 0, SYNC_FILE_RANGE_WRITE);
     writer->flushed_bytes = size;
     return PAWL_OK;
