@@ -108,6 +108,8 @@ static enum pawl_error call_run(struct service *service, struct call *call, stru
                                                &call->arena, &call->arguments, &call->masks, &diag);
     if (error == PAWL_E_FORBIDDEN)
         return call_refuse(call, "authorization", "%s", diag.text);
+    if (error == PAWL_E_NOT_READY)
+        return call_fail(call, "configuration", "%s", diag.text);
     if (error == PAWL_E_INVALID)
         return call_refuse(call, "configuration", "%s", diag.text);
     TRY(error);

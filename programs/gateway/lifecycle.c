@@ -119,7 +119,10 @@ static bool secrets_have_changed(struct process *process)
 static void rotation_check(struct timer *timer)
 {
     struct process *process = timer->user;
-    if (secrets_have_changed(process))
+    const struct config *config = process->gateway.config;
+    const struct tls_paths paths = {config->tls_certificate, config->tls_key,
+                                    config->tls_client_ca};
+    if (tls_paths_respond(&paths) && secrets_have_changed(process))
         secrets_reload(&process->gateway);
     tls_expiry_check(process->gateway.tls);
     loop_timer_start(&process->gateway.loop, timer, ROTATION_CHECK_MS);

@@ -241,7 +241,8 @@ static enum pawl_error program_serve(void *self, const struct arguments *argumen
         if (ticks % (PROBE_MS / TICK_MS) != 0)
             continue;
         probe_start(program);
-        if (certificate_update(program, &cause) != PAWL_OK)
+        if (tls_paths_respond(&program->tls_paths) &&
+            certificate_update(program, &cause) != PAWL_OK)
             log_print("error", "the previous certificate stays in use: %s", cause.text);
         tls_expiry_check(program->server.tls);
     }

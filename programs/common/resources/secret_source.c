@@ -4,6 +4,7 @@
 
 #include "programs/common/shell/text_file.h"
 #include "proto/base/text_place.h"
+#include "runtime/bounded.h"
 
 enum { SECRET_BYTES_MAX = 1 << 20 };
 
@@ -27,6 +28,9 @@ static enum pawl_error file_read(const char *path, struct arena *arena, const ch
 enum pawl_error secret_source_read(const struct secret_source *source, struct arena *arena,
                                    const char **value_out, struct pawl_diag *diag)
 {
+    if (source->path != NULL && !path_responds(source->path, MOUNT_PATIENCE_MS))
+        return diag_fail(diag, PAWL_E_INVALID, "cannot read %s: its mount does not respond",
+                         source->path);
     if (source->path != NULL)
         return file_read(source->path, arena, value_out, diag);
     const char *value = getenv(source->variable);

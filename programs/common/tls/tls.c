@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "runtime/bounded.h"
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/log.h"
@@ -166,4 +167,14 @@ int tls_certificate_refuse(gnutls_session_t session, const gnutls_datum_t *issue
     (void)session, (void)issuers, (void)issuer_count, (void)algorithms, (void)algorithm_count;
     (void)chain, (void)chain_count, (void)key;
     return -1;
+}
+
+bool tls_paths_respond(const struct tls_paths *paths)
+{
+    enum { PATIENCE_MS = 500 };
+    const char *const files[] = {paths->certificate, paths->key, paths->client_ca};
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++)
+        if (files[i] != NULL && !path_responds(files[i], PATIENCE_MS))
+            return false;
+    return true;
 }

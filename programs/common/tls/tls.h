@@ -31,5 +31,8 @@ void tls_release(struct tls *tls);
 /* Logs once that the certificate expires soon, and once that it has expired. Both accept NULL. */
 void tls_expiry_check(struct tls *tls);
 void tls_metrics_write(const struct tls *tls, struct buffer *out);
+/* Returns false while a mount of the files hangs. Only the first such call waits, and briefly, so a
+ * server can ask before it looks for a renewal. */
+bool tls_paths_respond(const struct tls_paths *paths);
 
 #endif

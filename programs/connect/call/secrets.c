@@ -13,6 +13,7 @@
 #include "proto/base/utf8.h"
 #include "proto/text/callback_token.h"
 #include "proto/text/files_guard.h"
+#include "runtime/bounded.h"
 #include "proto/text/json.h"
 
 /* One step's arguments being filled. */
@@ -92,6 +93,8 @@ static enum pawl_error text_read(const struct filling *filling, struct bytes nam
             filling->diag, PAWL_E_FORBIDDEN,
             "'%.*s' can be no secret of a connector: letters, digits, '-', '_' and '.'",
             (int)utf8_cut(name, 80).size, (const char *)name.data);
+    if (filling->directory != NULL && !path_responds(filling->directory, MOUNT_PATIENCE_MS))
+        return diag_fail(filling->diag, PAWL_E_NOT_READY, "cannot read %s: its mount does not respond", filling->directory);
     if (!file_read(filling, name, &text) && !variable_read(name, variable, &text)) {
         buffer_done(&text);
         return diag_fail(filling->diag, PAWL_E_FORBIDDEN,

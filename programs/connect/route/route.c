@@ -6,6 +6,7 @@
 #include "programs/connect/route/settings.h"
 #include "programs/connect/route/srv.h"
 #include "proto/base/text_place.h"
+#include "runtime/bounded.h"
 #include "runtime/file.h"
 #include "runtime/tcp.h"
 
@@ -101,6 +102,9 @@ static enum pawl_error pem_read(struct call *call, const char *path, const char 
 {
     struct buffer content = {0};
     struct pawl_diag diag = {0};
+    if (!path_responds(path, MOUNT_PATIENCE_MS))
+        return call_fail(call, "configuration", "cannot read %s: its mount does not respond", path);
+
     const enum pawl_error error = file_read_regular(path, what, &content, &diag);
     if (error == PAWL_OK) {
         *pem_out = arena_copy(&call->arena, text_unmarked(buffer_bytes(&content)));
