@@ -73,7 +73,8 @@ void workspaces_clean(void)
 {
     char path[PATH_MAX];
     const char *shared = shared_find();
-    if (shared != NULL && snprintf(path, sizeof path, "%s/" ATTEMPTS, shared) < PATH_MAX)
+    if (shared != NULL && getenv(SCRIPT_PREDECESSOR_VARIABLE) == NULL &&
+        snprintf(path, sizeof path, "%s/" ATTEMPTS, shared) < PATH_MAX)
         tree_remove(path);
 }
 

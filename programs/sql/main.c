@@ -93,6 +93,7 @@ static enum pawl_error parts_open(const struct arguments *arguments, struct pawl
     sigaddset(&awaited, SIGINT);
     sigaddset(&awaited, SIGTERM);
     sigaddset(&awaited, SIGHUP);
+    sigaddset(&awaited, SERVING_RETIRE_SIGNAL);
     sigprocmask(SIG_BLOCK, &awaited, NULL);
     (void)signal(SIGPIPE, SIG_IGN);
     if (sodium_init() < 0)

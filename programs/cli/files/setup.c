@@ -162,13 +162,20 @@ void file_setup_prepare(const struct file_setup *setup, const struct file_grant 
                         struct arena *arena)
 {
     text_replace(texts_format(arena, "%s/parts/files.json", setup->data), setup->settings, arena);
-    if (grant->folder == NULL)
+    if (grant->folder == NULL || setup->place == FILES_SHARED)
         return;
 
-    if (setup->place != FILES_SHARED)
-        (void)mkdir(setup->directory, 0700);
+    (void)mkdir(setup->directory, 0700);
     if (strcmp(grant->folder, setup->directory) != 0)
         (void)mkdir(grant->folder, 0700);
+}
+
+bool file_setup_lacks_identity(const struct file_setup *setup)
+{
+    char link[PATH_MAX];
+    struct stat file;
+    snprintf(link, sizeof link, "%s/parts/files.identity", setup->data);
+    return file_setup_has_identity(setup) && lstat(link, &file) != 0;
 }
 
 /* The first writer in a namespace creates its key. */

@@ -39,9 +39,12 @@ struct file_grant file_setup_grant(const struct file_setup *setup, struct arena 
                                    const char *space);
 struct file_grant file_grant_none(struct arena *arena, const char *why);
 
-/* Creates what a part needs before it starts. After a failure only its use of files fails. */
+/* Creates what a part needs in the data directory. After a failure only its use of files fails. */
 void file_setup_prepare(const struct file_setup *setup, const struct file_grant *grant,
                         struct arena *arena);
+/* Returns whether the parts would reject files, because this machine has yet to learn which store
+ * the cluster has. */
+bool file_setup_lacks_identity(const struct file_setup *setup);
 /* Returns whether the part `files` has work. It has none in a local store that was never used. */
 bool file_setup_needs_keeper(struct file_setup *setup);
 /* Returns whether the store is one that machines could confuse with another. */

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "programs/cli/process/thread.h"
+#include "runtime/bounded.h"
 #include "runtime/file.h"
 
 /* The kernel's interface, which is newer than the headers of the oldest supported system. */
@@ -59,24 +60,49 @@ static bool path_fetch(unsigned pid, uint64_t address, char path_out[PATH_MAX + 
     return size >= 0;
 }
 
+struct opening {
+    int fd;
+    char path[PATH_MAX + 1];
+};
+
+static void opening_run(void *self)
+{
+    struct opening *opening = self;
+    opening->fd = file_open_regular(opening->path, &(uint64_t){0}, NULL);
+}
+
+static void opening_free(void *self)
+{
+    struct opening *opening = self;
+    if (opening->fd >= 0)
+        close(opening->fd);
+    free(opening);
+}
+
 /* The caller can change the name after this look. That is harmless, because Landlock still judges a
  * call that continues. */
 static struct verdict open_answer(const struct broker *broker, int listener,
                                   const struct notification *asked)
 {
     const struct verdict unchanged = {.id = asked->id, .flags = VERDICT_CONTINUE};
-    char path[PATH_MAX + 1] = "";
-    if (!path_fetch(asked->pid, asked->call.args[1], path) || !texts_contain(&broker->files, path))
+    struct opening wanted = {.fd = -1};
+    if (!path_fetch(asked->pid, asked->call.args[1], wanted.path) ||
+        !texts_contain(&broker->files, wanted.path))
         return unchanged;
 
-    const int fd = file_open_regular(path, &(uint64_t){0}, NULL);
-    if (fd < 0)
+    struct opening *opening = malloc(sizeof *opening);
+    if (opening == NULL)
         return unchanged;
-    struct added_descriptor added = {.id = asked->id,
-                                     .source = (uint32_t)fd,
-                                     .target_flags = (uint32_t)asked->call.args[2] & O_CLOEXEC};
-    const int target = ioctl(listener, DESCRIPTOR_ADD, &added);
-    close(fd);
+    *opening = wanted;
+    /* Every other read of the part waits for this thread. */
+    if (!bounded_call(
+            &(struct bounded){wanted.path, MOUNT_PATIENCE_MS, opening_run, opening_free, opening}))
+        return (struct verdict){.id = asked->id, .error = -ETIMEDOUT};
+
+    struct added_descriptor added = {
+        .id = asked->id, .source = (uint32_t)opening->fd, .target_flags = O_CLOEXEC};
+    const int target = opening->fd >= 0 ? ioctl(listener, DESCRIPTOR_ADD, &added) : -1;
+    opening_free(opening);
     return target >= 0 ? (struct verdict){.id = asked->id, .value = target} : unchanged;
 }
 

@@ -26,7 +26,9 @@ enum {
     DELAY_MS_MAX = 16000,
     RELAY_BYTES = 64 << 10,
     BATCH_MS = 2,
-    FLUSH_MS = 2000
+    FLUSH_MS = 2000,
+    SETUP_S = 15,
+    UNKILLABLE_MS = 10000 /* a process can be stuck in a request to a hung mount */
 };
 
 /* ---- the log ---- */
@@ -140,12 +142,18 @@ static _Noreturn void child_become(const struct launch *launch, int log, int bro
     sigset_t none;
     sibling_find(launch->words[0], program);
     (void)(runs_scripts(launch) ? setsid() : setpgid(0, 0));
+
+    /* A mount may hang that the supervisor has yet to notice. The next attempt does without it. */
+    (void)signal(SIGALRM, SIG_DFL);
+    alarm(SETUP_S);
     if (!descriptors_arrange(launch, log) ||
         (launch->directory != NULL && chdir(launch->directory) != 0) ||
         (launch->sandbox != NULL && !sandbox_enter(launch->sandbox, program, broker))) {
         dprintf(STDERR_FILENO, "cannot start %s: %s\n", launch->words[0], strerror(errno));
         _exit(EXIT_FAILED);
     }
+    alarm(0);
+
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     if (launch->environment != NULL)
@@ -191,20 +199,47 @@ enum pawl_error child_start(struct child *child, const struct launch *launch,
     return PAWL_OK;
 }
 
+/* Signals the other processes of a session, and returns whether it has any. */
+static bool session_signal(pid_t session, int number)
+{
+    bool has_members = false;
+    DIR *processes = opendir("/proc");
+    if (processes == NULL)
+        return false;
+
+    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+        const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10), group = getpgid(pid);
+        if (group > 1 && pid != session && getsid(pid) == session)
+            has_members |= kill(-group, number) == 0;
+    }
+    closedir(processes);
+    return has_members;
+}
+
 /* A script that outlived its connector would run beside the next attempt of its step. */
 static void child_forget(struct child *child)
 {
-    const pid_t session = child->pid;
-    DIR *processes = session != 0 && child->has_session ? opendir("/proc") : NULL;
+    if (child->pid != 0 && child->has_session)
+        (void)session_signal(child->pid, SIGKILL);
     child->pid = 0;
-    if (processes == NULL)
-        return;
-    for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
-        const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10), group = getpgid(pid);
-        if (group > 1 && getsid(pid) == session)
-            (void)kill(-group, SIGKILL);
-    }
-    closedir(processes);
+}
+
+/* The child is not reaped, so that the ID of its session is not reused. */
+bool child_has_background_work(struct child *child)
+{
+    siginfo_t ending = {0};
+    if (!child->has_session || child->kill_ms != 0 ||
+        waitid(P_PID, (id_t)child->pid, &ending, WEXITED | WNOHANG | WNOWAIT) != 0)
+        return false;
+    if (ending.si_pid == 0)
+        return true;
+    if (ending.si_code != CLD_EXITED || ending.si_status != 0)
+        return false;
+
+    if (clock_monotonic_ms() < child->due_ms) /* the search reads all of /proc */
+        return true;
+    child->due_ms = clock_monotonic_ms() + DELAY_MS_MIN;
+    return session_signal(child->pid, 0);
 }
 
 bool child_has_exited(struct child *child)
@@ -214,7 +249,8 @@ bool child_has_exited(struct child *child)
         return false;
     if (child->kill_ms != 0 && now_ms >= child->kill_ms)
         (void)kill(child->pid, SIGKILL);
-    if (waitpid(child->pid, &child->status, WNOHANG) != child->pid)
+    if (waitpid(child->pid, &child->status, WNOHANG) != child->pid &&
+        (child->kill_ms == 0 || now_ms < child->kill_ms + UNKILLABLE_MS))
         return false;
     child_forget(child);
     const bool is_failing = child_exit_code(child) > 0 && now_ms - child->started_ms < DELAY_MS_MAX;
@@ -255,7 +291,13 @@ void child_wait(struct child *child)
 
 void child_kill(struct child *child)
 {
-    if (child->pid != 0)
-        (void)kill(child->pid, SIGKILL);
-    child_wait(child);
+    if (child->pid == 0)
+        return;
+
+    (void)kill(child->pid, SIGKILL);
+    for (unsigned waited_ms = 0;
+         waitpid(child->pid, &child->status, WNOHANG) == 0 && waited_ms < UNKILLABLE_MS;
+         waited_ms += BATCH_MS)
+        pause_ms(BATCH_MS);
+    child_forget(child);
 }

@@ -41,13 +41,16 @@ MUST_USE enum pawl_error child_start(struct child *child, const struct launch *l
                                      struct pawl_diag *diag);
 /* Returns true once after an exit that child_stop did not ask for. Call it regularly. */
 bool child_has_exited(struct child *child);
+/* Returns whether it is running, or has exited cleanly and left processes in its session, which
+ * child_has_exited would kill. False for a child without a session, and after child_stop. */
+bool child_has_background_work(struct child *child);
 /* Returns whether it is not running and its restart delay is over. */
 bool child_is_due(const struct child *child);
 /* Returns the last exit code, or -1 after a signal. */
 int child_exit_code(const struct child *child);
 /* Sends SIGTERM once. child_has_exited sends SIGKILL after grace_ms. */
 void child_stop(struct child *child, uint64_t grace_ms);
-/* Kills it, if it is running, and waits. */
+/* Kills it, if it is running, and waits for a few seconds at most. */
 void child_kill(struct child *child);
 void child_wait(struct child *child);
 /* Waits briefly for the last log lines of children that have exited. */

@@ -78,12 +78,12 @@ static void calls_restrict(struct filter *filter, uint32_t on_chmod)
                 seccomp_rule_add_array(filter->rules, DENY, SYS_prlimit64, 1, &other_process));
 }
 
-/* The C library and our programs read files with O_CLOEXEC. Tools such as cat do without. */
-static void reading_delegate(struct filter *filter, bool runs_scripts)
+/* The C library and our programs read files with O_CLOEXEC. Scripts are exempt, because a signal
+ * handler would make the wait for the broker fail with EINTR. */
+static void reading_delegate(struct filter *filter)
 {
-    const uint32_t required = runs_scripts ? 0 : O_CLOEXEC;
     answer_where(filter, SYS_openat, 2,
-                 required | O_ACCMODE | O_CREAT | O_TRUNC | O_DIRECTORY | O_PATH, required,
+                 O_CLOEXEC | O_ACCMODE | O_CREAT | O_TRUNC | O_DIRECTORY | O_PATH, O_CLOEXEC,
                  SCMP_ACT_NOTIFY);
 }
 
@@ -100,8 +100,8 @@ static int filter_load(const struct sandbox *sandbox, bool has_broker, int *list
     result_note(&filter, seccomp_attr_set(filter.rules, SCMP_FLTATR_API_SYSRAWRC, 1));
     if (!sandbox->is_trusted)
         calls_restrict(&filter, has_broker && sandbox->runs_scripts ? SCMP_ACT_NOTIFY : DENY);
-    if (has_broker && sandbox->renewable.count > 0)
-        reading_delegate(&filter, sandbox->runs_scripts);
+    if (has_broker && !sandbox->runs_scripts && sandbox->renewable.count > 0)
+        reading_delegate(&filter);
 
     if (filter.failure == 0)
         filter.failure = seccomp_load(filter.rules);

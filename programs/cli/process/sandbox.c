@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <limits.h>
 #include <linux/capability.h>
 #include <stdio.h>
@@ -42,7 +41,7 @@ enum { QUERY_VERSION = 1, RULE_PATH_BENEATH = 1, SCOPE_SIGNAL = 1 << 1 /* versio
 
 struct ruleset {
     int fd;
-    struct texts hidden; /* resolved */
+    struct texts hidden, hung;
     bool is_failed;
 };
 
@@ -51,38 +50,19 @@ static long landlock_version(void)
     return syscall(CALL_CREATE_RULESET, NULL, 0, QUERY_VERSION);
 }
 
-/* As realpath, but also for a path that may appear later, such as a mount. NULL: a loop. */
-static char *path_resolve(struct arena *arena, const char *path, unsigned depth)
-{
-    enum { DEPTH_MAX = 64 };
-    char text[PATH_MAX];
-    if (realpath(path, text) != NULL)
-        return texts_format(arena, "%s", text);
-    if (errno == ELOOP || depth == DEPTH_MAX)
-        return NULL;
-    const char *parent = path_resolve(arena, dirname(texts_format(arena, "%s", path)), depth + 1);
-    if (parent == NULL)
-        return NULL;
-    char *joined = texts_format(arena, "%s/%s", parent[1] != '\0' ? parent : "",
-                                basename(texts_format(arena, "%s", path)));
-    const int size = (int)readlink(joined, text, sizeof text);
-    if (size <= 0)
-        return joined;
-    const char *target = texts_format(arena, "%s/%.*s", text[0] == '/' ? "/." : parent, size, text);
-    return path_resolve(arena, target, depth + 1);
-}
-
 static void rule_add(struct ruleset *ruleset, const char *path, uint64_t access, int flags)
 {
     struct __attribute__((packed)) {
         uint64_t access;
         int32_t fd;
     } rule = {access, open(path, O_PATH | O_CLOEXEC | flags)};
-    struct stat file;
+    struct statx file;
     if (rule.fd < 0)
         return;
-    if (fstat(rule.fd, &file) == 0 && !S_ISLNK(file.st_mode)) {
-        rule.access = S_ISDIR(file.st_mode) ? access : access & FS_OF_FILES;
+    /* The path may be a mount point that nothing watches, so its server is not asked. */
+    if (statx(rule.fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE, &file) == 0 &&
+        !S_ISLNK(file.stx_mode)) {
+        rule.access = S_ISDIR(file.stx_mode) ? access : access & FS_OF_FILES;
         ruleset->is_failed |= syscall(CALL_ADD_RULE, ruleset->fd, RULE_PATH_BENEATH, &rule, 0) != 0;
     }
     close(rule.fd);
@@ -123,11 +103,18 @@ static void tree_allow(struct ruleset *ruleset, const char *path)
 static void read_allow(struct ruleset *ruleset, const char *path)
 {
     char resolved[PATH_MAX];
-    if (path != NULL && realpath(path, resolved) != NULL)
+    if (path != NULL && !texts_contain(&ruleset->hung, path) && realpath(path, resolved) != NULL)
         tree_allow(ruleset, resolved);
 }
 
-static void system_allow(struct ruleset *ruleset, struct arena *arena)
+static void resolved_append(struct arena *arena, struct texts *paths, const char *path)
+{
+    char resolved[PATH_MAX];
+    if (realpath(path, resolved) != NULL)
+        TEXTS_ADD(arena, paths, "%s", resolved);
+}
+
+void sandbox_list_system_paths(struct arena *arena, struct texts *paths)
 {
     char programs[SIBLING_PATH_BYTES];
     const char *const *at;
@@ -135,13 +122,22 @@ static void system_allow(struct ruleset *ruleset, struct arena *arena)
                     "/etc/resolv.conf", "/run/systemd/resolve", "/dev/random", "/dev/urandom",
                     "/dev/zero");
          *at != NULL; at++)
-        read_allow(ruleset, *at);
-    for (at = NAMES("SSL_CERT_FILE", "SSL_CERT_DIR", "TZDIR"); *at != NULL; at++)
-        read_allow(ruleset, getenv(*at));
+        resolved_append(arena, paths, *at);
+
     sibling_find(".", programs);
     for (at = NAMES("lib", "share/pawl", "share/pawl/console", "share/pawl/manual"); *at != NULL;
          at++)
-        read_allow(ruleset, texts_format(arena, "%s/../%s", programs, *at));
+        resolved_append(arena, paths, texts_format(arena, "%s/../%s", programs, *at));
+}
+
+void sandbox_list_variable_paths(struct arena *arena, struct texts *paths)
+{
+    for (const char *const *at = NAMES("SSL_CERT_FILE", "SSL_CERT_DIR", "TZDIR"); *at != NULL;
+         at++) {
+        const char *path = getenv(*at);
+        if (path != NULL && path[0] != '\0')
+            TEXTS_ADD(arena, paths, "%s", path);
+    }
 }
 
 static bool files_restrict(const struct sandbox *sandbox, const char *program)
@@ -151,20 +147,20 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
         FS_VERSION_1 | (version >= 2 ? FS_REFER : 0) | (version >= 3 ? FS_TRUNCATE : 0);
     const uint64_t attributes[] = {all, 0, sandbox_confines_signals() ? SCOPE_SIGNAL : 0};
     struct ruleset ruleset = {
-        .fd = (int)syscall(CALL_CREATE_RULESET, attributes, sizeof attributes, 0)};
+        .fd = (int)syscall(CALL_CREATE_RULESET, attributes, sizeof attributes, 0),
+        .hidden = *sandbox->hidden,
+        .hung = sandbox->hung};
+    struct texts readable = sandbox->readable;
     struct arena arena = {0};
     if (ruleset.fd < 0)
         return false;
-    for (size_t i = 0; i < sandbox->hidden->count; i++) {
-        char *resolved = path_resolve(&arena, sandbox->hidden->at[i], 0);
-        if (resolved != NULL)
-            texts_append(&arena, &ruleset.hidden, resolved);
-    }
-    system_allow(&ruleset, &arena);
+
+    sandbox_list_system_paths(&arena, &readable);
+    sandbox_list_variable_paths(&arena, &readable);
     read_allow(&ruleset, program);
     rule_add(&ruleset, "/dev/null", all, 0);
-    for (size_t i = 0; i < sandbox->readable.count; i++)
-        read_allow(&ruleset, sandbox->readable.at[i]);
+    for (size_t i = 0; i < readable.count; i++)
+        read_allow(&ruleset, readable.at[i]);
     for (size_t i = 0; i < sandbox->writable.count; i++)
         rule_add(&ruleset, sandbox->writable.at[i], all, 0);
     arena_done(&arena);
@@ -175,10 +171,8 @@ void sandbox_list_system_files(const struct sandbox *sandbox, struct arena *aren
                                struct texts *files)
 {
     bool is_split = false;
-    for (size_t i = 0; i < sandbox->hidden->count && !is_split; i++) {
-        const char *resolved = path_resolve(arena, sandbox->hidden->at[i], 0);
-        is_split = resolved != NULL && path_is_below(resolved, "/etc");
-    }
+    for (size_t i = 0; i < sandbox->hidden->count; i++)
+        is_split |= path_is_below(sandbox->hidden->at[i], "/etc");
 
     for (const char *const *name =
              NAMES("hosts", "resolv.conf", "nsswitch.conf", "host.conf", "gai.conf", "passwd",

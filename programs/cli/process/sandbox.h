@@ -12,8 +12,9 @@
 struct sandbox {
     struct texts readable, writable; /* in addition to the system's directories */
     struct texts renewable;          /* stay readable under these names after a replacement */
-    const struct texts *hidden;      /* excluded from any readable directory above them */
-    bool is_trusted;                 /* no seccomp filter: it may use the node's socket */
+    const struct texts *hidden;      /* resolved; excluded from any readable directory above them */
+    struct texts hung; /* paths that get no rule, because their mounts do not respond */
+    bool is_trusted;   /* no seccomp filter: it may use the node's socket */
     bool runs_scripts; /* it may generate code, and use chmod in its working directory */
 };
 
@@ -23,12 +24,16 @@ bool sandbox_confines_signals(void);
 /* Returns whether `renewable` works here. A container manager may hold the only listener that a
  * process can have, and the system may forbid reading the memory of a child. */
 bool sandbox_can_renew(void);
+/* These append what every sandbox can read: the system's own directories, resolved, and the paths
+ * that variables such as SSL_CERT_FILE name. */
+void sandbox_list_system_paths(struct arena *arena, struct texts *paths);
+void sandbox_list_variable_paths(struct arena *arena, struct texts *paths);
 /* Appends the files that the C library reads, unless a rule for their directory covers them. */
 void sandbox_list_system_files(const struct sandbox *sandbox, struct arena *arena,
                                struct texts *files);
 /* Confines the calling process, which must have one thread. Returns false with errno. A rule
  * applies to a file, not to its name, so a file that is replaced later becomes unreadable unless it
- * is renewable. `broker` is from broker_open, or -1 to do without chmod and renewals. */
+ * is renewable, which none is for scripts. `broker` is from broker_open, or -1 to do without chmod and renewals. */
 MUST_USE bool sandbox_enter(const struct sandbox *sandbox, const char *program, int broker);
 
 #endif

@@ -87,7 +87,7 @@ static enum pawl_error program_ask(const struct plan *plan, const struct spec *s
     if (spec->role == ROLE_STATS || spec->role == ROLE_TRACES || spec->role == ROLE_BACKUP ||
         spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES)
         return PAWL_OK; /* the schema covers all of their settings */
-    if (spec->own_log != NULL)
+    if (spec->own_log != NULL || spec_find_hung_path(plan, spec) != NULL)
         return PAWL_OK;
     if (pipe2(ends, O_CLOEXEC) != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));

@@ -76,8 +76,10 @@ static bool is_loopback(const char *host)
 const char *config_listen_host(struct config *config, const struct config_node *node)
 {
     const char *given = config_text(config, config_get(config, "listen"));
+    if (strcmp(given, "host") == 0)
+        return config->own_address != NULL ? config->own_address : node->host;
     if (given[0] != '\0')
-        return strcmp(given, "host") == 0 ? node->host : given;
+        return given;
     if (is_loopback(node->host))
         return node->host;
     return strchr(node->host, ':') != NULL ? "::" : "0.0.0.0";

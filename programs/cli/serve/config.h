@@ -28,6 +28,7 @@ struct config {
         bool is_standby;
     } nodes[MEMBERS_MAX];
     size_t node_count, voter_count; /* with and without the standbys */
+    const char *own_address;        /* of this machine's host, for `listen: host`; NULL: unknown */
     unsigned ports[PORT_COUNT];
     struct mistake {
         unsigned line, column;

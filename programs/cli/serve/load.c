@@ -12,6 +12,7 @@
 
 #include "client/lib/access.h"
 #include "programs/cli/serve/check.h"
+#include "programs/cli/serve/self.h"
 #include "runtime/log.h"
 
 /* The parts have other working directories. */
@@ -58,6 +59,14 @@ static enum pawl_error addresses_compare(struct plan *plan, struct plan *old,
     return PAWL_OK;
 }
 
+/* No node starts without the file and the secret, so a service manager should retry. */
+static enum pawl_error mount_check(const char *path, struct pawl_diag *diag)
+{
+    if (path_inspect(path).state != PATH_HUNG)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_IO, "cannot read %s: its mount does not respond", path);
+}
+
 static enum pawl_error identity_load(const struct machine *machine, struct plan *plan,
                                      struct pawl_diag *diag)
 {
@@ -66,11 +75,30 @@ static enum pawl_error identity_load(const struct machine *machine, struct plan 
         TRY(data_lock(plan, diag));
     if (machine->dev_line != NULL)
         return PAWL_OK;
+    TRY(mount_check(plan->secret.path, diag));
     TRY(secret_load(&plan->config, machine->secret_path != NULL ? plan->secret.path : NULL,
                     plan->data, old == NULL, &plan->secret, diag));
-    TRY(config_find_self(&plan->config, old != NULL ? old->self->name : machine->name, &plan->self,
-                         diag));
-    return old != NULL ? addresses_compare(plan, old, diag) : PAWL_OK;
+    if (old == NULL)
+        return self_find(plan, machine->name, diag);
+
+    TRY(config_find_self(&plan->config, old->self->name, &plan->self, diag));
+    if (old->config.own_address != NULL)
+        plan->config.own_address = texts_format(&plan->config.arena, "%s", old->config.own_address);
+    return addresses_compare(plan, old, diag);
+}
+
+/* The first plan only shows which paths there are to examine. */
+static void specs_make(const struct machine *machine, struct plan *plan)
+{
+    plan_make(plan);
+    survey_update(plan);
+    paths_settle();
+
+    if (machine->dev_line != NULL)
+        machine->dev_plan_make(machine->dev, plan);
+    else
+        plan_make(plan);
+    survey_update(plan);
 }
 
 static void plan_complete(const struct machine *machine, struct plan *plan)
@@ -87,10 +115,7 @@ static void plan_complete(const struct machine *machine, struct plan *plan)
     if (machine->dev_line != NULL)
         plan->line = *machine->dev_line;
     sodium_memzero(plan->line.secret, KEY_BYTES);
-    if (machine->dev_line != NULL)
-        machine->dev_plan_make(machine->dev, plan);
-    else
-        plan_make(plan);
+    specs_make(machine, plan);
 }
 
 /* The file is read once, and checked with a blank secret before anything is created. */
@@ -100,6 +125,10 @@ static enum pawl_error plan_read(const struct machine *machine, struct plan *pla
     struct config *config = &plan->config;
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
+
+    (void)path_inspect(machine->file);
+    paths_settle();
+    TRY(mount_check(machine->file, diag));
     TRY(config_load(config, machine->file, machine->dev_line != NULL, diag));
     plan->data = path_choose(config, machine->data, "pawl-data");
     plan->secret.path = path_choose(config, machine->secret_path, "pawl.secret");
@@ -198,9 +227,12 @@ static void former_store_report(const struct machine *machine)
     struct file_setup own = {.place = FILES_LOCAL,
                              .directory =
                                  texts_format(&plan->config.arena, "%s/files", plan->data)};
-    const bool is_current =
-        plan->files.place == FILES_LOCAL ||
-        (plan->files.place == FILES_SHARED && path_is_within(own.directory, plan->files.directory));
+    char resolved[PATH_MAX];
+    bool is_current = plan->files.place == FILES_LOCAL;
+    if (plan->files.place == FILES_SHARED && realpath(own.directory, resolved) != NULL) {
+        const struct path_facts store = path_inspect(plan->files.directory);
+        is_current = strcmp(resolved, store.resolved) == 0;
+    }
 
     if (!is_current && file_setup_needs_keeper(&own))
         log_print("warn",

@@ -11,7 +11,7 @@
 
 #include "programs/cli/serve/check.h"
 #include "programs/common/admin/credentials.h"
-#include "programs/common/resources/excerpt.h"
+#include "programs/common/exec/connect_command.h"
 #include "programs/common/shell/command.h"
 #include "programs/common/shell/print.h"
 #include "runtime/clock.h"
@@ -30,59 +30,37 @@ static bool is_allowed(const struct machine *machine, const struct part *part)
            (part->spec->role != ROLE_FILES || machine->needs_file_keeper);
 }
 
-/* ---- fingerprints ---- */
-
-static uint64_t digest_add(uint64_t digest, struct bytes bytes)
+static enum isolation isolation_of(const struct machine *machine, const struct spec *spec)
 {
-    const uint64_t key[2] = {digest};
-    (void)crypto_shorthash((uint8_t *)&digest, bytes.data, bytes.size, (const uint8_t *)key);
-    return digest;
-}
-
-static uint64_t digest_texts(uint64_t digest, const struct texts *texts)
-{
-    for (size_t i = 0; i < texts->count; i++)
-        digest = digest_add(digest, bytes_string(texts->at[i]));
-    return digest;
-}
-
-static uint64_t digest_file(uint64_t digest, const char *path)
-{
-    struct file_version version = {0};
-    (void)file_has_changed(path, &version);
-    return digest_add(digest, bytes_of(&version.inode, sizeof version.inode));
-}
-
-static uint64_t part_fingerprint(const struct machine *machine, const struct part *part)
-{
-    const struct spec *spec = part->spec;
-    uint64_t digest = digest_texts(digest_texts(0, &spec->words), &spec->environment);
-    digest = digest_add(digest, bytes_of(part->key, KEY_BYTES));
-    digest = digest_add(digest, bytes_string(machine->plan->line.nodes));
-    for (size_t i = 0; i < spec->attachment_count; i++)
-        digest = digest_add(digest, i == 0 && spec->section.size > 0
-                                        ? excerpt_value(spec->attachments[i])
-                                        : spec->attachments[i]);
-    if (spec->files.settings != NULL)
-        digest = digest_add(digest, bytes_string(spec->files.settings));
-    if (spec->role == ROLE_SCRIPTS) /* a new secret may lie in a directory that scripts can read */
-        digest = digest_texts(digest, spec->sandbox.hidden);
     if (machine->sandbox_problem != NULL || spec->own_log != NULL)
-        return digest;
+        return ISOLATION_NONE;
+    return machine->can_renew && !spec->sandbox.runs_scripts ? ISOLATION_RENEWABLE
+                                                             : ISOLATION_FIXED;
+}
 
-    /* A sandbox does not cover the replacement of a file, so the part needs a new one. */
-    struct arena arena = {0};
-    struct texts files = spec->sandbox.readable;
-    if (!machine->can_renew)
-        sandbox_list_system_files(&spec->sandbox, &arena, &files);
-    for (size_t i = 0; i < files.count; i++)
-        if (!machine->can_renew || !texts_contain(&spec->sandbox.renewable, files.at[i]))
-            digest = digest_file(digest, files.at[i]);
-    arena_done(&arena);
-    if (spec->files.folder != NULL && machine->plan->files.place == FILES_SHARED) /* a mount */
-        digest =
-            digest_file(digest_file(digest, machine->plan->files.directory), spec->files.folder);
-    return digest;
+static struct fingerprint part_fingerprint(const struct machine *machine, const struct part *part)
+{
+    return fingerprint_take(machine->plan, part->spec, part->key,
+                            isolation_of(machine, part->spec));
+}
+
+static bool is_current(const struct part *part)
+{
+    return fingerprint_is_current(part->running, part->wanted);
+}
+
+/* Unless its settings differ, replacing a part risks nothing if no client waits for it. */
+static bool needs_turn(const struct part *part)
+{
+    return part->running.settings != part->wanted.settings ||
+           (!part->is_worker && part->spec->role != ROLE_FILES);
+}
+
+/* A balancer would send uploads to a joining machine, which cannot check its store yet. */
+static bool awaits_store(const struct machine *machine, const struct part *part)
+{
+    return (part->spec->role == ROLE_GATEWAY || part->spec->role == ROLE_HOOKS) &&
+           !machine->are_rules_stored && file_setup_lacks_identity(&machine->plan->files);
 }
 
 /* ---- credentials ---- */
@@ -136,7 +114,8 @@ static bool is_stale(struct machine *machine, const char *name)
         if (strcmp(part->credential, name) == 0 ||
             (part->child.pid != 0 && strcmp(part->running_credential, name) == 0))
             return false;
-    return owner != NULL && strcmp(owner + 1, machine->plan->self->name) == 0;
+    return !retirees_have_credential(&machine->retirees, name) && owner != NULL &&
+           strcmp(owner + 1, machine->plan->self->name) == 0;
 }
 
 static enum pawl_error cluster_identify(struct machine *machine, struct provision *provision)
@@ -211,6 +190,24 @@ static enum pawl_error files_identify(struct machine *machine, struct provision 
     return PAWL_OK;
 }
 
+/* Outside this machine's turn, another node may be down only for the same change. */
+static void node_restart_decide(struct machine *machine, struct provision *provision)
+{
+    struct part *node = machine->parts;
+    const bool was_deferred = machine->node_restart == RESTART_DEFERRED;
+    if (is_current(node) || (!turn_is_held(&machine->turn) && !was_deferred)) {
+        machine->node_restart = RESTART_UNDECIDED;
+        return;
+    }
+
+    const bool is_possible =
+        node->state != PART_READY || standing_allows_restart(&machine->standing, provision);
+    node->is_changing = is_possible;
+    machine->node_restart = is_possible ? RESTART_ALLOWED : RESTART_DEFERRED;
+    if (!is_possible && !was_deferred)
+        log_print("warn", NODE_RESTART_DEFERRED);
+}
+
 static enum pawl_error cluster_update(struct machine *machine, struct provision *provision)
 {
     TRY(pawl_open(&provision->options, &provision->admin, &provision->diag));
@@ -234,8 +231,11 @@ static enum pawl_error cluster_update(struct machine *machine, struct provision 
     for (size_t i = 0; i < provision->names.count; i++)
         if (is_stale(machine, provision->names.at[i]))
             TRY(provision_revoke(provision, provision->names.at[i]));
+    retirees_stop_revoked(&machine->retirees, &provision->names, GRACE_MS);
     TRY(standing_provision(&machine->standing, provision));
-    return turn_provision(&machine->turn, provision);
+    TRY(turn_provision(&machine->turn, provision));
+    node_restart_decide(machine, provision);
+    return PAWL_OK;
 }
 
 static void cluster_provision(struct machine *machine)
@@ -256,8 +256,17 @@ static void cluster_provision(struct machine *machine)
     else if (!is_expected && strcmp(provision.diag.text, machine->obstacle.text) != 0)
         log_print("warn", "cannot update credentials and rules yet: %s", provision.diag.text);
     machine->obstacle = provision.diag;
+
+    /* The change may be what the cluster needs. If the cluster answers while this machine waits for
+     * its next turn, the restart is decided again. */
+    if (error != PAWL_OK &&
+        !(turn_is_held(&machine->turn) && machine->node_restart == RESTART_DEFERRED))
+        machine->node_restart = RESTART_ALLOWED;
+
     const bool is_done = error == PAWL_OK && machine->turn.state != TURN_WANTED;
-    const uint64_t rest_ms = standing_is_transient(&machine->standing) ? INSPECTION_MS : AUDIT_MS;
+    const bool is_transient =
+        standing_is_transient(&machine->standing) || machine->turn.state == TURN_BLOCKED;
+    const uint64_t rest_ms = is_transient ? INSPECTION_MS : AUDIT_MS;
     machine->provision_ms = clock_monotonic_ms() + (is_done ? rest_ms : RETRY_MS);
     pawl_close(provision.admin);
     arena_done(&provision.arena);
@@ -274,13 +283,28 @@ static const char *part_address(const struct machine *machine, const struct part
     return part->spec->role == ROLE_SSO ? machine->sso_port.address : part->port.address;
 }
 
+static struct sandbox sandbox_of(const struct machine *machine, const struct spec *spec,
+                                 struct arena *arena)
+{
+    const struct survey *survey = &machine->plan->survey;
+    struct sandbox sandbox = spec->sandbox;
+    sandbox.hung = survey->hung;
+    if (spec->files.folder != NULL && spec_inspect_store(machine->plan, spec).state == PATH_KNOWN)
+        TEXTS_ADD(arena, &sandbox.writable, "%s", spec->files.folder);
+
+    for (size_t i = 0; i < survey->system_files.count; i++)
+        texts_append(arena, &sandbox.renewable, survey->system_files.at[i]);
+    if (isolation_of(machine, spec) != ISOLATION_RENEWABLE)
+        sandbox.renewable = (struct texts){0};
+    return sandbox;
+}
+
 static enum pawl_error part_start(struct machine *machine, struct part *part, struct arena *arena)
 {
     const struct plan *plan = machine->plan;
     const struct spec *spec = part->spec;
     struct launch launch = spec_launch(plan, spec);
     struct texts words = spec->words, environment = spec->environment;
-    struct sandbox sandbox = spec->sandbox;
     struct connection_line line = plan->line;
     char connection[CONNECTION_LINE_BYTES];
     if (spec->monitor_option != NULL && part_address(machine, part)[0] == '\0')
@@ -303,8 +327,8 @@ static enum pawl_error part_start(struct machine *machine, struct part *part, st
         file_setup_prepare(&plan->files, &spec->files, arena);
         TEXTS_ADD(arena, &environment, "PAWL_FILES=%s", spec->files.settings);
     }
-    if (spec->files.folder != NULL)
-        TEXTS_ADD(arena, &sandbox.writable, "%s", spec->files.folder);
+    if (spec->role == ROLE_SCRIPTS && retirees_have_part(&machine->retirees, part->name))
+        TEXTS_ADD(arena, &environment, SCRIPT_PREDECESSOR_VARIABLE "=1");
     launch.words = words.at;
     launch.environment = environment.at;
     launch.directory = spec->state != NULL ? spec->state : launch.directory;
@@ -313,12 +337,10 @@ static enum pawl_error part_start(struct machine *machine, struct part *part, st
         launch.log_path =
             spec->own_log != NULL ? spec->own_log : texts_format(arena, "%s/parts.log", plan->data);
     launch.input_fd = spec->role == ROLE_NODE ? machine->status.health_fd : 0;
-    if (machine->can_renew)
-        sandbox_list_system_files(&sandbox, arena, &sandbox.renewable);
-    else
-        sandbox.renewable = (struct texts){0};
-    launch.sandbox = machine->sandbox_problem == NULL && spec->own_log == NULL ? &sandbox : NULL;
+
     part->running = part->wanted = part_fingerprint(machine, part);
+    const struct sandbox sandbox = sandbox_of(machine, spec, arena);
+    launch.sandbox = isolation_of(machine, spec) != ISOLATION_NONE ? &sandbox : NULL;
     memcpy(part->running_credential, part->credential, sizeof part->credential);
     TRY(child_start(&part->child, &launch, &part->failure));
     struct log log = {.part = part->name};
@@ -331,10 +353,37 @@ static enum pawl_error part_start(struct machine *machine, struct part *part, st
     return PAWL_OK;
 }
 
-static void part_stop(const struct machine *machine, struct part *part)
+static void process_stop(const struct machine *machine, struct child *child)
 {
-    child_stop(&part->child,
+    child_stop(child,
                GRACE_MS + config_duration_ms(config_get(&machine->plan->config, "shutdownDelay")));
+}
+
+static void port_release(struct part *part)
+{
+    if (part->port.address[0] != '\0')
+        close(part->port.fd);
+    part->port.address[0] = '\0';
+}
+
+/* Ends a process for a change. A worker's successor starts immediately, on a port of its own. */
+static void part_dismiss(struct machine *machine, struct part *part)
+{
+    if (part->is_worker && part->child.pid != 0 && part->child.kill_ms == 0 &&
+        retirees_add(&machine->retirees, part->name, part->running_credential, &part->child)) {
+        part->failure.text[0] = '\0';
+        port_release(part);
+    } else {
+        process_stop(machine, &part->child);
+    }
+}
+
+static void retirees_keep(struct machine *machine, bool must_stop)
+{
+    if (retirees_reap(&machine->retirees))
+        machine->provision_ms = 0;
+    for (size_t i = 0; must_stop && i < machine->retirees.count; i++)
+        process_stop(machine, &machine->retirees.at[i].child);
 }
 
 static void part_reap(struct machine *machine, struct part *part)
@@ -366,16 +415,23 @@ static void part_renew(struct machine *machine, struct part *part)
 {
     enum { RECHECK_MS = 3000 };
     struct pawl_diag why = {0};
-    if (clock_monotonic_ms() < part->recheck_ms || machine->turn.state == TURN_WANTED)
+    const bool takes_turn = machine->plan->config.node_count > 1 && needs_turn(part);
+    const bool is_node = takes_turn && part->spec->role == ROLE_NODE;
+    if (clock_monotonic_ms() < part->recheck_ms ||
+        (takes_turn && turn_is_awaited(&machine->turn)) ||
+        (is_node && machine->node_restart == RESTART_DEFERRED))
         return;
 
     if (spec_check_paths(machine->plan, part->spec, &why) != PAWL_OK ||
         !spec_can_start(machine->plan, part->spec, &why)) {
         log_print("error", "%s is not restarted: %s", part->name, why.text);
         part->recheck_ms = clock_monotonic_ms() + RECHECK_MS;
-    } else if (machine->plan->config.node_count == 1 || turn_request(&machine->turn)) {
+    } else if (!takes_turn || (turn_request(&machine->turn) &&
+                               (!is_node || machine->node_restart == RESTART_ALLOWED))) {
         log_print("info", "restarting %s, because its settings or files have changed", part->name);
-        part_stop(machine, part);
+        part->must_recover |= takes_turn && part->state == PART_READY &&
+                              part->running.settings != part->wanted.settings;
+        part_dismiss(machine, part);
     } else {
         machine->provision_ms = 0;
     }
@@ -398,21 +454,26 @@ static void part_keep(struct machine *machine, struct part *part)
     struct child *child = &part->child;
     struct arena arena = {0};
     if (part->spec == NULL) {
-        part_stop(machine, part);
-        if (child->pid == 0 && part->port.address[0] != '\0')
-            close(part->port.fd);
-        if (child->pid == 0)
+        part_dismiss(machine, part);
+        if (child->pid == 0) {
+            port_release(part);
             *part = (struct part){0};
+        }
         return;
     }
     if (!is_allowed(machine, part)) {
-        part_stop(machine, part);
+        process_stop(machine, child);
         return;
     }
+
     const bool is_job = part->spec->role == ROLE_BACKUP;
     if (!part->has_access || (is_job && !backup_is_wanted(machine, part)))
         return;
-    if (!is_job && child->pid != 0 && child->kill_ms == 0 && part->running != part->wanted)
+    if (awaits_store(machine, part) || machine->plan->survey.is_pending ||
+        spec_inspect_store(machine->plan, part->spec).state == PATH_PENDING)
+        return;
+
+    if (!is_job && child->pid != 0 && child->kill_ms == 0 && !is_current(part))
         part_renew(machine, part);
     const bool had_failed = part->failure.text[0] != '\0';
     if (child_is_due(child) && part_start(machine, part, &arena) != PAWL_OK) {
@@ -437,11 +498,51 @@ static struct part_status part_describe(const struct machine *machine, const str
         memcpy(status.problem, part->failure.text, sizeof status.problem);
     } else if (is_job) {
         status.state = PART_READY;
+    } else if (status.pid == 0 && awaits_store(machine, part)) {
+        snprintf(status.problem, sizeof status.problem,
+                 "waiting for the identity of the file store: %.400s", machine->obstacle.text);
     } else if (!part->has_access) {
         snprintf(status.problem, sizeof status.problem, "waiting for its credential: %.400s",
                  machine->obstacle.text);
     }
     return status;
+}
+
+/* Lists a problem of the whole machine as a failed part. Returns the number of statuses. */
+static size_t problem_describe(const char *name, const struct pawl_diag *problem,
+                               struct part_status *status_out)
+{
+    if (problem->text[0] == '\0')
+        return 0;
+
+    *status_out = (struct part_status){.state = PART_FAILED};
+    snprintf(status_out->name, sizeof status_out->name, "%s", name);
+    memcpy(status_out->problem, problem->text, sizeof status_out->problem);
+    return 1;
+}
+
+/* Returns a part that the last change has broken, or NULL. */
+static const struct part *broken_part_find(struct machine *machine)
+{
+    EACH_PART (part, machine) {
+        if (!is_allowed(machine, part) || part->state == PART_READY)
+            continue;
+
+        const bool has_failed = part->state == PART_FAILED || part->state == PART_UNREADY;
+        if ((part->must_recover && has_failed) ||
+            machine->turn.broken_part == record_digest(bytes_string(part->name)))
+            return part;
+    }
+    return NULL;
+}
+
+static void part_note(struct part *part, const struct part_status *status)
+{
+    part->state = status->state;
+    if (part->state == PART_READY)
+        part->must_recover = false;
+    if (part->state == PART_READY && is_current(part))
+        part->is_changing = false;
 }
 
 /* Returns whether the node answers. */
@@ -452,22 +553,43 @@ static bool statuses_update(struct machine *machine)
     EACH_PART (part, machine)
         if (is_allowed(machine, part))
             statuses[count++] = part_describe(machine, part);
-    if (machine->rejection.text[0] != '\0') {
-        statuses[count] = (struct part_status){.name = "rules", .state = PART_FAILED};
-        memcpy(statuses[count++].problem, machine->rejection.text, sizeof statuses->problem);
-    }
+
+    const struct part *broken = broken_part_find(machine);
+    struct pawl_diag halt = {0};
+    if (broken != NULL)
+        (void)diag_fail(&halt, PAWL_E_NOT_READY,
+                        "the other machines restart nothing until %s is ready again", broken->name);
+    count += problem_describe("rules", &machine->rejection, &statuses[count]);
+    count += problem_describe("mounts", &machine->hang, &statuses[count]);
+    count += problem_describe("change", &halt, &statuses[count]);
     status_update(&machine->status, statuses, count);
+
     const struct part_status *status = statuses;
     EACH_PART (part, machine)
-        if (is_allowed(machine, part) && (status++)->state == PART_READY &&
-            part->running == part->wanted)
-            part->is_changing = false;
+        if (is_allowed(machine, part))
+            part_note(part, status++);
     for (size_t i = 0; i < count; i++)
         if (part_is_hung(&statuses[i]) && kill(statuses[i].pid, SIGKILL) == 0)
             log_print("error", "killing %s, which has not answered for a minute", statuses[i].name);
     if (machine->dev_line != NULL)
         return !machine->is_dev_cluster_down;
     return count > 0 && statuses[0].alive_ms != 0 && statuses[0].silent_probes == 0;
+}
+
+static void mounts_inspect(struct machine *machine)
+{
+    struct survey *survey = &machine->plan->survey;
+    struct pawl_diag hang = {0};
+    survey_update(machine->plan);
+    if (survey->hung_mounts.count > 0)
+        (void)diag_fail(&hang, PAWL_E_IO, "no response from %s; check the mount and its server",
+                        texts_join(&survey->arena, &survey->hung_mounts));
+
+    if (hang.text[0] != '\0' && strcmp(hang.text, machine->hang.text) != 0)
+        log_print("error", "%s", hang.text);
+    else if (hang.text[0] == '\0' && machine->hang.text[0] != '\0')
+        log_print("info", "all mounts respond again");
+    machine->hang = hang;
 }
 
 static void parts_inspect(struct machine *machine)
@@ -483,11 +605,11 @@ static void parts_inspect(struct machine *machine)
 
     EACH_PART (part, machine) {
         if (!is_allowed(machine, part)) {
-            part->is_changing = false;
+            part->is_changing = part->must_recover = false;
             continue;
         }
         part->wanted = part_fingerprint(machine, part);
-        part->is_changing |= part->spec->role != ROLE_BACKUP && part->running != part->wanted;
+        part->is_changing |= part->spec->role != ROLE_BACKUP && !is_current(part);
         if (part->spec->role != ROLE_BACKUP || !value_integer(member_of(backup, "keep"), &keep))
             continue;
         snprintf(settings.directory, sizeof settings.directory, "%s",
@@ -506,20 +628,33 @@ static void parts_inspect(struct machine *machine)
 
 static void turn_keep(struct machine *machine)
 {
-    const bool was_held = machine->turn.state == TURN_HELD;
+    const struct turn before = machine->turn;
+    const struct part *broken = broken_part_find(machine);
     bool is_changing = false;
+    if (machine->node_restart == RESTART_DEFERRED)
+        machine->parts[0].is_changing = false;
     EACH_PART (part, machine)
         is_changing |= part->spec != NULL && part->is_changing;
 
-    turn_advance(&machine->turn, is_changing);
-    if (was_held && machine->turn.state == TURN_NONE)
+    turn_advance(&machine->turn, is_changing,
+                 broken != NULL ? record_digest(bytes_string(broken->name)) : 0);
+    if (broken != NULL && before.state != TURN_KEPT)
+        log_print("warn", "the change stops at this machine until %s is ready again", broken->name);
+    if (turn_is_held(&before) && machine->turn.state != before.state)
         machine->provision_ms = 0;
 }
 
 enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag)
 {
-    if (clock_monotonic_ms() >= machine->inspection_ms)
+    /* Scripts cannot read a replaced /etc/hosts until their part has a new sandbox. */
+    const bool has_new_system_file = machine->plan->survey.system_files.count > 0 &&
+                                     file_has_changed("/etc", &machine->etc_version);
+    if (clock_monotonic_ms() >= machine->inspection_ms || has_new_system_file) {
+        mounts_inspect(machine);
         parts_inspect(machine);
+    }
+
+    retirees_keep(machine, standing_holds(&machine->standing, ROLE_CONNECT));
     EACH_PART (part, machine)
         if (part->name[0] != '\0') {
             part_reap(machine, part);
@@ -547,14 +682,16 @@ static unsigned stop_stage(const struct part *part)
 
 bool machine_drain(struct machine *machine)
 {
-    bool is_running = false;
     machine->status.is_stopping = true;
     EACH_PART (part, machine)
         part_reap(machine, part);
-    for (unsigned stage = 0; stage <= 2 && !is_running; stage++)
+    retirees_keep(machine, true);
+
+    bool is_running = machine->retirees.count > 0;
+    for (unsigned stage = 0; stage == 0 || (stage <= 2 && !is_running); stage++)
         EACH_PART (part, machine)
             if (part->child.pid != 0 && stop_stage(part) == stage) {
-                part_stop(machine, part);
+                process_stop(machine, &part->child);
                 is_running = true;
             }
     (void)statuses_update(machine);
@@ -565,6 +702,8 @@ void machine_kill(struct machine *machine)
 {
     EACH_PART (part, machine)
         child_kill(&part->child);
+    while (machine->retirees.count > 0)
+        child_kill(&machine->retirees.at[--machine->retirees.count].child);
 }
 
 /* ---- plans ---- */
@@ -593,17 +732,21 @@ enum pawl_error machine_adopt(struct machine *machine, struct plan *plan, struct
     plan_free(machine->plan);
     machine->plan = plan;
     for (const struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++) {
-        const uint64_t basis =
-            digest_add(digest_texts(0, &spec->permissions), bytes_of(plan->secret.root, KEY_BYTES));
+        const uint64_t basis = key_basis_of(plan, spec);
         struct part *part =
             part_find(machine, part_find(machine, spec->name) != NULL ? spec->name : "");
         assert(part != NULL);
         snprintf(part->name, sizeof part->name, "%s", spec->name);
         part->spec = spec;
+        part->is_worker =
+            spec->role == ROLE_CONNECT || spec->role == ROLE_SQL || spec->role == ROLE_SCRIPTS;
         if (part->key_basis != basis)
             key_renew(machine, part);
         part->key_basis = basis;
     }
+    if (machine->turn.state == TURN_BLOCKED) /* this file may be the correction */
+        machine->turn.state = TURN_NONE;
+    machine->node_restart = RESTART_UNDECIDED;
     machine->are_rules_stored = machine->is_shared_stored = false;
     machine->rejection.text[0] = '\0';
     machine->provision_ms = machine->inspection_ms = 0;

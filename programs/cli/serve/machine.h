@@ -2,29 +2,41 @@
  *
  * Each part has a fingerprint of everything that it was started with. A reload only replaces the
  * plan; a part whose fingerprint then differs is restarted once its credential exists and it is
- * this machine's turn. The private key of that credential is random and only in memory. */
+ * this machine's turn. The private key of that credential is random and only in memory.
+ *
+ * The main thread touches only the machine's own disk. It learns about every other path from
+ * programs/cli/process/paths.h. */
 #ifndef PAWL_CLI_SERVE_MACHINE_H
 #define PAWL_CLI_SERVE_MACHINE_H
 
 #include "programs/cli/serve/backups.h"
+#include "programs/cli/serve/fingerprint.h"
+#include "programs/cli/serve/retirees.h"
 #include "programs/cli/serve/standing.h"
 #include "programs/cli/serve/turn.h"
+#include "runtime/file.h"
 #include "runtime/tcp.h"
 
 enum { MACHINE_TICK_MS = 100 };
+
+#define NODE_RESTART_DEFERRED                                                                      \
+    "the node keeps its previous settings until the cluster can spare it; see pawl cluster status"
 
 struct part {
     char name[PART_NAME_BYTES]; /* "": the slot is free */
     const struct spec *spec;    /* NULL: a reload has removed it */
     struct child child;
     struct tcp_listener port; /* reserved on loopback */
-    uint64_t running, wanted; /* fingerprints */
-    uint64_t key_basis;       /* a digest of the permissions and the secret that `key` is for */
-    uint64_t recheck_ms;      /* when to check again whether it can be restarted */
+    struct fingerprint running, wanted;
+    uint64_t key_basis;  /* a digest of the permissions and the secret that `key` is for */
+    uint64_t recheck_ms; /* when to check again whether it can be restarted */
     uint8_t key[KEY_BYTES];
     char credential[NAME_BYTES_MAX + 1], running_credential[NAME_BYTES_MAX + 1];
     bool has_access;
-    bool is_changing; /* it has yet to be ready with the wanted fingerprint */
+    bool is_worker;    /* it runs steps, so its process is retired instead of stopped */
+    bool is_changing;  /* it has yet to be ready with the wanted fingerprint */
+    bool must_recover; /* it was ready until it got new settings in this machine's turn */
+    enum part_state state;
     uint32_t restarts;
     struct pawl_diag failure; /* of its last process */
     uint64_t failed_ms;
@@ -44,11 +56,16 @@ struct machine {
     bool can_renew; /* sandbox_can_renew */
     struct tcp_listener stats_port, sso_port;
     struct part parts[2 * PARTS_MAX];
+    struct retirees retirees;
     struct status status;
     struct backups backups;
     char cluster[40]; /* its ID, once known */
     struct turn turn;
+    /* Whether the cluster can spare the node. Only a node with new settings asks. */
+    enum { RESTART_UNDECIDED, RESTART_ALLOWED, RESTART_DEFERRED } node_restart;
     struct standing standing;
+    struct file_version etc_version;
+    struct pawl_diag hang; /* names the mounts that do not respond */
     bool needs_file_keeper;
     bool has_node_answered, are_rules_stored, is_shared_stored;
     uint64_t reloaded_from;               /* the revision before the last reload; 0: none */

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <ctype.h>
-#include <errno.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -75,7 +74,7 @@ static struct spec *spec_add(struct plan *plan, enum role role, const char *spac
                       .role = role,
                       .origin = origin,
                       .monitor_option = program->monitor_option,
-                      .sandbox.hidden = &plan->hidden};
+                      .sandbox.hidden = &plan->survey.hidden};
     for (size_t i = 0; i < 3 && program->words[i] != NULL; i++)
         ADD(words, "%s", program->words[i]);
     if (space != NULL)
@@ -147,6 +146,9 @@ static char *path_allow(struct plan *plan, struct spec *spec, struct bytes node,
     char *path = config_path(&plan->config, node);
     if (plan_forbids(plan, path))
         REJECT(&plan->config, node, "no part may read the secret or the data directory");
+    if (path_inspect(path).state == PATH_HUNG)
+        config_reject_part(&plan->config, node,
+                           FORMAT("cannot read %s: its mount does not respond", path));
     ADD(sandbox.readable, "%s", path);
     if (is_private)
         texts_append(&plan->config.arena, &plan->hidden, path);
@@ -156,9 +158,10 @@ static char *path_allow(struct plan *plan, struct spec *spec, struct bytes node,
 static char *path_grant(struct plan *plan, struct spec *spec, struct bytes node, bool is_private)
 {
     char *path = path_allow(plan, spec, node, is_private);
-    if (access(path, R_OK) != 0)
+    const int failure = path_inspect(path).read_error;
+    if (failure != 0)
         config_reject_part(&plan->config, node,
-                           FORMAT("cannot read %s: %s", path, strerror(errno)));
+                           FORMAT("cannot read %s: %s", path, strerror(failure)));
     ADD(required, "%s", path);
     return path;
 }
@@ -176,9 +179,10 @@ static void paths_grant(struct plan *plan, struct spec *spec, struct bytes setti
 {
     struct bytes path;
     EACH_ELEMENT (path, member_of(settings, "read"))
-        (void)path_grant(plan, spec, path,
-                         spec->role != ROLE_SCRIPTS &&
-                             !path_is_within(config_path(&plan->config, path), "/etc/ssl/certs"));
+        (void)path_grant(
+            plan, spec, path,
+            spec->role != ROLE_SCRIPTS &&
+                !path_is_known_within(config_path(&plan->config, path), "/etc/ssl/certs"));
 }
 
 /* Passes a setting as the option of the same name: readTimeout is --read-timeout. */
@@ -221,28 +225,37 @@ static void node_append(struct buffer *nodes, struct bytes node)
     buffer_append(nodes, &node, sizeof node);
 }
 
-/* Grants the variables and files that a section names. Templates hold data, not references. */
-static void references_grant(struct plan *plan, struct spec *spec, struct bytes node, bool is_rule)
+/* Grants the variables and files that a section names. Templates hold data, not references.
+ * `is_reread`: the part reads a secret for each use, so a new one needs no new process. */
+static void references_grant(struct plan *plan, struct spec *spec, struct bytes node, bool is_rule,
+                             bool is_reread)
 {
     struct node_pair pair;
     struct bytes element;
     EACH_ELEMENT (element, node)
-        references_grant(plan, spec, element, true);
+        references_grant(plan, spec, element, true, is_reread);
     EACH_PAIR (pair, node) {
         const char *key = TEXT(pair.key_node);
         if (is_rule && matches(key, NAMES("start", "signal", "event", "reply", "acknowledge")))
             continue;
-        references_grant(plan, spec, pair.value, false);
+        references_grant(plan, spec, pair.value, false,
+                         is_reread && !matches(key, NAMES("url", "user")));
         if (value_kind_of(pair.value) != VALUE_STRING)
             continue;
+
         const char *value = strcmp(key, "env") == 0 ? getenv(TEXT(pair.value)) : NULL;
         const bool is_private =
             matches(key, NAMES("file", "key", "tokenFile", "ssl.key*.location", "*.keytab"));
         if (value != NULL)
             ADD(environment, "%s=%s", TEXT(pair.value), value);
-        if ((is_private || matches(key, NAMES("caFile", "certificate", "*.location", "openapi"))) &&
-            strstr(TEXT(pair.value), "${") == NULL)
-            (void)path_allow(plan, spec, pair.value, is_private);
+        if ((!is_private &&
+             !matches(key, NAMES("caFile", "certificate", "*.location", "openapi"))) ||
+            strstr(TEXT(pair.value), "${") != NULL)
+            continue;
+
+        const char *path = path_allow(plan, spec, pair.value, is_private);
+        if (is_reread && strcmp(key, "file") == 0)
+            ADD(sandbox.renewable, "%s", path);
     }
 }
 
@@ -263,7 +276,7 @@ static void lists_select(struct plan *plan, struct spec *spec, struct bytes map,
     members_select(plan, spec, map, keys);
     for (; *keys != NULL; keys++) {
         node_append(&spec->lists, member_of(map, *keys));
-        references_grant(plan, spec, member_of(map, *keys), false);
+        references_grant(plan, spec, member_of(map, *keys), false, true);
     }
 }
 
@@ -418,8 +431,8 @@ static void backup_add(struct plan *plan)
     const struct bytes to = member_of(SETTING("backup"), "to");
     struct spec *spec = spec_add(plan, ROLE_BACKUP, NULL, to);
     char *path = config_path(&plan->config, to);
-    if (path_is_within(plan->data, path) || path_is_within(plan->secret.path, path) ||
-        path_is_within(plan->config.directory, path))
+    if (path_is_known_within(plan->data, path) || path_is_known_within(plan->secret.path, path) ||
+        path_is_known_within(plan->config.directory, path))
         REJECT(&plan->config, to,
                "'to' must not contain this file, the secret or the data directory");
     ADD(words, "--connection=%s/pawl.sock", plan->data);
@@ -549,7 +562,7 @@ static void kafka_add(struct plan *plan, const char *space, struct bytes setting
     node_append(&spec->lists, member_of(mapping, "in"));
     node_append(&spec->lists, member_of(mapping, "out"));
     node_append(&spec->omitted, member_of(mapping, "names"));
-    references_grant(plan, spec, mapping, false);
+    references_grant(plan, spec, mapping, false, false);
     section_attach(plan, spec, "", mapping);
     if (member_of(mapping, "names").size == 0)
         ADD(words, "--names=standard");
@@ -592,7 +605,7 @@ static void shared_directory_check(struct plan *plan, struct bytes node)
     for (const char *const *inner =
              NAMES(plan->data, plan->secret.path, plan->config.directory, backups);
          *inner != NULL; inner++)
-        is_exposed |= path_is_within(*inner, path) || path_is_below(*inner, path) ||
+        is_exposed |= path_is_known_within(*inner, path) || path_is_below(*inner, path) ||
                       strcmp(*inner, path) == 0;
     if (is_exposed)
         REJECT(&plan->config, node,
@@ -617,8 +630,11 @@ static void files_grant(struct plan *plan, struct spec *spec)
     }
 
     spec->files = file_setup_grant(&plan->files, arena, slash != NULL ? slash + 1 : NULL);
+    const size_t first_key = spec->sandbox.readable.count;
     if (spec->role != ROLE_BACKUP)
-        references_grant(plan, spec, s3, false);
+        references_grant(plan, spec, s3, false, false);
+    for (size_t i = first_key; i < spec->sandbox.readable.count; i++)
+        texts_append(arena, &spec->optional, spec->sandbox.readable.at[i]);
 }
 
 /* Call this when all other parts are planned. */
@@ -652,12 +668,13 @@ void plan_make(struct plan *plan)
 {
     const struct config *config = &plan->config;
     struct node_pair pair;
+    const struct path_facts etc = path_inspect("/etc/pawl");
     plan->spec_count = 0;
     plan->hidden = (struct texts){0};
     for (const char *const *path =
              NAMES(plan->data, plan->secret.path, config->document.path,
                    FORMAT("%s/pawl.secret", config->directory), config->directory,
-                   access("/etc/pawl", F_OK) == 0 ? "/etc/pawl" : NULL);
+                   etc.inode != 0 || etc.state == PATH_HUNG ? "/etc/pawl" : NULL);
          *path != NULL; path++)
         TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", *path);
     node_add(plan);

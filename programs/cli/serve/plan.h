@@ -5,7 +5,9 @@
 #include "client/lib/connection_line.h"
 #include "programs/cli/files/setup.h"
 #include "programs/cli/process/child.h"
+#include "programs/cli/process/paths.h"
 #include "programs/cli/serve/secret.h"
+#include "programs/cli/serve/survey.h"
 
 enum { PARTS_MAX = 128 };
 
@@ -35,6 +37,7 @@ struct spec {
     struct sandbox sandbox;
     struct file_grant files;
     struct texts required; /* it is not started while one of these paths is missing */
+    struct texts optional; /* readable paths without which it starts, even if they hang */
     struct bytes attachments[ATTACHMENTS_MAX];
     size_t attachment_count;
     struct bytes section;  /* may be empty; its excerpt is the first attachment */
@@ -59,9 +62,11 @@ struct plan {
     size_t spec_count;
     struct texts hidden;
     struct file_setup files;
+    struct survey survey;
 };
 
-/* Replaces the specs. Also accepts a config with mistakes, and may record more. */
+/* Replaces the specs. Also accepts a config with mistakes, and may record more. It judges only
+ * paths that have been examined, so call it again after paths_settle. */
 void plan_make(struct plan *plan);
 /* Returns whether no part may read the path. */
 bool plan_forbids(const struct plan *plan, const char *path);
@@ -72,6 +77,11 @@ void spec_write_excerpt(struct plan *plan, struct spec *spec);
 /* Call this before each start, because the paths may have appeared or gone since the plan. */
 MUST_USE enum pawl_error spec_check_paths(const struct plan *plan, const struct spec *spec,
                                           struct pawl_diag *diag);
+/* Returns a path that the part needs and whose mount hangs, or NULL. */
+const char *spec_find_hung_path(const struct plan *plan, const struct spec *spec);
+/* Returns the facts about the part's folder in a shared store, and has it created. Any other store
+ * is PATH_KNOWN. */
+struct path_facts spec_inspect_store(const struct plan *plan, const struct spec *spec);
 /* Returns a launch without a log or a sandbox. */
 struct launch spec_launch(const struct plan *plan, const struct spec *spec);
 

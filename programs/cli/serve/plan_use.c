@@ -1,22 +1,54 @@
 /* What is done with a plan once plan.c has made it. */
-#include <errno.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "programs/cli/serve/plan.h"
 
 bool plan_forbids(const struct plan *plan, const char *path)
 {
-    return path_is_within(path, plan->data) || path_is_within(path, plan->secret.path);
+    return path_is_known_within(path, plan->data) || path_is_known_within(path, plan->secret.path);
+}
+
+const char *spec_find_hung_path(const struct plan *plan, const struct spec *spec)
+{
+    const struct texts *hung = &plan->survey.hung;
+    for (size_t i = 0; i < hung->count; i++)
+        if ((texts_contain(&spec->sandbox.readable, hung->at[i]) ||
+             texts_contain(&spec->sandbox.writable, hung->at[i])) &&
+            !texts_contain(&spec->optional, hung->at[i]))
+            return hung->at[i];
+    return NULL;
+}
+
+struct path_facts spec_inspect_store(const struct plan *plan, const struct spec *spec)
+{
+    const char *folder = spec->files.folder;
+    if (folder == NULL || plan->files.place != FILES_SHARED)
+        return (struct path_facts){.state = PATH_KNOWN};
+
+    /* The store itself is never created, because it may be a mount that is missing. */
+    const struct path_facts store = path_inspect(plan->files.directory);
+    if (strcmp(folder, plan->files.directory) == 0)
+        return store;
+
+    struct path_facts facts = path_inspect_folder(folder);
+    if (store.state == PATH_HUNG)
+        facts.state = PATH_HUNG;
+    return facts;
 }
 
 enum pawl_error spec_check_paths(const struct plan *plan, const struct spec *spec,
                                  struct pawl_diag *diag)
 {
-    for (size_t i = 0; i < spec->required.count; i++)
-        if (access(spec->required.at[i], R_OK) != 0)
+    const char *hung = spec_find_hung_path(plan, spec);
+    if (hung != NULL)
+        return diag_fail(diag, PAWL_E_IO, "cannot use %s: its mount does not respond", hung);
+
+    for (size_t i = 0; i < spec->required.count; i++) {
+        const int failure = path_inspect(spec->required.at[i]).read_error;
+        if (failure != 0)
             return diag_fail(diag, PAWL_E_IO, "cannot read %s: %s", spec->required.at[i],
-                             strerror(errno));
+                             strerror(failure));
+    }
 
     for (size_t i = 0; i < spec->sandbox.readable.count; i++)
         if (plan_forbids(plan, spec->sandbox.readable.at[i]))
@@ -28,9 +60,11 @@ enum pawl_error spec_check_paths(const struct plan *plan, const struct spec *spe
 
 struct launch spec_launch(const struct plan *plan, const struct spec *spec)
 {
+    const char *directory =
+        texts_contain(&plan->survey.hung, plan->config.directory) ? "/" : plan->config.directory;
     return (struct launch){.words = spec->words.at,
                            .environment = spec->environment.at,
-                           .directory = spec->own_log == NULL ? plan->config.directory : NULL,
+                           .directory = spec->own_log == NULL ? directory : NULL,
                            .output_fd = spec->output_fd,
                            .attachments = spec->attachments,
                            .attachment_count = spec->attachment_count};
@@ -45,5 +79,6 @@ void plan_free(struct plan *plan)
         buffer_done(&plan->specs[i].lists);
     }
     arena_done(&plan->config.arena);
+    arena_done(&plan->survey.arena);
     free(plan);
 }

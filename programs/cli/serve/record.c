@@ -28,6 +28,8 @@ void record_read(struct bytes answer, struct arena *arena, struct record *record
                               .revision = number_of(member_of(value, "revision")),
                               .turn_holder = number_of(member_of(value, "turn")),
                               .turn_until_ms = number_of(member_of(value, "turnUntil")),
+                              .broken_part = number_of(member_of(value, "brokenPart")),
+                              .broken_revision = number_of(member_of(value, "brokenBy")),
                               .file_store = number_of(member_of(value, "files"))};
 
     EACH_ELEMENT (element, member_of(value, "former"))
@@ -48,11 +50,13 @@ void record_read(struct bytes answer, struct arena *arena, struct record *record
 
 void record_write(const struct record *record, struct buffer *out)
 {
-    pack_map(out, 7);
+    pack_map(out, 9);
     pack_pair_unsigned(out, "files", record->file_store);
     pack_pair_unsigned(out, "revision", record->revision);
     pack_pair_unsigned(out, "turn", record->turn_holder);
     pack_pair_unsigned(out, "turnUntil", record->turn_until_ms);
+    pack_pair_unsigned(out, "brokenPart", record->broken_part);
+    pack_pair_unsigned(out, "brokenBy", record->broken_revision);
 
     pack_text(out, "former");
     pack_array(out, FORMER_REVISIONS_MAX);

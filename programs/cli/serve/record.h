@@ -25,9 +25,10 @@ struct record {
     } machines[RECORDED_MACHINES_MAX]; /* the one that changed last is first */
     struct recorded_rule *rules;
     size_t rule_count;
-    uint64_t turn_holder;   /* the digest of a machine's name */
-    uint64_t turn_until_ms; /* by its wall clock */
-    uint64_t file_store;    /* the random identity of the store that the machines share */
+    uint64_t turn_holder;                  /* the digest of a machine's name */
+    uint64_t turn_until_ms;                /* by its wall clock */
+    uint64_t broken_part, broken_revision; /* with which that machine keeps its turn */
+    uint64_t file_store; /* the random identity of the store that the machines share */
 };
 
 /* Digests are stored, so this function must never change. */

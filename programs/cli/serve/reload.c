@@ -8,6 +8,7 @@
 
 #include "programs/cli/serve/load.h"
 #include "runtime/clock.h"
+#include "runtime/log.h"
 
 #define SOCKET_NAME "reload.sock"
 
@@ -56,6 +57,11 @@ static enum result result_find(struct machine *machine, uint64_t started_ms, str
         *why_out = texts_format(arena, "%s is not ready with its new settings: %s", part->name,
                                 problem_of(machine, part, arena));
     }
+    if (machine->turn.state == TURN_BLOCKED)
+        *why_out = texts_format(arena,
+                                "no part was restarted, because the change has failed on %s; "
+                                "correct it there first",
+                                machine->turn.blocker);
     if (!machine->are_rules_stored)
         *why_out = texts_format(arena, "its rules are not stored yet: %s", machine->obstacle.text);
     if (*why_out != NULL)
@@ -126,7 +132,8 @@ void reloads_tick(struct reloads *reloads, struct machine *machine)
     if (reloads->client_count > 0 && machine->inspection_ms != 0) {
         const enum result result = result_find(machine, reloads->started_ms, &arena, &why);
         if (result == RESULT_DONE)
-            clients_answer(reloads, result, "");
+            clients_answer(reloads, result,
+                           machine->node_restart == RESTART_DEFERRED ? NODE_RESTART_DEFERRED : "");
         else if (result != RESULT_PENDING || clock_monotonic_ms() >= reloads->deadline_ms)
             clients_answer(reloads, RESULT_INCOMPLETE,
                            texts_format(&arena, "%s was loaded, but %s", machine->file, why));
@@ -148,6 +155,14 @@ void reloads_close(struct reloads *reloads)
 
 /* ---- the command ---- */
 
+static bool has_node(const char *data)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/pawl.sock", data);
+    const int fd = unix_connect(path);
+    return fd >= 0 && close(fd) == 0;
+}
+
 enum pawl_error reload_request(const char *data, struct pawl_diag *diag)
 {
     char name[SOCKET_NAME_BYTES], answer[sizeof diag->text] = "";
@@ -156,6 +171,12 @@ enum pawl_error reload_request(const char *data, struct pawl_diag *diag)
     const int failure = errno;
     if (directory >= 0)
         close(directory);
+    if (fd < 0 && directory >= 0 && failure != EACCES && has_node(data))
+        return diag_fail(diag, PAWL_E_IO,
+                         "the pawl serve in %s is stopping, or still runs a release without "
+                         "--reload; nothing was reloaded; restart it to load the installed release "
+                         "and the file",
+                         data);
     if (fd < 0)
         return diag_fail(diag, PAWL_E_IO,
                          "cannot reach a pawl serve in %s: %s; nothing was reloaded; pass its "
@@ -166,6 +187,8 @@ enum pawl_error reload_request(const char *data, struct pawl_diag *diag)
     close(fd);
     if (size <= 0)
         return diag_fail(diag, PAWL_E_IO, "pawl serve stopped during the reload");
+    if (answer[0] == RESULT_DONE && answer[1] != '\0')
+        log_plain("warn", "warning: %s", answer + 1);
     if (answer[0] == RESULT_DONE)
         return PAWL_OK;
     return diag_fail(diag, answer[0] == RESULT_REJECTED ? PAWL_E_INVALID : PAWL_E_IO, "%s",

@@ -1,5 +1,7 @@
 #include "programs/cli/serve/standing.h"
 
+#include "programs/common/admin/members.h"
+#include "programs/common/admin/report.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -109,6 +111,35 @@ static struct bytes member_of_machine(struct provision *provision, struct bytes 
             (address != NULL && has_text(member, "clientAddress", address)))
             return member;
     return bytes_of(NULL, 0);
+}
+
+bool standing_allows_restart(const struct standing *standing, struct provision *provision)
+{
+    struct pawl_answer *answer = NULL;
+    struct buffer report = {0};
+    if (standing->state == STANDING_STANDBY)
+        return true;
+
+    if (pawl_cluster_status(provision->admin, &answer, NULL) == PAWL_OK) {
+        struct statuses statuses;
+        struct bytes value;
+        value.data = pawl_answer_msgpack(answer, &value.size);
+        statuses_split(value, &statuses);
+        cluster_report(statuses.at, statuses.count, &report);
+    }
+    pawl_answer_free(answer);
+    memory_require(!report.is_failed);
+
+    /* A single voter never has a spare one, and must still be able to change. */
+    const struct bytes cluster = buffer_bytes(&report);
+    int64_t voters = 0;
+    (void)value_integer(member_of(cluster, "votersWanted"), &voters);
+    const bool is_allowed =
+        cluster.size > 0 &&
+        (voters == 1 || value_map_string(cluster, BYTES_LITERAL("leader")).size == 0 ||
+         value_map_string(cluster, BYTES_LITERAL("restartNext")).size > 0);
+    buffer_done(&report);
+    return is_allowed;
 }
 
 /* A failure must not delay the rules and credentials, and the next round repeats the request. */

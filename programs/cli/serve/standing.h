@@ -31,6 +31,8 @@ bool standing_is_joining(struct bytes status);
 bool standing_holds(const struct standing *standing, enum role role);
 /* Returns whether an operator is waiting for this machine to notice a change. */
 bool standing_is_transient(const struct standing *standing);
+/* Returns whether the cluster keeps its majority while this node restarts, or has none to lose. */
+bool standing_allows_restart(const struct standing *standing, struct provision *provision);
 /* On the leader's machine, gives a vote to the file's nodes once all have joined a cluster with one
  * voter, and deletes the credentials of former members. Call this after provision_list. */
 MUST_USE enum pawl_error standing_provision(struct standing *standing, struct provision *provision);

@@ -7,7 +7,7 @@
 #include "programs/cli/serve/plan.h"
 
 enum part_state { PART_STARTING, PART_READY, PART_UNREADY, PART_FAILED, PART_STOPPING };
-enum { STATUSES_MAX = PARTS_MAX + 1 };
+enum { STATUSES_MAX = PARTS_MAX + 3 }; /* with `rules`, `mounts` and `change` */
 
 struct part_status {
     char name[PART_NAME_BYTES];

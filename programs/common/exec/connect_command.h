@@ -7,6 +7,8 @@
 
 /* Set by pawl serve, to `shared` or `attempt`, for a connector that shares the node's disk. */
 #define SCRIPT_DIRECTORY_VARIABLE "PAWL_SERVE_SCRIPT_DIRECTORY"
+/* Set while a connector that this one replaces may still run scripts in the same directory. */
+#define SCRIPT_PREDECESSOR_VARIABLE "PAWL_SERVE_HAS_PREDECESSOR"
 
 /* clang-format off */
 #define GRACE_OPTION OPT(GRACE, "Time for running steps to finish at shutdown (default: 25s)")

@@ -24,6 +24,7 @@ struct server {
     char types[TYPES_BYTES]; /* "http, shell" */
     uint32_t grace_ms;
     sigset_t awaited;
+    bool is_retiring;
     enum pawl_error refusal; /* the cluster gives it nothing; 0: it does */
     char refused_because[sizeof(struct pawl_diag)];
     char trouble[sizeof(struct pawl_diag)]; /* that people were told last */
@@ -36,6 +37,7 @@ static void signals_take(sigset_t *awaited)
     sigaddset(awaited, SIGINT);
     sigaddset(awaited, SIGTERM);
     sigaddset(awaited, SIGHUP);
+    sigaddset(awaited, SERVING_RETIRE_SIGNAL);
     sigprocmask(SIG_BLOCK, awaited, NULL);
     signal(SIGPIPE, SIG_IGN); /* a program may end without reading its input */
 }
@@ -89,6 +91,12 @@ static void *impatience_await(void *self)
 {
     struct server *server = self;
     int number;
+    if (server->is_retiring) {
+        sigwait(&server->awaited, &number);
+        (void)pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL); /* this takes a mutex */
+        running_end_by(server->serving->running, ending_now_ms() + server->grace_ms);
+        (void)pthread_setcancelstate(PTHREAD_CANCEL_ENABLE, NULL);
+    }
     sigwait(&server->awaited, &number);
     running_end_by(server->serving->running, ending_now_ms());
     return NULL;
@@ -97,10 +105,11 @@ static void *impatience_await(void *self)
 static enum pawl_error stop(struct server *server, struct pawl_worker *worker)
 {
     pthread_t impatience;
-    running_end_by(server->serving->running, ending_now_ms() + server->grace_ms);
+    if (!server->is_retiring)
+        running_end_by(server->serving->running, ending_now_ms() + server->grace_ms);
     const bool is_awaited = pthread_create(&impatience, NULL, impatience_await, server) == 0;
-    const enum pawl_error error =
-        pawl_worker_stop(worker, server->grace_ms + ENDING_KILL_MS + HANDOVER_MS);
+    const enum pawl_error error = pawl_worker_stop(
+        worker, server->is_retiring ? 0 : server->grace_ms + ENDING_KILL_MS + HANDOVER_MS);
     if (is_awaited) {
         pthread_cancel(impatience); /* sigwait is where it ends */
         pthread_join(impatience, NULL);
@@ -130,6 +139,7 @@ static void signal_await(struct server *server, struct pawl_worker *worker)
     const uint32_t tick_ms = serving->can_serve != NULL ? SERVING_POLL_MS : PROBE_INTERVAL_MS;
     const struct timespec tick = clock_timespec(tick_ms);
     uint64_t waited_ms = 0;
+    int number;
     do {
         types_update(serving, worker);
         if (serving->share_of != NULL)
@@ -140,7 +150,8 @@ static void signal_await(struct server *server, struct pawl_worker *worker)
                 PAWL_OK)
             server->is_probing = false;
         waited_ms += tick_ms;
-    } while (sigtimedwait(&server->awaited, NULL, &tick) < 0);
+    } while ((number = sigtimedwait(&server->awaited, NULL, &tick)) < 0);
+    server->is_retiring = number == SERVING_RETIRE_SIGNAL;
     if (serving->cluster_error != NULL)
         *serving->cluster_error = PAWL_E_CLOSED;
 }

@@ -3,11 +3,15 @@
 #ifndef PAWL_CLI_SERVING_H
 #define PAWL_CLI_SERVING_H
 
+#include <signal.h>
+
 #include "client/worker/assignment.h"
 #include "programs/common/exec/running.h"
 #include "programs/common/shell/session.h"
 
 enum { SERVING_POLL_MS = 100 };
+/* Like SIGTERM, but the grace period starts only with a later signal. */
+#define SERVING_RETIRE_SIGNAL SIGUSR1
 
 struct serving {
     const char *const *types; /* NULL at the end */

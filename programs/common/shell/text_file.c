@@ -25,7 +25,7 @@ static enum pawl_error file_read(const char *path, size_t bytes_max, struct buff
                                  struct pawl_diag *diag)
 {
     const char *name = path_name(path);
-    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
+    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
     char chunk[16384];
     size_t size = 1;
     if (file == NULL)

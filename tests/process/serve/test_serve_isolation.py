@@ -159,25 +159,35 @@ def test_scripts_leave_the_reserve_of_the_node(test: Any) -> None:
 
 
 @needs_landlock
-def test_a_replaced_system_file_restarts_nothing(test: Any) -> None:
+def test_a_replaced_system_file_interrupts_no_script(test: Any) -> None:
     [machine] = Site(test, namespaces={'shop': {'scripts': True, 'connect': False}}).machines
     etc = Path(test.path('etc'))
     (etc / 'pawl').mkdir(parents=True)
     for name in ('hosts', 'passwd', 'pawl/secret'):
         (etc / name).touch()
     start_with_mount(test, machine, f'mount --bind {etc} /etc')
-    before = machine.pids()
+    before, home = machine.pids(), machine.data / 'parts/scripts-shop'
+    machine.deploy('shop', 'left', {'run': {'await': False, 'shell': {
+        'command': 'until test -e go; do sleep 0.2; done; touch done'}}})
+    machine.pawl('-n', 'shop', 'wf', 'start', 'left', '--wait')
 
     os.replace(test.write('new', 'renamed:x:0:0::/:/bin/sh\n'), etc / 'passwd')
     os.replace(test.write('new', '127.0.0.9 added\n'), etc / 'hosts')
-    machine.reload()  # so that the supervisor has looked at the files
+    test.pawl_ok(*machine.words(), '--reload')  # so that the supervisor has looked at the files
     found = run_shell(machine, 'id', 'whoami; getent hosts added; cat /etc/pawl/secret || echo no')
     assert re.search(r'renamed.*127\.0\.0\.9.*no', found.out), found
-    # Each exit of a job signals the shell, which may be waiting for the supervisor to open a file.
-    read = run_shell(machine, 'read', """set -e; cat /etc/hosts; for n in $(seq 50); do
-        true & read -r line </etc/passwd; done; echo $line""")
-    assert re.search(r'127\.0\.0\.9 added.*renamed', read.out), read
-    assert machine.pids() == before
+    assert dict(machine.pids().items() & before.items()).keys() == {'node', 'gateway'}
+
+    replaced = Path(f'/proc/{before["scripts/shop"]}/stat')
+    wait_until('the former connector to exit', lambda: ') Z ' in replaced.read_text())
+    (home / 'go').touch()
+    wait_until('the background script', (home / 'done').exists)
+    wait_until('the end of the session', lambda: not replaced.exists())
+
+    # Perl's handlers do not restart a system call, so a wait for the supervisor would fail.
+    opened = run_shell(machine, 'open', '''perl -e '$SIG{CHLD} = sub { wait };
+        for (1..100) { fork or exit; open(F, "<", "/etc/hosts") or die $! for 1..20 }' ''')
+    assert opened.code == 0, opened
 
 
 def test_no_scripts_without_isolation(test: Any) -> None:

@@ -67,6 +67,13 @@ WRAP(enum pawl_error, pawl_status, struct pawl *pawl, RESULT)
     return answer_give(FORMAT("{ cluster: c1, %s }", fakes.status), answer_out, diag);
 }
 
+WRAP(enum pawl_error, pawl_cluster_status, struct pawl *pawl, RESULT)
+{
+    (void)pawl;
+    return answer_give(FORMAT("statuses: [%s]", fakes.statuses != NULL ? fakes.statuses : "{}"),
+                       answer_out, diag);
+}
+
 WRAP(enum pawl_error, pawl_change_members, struct pawl *pawl, const struct pawl_members *members,
      RESULT)
 {

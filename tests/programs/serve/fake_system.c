@@ -6,11 +6,13 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "programs/cli/process/pawld.h"
 #include "programs/cli/serve/endpoint.h"
+#include "runtime/bounded.h"
 #include "runtime/clock.h"
 #include "tests/programs/serve/fakes.h"
 
@@ -109,6 +111,47 @@ void fake_thread_round(enum fake_thread thread)
     is_in_round = false;
 }
 
+WRAP(bool, bounded_call, const struct bounded *call)
+{
+    call->run(call->argument);
+    return true;
+}
+
+/* ---- paths ---- */
+
+WRAP(struct path_facts, path_inspect, const char *path)
+{
+    size_t at = 0;
+    while (at < fakes.paths.count && strcmp(fakes.paths.at[at], path) != 0)
+        at++;
+    assert(at < FAKE_PATHS_MAX);
+    if (at == fakes.paths.count) {
+        TEXTS_ADD(&fakes.arena, &fakes.paths, "%s", path);
+        fakes.facts[at] = ARENA_NEW(&fakes.arena, struct path_facts);
+    }
+
+    struct path_facts *facts = fakes.facts[at];
+    const char *mount = fakes.hung_mount;
+    if (mount != NULL && (strcmp(path, mount) == 0 || path_is_below(path, mount))) {
+        facts->state = PATH_HUNG;
+        snprintf(facts->hung_at, sizeof facts->hung_at, "%s", mount);
+    } else {
+        *facts = path_examine(path, NULL, NULL);
+    }
+    return *facts;
+}
+
+WRAP(struct path_facts, path_inspect_folder, const char *path)
+{
+    if (__wrap_path_inspect(path).state == PATH_KNOWN)
+        (void)mkdir(path, 0700);
+    return __wrap_path_inspect(path);
+}
+
+WRAP(void, paths_settle, void)
+{
+}
+
 /* ---- processes ---- */
 
 static void check_answer(const struct launch *launch, struct fake_process *process)
@@ -159,7 +202,11 @@ WRAP(int, kill, pid_t pid, int number)
 {
     assert(pid >= FAKE_PID_FIRST);
     struct fake_process *process = &fakes.processes[pid - FAKE_PID_FIRST];
-    RECORD("%s %s", number == SIGKILL ? "kill" : "stop", process->name);
+    RECORD("%s %s",
+           number == SIGKILL   ? "kill"
+           : number == SIGTERM ? "stop"
+                               : "retire",
+           process->name);
     if (number == SIGKILL) {
         process->has_exited = true;
         process->status = SIGKILL;

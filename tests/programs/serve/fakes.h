@@ -13,7 +13,12 @@
 #define RECORD(...) TEXTS_ADD(&fakes.arena, &fakes.lines, __VA_ARGS__)
 
 /* No real process has such an ID. The clock starts at 2027-01-01T00:00:00Z. */
-enum { FAKE_PID_FIRST = 5000000, FAKE_PROCESSES_MAX = 400, FAKE_START_S = 1798761600 };
+enum {
+    FAKE_PID_FIRST = 5000000,
+    FAKE_PROCESSES_MAX = 400,
+    FAKE_PATHS_MAX = 400,
+    FAKE_START_S = 1798761600
+};
 enum fake_thread { THREAD_BACKUPS, THREAD_PROBES };
 
 extern struct fakes {
@@ -23,6 +28,9 @@ extern struct fakes {
     uint32_t random_count, name_count, port_count;
     const char *sandbox_problem;
     bool cannot_renew;
+    const char *hung_mount; /* an absolute path; may be NULL */
+    struct texts paths;     /* that were examined, in the order of `facts` */
+    struct path_facts *facts[FAKE_PATHS_MAX];
     const char *signals; /* one for each wait: H, I or T, or a dot for none */
 
     struct fake_process {
@@ -41,7 +49,8 @@ extern struct fakes {
     } threads[2];
     size_t thread_count;
 
-    const char *status; /* further fields of the node's status, in YAML */
+    const char *status;   /* further fields of the node's status, in YAML */
+    const char *statuses; /* of all nodes, in YAML; NULL: there is no leader */
     struct texts credentials;
     bool is_old;                       /* below cluster version 13 */
     struct bytes record, saved_record; /* the value; one for `is_racing` */

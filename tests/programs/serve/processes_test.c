@@ -16,6 +16,7 @@
 
 #include "programs/cli/process/broker.h"
 #include "programs/cli/process/child.h"
+#include "programs/cli/process/examine.h"
 #include "programs/common/resources/document.h"
 #include "tests/programs/serve/directory.h"
 
@@ -89,6 +90,32 @@ static void test_paths_are_compared_by_whole_names(void **state)
     assert_true(path_is_within("a", "a") && path_is_within("in/b", "a") &&
                 path_is_within("a/b", "in"));
     assert_false(path_is_within("a/out", "a") || path_is_within("a", "a/b"));
+}
+
+static void test_a_path_is_resolved_even_if_it_is_missing(void **state)
+{
+    static const char *const cases[][2] = {{"e/f/../f//./g", "e/f/g"},
+                                           {"near/g", "e/f/g"},
+                                           {"near/../x/", "e/x"},
+                                           {"far/g", "e/f/g"},
+                                           {"e/up/near/new/deep", "e/f/new/deep"},
+                                           {"e/..a", "e/..a"}};
+    (void)state;
+    directory_put("e/f/g", "");
+    assert_int_equal(symlink("e/f", "near") | symlink("..", "e/up") | symlink("loop", "loop") |
+                         symlink(texts_format(&arena, "/..%s/near/", directory), "far"),
+                     0);
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const struct path_facts facts = path_examine(cases[i][0], NULL, NULL);
+        assert_string_equal(facts.resolved, texts_format(&arena, "%s/%s", directory, cases[i][1]));
+        assert_int_equal(facts.inode != 0, access(cases[i][1], F_OK) == 0);
+    }
+
+    const struct path_facts loop = path_examine("loop/x", NULL, NULL);
+    assert_true(loop.resolved[0] == '\0' && loop.read_error == ELOOP);
+    assert_int_equal(path_examine(texts_format(&arena, "/%05000d", 0), NULL, NULL).read_error,
+                     ENAMETOOLONG);
 }
 
 static void test_a_child_gets_its_attachments_directory_and_variables(void **state)
@@ -194,7 +221,7 @@ static void files_probe(void)
 
 static void test_a_sandbox_applies_every_path_of_its_lists(void **state)
 {
-    const struct texts hidden = texts_of(NAMES("r1/key", "r2/deep/key", "dangling", "r3/folder"));
+    struct texts hidden = {0};
     (void)state;
     for (const char *const *path = NAMES(VISIBLE, HIDDEN, "w1/", "w2/", "w3/"); *path != NULL;
          path++)
@@ -205,6 +232,11 @@ static void test_a_sandbox_applies_every_path_of_its_lists(void **state)
         setenv(*name, *name, 1);
     }
     assert_int_equal(symlink("key", "r1/link") | symlink("r4/mount/later", "dangling"), 0);
+    for (const char *const *path = NAMES("r1/key", "r2/deep/key", "dangling", "r3/folder");
+         *path != NULL; path++) {
+        const struct path_facts facts = path_examine(*path, NULL, NULL);
+        TEXTS_ADD(&arena, &hidden, "%s", facts.resolved);
+    }
 
     confined_run(
         (struct sandbox){.readable = texts_of(NAMES("r1", "r2", "absent", "r3", "r4", "single")),
@@ -289,15 +321,12 @@ static void renewal_probe(void)
     EXPECT(opens("/dev/zero", O_RDONLY | O_CLOEXEC));
 }
 
-/* A script reads as cat does. The rules that deny other ways to open a file still apply. */
+/* No read of a script reaches the broker. */
 static void script_renewal_probe(void)
 {
-    renewal_probe();
     for (const char *const *name = NAMES(RENEWED); *name != NULL; name++) {
         const char *path = texts_format(&arena, "%s/%s", directory, *name);
-        const int fd = open(path, O_RDONLY);
-        expect(fcntl(fd, F_GETFD) == 0 && strcmp(stream_read(fd), *name) == 0, path);
-        expect(fcntl(open(path, O_RDONLY | O_CLOEXEC), F_GETFD) == FD_CLOEXEC, path);
+        expect(!opens(path, O_RDONLY) && !opens(path, O_RDONLY | O_CLOEXEC), path);
     }
     EXPECT(!opens(texts_format(&arena, "%s/site/secret", directory), O_RDONLY));
     EXPECT(opens("/dev/null", O_WRONLY | O_TRUNC) && !opens("/dev/null", O_RDONLY | O_TRUNC) &&
@@ -342,6 +371,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_paths_are_compared_by_whole_names),
+        cmocka_unit_test(test_a_path_is_resolved_even_if_it_is_missing),
         cmocka_unit_test(test_a_child_gets_its_attachments_directory_and_variables),
         cmocka_unit_test(test_a_sandbox_applies_every_path_of_its_lists),
         cmocka_unit_test(test_a_sandbox_limits_system_calls),

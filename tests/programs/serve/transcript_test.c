@@ -217,6 +217,12 @@ static void processes_exit(char *text)
     }
 }
 
+static void retirees_finish(void)
+{
+    for (size_t i = 0; i < machine.retirees.count; i++)
+        fakes.processes[machine.retirees.at[i].child.pid - FAKE_PID_FIRST].has_exited = true;
+}
+
 /* Acts as pawl serve --reload, without waiting. */
 static void reload_ask(void)
 {
@@ -328,6 +334,9 @@ static void command_run(const char *verb, char *text)
     COMMAND("answer", texts_append(&fakes.arena, &fakes.answers, text))
     COMMAND("unconfined", fakes.sandbox_problem = text)
     COMMAND("no-renewal", fakes.cannot_renew = true)
+    COMMAND("hang", fakes.hung_mount = text[0] != '\0' ? text : NULL)
+    COMMAND("finish", retirees_finish())
+    COMMAND("statuses", fakes.statuses = text)
     COMMAND("status", fakes.status = text)
     COMMAND("version", fakes.is_old = strcmp(text, "13") != 0)
     COMMAND("save-record", fakes.saved_record = fakes.record)
