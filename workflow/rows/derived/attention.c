@@ -1,6 +1,7 @@
 #include "workflow/rows/derived/attention.h"
 
 #include "workflow/rows/attribute.h"
+#include "workflow/rows/derived/step_state.h"
 
 struct bytes key_concern(struct arena *arena, struct bytes namespace_name, enum concern concern,
                          const struct id128 *run)
@@ -23,6 +24,11 @@ uint32_t run_owed_compensations(const struct run_row *row)
     return count == row->undos.count && !id128_is_none(row->heir) ? 0 : count;
 }
 
+uint32_t run_unhandled_outcomes(const struct run_row *row)
+{
+    return row->unknown_count - (row->may_have_rethrown ? 0 : row->handled_count);
+}
+
 uint8_t run_concerns(const struct run_row *row)
 {
     uint8_t concerns = 0;
@@ -36,14 +42,15 @@ uint8_t run_concerns(const struct run_row *row)
 
     if (run_owed_compensations(row) > 0)
         concerns |= 1u << CONCERN_COMPENSATIONS;
-    if (row->unknown_count > 0 && row->status != RUN_FORGOTTEN)
+    if (run_unhandled_outcomes(row) > 0 && row->status != RUN_FORGOTTEN)
         concerns |= 1u << CONCERN_OUTCOMES;
     return concerns;
 }
 
 uint64_t step_assigned_us(const struct run_row *row, const struct step_row *step)
 {
-    if (!run_status_is_open(row->status) || step->state != STEP_OUT || step->assigned_s == 0)
+    if (!run_status_is_open(row->status) || step_state_of(step) != STEP_OUT ||
+        step->assigned_s == 0)
         return 0;
     return row->started_us + (uint64_t)(step->assigned_s - 1) * 1000000;
 }
