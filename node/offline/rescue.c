@@ -216,14 +216,15 @@ static enum pawl_error check_others(const struct at_rest *node, struct pawl_diag
     for (size_t i = 0; i < node->configuration.member_count; i++) {
         const struct msg_member *member = &node->configuration.members[i];
         if (member->node != node->identity.node && reach(member->peer_address, PATIENCE_MS))
-            return diag_fail(diag, PAWL_E_CONFLICT,
-                             "a process is listening at %.*s, the address of %.*s. Nothing was "
-                             "changed. If a majority of the old cluster can be started, start it, "
-                             "and nothing is lost. Otherwise stop its remaining nodes: two "
-                             "clusters with the same workflows run every step twice",
-                             (int)member->peer_address.size,
-                             (const char *)member->peer_address.data, (int)member->name.size,
-                             (const char *)member->name.data);
+            return diag_fail(
+                diag, PAWL_E_CONFLICT,
+                "a process is listening at %.*s, the address of %.*s. Nothing was "
+                "changed. If a majority of the old cluster can be started, start it, "
+                "and nothing is lost. Otherwise stop its remaining nodes: two "
+                "clusters with the same workflows run every step twice. Also stop replacements "
+                "with empty directories, and start them after the recovery",
+                (int)member->peer_address.size, (const char *)member->peer_address.data,
+                (int)member->name.size, (const char *)member->name.data);
     }
     return PAWL_OK;
 }

@@ -475,6 +475,8 @@ tests:
       - *led
       - {series: 'pawl_part_up{part="bad"}', values: 0x30}
       - {series: 'pawl_part_up{part="good"}', values: 1x23 0 0 1x5}
+      - {series: 'pawl_part_ready{part="files"}', values: 0x30}
+      - {series: 'pawl_part_ready{part="gateway"}', values: 1x22 0x8}
       - {series: 'pawl_part_restarts_total{part="bad"}', values: 0+1x30}
       - {series: 'pawl_part_restarts_total{part="good"}', values: 0x20 2x10}
       - {series: 'pawl_serve_reload_rejected{part="bad"}', values: 1x30}
@@ -488,6 +490,7 @@ tests:
         eval_time: 25m
         exp_samples:
           - {labels: '{alertname="PawlPartDown", part="bad"}', value: 1}
+          - {labels: '{alertname="PawlPartNotReady", part="files"}', value: 1}
           - {labels: '{alertname="PawlPartRestarting", part="bad"}', value: 1}
           - {labels: '{alertname="PawlReloadRejected", part="bad"}', value: 1}
           - {labels: '{alertname="PawlFilesDiffer", part="bad"}', value: 1}

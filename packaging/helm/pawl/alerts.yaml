@@ -301,6 +301,15 @@ groups:
         annotations:
           summary: The part {{ $labels.part }} on {{ $labels.instance }} is down
           runbook: docs/operating/alerts.md#pawlpartdown
+      # The other parts have alerts of their own.
+      - alert: PawlPartNotReady
+        expr: |
+          pawl_part_ready{part=~"files|gateway"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The part {{ $labels.part }} on {{ $labels.instance }} is not ready
+          runbook: docs/operating/alerts.md#pawlpartnotready
       - alert: PawlPartRestarting
         expr: |
           increase(pawl_part_restarts_total[15m]) > 3

@@ -43,6 +43,10 @@ static void metrics_write(struct exchange *exchange)
         prometheus_sample(out, "pawl_part_up", LABELS("part", part->name), is_up);
     }
     buffer_done(&page);
+    prometheus_family(out, "pawl_part_ready", "gauge", "1 if the part is ready");
+    for (const struct part_status *part = parts; part < end; part++)
+        prometheus_sample(out, "pawl_part_ready", LABELS("part", part->name),
+                          part->state == PART_READY);
     prometheus_family(out, "pawl_part_restarts_total", "counter", "Unexpected exits of the part");
     for (const struct part_status *part = parts; part < end; part++)
         prometheus_sample(out, "pawl_part_restarts_total", LABELS("part", part->name),

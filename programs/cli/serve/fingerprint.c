@@ -47,7 +47,8 @@ static uint64_t settings_digest(const struct plan *plan, const struct spec *spec
     const struct texts *files = &spec->sandbox.readable;
     for (size_t i = 0; isolation != ISOLATION_NONE && i < files->count; i++) {
         const struct path_facts file = path_inspect(files->at[i]);
-        if (isolation == ISOLATION_FIXED || !texts_contain(&spec->sandbox.renewable, files->at[i]))
+        if (isolation == ISOLATION_FIXED || texts_contain(&spec->read_once, files->at[i]) ||
+            !texts_contain(&spec->sandbox.renewable, files->at[i]))
             digest = digest_inode(digest ^ file.device, file.inode);
     }
     return digest;

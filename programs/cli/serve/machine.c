@@ -204,8 +204,17 @@ static void node_restart_decide(struct machine *machine, struct provision *provi
         node->state != PART_READY || standing_allows_restart(&machine->standing, provision);
     node->is_changing = is_possible;
     machine->node_restart = is_possible ? RESTART_ALLOWED : RESTART_DEFERRED;
-    if (!is_possible && !was_deferred)
+    if (!is_possible && !was_deferred) {
+        machine->deferred_ms = clock_monotonic_ms();
         log_print("warn", NODE_RESTART_DEFERRED);
+    }
+}
+
+bool machine_expects_node_restart(const struct machine *machine)
+{
+    enum { CATCH_UP_MS = 15000 };
+    return machine->node_restart == RESTART_DEFERRED &&
+           clock_monotonic_ms() < machine->deferred_ms + CATCH_UP_MS;
 }
 
 static enum pawl_error cluster_update(struct machine *machine, struct provision *provision)
@@ -264,8 +273,9 @@ static void cluster_provision(struct machine *machine)
         machine->node_restart = RESTART_ALLOWED;
 
     const bool is_done = error == PAWL_OK && machine->turn.state != TURN_WANTED;
-    const bool is_transient =
-        standing_is_transient(&machine->standing) || machine->turn.state == TURN_BLOCKED;
+    const bool is_transient = standing_is_transient(&machine->standing) ||
+                              machine->turn.state == TURN_BLOCKED ||
+                              machine_expects_node_restart(machine);
     const uint64_t rest_ms = is_transient ? INSPECTION_MS : AUDIT_MS;
     machine->provision_ms = clock_monotonic_ms() + (is_done ? rest_ms : RETRY_MS);
     pawl_close(provision.admin);

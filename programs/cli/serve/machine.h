@@ -63,6 +63,7 @@ struct machine {
     struct turn turn;
     /* Whether the cluster can spare the node. Only a node with new settings asks. */
     enum { RESTART_UNDECIDED, RESTART_ALLOWED, RESTART_DEFERRED } node_restart;
+    uint64_t deferred_ms; /* when the restart was deferred */
     struct standing standing;
     struct file_version etc_version;
     struct pawl_diag hang; /* names the mounts that do not respond */
@@ -79,6 +80,9 @@ MUST_USE enum pawl_error machine_adopt(struct machine *machine, struct plan *pla
 /* Call this every MACHINE_TICK_MS. It may wait for the cluster for a few seconds. Fails only if the
  * node cannot start at all. */
 MUST_USE enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag);
+/* Returns whether the node's restart was deferred so recently that the node which restarted before
+ * it may merely be catching up. */
+bool machine_expects_node_restart(const struct machine *machine);
 /* Call this instead of machine_tick to stop gracefully. Returns true once nothing runs. */
 bool machine_drain(struct machine *machine);
 void machine_kill(struct machine *machine);

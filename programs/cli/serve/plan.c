@@ -254,7 +254,10 @@ static void references_grant(struct plan *plan, struct spec *spec, struct bytes 
             continue;
 
         const char *path = path_allow(plan, spec, pair.value, is_private);
-        if (is_reread && strcmp(key, "file") == 0)
+        if (!is_reread)
+            ADD(read_once, "%s", path);
+        /* A named service also reads its address and user for each call, to mask them. */
+        if ((is_reread || spec->role == ROLE_CONNECT) && strcmp(key, "file") == 0)
             ADD(sandbox.renewable, "%s", path);
     }
 }

@@ -36,8 +36,9 @@ struct spec {
     struct texts permissions;   /* none: it has no credential */
     struct sandbox sandbox;
     struct file_grant files;
-    struct texts required; /* it is not started while one of these paths is missing */
-    struct texts optional; /* readable paths without which it starts, even if they hang */
+    struct texts required;  /* it is not started while one of these paths is missing */
+    struct texts read_once; /* paths whose replacement needs a new process, even if renewable */
+    struct texts optional;  /* readable paths without which it starts, even if they hang */
     struct bytes attachments[ATTACHMENTS_MAX];
     size_t attachment_count;
     struct bytes section;  /* may be empty; its excerpt is the first attachment */

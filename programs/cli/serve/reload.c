@@ -42,7 +42,7 @@ static const char *problem_of(struct machine *machine, const struct part *part, 
 static enum result result_find(struct machine *machine, uint64_t started_ms, struct arena *arena,
                                const char **why_out)
 {
-    *why_out = NULL;
+    *why_out = machine_expects_node_restart(machine) ? NODE_RESTART_DEFERRED : NULL;
     for (const struct part *part = machine->parts; part < machine->parts + 2 * (size_t)PARTS_MAX;
          part++) {
         if (part->spec == NULL && part->child.pid != 0)

@@ -290,9 +290,15 @@ static void node_problems(struct scene *scene, const struct node *node)
     const struct bytes quarantined = text_of(node->status, "quarantinedBecause");
     const struct bytes unfit = text_of(node->status, "unfitToLead");
     if (node->status.size == 0) {
+        /* Under pawl serve, an empty node answers no client until a leader has admitted it. */
+        const bool may_be_empty =
+            !scene->has_leader && value_map_part(scene->best, BYTES_LITERAL("parts")).size > 0;
         problem(scene, REASON_WITH(&scene->arena, NODE_DOWN, named_text("node", node->name)),
-                "%.*s does not answer at %.*s", TEXT(node->name),
-                TEXT(text_of(node->member, "clientAddress")));
+                "%.*s does not answer at %.*s%s", TEXT(node->name),
+                TEXT(text_of(node->member, "clientAddress")),
+                may_be_empty
+                    ? "; if it runs with an empty directory, it cannot join without a leader"
+                    : "");
         return;
     }
     if (stopped.size > 0)

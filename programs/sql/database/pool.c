@@ -27,6 +27,7 @@ static enum pawl_error url_read(const struct document *document, struct bytes no
     struct database_url address;
     if (value_kind_of(node) == VALUE_MAP) {
         TRY(secret_source_parse(document, node, "'url'", &pool->source, &url));
+        pool->first_url = url;
     } else {
         TRY(document_text(document, node, "url", &url));
         pool->url = url;
@@ -155,10 +156,11 @@ static struct connection *connect_new(struct pool *pool, struct failure *failure
     struct database_url address;
     struct connection *connection = NULL;
     const char *url = pool->url;
-    const char *problem =
-        url == NULL && secret_source_read(&pool->source, &arena, &url, &diag) != PAWL_OK
-            ? diag.text
-            : database_url_parse(url, &arena, &address);
+
+    /* A sandbox cannot read a replaced file, whose URL is for the successor of this process. */
+    if (url == NULL && secret_source_read(&pool->source, &arena, &url, &diag) != PAWL_OK)
+        url = pool->first_url;
+    const char *problem = database_url_parse(url, &arena, &address);
     if (problem == NULL && address.dialect != pool->dialect)
         problem = "the URL now names another kind of database; restart the connector";
     if (problem != NULL) /* the file may be in the middle of a rotation */

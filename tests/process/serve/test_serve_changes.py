@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from cluster import wait_until
+from databases import server_start, sql_task
 from machines import Site
 from stub import Stub
 
@@ -74,20 +75,34 @@ def test_running_steps_outlast_new_secrets_and_resources(test, duration_s):
 
 
 @pytest.mark.slow
-def test_a_change_stops_where_it_fails(test):
-    for name in ('store', 'wrong'):
-        os.mkdir(test.path(name))
-    site = Site(test, 3, files={'directory': 'store'})
-    machines = site.start()
+def test_a_shutdown_ends_the_steps_of_a_replaced_connector(test):
+    test.environment['PATH'] = '/usr/bin:/bin'
+    shop = {'connect': False, 'scripts': True}
+    [machine] = Site(test, namespaces={'shop': shop}).start()
+    home = machine.data / 'parts/scripts-shop'
+    machine.deploy('shop', 'job', {'run': {'shell': {
+        'command': 'trap "touch ended; exit 1" TERM; touch started; sleep 600 & wait'}}})
+    machine.pawl('-n', 'shop', 'wf', 'start', 'job')
+    wait_until('the script', (home / 'started').exists)
+
+    shop['scripts'] = False
+    machine.site.write()
+    test.pawl_ok(*machine.words(), '--reload')
+    assert not (home / 'ended').exists()
+    machine.stop()
+    assert (home / 'ended').exists()
+
+
+@pytest.mark.slow
+def test_a_wrong_password_stops_at_the_first_machine(test):
+    server = server_start(test, 'postgresql')
+    test.write('url', server.url())
+    machines = Site(test, 3, namespaces={'shop': {
+        'connect': False, 'resources': {'sql': {'shop': {'url': {'file': 'url'}}}}}}).start()
+    machines[0].deploy('shop', 'ask', sql_task('select 1', readOnly=True))
     before = {machine: machine.pids() for machine in machines}
 
-    def change(directory):
-        site.settings['files']['directory'] = directory
-        site.write()
-        for machine in machines:
-            machine.reload()
-
-    change('wrong')
+    os.replace(test.write('next', server.url('wrong')), test.path('url'))
     [first] = wait_until('the failure', lambda: [at for at in machines if 'change' in at.parts()])
     others = [machine for machine in machines if machine is not first]
     for machine in others:
@@ -95,9 +110,13 @@ def test_a_change_stops_where_it_fails(test):
     first.stop()
     first.start().expect(503, 'monitor', '/readyz/change')
 
-    change('store')
-    first.wait_ready()
+    server.disconnect('shop')  # so the others have to log in again
+    others[0].pawl('-n', 'shop', 'wf', 'start', 'ask', '--wait')
     assert all(machine.wait_ready().pids() == before[machine] for machine in others)
+
+    os.replace(test.write('next', server.url()), test.path('url'))
+    for machine in machines:
+        machine.wait_replaced(before[machine], 'sql/shop')
 
 
 @pytest.mark.slow

@@ -86,6 +86,8 @@ class Shop:
             assert json.loads(self.upload(507 if fault is full else 503))['retryable']
         if broken == 'store' and fault is not full:
             self.wait_problem('files')
+            wait_until('the metric', lambda: 'pawl_part_ready{part="files"} 0'
+                       in self.machine.request('monitor', '/metrics')[1])
         if broken == 'backups' and fault is not hang:
             self.wait_problem('backup')
 
