@@ -71,10 +71,6 @@ endif()
 if(NOT CMAKE_C_COMPILER_LAUNCHER)
   set(CMAKE_C_COMPILER_LAUNCHER sh ${CMAKE_CURRENT_LIST_DIR}/compile ${PROJECT_SOURCE_DIR})
 endif()
-if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_C_COMPILER_ID STREQUAL GNU
-   AND NOT PAWL_ARCHIVE AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_C_LINKER_LAUNCHER)
-  set(CMAKE_C_LINKER_LAUNCHER bash ${CMAKE_CURRENT_LIST_DIR}/link ${PROJECT_SOURCE_DIR})
-endif()
 
 add_compile_definitions(_GNU_SOURCE)
 add_compile_options(-Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wstrict-prototypes
@@ -181,7 +177,13 @@ function(pawl_test name)
   endif()
 endfunction()
 
-# pawl_threaded(TEST...): tests that scripts/test also builds and runs with TSan.
+# pawl_heavy(TEST...): tests that take more than about five seconds of CPU time. They run in
+# scripts/test --gate instead of scripts/test, and with sanitizers only for a release.
+function(pawl_heavy)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS heavy)
+endfunction()
+
+# pawl_threaded(TEST...): tests that the release tests also build and run with TSan.
 function(pawl_threaded)
   if(NOT TARGET threaded_tests)
     add_custom_target(threaded_tests)
