@@ -15,7 +15,7 @@
 #include "programs/cli/dev_banner.h"
 #include "programs/cli/dev_demo.h"
 #include "programs/cli/dev_parts.h"
-#include "programs/cli/serve/load.h"
+#include "programs/cli/lifecycle/load.h"
 #include "programs/cli/starter/terminal.h"
 #include "programs/common/shell/context_files.h"
 #include "programs/common/shell/session.h"

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "programs/cli/lifecycle/load.h"
 #include "programs/cli/process/pawld.h"
-#include "programs/cli/serve/load.h"
 #include "proto/text/json.h"
 #include "runtime/file.h"
 #include "runtime/log.h"

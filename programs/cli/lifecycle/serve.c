@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "programs/cli/lifecycle/load.h"
+#include "programs/cli/lifecycle/reload.h"
 #include "programs/cli/process/systemd.h"
 #include "programs/cli/serve/commands.h"
 #include "programs/cli/serve/endpoint.h"
-#include "programs/cli/serve/load.h"
-#include "programs/cli/serve/reload.h"
 #include "programs/common/shell/environment.h"
 #include "programs/common/shell/print.h"
 #include "runtime/clock.h"

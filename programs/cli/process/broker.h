@@ -5,7 +5,8 @@
  * broker changes only files in the script's directory.
  *
  * A rule of Landlock applies to a file, not to its name, so it does not cover a replacement. The
- * broker opens a few files by their names for pawl's own programs, and leaves every other name to Landlock. */
+ * broker opens a few files by their names for pawl's own programs, and leaves every other name to
+ * Landlock. */
 #ifndef PAWL_CLI_PROCESS_BROKER_H
 #define PAWL_CLI_PROCESS_BROKER_H
 

@@ -33,7 +33,8 @@ void sandbox_list_system_files(const struct sandbox *sandbox, struct arena *aren
                                struct texts *files);
 /* Confines the calling process, which must have one thread. Returns false with errno. A rule
  * applies to a file, not to its name, so a file that is replaced later becomes unreadable unless it
- * is renewable, which none is for scripts. `broker` is from broker_open, or -1 to do without chmod and renewals. */
+ * is renewable, which none is for scripts. `broker` is from broker_open, or -1 to do without
+ * chmod and renewals. */
 MUST_USE bool sandbox_enter(const struct sandbox *sandbox, const char *program, int broker);
 
 #endif

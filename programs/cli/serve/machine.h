@@ -9,9 +9,9 @@
 #ifndef PAWL_CLI_SERVE_MACHINE_H
 #define PAWL_CLI_SERVE_MACHINE_H
 
+#include "programs/cli/process/retirees.h"
 #include "programs/cli/serve/backups.h"
 #include "programs/cli/serve/fingerprint.h"
-#include "programs/cli/serve/retirees.h"
 #include "programs/cli/serve/standing.h"
 #include "programs/cli/serve/turn.h"
 #include "runtime/file.h"

@@ -78,4 +78,9 @@ struct backend {
 
 extern const struct backend directory_backend, bucket_backend;
 
+/* These use the file of a draft directly, and block as long as its disk does. */
+MUST_USE enum pawl_error directory_append(struct object_draft *draft, struct bytes data,
+                                          struct pawl_diag *diag);
+void directory_discard(struct object_draft *draft);
+
 #endif

@@ -111,6 +111,30 @@ static enum pawl_error draft_open(const struct file_location *location, const ch
                                                                   : fail(diag, "write to", folder);
 }
 
+enum pawl_error directory_append(struct object_draft *draft, struct bytes data,
+                                 struct pawl_diag *diag)
+{
+    for (size_t done = 0; done < data.size;) {
+        const ssize_t count =
+            TEMP_FAILURE_RETRY(write(draft->fd, data.data + done, data.size - done));
+        if (count < 0)
+            return diag_fail(
+                diag, errno == ENOSPC || errno == EDQUOT ? PAWL_E_DISK_FULL : PAWL_E_NOT_READY,
+                "the file store cannot write: %s", strerror(errno));
+        done += (size_t)count;
+    }
+    draft->size += data.size;
+    return PAWL_OK;
+}
+
+void directory_discard(struct object_draft *draft)
+{
+    if (draft->path[0] != '\0')
+        (void)unlink(draft->path);
+    if (draft->fd >= 0)
+        close(draft->fd);
+}
+
 /* Replacing a file with equal bytes renews its age, and repairs it if it was corrupt. */
 static enum pawl_error draft_publish(const struct file_location *location,
                                      struct object_draft *draft, const char *key,

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "programs/common/files/upkeep.h"
 #include "runtime/bounded.h"
 
 /* A flush may have to send the whole file, over a slow link. */
@@ -33,7 +32,7 @@ struct operation {
 static void files_release(struct operation *operation)
 {
     directory_backend.close(&operation->source);
-    draft_discard(&operation->draft);
+    directory_discard(&operation->draft);
     operation->source.fd = -1;
     operation->draft = (struct object_draft){.fd = -1};
 }
@@ -50,7 +49,7 @@ static enum pawl_error stretch_append(struct operation *operation)
 {
     struct object_draft *draft = &operation->draft;
     const uint64_t start = draft->size - draft->size % STRETCH_BYTES;
-    TRY(draft_append(draft, buffer_bytes(&operation->data), &operation->diag));
+    TRY(directory_append(draft, buffer_bytes(&operation->data), &operation->diag));
 
     if (draft->size - start >= STRETCH_BYTES)
         (void)sync_file_range(draft->fd, (off_t)start, 0, SYNC_FILE_RANGE_WRITE);
@@ -162,7 +161,6 @@ static enum pawl_error draft_perform(struct operation *operation, struct object_
                                      struct pawl_diag *diag)
 {
     operation->draft = *draft;
-    operation->draft.is_mounted = false; /* the other thread uses it directly */
     const enum pawl_error error = perform(operation, diag);
     *draft = operation->draft;
     draft->is_mounted = true;

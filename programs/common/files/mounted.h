@@ -9,7 +9,7 @@
 
 extern const struct backend mounted_backend;
 
-/* As draft_append and draft_discard, for a draft of this backend. */
+/* As directory_append and directory_discard, for a draft of this backend. */
 MUST_USE enum pawl_error mounted_append(struct object_draft *draft, struct bytes data,
                                         struct pawl_diag *diag);
 void mounted_discard(struct object_draft *draft);

@@ -1,6 +1,5 @@
 #include "programs/common/files/upkeep.h"
 
-#include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <sys/statvfs.h>
@@ -22,33 +21,12 @@ static const char *store_name(const struct file_store *store)
 
 enum pawl_error draft_append(struct object_draft *draft, struct bytes data, struct pawl_diag *diag)
 {
-    if (draft->is_mounted)
-        return mounted_append(draft, data, diag);
-
-    for (size_t done = 0; done < data.size;) {
-        const ssize_t count =
-            TEMP_FAILURE_RETRY(write(draft->fd, data.data + done, data.size - done));
-        if (count < 0)
-            return diag_fail(
-                diag, errno == ENOSPC || errno == EDQUOT ? PAWL_E_DISK_FULL : PAWL_E_NOT_READY,
-                "the file store cannot write: %s", strerror(errno));
-        done += (size_t)count;
-    }
-    draft->size += data.size;
-    return PAWL_OK;
+    return (draft->is_mounted ? mounted_append : directory_append)(draft, data, diag);
 }
 
 void draft_discard(struct object_draft *draft)
 {
-    if (draft->is_mounted) {
-        mounted_discard(draft);
-        return;
-    }
-
-    if (draft->path[0] != '\0')
-        (void)unlink(draft->path);
-    if (draft->fd >= 0)
-        close(draft->fd);
+    (draft->is_mounted ? mounted_discard : directory_discard)(draft);
 }
 
 enum pawl_error file_note_read(struct file_store *store, const char *space, const char *name,

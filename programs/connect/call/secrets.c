@@ -94,7 +94,8 @@ static enum pawl_error text_read(const struct filling *filling, struct bytes nam
             "'%.*s' can be no secret of a connector: letters, digits, '-', '_' and '.'",
             (int)utf8_cut(name, 80).size, (const char *)name.data);
     if (filling->directory != NULL && !path_responds(filling->directory, MOUNT_PATIENCE_MS))
-        return diag_fail(filling->diag, PAWL_E_NOT_READY, "cannot read %s: its mount does not respond", filling->directory);
+        return diag_fail(filling->diag, PAWL_E_NOT_READY,
+                         "cannot read %s: its mount does not respond", filling->directory);
     if (!file_read(filling, name, &text) && !variable_read(name, variable, &text)) {
         buffer_done(&text);
         return diag_fail(filling->diag, PAWL_E_FORBIDDEN,

@@ -7,9 +7,9 @@
 #include <utime.h>
 
 #include "programs/cli/dev_profile.h"
+#include "programs/cli/lifecycle/load.h"
+#include "programs/cli/lifecycle/reload.h"
 #include "programs/cli/serve/commands.h"
-#include "programs/cli/serve/load.h"
-#include "programs/cli/serve/reload.h"
 #include "programs/common/resources/excerpt.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/text/json.h"

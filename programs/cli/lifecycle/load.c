@@ -1,4 +1,4 @@
-#include "programs/cli/serve/load.h"
+#include "programs/cli/lifecycle/load.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "client/lib/access.h"
+#include "programs/cli/lifecycle/self.h"
 #include "programs/cli/serve/check.h"
-#include "programs/cli/serve/self.h"
 #include "runtime/log.h"
 
 /* The parts have other working directories. */

@@ -1,4 +1,4 @@
-#include "programs/cli/serve/self.h"
+#include "programs/cli/lifecycle/self.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,11 +1,12 @@
 /* Connectors that a change has replaced or removed. They take no new steps, and keep their
  * credentials until their running steps have finished, however long that takes. */
-#ifndef PAWL_CLI_SERVE_RETIREES_H
-#define PAWL_CLI_SERVE_RETIREES_H
+#ifndef PAWL_CLI_PROCESS_RETIREES_H
+#define PAWL_CLI_PROCESS_RETIREES_H
 
-#include "programs/cli/serve/plan.h"
+#include "programs/cli/process/child.h"
+#include "proto/base/limits.h"
 
-enum { RETIREES_MAX = 4 * PARTS_MAX };
+enum { RETIREES_MAX = 512 };
 
 /* Starts zeroed. */
 struct retirees {

@@ -1,7 +1,7 @@
 /* Finds this machine's entry in `nodes`, even while the name server is down. For that, the link
  * parts/address in the data directory has the target HOST=ADDRESS, from the last lookup. */
-#ifndef PAWL_CLI_SERVE_SELF_H
-#define PAWL_CLI_SERVE_SELF_H
+#ifndef PAWL_CLI_LIFECYCLE_SELF_H
+#define PAWL_CLI_LIFECYCLE_SELF_H
 
 #include "programs/cli/serve/plan.h"
 

@@ -1,4 +1,4 @@
-#include "programs/cli/serve/reload.h"
+#include "programs/cli/lifecycle/reload.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "programs/cli/serve/load.h"
+#include "programs/cli/lifecycle/load.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 

@@ -1,6 +1,6 @@
 /* Turns the file and the secret into a machine's plan, at the start and at each reload. */
-#ifndef PAWL_CLI_SERVE_LOAD_H
-#define PAWL_CLI_SERVE_LOAD_H
+#ifndef PAWL_CLI_LIFECYCLE_LOAD_H
+#define PAWL_CLI_LIFECYCLE_LOAD_H
 
 #include "programs/cli/serve/machine.h"
 

@@ -1,4 +1,4 @@
-#include "programs/cli/serve/retirees.h"
+#include "programs/cli/process/retirees.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -2,8 +2,8 @@
  *
  * A connection to the socket parts/reload.sock is the request. The answer is one letter for the
  * result, followed by a message. No part that runs users' code can open a Unix socket. */
-#ifndef PAWL_CLI_SERVE_RELOAD_H
-#define PAWL_CLI_SERVE_RELOAD_H
+#ifndef PAWL_CLI_LIFECYCLE_RELOAD_H
+#define PAWL_CLI_LIFECYCLE_RELOAD_H
 
 #include "programs/cli/serve/machine.h"
 
