@@ -57,27 +57,36 @@ static void mount_point_find(char path[PATH_MAX])
     }
 }
 
-/* Without its mount, the directory is an ordinary one on the local disk. So the machine notes where
- * it has seen the mount, and returns whether that has gone. */
-static bool mount_is_missing(const struct backup_settings *settings)
+/* Without its mount, the directory is an ordinary one on the local disk. So the machine notes the
+ * mount on which it has seen backups. */
+static void mount_note(const struct backup_settings *settings, const char *mount)
 {
-    char path[PATH_MAX], noted[PATH_MAX] = "", own[PATH_MAX];
-    if (realpath(settings->directory, path) == NULL)
-        return false; /* the backup itself reports that */
+    char own[sizeof settings->mount_note];
+    memcpy(own, settings->mount_note, sizeof own);
+    if (mount[0] == '\0' || device_of(mount) == device_of(dirname(own)))
+        return;
 
+    (void)unlink(settings->mount_note);
+    const int ignored = symlink(mount, settings->mount_note); /* the next scan tries again */
+    (void)ignored;
+}
+
+enum mount_state { MOUNT_UNCHANGED, MOUNT_NEW, MOUNT_MISSING };
+
+static enum mount_state mount_inspect(const struct backup_settings *settings,
+                                      char mount_out[PATH_MAX])
+{
+    char noted[PATH_MAX] = "";
+    if (realpath(settings->directory, mount_out) == NULL)
+        return MOUNT_UNCHANGED; /* the backup itself reports that */
+
+    /* The note may be about an earlier directory. */
     const bool applies = readlink(settings->mount_note, noted, sizeof noted - 1) > 0 &&
-                         (strcmp(path, noted) == 0 || path_is_below(path, noted));
-    mount_point_find(path);
-    if (applies && strlen(path) <= strlen(noted))
-        return strlen(path) < strlen(noted);
-
-    snprintf(own, sizeof own, "%s", settings->mount_note);
-    if (path[0] != '\0' && device_of(path) != device_of(dirname(own))) {
-        (void)unlink(settings->mount_note);
-        const int ignored = symlink(path, settings->mount_note); /* the next scan tries again */
-        (void)ignored;
-    }
-    return false;
+                         (strcmp(mount_out, noted) == 0 || path_is_below(mount_out, noted));
+    mount_point_find(mount_out);
+    if (!applies || strlen(mount_out) > strlen(noted))
+        return MOUNT_NEW;
+    return strcmp(mount_out, noted) == 0 ? MOUNT_UNCHANGED : MOUNT_MISSING;
 }
 
 /* ---- the directory ---- */
@@ -90,7 +99,7 @@ struct scan {
     uint64_t newest_s;     /* 0: there is no complete backup */
     uint64_t incomplete_s; /* the newest one of this machine, unless a complete one follows it */
     struct intervals complete, all; /* that have such a backup */
-    bool is_in_progress;
+    bool is_in_progress, is_unmounted;
 };
 
 static bool interval_add(struct intervals *intervals, uint64_t interval)
@@ -158,6 +167,19 @@ static struct scan directory_prune(const struct backup_settings *settings, bool 
     return scan;
 }
 
+static struct scan directory_scan(const struct backup_settings *settings, bool may_warn)
+{
+    char mount[PATH_MAX];
+    const enum mount_state state = mount_inspect(settings, mount);
+    if (state == MOUNT_MISSING)
+        return (struct scan){.is_unmounted = true};
+
+    const struct scan scan = directory_prune(settings, may_warn);
+    if (state == MOUNT_NEW && scan.all.count > 0)
+        mount_note(settings, mount);
+    return scan;
+}
+
 /* The times outlast their file, which the attempt of another machine may replace. */
 static void incomplete_note(struct backups *backups, const struct scan *scan, bool is_on)
 {
@@ -179,11 +201,10 @@ static void *scans_run(void *self)
         const struct backup_settings settings = backups->settings;
         pthread_mutex_unlock(&backups->mutex);
         const bool is_on = settings.directory[0] != '\0' && settings.cluster[0] != '\0';
-        backups->is_unmounted = is_on && mount_is_missing(&settings);
 
-        const struct scan scan = is_on && !backups->is_unmounted
-                                     ? directory_prune(&settings, round % 600 == 0)
-                                     : (struct scan){0};
+        const struct scan scan =
+            is_on ? directory_scan(&settings, round % 600 == 0) : (struct scan){0};
+        backups->is_unmounted = scan.is_unmounted;
         backups->newest_s = scan.newest_s;
         incomplete_note(backups, &scan, is_on);
         backups->is_in_progress = scan.is_in_progress;

@@ -243,6 +243,7 @@ static enum pawl_error store_survey(struct pawl_diag *diag)
     for (size_t i = 0; i < keeper.space_count; i++)
         keeper.spaces[i].counting = 0;
     TRY(file_store_list(keeper.store, "", entry_survey, NULL, diag));
+    TRY(file_store_check(keeper.store, diag)); /* it may have been unmounted meanwhile */
 
     pthread_mutex_lock(&keeper.mutex);
     for (size_t i = 0; i < keeper.space_count; i++)

@@ -87,6 +87,7 @@ def test_scheduled_backups_continue_and_keep_the_complete_one(test: Any) -> None
     shop = Shop(test)
     shop.site.settings['backup'] = {'every': '2s', 'keep': 1, 'to': str(shop.backups)}
     key = shop.open().hold('scan')
+    wait_until('a complete backup', lambda: list(shop.backups.glob('*.backup')))
     wait_until('a copy', lambda: list(shop.backups.glob(f'*.files/{key}')))
 
     def incomplete() -> set[Path]:
@@ -153,7 +154,7 @@ def test_backups_do_not_go_to_the_disk_below_a_missing_mount(test: Any) -> None:
     unmount = cover(test, shop.backups, 'tmpfs')
     shop.site.settings['backup'] = {'every': '1d', 'keep': 1, 'to': str(shop.backups)}
     machine = shop.open().machine
-    wait_until('a backup', lambda: list(shop.backups.glob('*.backup')))
+    wait_until('a backup on the mount', (machine.data / 'parts/backups.mount').is_symlink)
     machine.stop()
     assert 'own disk' not in machine.program.log()
 

@@ -306,7 +306,8 @@ def test_machines_share_one_store_and_notice_another(test):
 
     store.rename(test.path('unmounted'))
     store.mkdir()
-    assert 'is not the file store of this cluster' in third.expect(503, 'monitor', '/readyz/files')
+    wait_until('the restarted part to name the cause', lambda: (
+        'is not the file store of this cluster' in third.expect(503, 'monitor', '/readyz/files')))
     assert file_command(third, 'put', site.file).code == 5
     backup = test.pawl('--connection', third.data / 'pawl.sock', 'backup', 'create', test.path('b'))
     assert 'but not all stored files' in backup.err

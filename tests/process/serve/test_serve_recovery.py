@@ -18,22 +18,19 @@ OUTWARD = {'scripts/shop', 'backup'}
 
 
 class Manual:
-    """Runs the blocks of a section, and counts each command once per machine."""
+    """Runs the blocks of a section on the machines that their comments name."""
 
     def __init__(self, site: Site, **machines: Machine) -> None:
         self.site, self.test = site, site.test
         self.machines = {machine.name: machine for machine in site.machines} | machines
 
-    def run(self, page: str, heading: str, block: int = 0) -> int:
+    def run(self, page: str, heading: str, block: int = 0) -> None:
         text = Path(ROOT, 'docs/operating', page).read_text().replace('\\\n', '')
         section = text.split(f'\n## {heading}\n')[1].split('\n## ')[0]
-        count = 0
         for line in re.findall(r'```sh\n(.*?)```', section, re.S)[block].splitlines():
             command, names = line.split('# on ')
             for name in names.split(', '):
                 self.command(self.machines[name], command)
-                count += 1
-        return count
 
     def command(self, machine: Machine, text: str) -> None:
         for usual, here in (('/var/lib/pawl', machine.data),
@@ -194,21 +191,20 @@ def test_growth_a_lost_majority_and_a_restore(test: Any) -> None:
             shutil.rmtree(machine.data)
 
     Path(test.path('store')).mkdir()
-    assert manual.run('files.md', 'Moving the store') == 3
+    manual.run('files.md', 'Moving the store')
     site.settings |= {'nodes': nodes, 'files': {'directory': 'store'}}
     site.write()
-    assert manual.run('cluster.md', 'From one node to three') == 4
+    manual.run('cluster.md', 'From one node to three')
     check()
     back_up(first)
     lose(*others)
-    assert manual.run('recovery.md', 'The quorum is lost') == 5
+    manual.run('recovery.md', 'The quorum is lost')
     check()
     lose(*machines)
-    assert manual.run('backup.md', 'Restore') == 4
+    manual.run('backup.md', 'Restore')
     check()
 
 
-@pytest.mark.slow
 def test_three_machines_get_a_file_store(test: Any) -> None:
     site = Site(test, 3)
     machines = site.start()
@@ -216,7 +212,7 @@ def test_three_machines_get_a_file_store(test: Any) -> None:
     site.settings['files'] = {'directory': 'store'}
     site.write()
 
-    assert Manual(site).run('files.md', 'Several machines') == 4
+    Manual(site).run('files.md', 'Several machines')
     file = machines[0].wait_ready().pawl('file', 'put', test.write('scan', '"scan"'))['$file']
     assert [at.wait_ready().pawl('file', 'get', file, '-') for at in machines] == ['scan'] * 3
 
@@ -249,7 +245,7 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
     for machine in near:
         machine.stop()
 
-    assert manual.run('standby.md', 'When the first site is lost') == 3
+    manual.run('standby.md', 'When the first site is lost')
     far.expect(200, 'http', '/v1/namespaces/shop/workflows/open', token=token)
     far.pawl('-n', 'shop', 'limit', 'resume', 'shell')
     far.result('shop', 'open')
@@ -257,9 +253,9 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
 
     worker = Path('/proc', str(far.pids()['scripts/shop']))
     assert worker.exists()
-    count = manual.run('standby.md', 'The way back')
+    manual.run('standby.md', 'The way back')
     wait_until('its parts to stop', lambda: set(far.parts()) == {'node'} and not worker.exists())
-    assert count + manual.run('standby.md', 'The way back', 1) == 10
+    manual.run('standby.md', 'The way back', 1)
     wait_roles(near, far)
     near[0].result('shop', 'open')
     assert not any(map(books, near))

@@ -355,6 +355,8 @@ class Operator:
         """The directory of a part fails, and a machine boots meanwhile. Orders must continue."""
         cluster, load = self.cluster, self.load
         self.test.note(f'{time.strftime("%X")} the directory of {part} is {fault}')
+        for machine in cluster.machines:
+            wait_until('a first backup', (machine.data / 'parts/backups.mount').is_symlink)
         load.uploads_may_fail, load.rejected_uploads = part == 'files', 0
         repair = getattr(cluster.servers[part], fault)()
 
