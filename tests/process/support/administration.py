@@ -366,7 +366,8 @@ class Operator:
         if part == 'files':
             wait_until('a rejected upload', lambda: load.rejected_uploads)
         if (part, fault) != ('files', 'full'):  # that store can still be read
-            wait_until('a problem', lambda: machine.parts()[part]['problem'], 180, 1)
+            name = 'mounts' if fault == 'hung' else part
+            wait_until('a problem', lambda: machine.parts().get(name, {}).get('problem'), 120, 1)
         assert self._back_up() == (part != 'files' or fault == 'full')
         load.wait_served()
 
