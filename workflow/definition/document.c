@@ -5,6 +5,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
+#include "workflow/definition/analysis/missed_failure.h"
 #include "workflow/definition/analysis/repeated_child.h"
 #include "workflow/definition/analysis/repeated_write.h"
 #include "workflow/definition/analysis/sql_check.h"
@@ -411,6 +412,7 @@ enum pawl_error compile_document(struct compile *compile)
         TRY(dead_code_find(compile));
         TRY(connector_arguments_check(compile));
         TRY(repeated_writes_find(compile));
+        TRY(missed_failures_find(compile));
         TRY(sql_calls_check(compile));
     }
     if (!is_code && (compile->findings == NULL || compile->findings->error_count == 0))
