@@ -122,7 +122,8 @@ def definition(step, task, policy='plain'):
 # Webhook scenarios are named hook.RULE.DELIVERY. Each line of a delivery has that name as `order`.
 RULES = {
     'whole': {},
-    'id-of-lines': {'start': {'workflowId': '${ .lines[].order }', 'input': '${ .lines | length }'}},
+    'id-of-lines': {'start': {'workflowId': '${ .lines[].order }',
+                              'input': '${ .lines | length }'}},
     'each-line': {'start': {'input': '${ .lines[] | {sku} }'}},
     'all-lines': {'start': {'input': '${ [.lines[].sku] }'}},
     'text': {'start': {'input': {'title': 'item ${ .lines[].sku }'}}},

@@ -8,7 +8,10 @@ from stub import Stub
 JSON = {'Content-Type': 'application/json'}
 OK = (200, {}, {'ok': True})
 
-# What the first request of a scenario gets. Later ones succeed, so a repetition shows in the ending.
+# libcurl repeats a request that is lost on a reused connection, and reuse depends on timing.
+CLOSE = {'Connection': 'close'}
+
+# The answer to the first request of a scenario. Later ones succeed.
 FAULTS = {
     'ok': OK,
     'empty': (204, {}, ''),
@@ -37,7 +40,7 @@ class Service:
         self.release = threading.Event()
         answers = {'/work': self._work, '/program': self._program, '/held': self._hold,
                    '/moved': lambda _: OK, '/undo': lambda _: OK}
-        self.stub = Stub({'/openapi.json': lambda _: (200, {}, OPENAPI),
+        self.stub = Stub({'/openapi.json': lambda _: (200, CLOSE, OPENAPI),
                           **{path: self._booking(answer) for path, answer in answers.items()}})
         self.stub.server.socket.listen(256)  # a full queue would drop connections
         test.defer(self.stub.close)
@@ -58,9 +61,7 @@ class Service:
         def booked(asked):
             self.requests[asked.query['id']].append(asked)
             status, headers, body = answer(asked)
-
-            # libcurl repeats a request that is lost on a reused connection, which depends on timing.
-            return status, {**headers, 'Connection': 'close'}, body
+            return status, headers | CLOSE, body
         return booked
 
     def _is_first(self, asked):
