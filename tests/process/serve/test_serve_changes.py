@@ -141,6 +141,22 @@ def test_a_lost_machine_defers_restarts_and_serves_only_after_joining(test):
     first.wait_replaced(before, 'node')
 
 
+@pytest.mark.slow
+def test_a_recovery_explains_empty_replacements(test):
+    survivor, *others = Site(test, 3).start()
+    for machine in others:
+        machine.stop()
+    for machine in others:
+        shutil.rmtree(machine.data)
+        machine.start().wait_log('has no cluster yet')
+
+    wait_until('the problem', lambda: 'if it runs with an empty directory' in test.pawl(
+        '--connection', survivor.data / 'pawl.sock', 'cluster', 'status').out)
+    survivor.stop()
+    rejected = test.pawl('offline', 'recover', '--data', survivor.data, '--yes')
+    assert 'with empty directories, and start them after the recovery' in rejected.err
+
+
 def test_a_reload_explains_a_supervisor_without_its_socket(test):
     [machine] = Site(test).start()
     (machine.data / 'parts/reload.sock').unlink()
