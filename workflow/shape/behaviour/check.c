@@ -119,8 +119,10 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
         TRY(texts_check(&review, task));
         TRY(late_writes_check(&review, task));
         TRY(rounds_check(&review, task));
-        if (task->compensation != NULL)
+        if (task->compensation != NULL) {
             TRY(pending_compensation_check(&review, task));
+            TRY(committed_compensation_check(&review, task));
+        }
         if (review.has_blocks)
             TRY(item_results_check(&review, task));
         if (task->shares_context)

@@ -29,17 +29,22 @@ static bool is_compensation_of(const struct task *task, const struct task *step)
     return true;
 }
 
-static bool pending_enters(struct route *route, const struct task *task)
+static bool duplicate_note(struct route *route, const struct task *task)
 {
     struct pending *pending = route->user;
-    if (task->is_commit || task->kind == &task_compensate)
-        return task->condition != NULL;
 
     /* A task with its own compensation is new work, such as the credit that follows a debit. */
     if (pending->duplicate == NULL && task->compensation == NULL &&
         is_compensation_of(task, pending->step))
         pending->duplicate = task;
     return true;
+}
+
+static bool pending_enters(struct route *route, const struct task *task)
+{
+    if (task->is_commit || task->kind == &task_compensate)
+        return task->condition != NULL;
+    return duplicate_note(route, task);
 }
 
 static bool has_later_call(const struct compile *compile, const struct task *step)
@@ -89,4 +94,53 @@ enum pawl_error pending_compensation_check(const struct review *review, const st
                        "'%.*s' leaves the compensation of '%.*s' pending, so a cancel does the "
                        "same again; call pawl.compensate instead",
                        TEXT_OF(name), TEXT_OF(step->name));
+}
+
+/* Returns the first task after `commit` that does the work of the step's compensation, or NULL. */
+static const struct task *reversal_find(const struct review *review, const struct task *step,
+                                        const struct task *commit)
+{
+    struct pending pending = {.step = step};
+    struct route route = {.review = review, .enters = duplicate_note, .user = &pending};
+    route_leave(&route, commit, &commit->flow);
+    catches_follow(&route, commit);
+    return pending.duplicate;
+}
+
+static bool precedes_compensation(struct route *route, const struct task *task)
+{
+    (void)route;
+    return task->kind != &task_compensate || task->condition != NULL;
+}
+
+enum pawl_error committed_compensation_check(const struct review *review, const struct task *step)
+{
+    struct compile *compile = review->compile;
+    assert(step->compensation != NULL);
+    if (is_compensation_of(step, step) || !has_later_call(compile, step))
+        return PAWL_OK;
+
+    struct route route = {.review = review, .enters = precedes_compensation};
+    route_leave(&route, step, &step->flow);
+    catches_follow(&route, step);
+
+    for (uint32_t i = step->last + 1; i < compile->task_count; i++) {
+        const struct task *commit = compile->tasks[i];
+        if (!commit->is_commit || !route.is_reached[i] ||
+            !task_contains(compile->tasks[commit->scope], step->index))
+            continue;
+        if (!shapes_charge(review->flow->shapes, 1 + compile->task_count / 16))
+            break;
+
+        const struct task *reversal = reversal_find(review, step, commit);
+        if (reversal != NULL)
+            return REVIEW_WARN(
+                review, commit->name,
+                FINDING(compile, COMMIT_BEFORE_REVERSAL, named_text("task", commit->name),
+                        named_text("step", step->name), named_text("reversal", reversal->name)),
+                "a cancel after '%.*s' skips '%.*s' and does not compensate '%.*s'; keep the final "
+                "part in a step of its own, and reverse the rest with pawl.compensate",
+                TEXT_OF(commit->name), TEXT_OF(reversal->name), TEXT_OF(step->name));
+    }
+    return PAWL_OK;
 }

@@ -35,6 +35,8 @@ type Values = Record<
 const SENTENCES: Partial<Record<string, string>> = {
   'accumulating-compensations':
     'A run can keep 1,024 undos. If the list can be longer, make the items of its loop final.',
+  'commit-before-reversal':
+    'Its items become final before a later block reverses them, which a cancelled request skips.',
   'commit-in-round':
     'Its items cannot be final, because the request can be sent back to before them.',
   'deadline-without-exit':
