@@ -159,6 +159,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, is_unknown, 7, FIELD_BOOL),
     FIELD(struct pending_undo, is_partial, 12, FIELD_BOOL),
     FIELD(struct pending_undo, is_in_doubt, 13, FIELD_BOOL),
+    FIELD(struct pending_undo, is_counted, 14, FIELD_BOOL),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
@@ -397,6 +398,17 @@ static const struct field undo_row_fields[] = {
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 
+static const struct field late_report_fields[] = {
+    FIELD(struct late_report, effect, 1, FIELD_U8),
+    FIELD(struct late_report, is_failure, 2, FIELD_BOOL),
+    FIELD(struct late_report, at_us, 3, FIELD_U64),
+    FIELD(struct late_report, size, 4, FIELD_U32),
+    FIELD(struct late_report, value, 5, FIELD_U32),
+    FIELD(struct late_report, inlined, 6, FIELD_BINARY),
+};
+static const struct schema schema_late_report =
+    SCHEMA("late-report", struct late_report, late_report_fields);
+
 static const struct field unknown_step_fields[] = {
     FIELD(struct unknown_step, task, 1, FIELD_STRING),
     FIELD(struct unknown_step, type, 2, FIELD_STRING),
@@ -407,6 +419,9 @@ static const struct field unknown_step_fields[] = {
     FIELD(struct unknown_step, is_interrupted, 7, FIELD_BOOL),
     FIELD(struct unknown_step, is_compensated, 8, FIELD_BOOL),
     FIELD(struct unknown_step, is_handled, 9, FIELD_BOOL),
+    FIELD(struct unknown_step, cause, 10, FIELD_U8),
+    FIELD(struct unknown_step, numbers, 11, FIELD_U32, .is_list = true),
+    FIELD(struct unknown_step, late, 12, FIELD_MESSAGE, .schema = &schema_late_report),
     FIELD(struct unknown_step, step, 20, FIELD_U32),
 };
 static const struct schema schema_unknown_step =

@@ -264,6 +264,7 @@ struct pending_undo {
     bool is_unknown;    /* so is the outcome of its step, and an operator decides whether it runs */
     bool is_partial;    /* with `is_unknown`: a step of its function is known to have completed */
     bool is_in_doubt;   /* it was interrupted after an attempt that may have taken effect */
+    bool is_counted;    /* its work was abandoned, and the list of unknown outcomes was full */
     bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
 };
 
@@ -301,6 +302,23 @@ enum work_flag {
     /* Stored rows can also have the bit 4, which is ignored. */
 };
 
+/* Why work that is known to have happened is listed. */
+enum listing_cause {
+    LISTED_OTHERWISE = 0, /* it is in doubt, its compensation was interrupted, or it is older */
+    LISTED_ACCEPTED = 1,  /* the step has failed after it took effect */
+    LISTED_ABANDONED = 2, /* the run has continued without its branch */
+};
+
+/* A report that was rejected because it came too late (run/recovery/evidence.h). */
+struct late_report {
+    uint8_t effect; /* enum step_effect: what it proves about the step; 0: there is no report */
+    bool is_failure;
+    uint64_t at_us;
+    uint32_t size;        /* of its result or error; 0: that exceeded a quota */
+    uint32_t value;       /* the number of a large one, which lasts as long as the run */
+    struct bytes inlined; /* a small one */
+};
+
 /* A step that may have taken effect without being compensated, or a child that has such steps. */
 struct unknown_step {
     struct bytes task, type, key;
@@ -311,6 +329,11 @@ struct unknown_step {
     bool is_compensated;     /* but possibly before it took effect */
     bool is_handled;         /* its failure was caught; of a child: all of them were */
     uint32_t step;           /* its number, if catching its failure makes it handled; else 0 */
+
+    /* From LEVEL_EFFECT_FACTS on: */
+    uint8_t cause;       /* enum listing_cause; any but 0 implies `is_interrupted` */
+    struct list numbers; /* uint32_t: the newest steps that had this key */
+    struct late_report late;
 };
 
 /* In TABLE_ATTEMPT, under the run and the number 0, while `unknown_count` is above zero. */

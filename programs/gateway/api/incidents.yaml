@@ -98,10 +98,29 @@ components:
           description: The index of the item in each loop around the task, outermost first.
         interrupted:
           type: boolean
-          description: The step completed, but its branch or its compensation was interrupted.
+          description: The step took effect, but failed, or its branch or compensation was ended.
+        cause:
+          type: string
+          description: >-
+            With `interrupted`: `accepted` if the step failed after it took effect, or `abandoned`
+            if the run continued without its branch.
         compensated:
           type: boolean
           description: Its compensation ran, but possibly before the step took effect.
+        lateReport: {$ref: '#/components/schemas/LateReport'}
+    LateReport:
+      type: object
+      description: A report that was rejected because its worker no longer had the step.
+      required: [outcome, effect, at]
+      properties:
+        outcome: {type: string, description: '`completed` or `failed`.'}
+        effect:
+          type: string
+          description: What the report proves about the step, which is `done`, `none` or `unknown`.
+        at: {type: string, format: date-time}
+        result: {description: The result of a step that has completed.}
+        error: {description: The error of a step that has failed.}
+        omitted: {type: boolean, description: The result or the error is too large to show.}
     IncidentList:
       type: object
       required: [incidents, next]

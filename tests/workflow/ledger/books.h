@@ -7,7 +7,8 @@
  * "/a1[2]/a3/b0". A violation starts with the name of its clause:
  *
  *   hidden         Every effect of a finished run has a recorded completion, was compensated after
- *                  it happened, or is named to the operator.
+ *                  it happened, or is named to the operator. A step that failed after its effect,
+ *                  and compensable work of an abandoned branch, are compensated or named too.
  *   uncompensated  A completed effect in a compensated scope is compensated, unless it was
  *                  committed, or an operator waived that.
  *   interrupted    A compensation that has started finishes, or opens an incident. If a timeout
@@ -15,13 +16,14 @@
  *   unprovoked     No effect is compensated outside a compensated scope.
  *   repeated       No work ID of a family has two uncompensated keys, unless an operator or the
  *                  definition asked for the repetition.
- *   needless       Only a doubtful outcome is named. With `defaults: safe`, a step that has a
+ *   needless       Nothing else is named. With `defaults: safe`, a step that has a
  *                  compensation becomes doubtful only by a timeout, a lost worker, an ambiguous
  *                  error, a detachment, `terminate`, `skip` or `move`.
  *   miscounted     `show` counts as many unknown outcomes as it lists.
  *   failed         With `defaults: safe`, a run fails only where its author or `give-up` says so.
  *   unretried      With `defaults: safe`, a brief outage does not fail a task.
- *   misrecorded    The history has the effect that the worker stated.
+ *   misrecorded    The history has the effect that the worker stated, and a late report proves
+ *                  only an effect that has happened.
  *   resent         A step that its worker reported as done, and an at-most-once step that may have
  *                  happened, are dispatched again only if an operator has allowed that.
  *   phantom        An effect that an operator has ruled out is not compensated.
@@ -37,7 +39,6 @@
 struct books {
     struct engine *engine;
     uint64_t random;
-    bool demands_losers;           /* the cluster version lists the steps of losing branches */
     bool rejects_retried_children; /* the lint warning about a `try` around a child is no excuse */
     struct book_run *runs;
     struct arena arena, scratch;

@@ -117,12 +117,37 @@ bool book_is_named_interrupted(struct bytes shown, const struct book_entry *entr
     return false;
 }
 
+static struct bytes listing_of(struct bytes shown, struct bytes key)
+{
+    struct node_elements steps =
+        node_elements_of(value_map_part(shown, BYTES_LITERAL("unknownSteps")));
+    for (struct bytes step; node_element_next(&steps, &step);)
+        if (bytes_equal(value_map_string(step, BYTES_LITERAL("key")), key))
+            return step;
+    return bytes_of(NULL, 0);
+}
+
+static bool has_member(struct bytes map, const char *name, const char *text)
+{
+    return bytes_equal(value_map_string(map, bytes_string(name)), bytes_string(text));
+}
+
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry)
 {
-    if (entry->is_doubtful || entry->may_have_lost || !book_is_named(shown, entry->key, false))
+    const struct bytes listing = listing_of(shown, entry->key);
+    if (has_member(value_map_part(listing, BYTES_LITERAL("lateReport")), "effect", "done") &&
+        !entry->is_performed)
+        book_violation(books, "misrecorded: a late report proves what did not happen", entry->key);
+
+    const bool may_be_abandoned = entry->is_in_branch || entry->run->is_migrated;
+    if (listing.size == 0 || entry->is_doubtful || entry->may_have_lost ||
+        (may_be_abandoned && has_member(listing, "cause", "abandoned")))
         return;
+    if (entry->was_accepted && has_member(listing, "cause", "accepted"))
+        return;
+
     if (!book_is_named_interrupted(shown, entry))
         book_violation(books, "needless: the outcome should be known", entry->key);
-    else if (!entry->may_be_cut && !entry->was_accepted)
+    else if (!entry->may_be_cut)
         book_violation(books, "interrupted: the compensation should have finished", entry->key);
 }

@@ -32,9 +32,13 @@ struct book_entry {
     bool may_be_cut;    /* a timeout or an operator may have interrupted its compensation */
     bool may_have_lost; /* it has completed during a drain that discards branches */
     bool has_lost;      /* that drain was certainly its own */
-    bool was_accepted;  /* it has failed after its effect, which a `catch` may have handled */
-    bool is_waived;     /* by a commit, a skip or a fork */
-    bool is_forked;     /* a fork has copied its history */
+    bool is_in_branch;  /* of a `fork` or a concurrent loop */
+    const struct book_entry *lost_with; /* a later step of its branch that was dropped */
+    bool is_dropped;   /* its branch was ended at this step, and has not continued */
+    bool was_accepted; /* its last report was a failure after the effect */
+    bool has_result;   /* an operator may have supplied it since */
+    bool is_waived;    /* by a commit, a skip or a fork */
+    bool is_forked;    /* a fork has copied its history */
     bool may_be_repeated;
     bool is_unrepeatable; /* it may not be dispatched again */
     bool is_ruled_out;    /* an operator has stated that it did not happen */
@@ -112,6 +116,10 @@ void book_name_check(struct books *books, struct bytes shown, const struct book_
 
 void book_step_follow(const struct book_page *page, const struct journal_event *event);
 void book_scope_follow(const struct book_page *page, const struct journal_event *event);
+/* Returns the innermost branch of a `fork`, or concurrent loop, that contains a task, or NULL. */
+const struct task *book_branch_of(const struct definition *definition, struct bytes pointer);
+/* Notes that another branch has ended the branch of this step. */
+void book_drop_follow(const struct book_page *page, struct book_entry *step);
 /* Notes that the compensation of an entry was dispatched. */
 void book_compensation_follow(struct books *books, struct book_entry *entry);
 

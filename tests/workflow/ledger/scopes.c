@@ -37,6 +37,29 @@ static bool has_key(const struct task *task, const char *key)
     return value_map_part(task->source, bytes_string(key)).size > 0;
 }
 
+const struct task *book_branch_of(const struct definition *definition, struct bytes pointer)
+{
+    const struct task *task = book_task_find(definition, pointer);
+    for (; task != NULL && task->index != 0; task = definition->tasks[task->owner])
+        if (task->concurrency > 0 || has_key(definition->tasks[task->owner], "fork"))
+            return task;
+    return NULL;
+}
+
+void book_drop_follow(const struct book_page *page, struct book_entry *step)
+{
+    const struct task *branch = book_branch_of(page->definition, step->task);
+    if (branch == NULL || page->run->is_migrated)
+        return;
+
+    const struct bytes visit = iteration_of(step->work, branch->pointer);
+    step->is_dropped = true;
+    for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next)
+        if (visit.size > 0 && entry->is_recorded && entry->is_current && entry->holder.size > 0 &&
+            book_is_inside(entry->work, visit))
+            entry->lost_with = step;
+}
+
 static void start_follow(const struct book_page *page, const struct task *task)
 {
     struct task *const *tasks = page->definition->tasks;
@@ -144,11 +167,14 @@ static void resolution_follow(const struct book_page *page, const struct journal
 
 static void skip_follow(const struct book_page *page, const struct journal_event *event)
 {
-    for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next)
+    for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
+        entry->has_result |= event->value.size > 0 &&
+                             (page->run->is_migrated || book_is_inside(entry->task, event->task));
         if (is_meant(page, event, entry)) {
             entry->is_waived = true;
             entry->is_undoing = false;
         }
+    }
 }
 
 /* A failed child that an operator continues after its family has finished is on its own. */
@@ -208,11 +234,12 @@ static void command_follow(const struct book_page *page, const struct journal_ev
         repeats || (book_is_command(event, "retry") && event->task.size > 0);
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
         entry->is_unrepeatable &= !allows_resending;
+        entry->is_dropped &= page->run->outcome != EV_WORKFLOW_FAULTED;
         entry->may_be_repeated |= repeats && book_is_child(entry);
         entry->is_in_scope |= book_is_command(event, "cancel");
         if (!book_is_command(event, "move"))
             continue;
-        entry->may_be_repeated = true;
+        entry->may_be_repeated = entry->has_result = true;
         entry->is_current = entry->is_due = entry->is_owed = entry->is_undoing = false;
     }
 }

@@ -141,9 +141,12 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
     if (!assignment->is_compensation) {
         if (entry->is_unrepeatable)
             book_violation(page->books, "resent: no operator has allowed that", entry->key);
-        entry->is_ruled_out = false;
+        entry->is_ruled_out = entry->is_dropped = false;
+        entry->lost_with = NULL;
+        entry->is_in_branch |= book_branch_of(page->definition, event->task) != NULL;
         if (!entry->is_recorded)
             entry_describe(page, entry, event->task);
+        entry->has_result |= entry->is_decided;
         entry->is_current = entry->is_due = entry->is_decided = entry->had_incident = false;
     } else if (entry->run == page->run) {
         book_compensation_follow(page->books, entry);
@@ -194,6 +197,11 @@ static void completion_follow(const struct book_page *page, const struct journal
     /* A function can discard an outcome until one of its turns consumes it (books.c). */
     entry->may_have_lost = assignment->may_lose || page->definition->is_code;
     entry->has_lost = assignment->loses;
+    if (entry->has_lost)
+        book_drop_follow(page, entry);
+
+    entry->was_accepted = event->kind == EV_STEP_FAILED;
+    entry->has_result = false;
     entry->is_recorded = entry->is_current = true;
     entry->is_doubtful &= event->kind == EV_STEP_FAILED;
     entry->is_waived = entry->is_owed = false;
@@ -233,7 +241,6 @@ static void failure_follow(const struct book_page *page, const struct journal_ev
         stated != EFFECT_UNSTATED ? stated == EFFECT_UNKNOWN : is_ambiguous(&error);
     entry->is_doubtful |= assignment->may_straggle;
     entry->had_final_error |= stated == EFFECT_DONE;
-    entry->was_accepted |= stated == EFFECT_DONE;
     entry->is_unrepeatable |=
         stated == EFFECT_DONE ||
         (is_recorded && assignment->is_at_most_once && assignment->may_straggle);
@@ -264,6 +271,11 @@ static void end_follow(const struct book_page *page, const struct journal_event 
                               (book_is_command(page->events, "skip") && event == page->events + 1);
     }
     assignment->is_held = event->kind == EV_STEP_DETACHED;
+
+    /* A timeout or an operator may end just the step, and its branch then continues. */
+    if (event->kind == EV_STEP_ABANDONED && !assignment->is_compensation &&
+        page->events[0].kind != EV_CONTROLLED && !book_is_forced(page, event->task))
+        book_drop_follow(page, entry);
 }
 
 /* Inside a loop, the pointer of a drain also matches the steps of other items. */

@@ -466,7 +466,7 @@ static void test_an_end_lists_the_step_of_a_half_done_function(void **state)
                arena_string(&driven.lasting, step_find("/a/")->handout.idempotency_key)));
 }
 
-static void test_a_drain_for_a_retry_lists_nothing(void **state)
+static void test_a_drain_for_a_retry_lists_until_the_next_attempt(void **state)
 {
     steps_start_among(state, SAFE DO(THREE), GUARD(FORK(SAGA("a") WORK("b")), RETRY),
                       RACE(SAGA("c") WORK("d")), SAGA("e"));
@@ -475,7 +475,10 @@ static void test_a_drain_for_a_retry_lists_nothing(void **state)
     step_complete("/a/");
     step_complete("/e/");
     step_complete("/c/");
+    UNKNOWN("a c");
 
+    driver_advance_ms(5000);
+    step_complete("/a/");
     UNKNOWN("c");
 }
 
@@ -841,7 +844,7 @@ int main(void)
         AT_EACH_POSITION(test_a_loser_that_succeeds_is_listed),
         AT_EACH_POSITION(test_a_loser_is_listed_until_it_is_compensated),
         CASE(test_an_end_lists_the_step_of_a_half_done_function),
-        AT_EACH_POSITION(test_a_drain_for_a_retry_lists_nothing),
+        AT_EACH_POSITION(test_a_drain_for_a_retry_lists_until_the_next_attempt),
         CASE(test_an_older_cluster_lists_no_loser),
         AT_EACH_POSITION(test_a_timeout_restarts_after_the_last_incident_inside_it),
         AT_EACH_POSITION(test_a_timeout_at_any_depth_restarts),

@@ -184,7 +184,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     scenario->books =
         (struct books){.engine = world->engine,
                        .random = seed,
-                       .demands_losers = true,
+
                        .rejects_retried_children = scenario->rejects_retried_children};
     scenario->run_count = 0;
     scenario->is_migrating = scenario->has_families && repair_draw(scenario, 6) == 0;

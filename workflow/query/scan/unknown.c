@@ -3,8 +3,9 @@
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/time/time.h"
 
-enum { LISTED_MAX = 200 };
+enum { LISTED_MAX = 200, LATE_BYTES_MAX = 64 * 1024 };
 
 struct listing {
     struct query *query;
@@ -12,9 +13,23 @@ struct listing {
     struct {
         struct bytes workflow_id;
         const struct unknown_step *step;
+        struct bytes late_value; /* empty: it is not shown */
     } found[LISTED_MAX];
     uint32_t count;
+    size_t late_bytes; /* of the values that have rows of their own */
 };
+
+static enum pawl_error late_value_get(struct listing *listing, struct id128 run,
+                                      const struct run_row *row, const struct late_report *late,
+                                      struct bytes *value_out)
+{
+    *value_out = late->inlined;
+    if (late->value == 0 || listing->late_bytes + late->size > LATE_BYTES_MAX)
+        return PAWL_OK;
+
+    listing->late_bytes += late->size;
+    return query_value(listing->query, run, &row->values, late->value, value_out);
+}
 
 static enum pawl_error steps_collect(struct listing *listing, struct id128 run)
 {
@@ -34,16 +49,39 @@ static enum pawl_error steps_collect(struct listing *listing, struct id128 run)
             TRY(steps_collect(listing, steps[i].child));
             continue;
         }
+        TRY(late_value_get(listing, run, &row, &steps[i].late,
+                           &listing->found[listing->count].late_value));
         listing->found[listing->count].workflow_id = row.workflow_id;
         listing->found[listing->count++].step = &steps[i];
     }
     return PAWL_OK;
 }
 
-static void step_pack(struct buffer *out, struct bytes workflow_id, const struct unknown_step *step)
+static void late_pack(struct buffer *out, const struct late_report *late, struct bytes value)
 {
+    pack_text(out, "lateReport");
+    pack_map(out, 4);
+    pack_pair_string(out, "outcome", bytes_string(late->is_failure ? "failed" : "completed"));
+    pack_pair_string(out, "effect", bytes_string(step_effect_name(late->effect)));
+    pack_text(out, "at");
+    time_pack(late->at_us, out);
+
+    if (value.size == 0) {
+        pack_text(out, "omitted");
+        pack_bool(out, true);
+    } else {
+        pack_text(out, late->is_failure ? "error" : "result");
+        pack_value(out, value);
+    }
+}
+
+static void step_pack(struct buffer *out, struct bytes workflow_id, const struct unknown_step *step,
+                      struct bytes late_value)
+{
+    const bool has_cause = step->cause != LISTED_OTHERWISE;
+    const bool has_report = step->late.effect != EFFECT_UNSTATED;
     const bool has_remark = step->is_interrupted || step->is_compensated;
-    pack_map(out, 4u + (step->items.count > 0) + has_remark);
+    pack_map(out, 4u + (step->items.count > 0) + has_remark + has_cause + has_report);
     pack_pair_string(out, "workflowId", workflow_id);
     pack_pair_string(out, "task", step->task);
     pack_pair_string(out, "type", step->type);
@@ -58,6 +96,11 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
         pack_text(out, step->is_interrupted ? "interrupted" : "compensated");
         pack_bool(out, true);
     }
+    if (has_cause)
+        pack_pair_string(out, "cause",
+                         bytes_string(step->cause == LISTED_ACCEPTED ? "accepted" : "abandoned"));
+    if (has_report)
+        late_pack(out, &step->late, late_value);
 }
 
 enum pawl_error query_unknown_pack(struct query *query, const struct query_run *run)
@@ -74,7 +117,8 @@ enum pawl_error query_unknown_pack(struct query *query, const struct query_run *
     pack_text(query->scratch, "unknownSteps");
     pack_array(query->scratch, listing->count);
     for (uint32_t i = 0; i < listing->count; i++)
-        step_pack(query->scratch, listing->found[i].workflow_id, listing->found[i].step);
+        step_pack(query->scratch, listing->found[i].workflow_id, listing->found[i].step,
+                  listing->found[i].late_value);
     return PAWL_OK;
 }
 

@@ -430,6 +430,8 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
     struct id128 child;
     if (tag == BRANCH_DRAINING)
         return wf_step_revoke(decide, run, token);
+    if (decide->command->control.output.size > 0)
+        TRY(wf_effect_supplied(decide, run, token));
     if (token->row.awaited.is_undo && run->definition->is_safe)
         TRY(wf_child_incident_check(decide, run, &token->row.awaited));
     if (step_state_of(&token->row.awaited) == STEP_SHELVED)

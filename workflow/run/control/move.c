@@ -8,6 +8,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
+#include "workflow/run/recovery/effects.h"
 #include "workflow/run/repair/items.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
@@ -145,6 +146,8 @@ static enum pawl_error token_move(struct decide *decide, struct run *run, const 
         TRY(children_check(decide, run, goal));
     }
     TRY(input_choose(decide, run, token, &input));
+    if (given.size > 0 && token->frame_count == inside) /* it is in a `try` that has paused */
+        TRY(wf_effect_supplied(decide, run, token));
     const bool was_halted =
         wf_token_state(token).tag == BRANCH_FAILED && token->frame_count == inside;
     TRY(wf_others_end(decide, run, token, inside));

@@ -214,7 +214,7 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
     struct run *run = selection->run;
     struct pending_undo *pending;
     struct token *awaiting;
-    if (!id128_is_none(step->child))
+    if (!id128_is_none(step->child) || step->cause != LISTED_OTHERWISE)
         return PAWL_OK;
     if (step->is_interrupted && selection->control->settles_all &&
         selection->control->effect == EFFECT_NONE)
@@ -240,7 +240,7 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
                                            : (struct obstacle){.text = NULL});
 }
 
-/* A step that has taken effect is not listed, and `all` does not overrule its worker. */
+/* `all` does not overrule the worker of a step that has taken effect. */
 static enum pawl_error stopped_select(struct selection *selection, const struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
@@ -317,7 +317,7 @@ static enum pawl_error reversed_select(struct selection *selection,
     const struct unknown_step *listed = selection->listed.elements;
     TRY(wf_undo_work_key(selection->decide, selection->run, &undo, &key));
     for (size_t i = 0; i < selection->listed.count; i++)
-        if (bytes_equal(listed[i].covered_by, key))
+        if (bytes_equal(listed[i].covered_by, key) && listed[i].cause == LISTED_OTHERWISE)
             return PAWL_OK;
 
     const struct settlement settlement = {.key = key, .compensation = key, .is_reversed = true};
@@ -338,6 +338,25 @@ static enum pawl_error doubt_select(struct selection *selection)
     if (token == NULL || !is_selected(selection, key, token, NULL))
         return PAWL_OK;
     return settlement_add(selection, (struct settlement){.key = key},
+                          (struct obstacle){.text = NULL});
+}
+
+/* ---- accepted steps and abandoned work ---- */
+
+/* Such work is known to have happened, so a statement only removes it from the list. */
+static enum pawl_error known_select(struct selection *selection, const struct unknown_step *step)
+{
+    const struct msg_control *control = selection->control;
+    const bool is_named = control->key.size + control->task.size > 0 && !control->settles_all;
+    if (step->cause == LISTED_OTHERWISE || (control->effect == EFFECT_NONE && !is_named) ||
+        !is_selected(selection, step->key, NULL, step) || has_key(selection, step->key))
+        return PAWL_OK;
+
+    struct token *awaiting;
+    TRY(wf_settle_token_find(selection->decide, selection->run, step->key, &awaiting));
+    if (awaiting != NULL) /* then stopped_select has decided */
+        return PAWL_OK;
+    return settlement_add(selection, (struct settlement){.key = step->key},
                           (struct obstacle){.text = NULL});
 }
 
@@ -383,6 +402,11 @@ enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct 
     const bool is_reversal = selection.count == 0 && may_reverse(&selection);
     for (size_t i = 0; i < run->undo_count && is_reversal; i++)
         TRY(reversed_select(&selection, &run->undos[i]));
+
+    /* Known work never makes a statement about an open question ambiguous. */
+    const bool takes_known = selection.count == 0 || control->settles_all;
+    for (size_t i = 0; i < selection.listed.count && takes_known; i++)
+        TRY(known_select(&selection, &steps[i]));
 
     if (selection.count > 1 && !control->settles_all && control->incident == 0)
         return wf_reject(

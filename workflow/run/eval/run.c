@@ -27,6 +27,7 @@ static enum pawl_error token_open(const struct token_row *row, struct token *tok
     token->frame_count = (uint32_t)row->frames.count;
     token->move = (struct move){.kind = MOVE_NONE};
     token->over = NULL;
+    token->abandoned = NULL;
     token->ended_task = 0;
     token->may_have_run = token->is_thawed = token->is_repeating = false;
     return PAWL_OK;

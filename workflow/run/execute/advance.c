@@ -22,6 +22,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/raise.h"
+#include "workflow/run/recovery/abandoned.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/correction.h"
@@ -83,6 +84,7 @@ static enum pawl_error run_end(struct decide *decide, struct run *run, struct to
     TRY(wf_drain_before_move(decide, run, token, 1));
     if (token->move.kind == MOVE_NONE)
         return PAWL_OK;
+    TRY(wf_abandoned_note_others(decide, run, token, 0));
     while (token->frame_count > 1)
         TRY(function_end(decide, run, token, value));
     wf_token_leave(token, value, flow_continue);
@@ -300,7 +302,9 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
             TRY(wf_drain_before_move(decide, run, token, token->frame_count));
         if (token->move.kind == MOVE_NONE)
             return PAWL_OK;
+        TRY(wf_abandoned_note_losers(decide, run, token));
         TRY(wf_others_end(decide, run, token, token->frame_count - 1));
+        TRY(wf_abandoned_list(decide, run, token));
     }
     const enum pawl_error error = output_make(decide, run, token, task, move.value, &number);
     if (error == PAWL_E_EXPRESSION)
@@ -310,6 +314,7 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
         (run->series == NULL && !wf_value_is_lazy(run, number)))
         TRY(wf_value_get(decide, run, number, &output));
     if (task->compensation != NULL) {
+        TRY(wf_abandoned_redone(decide, run, token));
         TRY(undo_note(decide, run, token, output));
         if (token->move.kind == MOVE_NONE)
             return PAWL_OK;

@@ -17,6 +17,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/abandoned.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
@@ -100,6 +101,7 @@ static enum pawl_error others_fail(struct decide *decide, struct run *run, struc
         decide->fault.is_final = true;
         decide->fault.step = other->row.step;
     }
+    TRY(wf_abandoned_note_others(decide, run, token, token->frame_count - 1));
     const struct fault fault = decide->fault;
     const enum pawl_error error = wf_others_end(decide, run, token, token->frame_count - 1);
     if (error != PAWL_E_EXPRESSION)
@@ -159,8 +161,10 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
         if (is_batch && !is_caught) /* a tolerated error leaves the other items running */
             TRY(others_fail(decide, run, token));
     }
-    return is_caught ? wf_handled_catch(decide, run, token, failed_step)
-                     : uncaught(decide, run, token);
+    if (!is_caught)
+        return uncaught(decide, run, token);
+    TRY(wf_abandoned_list(decide, run, token));
+    return wf_handled_catch(decide, run, token, failed_step);
 }
 
 /* Stores the compensations of the functions that have done their work, as unwinding would. */
@@ -276,6 +280,8 @@ static enum pawl_error inside_end(struct decide *decide, struct run *run, struct
     struct fault fault = decide->fault;
     fault.is_final |= ends_item_compensation(run, token, depth);
     TRY(wf_failure_note(decide, run, token));
+    if (kind != ERROR_OF_TASK)
+        TRY(wf_abandoned_note_own(decide, run, token, depth));
     TRY(limit_replace(decide, run, token, kind, depth, &(uint64_t){0}));
     const enum pawl_error error = wf_token_interrupt(decide, run, token);
     if (error == PAWL_E_EXPRESSION) { /* storing the step's compensation has failed */

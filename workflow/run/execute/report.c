@@ -19,6 +19,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
@@ -35,8 +36,9 @@ static bool is_returned(const struct msg_report *report)
     return report->outcome == REPORT_RETURNED || report->outcome == REPORT_HANDED_OVER;
 }
 
-/* Refused, and on the record if there was an outcome. */
-static enum pawl_error report_stale(struct decide *decide, struct run *run)
+/* Refused, and on the record if there was an outcome. `step` is NULL if there is none. */
+static enum pawl_error report_stale(struct decide *decide, struct run *run,
+                                    const struct step_row *step)
 {
     const struct msg_report *report = report_of(decide);
     if (report->outcome > REPORT_FAILED)
@@ -46,6 +48,9 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run)
                                   .fence = report->fence,
                                   .session = decide->command->session,
                                   .detail = BYTES_LITERAL("stale")};
+    const struct problem error = wf_reported_problem(&report->fault);
+    if (step != NULL)
+        TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
     TRY(wf_journal(decide, run, &event));
     decide->decision->rejection = PAWL_E_STALE;
     (void)diag_fail(&decide->decision->diag, PAWL_E_STALE, "%s", pawl_error_text(PAWL_E_STALE));
@@ -406,7 +411,7 @@ enum pawl_error wf_report(struct decide *decide)
     TRY(wf_permit(decide, run.row.namespace_name));
     enum pawl_error error = wf_step_get(decide, &run, report->step, &step);
     if (error == PAWL_E_NOT_FOUND)
-        return report_stale(decide, &run);
+        return report_stale(decide, &run, NULL);
     TRY(error);
     /* The worker of a step with a callback URL only hands that URL over. Its result is ignored. */
     if (step.has_callback && report->outcome == REPORT_COMPLETED && !WF_MUTANT(CALLBACK_BY_WORKER))
@@ -422,7 +427,7 @@ enum pawl_error wf_report(struct decide *decide)
     }
     struct token *token = wf_step_token(&run, report->step);
     if (token == NULL || !is_current(decide, &step))
-        return report_stale(decide, &run);
+        return report_stale(decide, &run, &step);
     TRY(wf_run_define(decide, &run));
     decide->decision->answer = value_empty_map;
     if (is_returned(report)) {

@@ -212,6 +212,7 @@ enum pawl_error wf_attempt_account(struct decide *decide, struct run *run, struc
     if (accounting == ACCOUNTS_AS_COMPLETED) {
         decide->fault.completed_task = task->index;
         TRY(wf_effect_known(decide, run, token, step));
+        TRY(wf_effect_accepted(decide, run, token, step));
     } else if (accounting == ACCOUNTS_AS_UNKNOWN || was_interrupted) {
         TRY(wf_effect_unknown(decide, run, token, step));
     }

@@ -8,6 +8,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/handled.h"
 #include "workflow/run/state/name.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 
 /* Stored in `work` beside enum work_flag, from LEVEL_EFFECTS on. */
@@ -73,6 +74,11 @@ static bool is_naming(const struct decide *decide, const struct run *run)
            !WF_MUTANT(OUTCOME_UNNAMED);
 }
 
+bool wf_effects_are_kept(const struct decide *decide, const struct run *run)
+{
+    return decide->context->level >= LEVEL_EFFECT_FACTS && is_naming(decide, run);
+}
+
 static enum pawl_error items_find(struct decide *decide, const struct run *run,
                                   const struct token *token, struct list *items_out)
 {
@@ -84,6 +90,43 @@ static enum pawl_error items_find(struct decide *decide, const struct run *run,
         if (wf_run_task(run, &token->frames[i])->kind->has_rounds)
             items[items_out->count++] = token->frames[i].round;
     return PAWL_OK;
+}
+
+/* Lists the token's step. `entry` has only what is known about its effect. */
+static enum pawl_error step_list(struct decide *decide, struct run *run, const struct token *token,
+                                 const struct step_row *step, struct unknown_step entry)
+{
+    if (!is_naming(decide, run))
+        return PAWL_OK;
+
+    entry.task = step->pointer;
+    entry.type = step->type;
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &entry.key));
+    TRY(items_find(decide, run, token, &entry.items));
+
+    struct token call = *token;
+    call.frame_count = wf_compensated_frames(run, token);
+    if (call.frame_count == 0) {
+        entry.step = wf_handled_candidate(decide, run, token, step);
+    } else if (entry.covered_by.size == 0) {
+        const struct pending_undo *pending;
+        struct undo_row undo;
+        call.ended_task = step->task; /* a step that is still awaited keeps its visit too */
+        call.ended_visit = step->visit;
+        TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
+        TRY(wf_undo_work_key(decide, run, &undo, &entry.covered_by));
+    }
+    TRY(wf_unknown_add(decide, run, &entry));
+
+    struct unknown_step *listed = NULL;
+    if (wf_effects_are_kept(decide, run))
+        TRY(wf_unknown_find(decide, run, entry.key, &listed));
+    if (listed == NULL)
+        return PAWL_OK;
+
+    /* A step that has failed has already passed its number from the token to the fault. */
+    const uint32_t number = token->row.step != 0 ? token->row.step : decide->fault.step;
+    return wf_unknown_attempt_note(decide, run, listed, number);
 }
 
 /* Notes on the undecided compensation of the innermost call that a step of it has completed. */
@@ -99,7 +142,7 @@ static void partial_note(const struct decide *decide, struct run *run, const str
 enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct token *token,
                                   const struct step_row *step)
 {
-    struct unknown_step unknown = {.task = step->pointer, .type = step->type};
+    struct unknown_step unknown = {.is_interrupted = false};
     struct token call = *token;
     if (!wf_effect_is_possible(decide, run, step))
         return PAWL_OK;
@@ -120,13 +163,17 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         partial_note(decide, run, &call);
         TRY(wf_undo_work_key(decide, run, &undo, &unknown.covered_by));
     }
-    if (!is_naming(decide, run))
+    return step_list(decide, run, token, step, unknown);
+}
+
+enum pawl_error wf_effect_doubted(struct decide *decide, struct run *run, const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    assert(step_is_awaited(step));
+
+    if (!wf_effect_is_possible(decide, run, step))
         return PAWL_OK;
-    TRY(wf_idempotency_key(decide->arena, run->id, step, &unknown.key));
-    TRY(items_find(decide, run, token, &unknown.items));
-    if (call.frame_count == 0)
-        unknown.step = wf_handled_candidate(decide, run, token, step);
-    return wf_unknown_add(decide, run, &unknown);
+    return step_list(decide, run, token, step, (struct unknown_step){.is_interrupted = false});
 }
 
 /* A function with further tasks may never complete, and then stores no compensation. */
@@ -153,24 +200,16 @@ static bool is_losing(const struct run *run, const struct token *token)
 
 /* Lists a step that has taken effect, but whose result no task sees, until it is compensated. */
 static enum pawl_error unseen_list(struct decide *decide, struct run *run,
-                                   const struct token *token, const struct step_row *step)
+                                   const struct token *token, const struct step_row *step,
+                                   enum listing_cause cause)
 {
-    if (decide->context->level < LEVEL_EFFECTS || !is_naming(decide, run) ||
-        run->definition->tasks[step->task]->is_part)
+    if (decide->context->level < LEVEL_EFFECTS || run->definition->tasks[step->task]->is_part)
         return PAWL_OK;
 
-    struct unknown_step left = {.task = step->pointer, .type = step->type, .is_interrupted = true};
-    struct token call = *token;
-    const struct pending_undo *pending;
-    struct undo_row undo;
-    call.frame_count = wf_compensated_frames(run, token);
-    assert(call.frame_count > 0);
-
-    TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
-    TRY(wf_undo_work_key(decide, run, &undo, &left.covered_by));
-    TRY(wf_idempotency_key(decide->arena, run->id, step, &left.key));
-    TRY(items_find(decide, run, token, &left.items));
-    return wf_unknown_add(decide, run, &left);
+    struct unknown_step entry = {.is_interrupted = true};
+    if (wf_effects_are_kept(decide, run))
+        entry.cause = (uint8_t)cause;
+    return step_list(decide, run, token, step, entry);
 }
 
 /* A drain awaits only steps that have a compensation. */
@@ -180,7 +219,53 @@ static enum pawl_error loser_list(struct decide *decide, struct run *run, const 
     const bool is_reported = !step_is_awaited(step); /* rather than stated by an operator */
     if (!branch_is_in_drain(&token->row) || !is_reported || !is_losing(run, token))
         return PAWL_OK;
-    return unseen_list(decide, run, token, step);
+    return unseen_list(decide, run, token, step,
+                       step_state_of(step) == STEP_FAILED ? LISTED_ACCEPTED : LISTED_ABANDONED);
+}
+
+enum pawl_error wf_effect_accepted(struct decide *decide, struct run *run,
+                                   const struct token *token, const struct step_row *step)
+{
+    assert(step_state_of(step) == STEP_FAILED);
+
+    if (!wf_effects_are_kept(decide, run) || !wf_step_has_outcome(step))
+        return PAWL_OK;
+    return unseen_list(decide, run, token, step, LISTED_ACCEPTED);
+}
+
+/* Returns whether the token waits because of the listed step. */
+static bool has_stopped_for(const struct run *run, const struct token *token,
+                            const struct unknown_step *entry, struct bytes awaited_key)
+{
+    const struct branch_state state = wf_token_state(token);
+    if (state.tag != BRANCH_STOPPED || state.cause != STOP_IN_TRY)
+        return bytes_equal(entry->key, awaited_key);
+    if (!code_is_generated(definition_value(run->definition)))
+        return wf_unknown_has_number(entry, wf_token_top(token)->retried_step);
+
+    /* A generated definition has a `try` for each step, and can pause inside its `catch`. */
+    uint32_t depth = token->frame_count - 1;
+    if (token->frames[depth - 1].phase == PHASE_CATCH)
+        depth--;
+    return wf_unknown_is_inside(run->definition, token->frames, depth, entry);
+}
+
+enum pawl_error wf_effect_supplied(struct decide *decide, struct run *run,
+                                   const struct token *token)
+{
+    struct list listed;
+    struct bytes key = {NULL, 0};
+    if (run->row.unknown_count == 0)
+        return PAWL_OK;
+    TRY(wf_unknown_list(decide, run, &listed));
+    if (wf_step_has_outcome(&token->row.awaited))
+        TRY(wf_idempotency_key(decide->arena, run->id, &token->row.awaited, &key));
+
+    const struct unknown_step *entries = listed.elements;
+    for (size_t i = listed.count; i-- > 0;)
+        if (entries[i].cause == LISTED_ACCEPTED && has_stopped_for(run, token, &entries[i], key))
+            return wf_unknown_change(decide, run, entries[i].key, UNKNOWN_COMPLETED);
+    return PAWL_OK;
 }
 
 enum pawl_error wf_effect_caught(struct decide *decide, struct run *run, const struct token *token)
@@ -188,13 +273,14 @@ enum pawl_error wf_effect_caught(struct decide *decide, struct run *run, const s
     const struct step_row *step = token->over;
     const bool was_accepted = step != NULL && step->task == wf_token_top(token)->task &&
                               step_state_of(step) == STEP_FAILED && step->outcome == OUTCOME_DONE;
-    if (!was_accepted || !run->definition->is_safe || !is_reversible(run, token))
+    if (wf_effects_are_kept(decide, run) || !was_accepted || !run->definition->is_safe ||
+        !is_reversible(run, token))
         return PAWL_OK;
 
     /* The `catch` of a workflow written as code opens an incident for such a step. */
     if (code_is_generated(definition_value(run->definition)))
         return PAWL_OK;
-    return unseen_list(decide, run, token, step);
+    return unseen_list(decide, run, token, step, LISTED_ACCEPTED);
 }
 
 enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const struct token *token,
@@ -307,5 +393,9 @@ enum pawl_error wf_effect_settle(struct decide *decide, struct run *run, const s
         return PAWL_OK;
     TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
     TRY(wf_undo_work_key(decide, run, &undo, &key));
+
+    for (size_t i = 0; i < run->undo_count && change == UNKNOWN_COMPENSATED; i++)
+        if (run->undos[i].number == token->row.undoing.undo && run->undos[i].is_counted)
+            TRY(wf_unknown_uncount(decide, run));
     return wf_unknown_change(decide, run, key, change);
 }

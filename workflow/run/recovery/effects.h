@@ -8,6 +8,8 @@
 
 /* Returns the number of frames up to the innermost call that has a compensation, or 0. */
 uint32_t wf_compensated_frames(const struct run *run, const struct token *token);
+/* Returns whether the run lists accepted steps and abandoned work, and keeps late reports. */
+bool wf_effects_are_kept(const struct decide *decide, const struct run *run);
 /* Returns whether giving up this step leaves its outcome unknown. */
 bool wf_effect_is_possible(const struct decide *decide, const struct run *run,
                            const struct step_row *step);
@@ -18,8 +20,16 @@ MUST_USE enum pawl_error wf_effect_unknown(struct decide *decide, struct run *ru
 /* Records that the token's step has taken effect, and lists it if a drain discards its branch. */
 MUST_USE enum pawl_error wf_effect_known(struct decide *decide, struct run *run,
                                          const struct token *token, const struct step_row *step);
-/* Lists the token's step if it has just failed after taking effect, and has a compensation. Call it
- * when the definition handles the error, because no incident then names the step. */
+/* Lists the token's step while it is still awaited, although an earlier attempt is in doubt. */
+MUST_USE enum pawl_error wf_effect_doubted(struct decide *decide, struct run *run,
+                                           const struct token *token);
+/* Lists the token's step, which has just failed after taking effect. */
+MUST_USE enum pawl_error wf_effect_accepted(struct decide *decide, struct run *run,
+                                            const struct token *token, const struct step_row *step);
+/* Removes such a step from the list, because an operator gives the token its result. */
+MUST_USE enum pawl_error wf_effect_supplied(struct decide *decide, struct run *run,
+                                            const struct token *token);
+/* Below LEVEL_EFFECT_FACTS, such a step is listed only when the definition handles its error. */
 MUST_USE enum pawl_error wf_effect_caught(struct decide *decide, struct run *run,
                                           const struct token *token);
 /* Under `defaults: safe`, an operator decides about the compensation of a function that is

@@ -13,6 +13,7 @@
 
 enum { FRAMES_MAX = TASK_DEPTH_MAX + 2 };
 
+struct abandoned;
 struct run;
 
 struct move {
@@ -35,7 +36,8 @@ struct token {
     bool may_have_run;           /* its step, which may run at most once: its run had failed */
     bool is_thawed;              /* its drain has just finished, and it has not continued yet */
     bool is_repeating;           /* its next move is the one that had failed with an incident */
-    struct token *next;          /* of the run */
+    const struct abandoned *abandoned; /* branches that it is ending (recovery/abandoned.h) */
+    struct token *next;                /* of the run */
 };
 
 static inline struct task_frame *wf_token_top(const struct token *token)

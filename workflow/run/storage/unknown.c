@@ -9,6 +9,8 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/timer_rows.h"
 
+enum { NUMBERS_KEPT_MAX = 8 };
+
 /* What a run adds to the counts of its parent. */
 struct counts {
     uint32_t total, handled;
@@ -146,6 +148,71 @@ enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32
     for (size_t i = 0; i < run->unknowns->count; i++)
         if (run->unknowns->steps[i].step == step)
             handled_set(run, &run->unknowns->steps[i], true);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_unknown_find(struct decide *decide, struct run *run, struct bytes key,
+                                struct unknown_step **entry_out)
+{
+    TRY(list_load(decide, run));
+    struct unknowns *list = run->unknowns;
+
+    *entry_out = NULL;
+    for (size_t i = 0; i < list->count && *entry_out == NULL; i++)
+        if (bytes_equal(list->steps[i].key, key))
+            *entry_out = &list->steps[i];
+    return PAWL_OK;
+}
+
+/* A report names its step only by number, and a retry can give the key to another number. */
+enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
+                                        struct unknown_step *entry, uint32_t number)
+{
+    /* A late report of no effect says nothing about this further attempt. */
+    if (entry->late.effect == EFFECT_NONE) {
+        entry->late.effect = EFFECT_UNKNOWN;
+        run->unknowns->is_changed = true;
+    }
+    if (number == 0 || wf_unknown_has_number(entry, number))
+        return PAWL_OK;
+
+    const uint32_t *earlier = entry->numbers.elements;
+    uint32_t *numbers = arena_array(decide->arena, NUMBERS_KEPT_MAX, sizeof *numbers);
+    if (numbers == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    size_t count = 0;
+    numbers[count++] = number;
+    for (size_t i = 0; i < entry->numbers.count && count < NUMBERS_KEPT_MAX; i++)
+        numbers[count++] = earlier[i];
+    entry->numbers = (struct list){numbers, count};
+    run->unknowns->is_changed = true;
+    return PAWL_OK;
+}
+
+void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late)
+{
+    entry->late = late;
+    run->unknowns->is_changed = true;
+}
+
+bool wf_unknown_has_number(const struct unknown_step *entry, uint32_t number)
+{
+    const uint32_t *numbers = entry->numbers.elements;
+    for (size_t i = 0; i < entry->numbers.count; i++)
+        if (numbers[i] == number)
+            return true;
+    return false;
+}
+
+enum pawl_error wf_unknown_uncount(struct decide *decide, struct run *run)
+{
+    TRY(list_load(decide, run));
+
+    /* An operator may have reset the count since. */
+    if (run->row.unknown_count > run->unknowns->count &&
+        run->row.unknown_count > run->row.handled_count)
+        run->row.unknown_count--;
     return PAWL_OK;
 }
 

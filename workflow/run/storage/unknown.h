@@ -21,6 +21,17 @@ MUST_USE enum pawl_error wf_unknown_change(struct decide *decide, struct run *ru
                                            enum unknown_change change);
 /* Marks the entry that has this step number as handled, if there is one. */
 MUST_USE enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step);
+/* Finds the entry with the key, or NULL. It is valid until the list changes. */
+MUST_USE enum pawl_error wf_unknown_find(struct decide *decide, struct run *run, struct bytes key,
+                                         struct unknown_step **entry_out);
+/* Notes that the step with this number has made a further attempt under the entry's key. */
+MUST_USE enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
+                                                 struct unknown_step *entry, uint32_t number);
+void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late);
+/* Returns whether the step with this number has had the entry's key. */
+bool wf_unknown_has_number(const struct unknown_step *entry, uint32_t number);
+/* Stops counting one step that had found the list full. */
+MUST_USE enum pawl_error wf_unknown_uncount(struct decide *decide, struct run *run);
 /* Returns the entries (struct unknown_step). They are valid until the list changes. */
 MUST_USE enum pawl_error wf_unknown_list(struct decide *decide, struct run *run,
                                          struct list *steps_out);

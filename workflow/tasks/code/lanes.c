@@ -8,6 +8,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/ending.h"
+#include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/item.h"
@@ -126,6 +127,8 @@ static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_
                                 .is_interrupted = true};
     TRY(wf_undo_work_key(decide, run, &undo, &step.key));
     step.covered_by = step.key;
+    if (wf_effects_are_kept(decide, run))
+        step.cause = LISTED_ABANDONED;
     return wf_unknown_add(decide, run, &step);
 }
 

@@ -1,0 +1,160 @@
+#include "workflow/run/recovery/evidence.h"
+
+#include <assert.h>
+
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/quota.h"
+#include "workflow/run/recovery/attempt.h"
+#include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/outcome.h"
+#include "workflow/run/state/value.h"
+
+/* How much a report tells an operator. */
+enum weight { WEIGHT_ABSENT, WEIGHT_HINT, WEIGHT_EFFECT, WEIGHT_RESULT };
+
+static enum weight weight_of(const struct late_report *late)
+{
+    if (late->effect == EFFECT_UNSTATED)
+        return WEIGHT_ABSENT;
+    if (late->effect != EFFECT_DONE)
+        return WEIGHT_HINT;
+    return late->is_failure ? WEIGHT_EFFECT : WEIGHT_RESULT;
+}
+
+/* A step remembers only its newest fence, so any lower one can be that of an earlier attempt. */
+static bool is_past_attempt(const struct step_row *step, const struct msg_fence *fence)
+{
+    if (fence->index == 0)
+        return false;
+    if (fence_equal(&step->fence, fence))
+        return !step_is_running(step);
+
+    const bool had_others = !step->is_at_most_once && (step->attempt > 1 || step->was_handed_over);
+    return had_others && (!step_was_out(step) || fence->index < step->fence.index);
+}
+
+/* The worker may have a new session by now, so only its credential can vouch for it. */
+static bool may_serve(const struct decide *decide, const struct run *run, struct bytes type)
+{
+    const struct credential_row *by = decide->context->by;
+    return by == NULL || rights_allow(&by->rights, VERB_SERVE, run->row.namespace_name, type);
+}
+
+static bool has_happened(const struct msg_report *report)
+{
+    return report->outcome == REPORT_COMPLETED || wf_fault_has_effect(&report->fault);
+}
+
+static enum step_effect proven_effect(const struct msg_report *report, const struct step_row *step,
+                                      const struct unknown_step *entry)
+{
+    if (has_happened(report))
+        return EFFECT_DONE;
+
+    const bool was_sole = step->is_at_most_once && entry->numbers.count == 1 && step->attempt == 1;
+    return was_sole && report->fault.effect == EFFECT_NONE ? EFFECT_NONE : EFFECT_UNKNOWN;
+}
+
+/* A step that is dispatched again after a lost lease is not listed yet. It may never complete. */
+static enum pawl_error retried_list(struct decide *decide, struct run *run,
+                                    const struct token *token, const struct step_row *step)
+{
+    const bool is_retried = step_is_awaited(step) && (step->losses > 0 || step->was_handed_over);
+    if (!is_retried || !has_happened(&decide->command->report) || run->row.is_quarantined ||
+        step_is_turn(&run->row, step) || !may_serve(decide, run, step->type))
+        return PAWL_OK;
+
+    assert(token != NULL);
+    TRY(wf_run_define(decide, run));
+    return wf_effect_doubted(decide, run, token);
+}
+
+static enum pawl_error doubt_find(struct decide *decide, struct run *run, uint32_t number,
+                                  struct unknown_step **entry_out)
+{
+    struct list listed = {NULL, 0};
+    *entry_out = NULL;
+    if (run->row.unknown_count > 0)
+        TRY(wf_unknown_list(decide, run, &listed));
+
+    const struct unknown_step *entries = listed.elements;
+    for (size_t i = 0; i < listed.count; i++)
+        if (!entries[i].is_interrupted && wf_unknown_has_number(&entries[i], number))
+            return wf_unknown_find(decide, run, entries[i].key, entry_out);
+    return PAWL_OK;
+}
+
+/* Returns no bytes for a result that a punctual report could not have stored either. */
+static enum pawl_error reported_value(struct decide *decide, const struct run *run,
+                                      const struct problem *error, struct bytes *value_out)
+{
+    const struct msg_report *report = &decide->command->report;
+    if (report->outcome == REPORT_FAILED) {
+        const size_t begin = decide->scratch->size;
+        problem_pack(error, decide->scratch);
+        return wf_scratch_take(decide, begin, value_out);
+    }
+
+    *value_out = report->output.size > 0 ? report->output : value_null;
+    const enum pawl_error verdict =
+        wf_quota_payload(decide, run->row.namespace_name, "the result", *value_out);
+    if (verdict != PAWL_E_QUOTA_PAYLOAD)
+        return verdict;
+
+    decide->decision->answer = bytes_of(NULL, 0); /* the rejection is not about the quota */
+    *value_out = bytes_of(NULL, 0);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_evidence_keep(struct decide *decide, struct run *run, const struct token *token,
+                                 const struct step_row *step, const struct problem *error,
+                                 struct journal_event *event)
+{
+    const struct msg_report *report = &decide->command->report;
+    assert(report->outcome == REPORT_COMPLETED || report->outcome == REPORT_FAILED);
+    if (!wf_effects_are_kept(decide, run) || !wf_step_has_outcome(step) ||
+        !is_past_attempt(step, &report->fence))
+        return PAWL_OK;
+
+    struct unknown_step *entry;
+    TRY(retried_list(decide, run, token, step));
+    TRY(doubt_find(decide, run, report->step, &entry));
+    if (entry == NULL || !may_serve(decide, run, entry->type))
+        return PAWL_OK;
+
+    struct late_report late = {.effect = (uint8_t)proven_effect(report, step, entry),
+                               .is_failure = report->outcome == REPORT_FAILED,
+                               .at_us = decide->context->now_us};
+    if (weight_of(&late) <= weight_of(&entry->late))
+        return PAWL_OK;
+
+    TRY(reported_value(decide, run, error, &event->value));
+    if (event->value.size > VALUE_REPEATED_BYTES_MAX)
+        TRY(wf_value_receive(decide, run, event->value, &event->value_number));
+    else
+        late.inlined = event->value;
+    late.value = event->value_number;
+    late.size = (uint32_t)event->value.size;
+    wf_unknown_report_set(run, entry, late);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_evidence_get(struct decide *decide, struct run *run, struct bytes key,
+                                struct evidence *evidence_out)
+{
+    struct list listed;
+    TRY(wf_unknown_list(decide, run, &listed));
+
+    struct late_report late = {.effect = EFFECT_UNSTATED};
+    const struct unknown_step *entries = listed.elements;
+    for (size_t i = 0; i < listed.count; i++)
+        if (bytes_equal(entries[i].key, key))
+            late = entries[i].late;
+
+    *evidence_out = (struct evidence){.effect = (enum step_effect)late.effect};
+    if (late.is_failure)
+        return PAWL_OK;
+    evidence_out->result = late.inlined;
+    return late.value != 0 ? wf_value_recall(decide, run, late.value, &evidence_out->result)
+                           : PAWL_OK;
+}
