@@ -326,6 +326,22 @@ def leave_unknown_outcomes(api):
     assert api.getRun(run=run)['error']['effect'] == 'done'
 
 
+def report_too_late(api):
+    reports = {'result': {'output': 4711}, 'error': {'error': {'effect': 'done'}},
+               'omitted': {'output': 'x' * 70_000}}
+    for field, report in reports.items():
+        run = api.start('doubt', f'late-{field}')
+        worker = Worker(api, 'lend')
+        step = worker.take()
+        api.terminateRun({}, run=run)
+        assert worker.report(step, **report) == 'STALE'
+        worker.leave()
+
+        late = api.getRun(run=run)['unknownSteps'][0]['lateReport']
+        assert late['effect'] == 'done' and late[field]
+        api.settleRunStep({'effect': 'done'}, run=run)
+
+
 def delete_unsettled_runs(api):
     api.deploy("""
         document: {dsl: 1.0.3, namespace: shop, name: lender, version: 1.0.0}
@@ -709,6 +725,7 @@ def test_every_operation(test):
     manage_access(test, api)
     operate_the_cluster(test, api, cluster)
     leave_unknown_outcomes(api)
+    report_too_late(api)
     delete_unsettled_runs(api)
     renew_a_compensation(api)
     submit_and_reassign(api)

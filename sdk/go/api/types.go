@@ -481,6 +481,22 @@ type HumanTaskList struct {
 // "quarantine".
 type IncidentKind string
 
+// LateReport is a schema of the HTTP API. A report that was rejected because its worker no
+// longer had the step.
+type LateReport struct {
+	At *time.Time `json:"at"`
+	// What the report proves about the step, which is "done", "none" or "unknown".
+	Effect string `json:"effect"`
+	// The error of a step that has failed.
+	Error json.RawMessage `json:"error,omitempty"`
+	// The result or the error is too large to show.
+	Omitted bool `json:"omitted,omitempty"`
+	// "completed" or "failed".
+	Outcome string `json:"outcome"`
+	// The result of a step that has completed.
+	Result json.RawMessage `json:"result,omitempty"`
+}
+
 // LoopProgress is a schema of the HTTP API.
 type LoopProgress struct {
 	// The items that have completed or were tolerated.
@@ -806,15 +822,19 @@ type TaskMigration struct {
 // UnknownStep is a schema of the HTTP API. A step that may have taken effect, and was not
 // compensated afterwards.
 type UnknownStep struct {
+	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
+	// the run continued without its branch.
+	Cause string `json:"cause,omitempty"`
 	// Its compensation ran, but possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
-	// The step completed, but its branch or its compensation was interrupted.
+	// The step took effect, but failed, or its branch or compensation was ended.
 	Interrupted bool `json:"interrupted,omitempty"`
 	// The index of the item in each loop around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`
 	// The idempotency key to look up in the service.
-	Key  string `json:"key"`
-	Task string `json:"task"`
+	Key        string      `json:"key"`
+	LateReport *LateReport `json:"lateReport,omitempty"`
+	Task       string      `json:"task"`
 	// The step type.
 	Type string `json:"type"`
 	// The workflow itself or a descendant.

@@ -160,6 +160,15 @@ class LoopProgress(TypedDict):
     total: int
 
 
+class LateReport(TypedDict):
+    outcome: str
+    effect: str
+    at: str
+    result: NotRequired[Any]
+    error: NotRequired[Any]
+    omitted: NotRequired[bool]
+
+
 class UnknownStep(TypedDict):
     workflowId: str
     task: str
@@ -167,7 +176,9 @@ class UnknownStep(TypedDict):
     key: str
     items: NotRequired[list[int]]
     interrupted: NotRequired[bool]
+    cause: NotRequired[str]
     compensated: NotRequired[bool]
+    lateReport: NotRequired[LateReport]
 
 
 class Explanation(TypedDict):

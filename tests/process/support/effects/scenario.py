@@ -105,8 +105,11 @@ class Scenario:
             return bool(account.violations)
 
         why = self.gateway.get(f'{path}/why').json
-        if why.get('unknownSteps') and all(fault.shows != 'unknown' for fault in account.served):
-            account.violations.append('a known outcome is listed as unknown')
+        shown = {fault.shows for fault in account.served}
+        for step in why.get('unknownSteps', []):
+            effect = 'done' if step.get('cause') == 'accepted' else 'unknown'
+            if effect not in shown:
+                account.violations.append(f'a step is wrongly listed as {effect}')
 
         is_finished = why['status'] in ('completed', 'cancelled', 'faulted')
         reasons = ('unknown-outcomes', 'failed') if is_finished else ('incident',)

@@ -238,6 +238,10 @@ public final class Api {
   public record IncidentError(String cause, long count, String detail, String workflowId,
       @Nullable String type, @Nullable Long status, @Nullable String title) {}
 
+  /** The schema LateReport. */
+  public record LateReport(String outcome, String effect, Instant at, @Nullable Object result,
+      @Nullable Object error, boolean omitted) {}
+
   /** The schema LoopProgress. */
   public record LoopProgress(String task, List<Long> items, long finished, long total) {}
 
@@ -313,7 +317,14 @@ public final class Api {
 
   /** The schema UnknownStep. */
   public record UnknownStep(String workflowId, String task, String type, String key,
-      @Nullable List<Long> items, boolean interrupted, boolean compensated) {}
+      @Nullable List<Long> items, boolean interrupted, boolean compensated, @Nullable String cause,
+      @Nullable LateReport lateReport) {
+    /** Sets the components of later releases to null or false. */
+    public UnknownStep(String workflowId, String task, String type, String key,
+        @Nullable List<Long> items, boolean interrupted, boolean compensated) {
+      this(workflowId, task, type, key, items, interrupted, compensated, null, null);
+    }
+  }
 
   /** The schema ValueChange. */
   public record ValueChange(@Nullable Object before, @Nullable Object after) {}
