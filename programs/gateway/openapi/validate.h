@@ -1,4 +1,8 @@
-/* Validation of request values against shapes. */
+/* Validation of request values against shapes.
+ *
+ * workflow/schema is not used here. It interprets a user's schema under a fuel limit, which takes
+ * about 15 times as long for a request, and its messages name neither the allowed values nor the
+ * member that a misspelled one resembles. */
 #ifndef PAWL_GATEWAY_VALIDATE_H
 #define PAWL_GATEWAY_VALIDATE_H
 
