@@ -120,6 +120,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
                                                 .client_dial = client_dial},
                                       .init = {.self = daemon, .take = init_take},
                                       .defects = crash_notes_log,
+                                      .lease_expired = notices_lease_expired,
                                       .serves_metrics = daemon->options.http_address[0] != '\0',
                                       .client_count_max = daemon->client_count_max,
                                       .log_bytes_max = daemon->log_bytes_max,

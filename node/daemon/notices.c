@@ -1,6 +1,7 @@
 #include "node/daemon/notices.h"
 
 #include "node/host/say.h"
+#include "workflow/engine.h"
 
 static void say_clock(struct notices *notices, const struct replica_status *status)
 {
@@ -149,4 +150,18 @@ void notices_say(struct notices *notices, const struct notify *notify,
     tell_role(notify, status);
     say(SAY_INFO, "role", "role=%s term=%llu leader=%llu", replica_role_name(status->role),
         (unsigned long long)status->term, (unsigned long long)status->leader);
+}
+
+void notices_lease_expired(const struct worker_seen *worker, uint32_t step_count, uint32_t lease_ms)
+{
+    const struct bytes unknown = BYTES_LITERAL("unknown");
+    const struct bytes program = worker->program.size > 0 ? worker->program : unknown;
+    const struct bytes host = worker->host.size > 0 ? worker->host : unknown;
+    char session[37];
+
+    id128_format(worker->session, session);
+    say(SAY_WARNING, "a worker's lease has expired, and its steps are revoked",
+        "worker=%s program=\"%.*s\" host=\"%.*s\" pid=%u steps=%u lease_ms=%u", session,
+        (int)program.size, (const char *)program.data, (int)host.size, (const char *)host.data,
+        worker->pid, step_count, lease_ms);
 }

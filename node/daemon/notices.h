@@ -20,5 +20,8 @@ struct notices { /* that were said last */
 
 void notices_say(struct notices *notices, const struct notify *notify,
                  const struct replica *replica, const struct replica_status *status);
+/* For struct replica_options. */
+void notices_lease_expired(const struct worker_seen *worker, uint32_t step_count,
+                           uint32_t lease_ms);
 
 #endif

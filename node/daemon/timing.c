@@ -4,8 +4,6 @@
 #include "runtime/mistake.h"
 
 enum {
-    /* The grace of a disconnected worker, four election timeouts and a reconnect backoff, must
-     * outlast the second for which libpawl trusts a lease. */
     ELECTION_TIMEOUT_MS_MIN = 200,
     ELECTION_TIMEOUT_MS_MAX = 30 * 1000,
     HEARTBEAT_INTERVAL_MS_MIN = 10,

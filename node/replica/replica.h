@@ -45,6 +45,7 @@ struct defects_port {
 };
 
 struct formation;
+struct worker_seen;
 
 struct replica_options {
     struct id128 cluster;
@@ -70,6 +71,8 @@ struct replica_options {
     struct jobs_port jobs;
     struct init_port init;
     struct defects_port defects;
+    /* Logs that a silent worker has lost its steps. Never blocks; may be NULL. */
+    void (*lease_expired)(const struct worker_seen *worker, uint32_t step_count, uint32_t lease_ms);
     /* Returns the status's `parts`, or no bytes. Never blocks; may be NULL. */
     struct bytes (*parts_read)(void);
     bool serves_metrics;      /* so it lists the deployed names, whose counters start at zero */

@@ -5,7 +5,7 @@ add_executable(sim
   check/engine/gating.c actors/guest.c check/cluster/handover.c check/engine/hearing.c actors/host.c
   world/host_clock.c check/engine/incidents.c actors/keeper.c world/lanes.c check/cluster/ledger.c
   actors/limits.c main.c check/cluster/membership.c actors/mender.c actors/mover.c mutants.c
-  world/network.c world/node.c actors/operator.c check/cluster/passes.c
+  world/network.c world/node.c actors/operator.c check/cluster/passes.c check/cluster/leases.c
   world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c

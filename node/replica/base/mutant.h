@@ -25,28 +25,30 @@ enum node_mutant {
     NODE_MUTANT_LOG_BELOW_STORE,  /* a log that has lost its end goes on below what the store has */
     NODE_MUTANT_QUARANTINE_FOR_EVER, /* a damaged store is not replaced */
     NODE_MUTANT_SUMS_UNCOMPARED,
-    NODE_MUTANT_DAMAGE_IGNORED,      /* a node leads on with a damaged store */
-    NODE_MUTANT_STEPS_ASIDE_AGAIN,   /* for its disk's sake, however short a time it has led */
-    NODE_MUTANT_SUCCESSOR_UNFIT,     /* leadership goes to a node that had better not have it */
-    NODE_MUTANT_TRANSFER_UNLOOKED,   /* ... and to one that has not looked through its store */
-    NODE_MUTANT_HAND_OVER_DECIDES,   /* a leader decides while it hands over */
-    NODE_MUTANT_FILLED_IN_PART,      /* the store is switched before the last page */
-    NODE_MUTANT_FILLED_FROM_OLDER,   /* a page may be older than the one before */
-    NODE_MUTANT_FILLED_LOG_LET_GO,   /* the log is not held for who is filled */
-    NODE_MUTANT_FILLED_LOG_KEPT,     /* ... and his own does not begin behind what he was given */
-    NODE_MUTANT_FILLED_IS_SETTLED,   /* a deletion is left out although a page may have the row */
-    NODE_MUTANT_ID_GIVEN_TWICE,      /* to who joins: that of a member that has left */
-    NODE_MUTANT_MOVED_VOTES,         /* a node votes wherever it was started */
-    NODE_MUTANT_LEVEL_OF_LEADER,     /* what it understands is taken for what all do */
-    NODE_MUTANT_READ_BY_ANYBODY,     /* reads need no right */
-    NODE_MUTANT_SERVE_BY_ANYBODY,    /* nor does a worker */
-    NODE_MUTANT_SESSION_OF_ANYBODY,  /* who knows a session's id may speak for it */
-    NODE_MUTANT_REVOKED_WORKS_ON,    /* a deleted credential keeps what it has attached */
-    NODE_MUTANT_ACT_UNRECORDED,      /* what cannot be put on record at once is done all the same */
-    NODE_MUTANT_TERMS_GO_ON,         /* those of a new cluster, from where a backup was made */
-    NODE_MUTANT_SESSION_OUTLIVES,    /* the cluster in which it was handed steps */
-    NODE_MUTANT_PLACE_OF_ANYBODY,    /* a backup goes on with what another cluster has */
-    NODE_MUTANT_REMOTE_HELD_IGNORED, /* a poll returns steps that the worker holds */
+    NODE_MUTANT_DAMAGE_IGNORED,     /* a node leads on with a damaged store */
+    NODE_MUTANT_STEPS_ASIDE_AGAIN,  /* for its disk's sake, however short a time it has led */
+    NODE_MUTANT_SUCCESSOR_UNFIT,    /* leadership goes to a node that had better not have it */
+    NODE_MUTANT_TRANSFER_UNLOOKED,  /* ... and to one that has not looked through its store */
+    NODE_MUTANT_HAND_OVER_DECIDES,  /* a leader decides while it hands over */
+    NODE_MUTANT_FILLED_IN_PART,     /* the store is switched before the last page */
+    NODE_MUTANT_FILLED_FROM_OLDER,  /* a page may be older than the one before */
+    NODE_MUTANT_FILLED_LOG_LET_GO,  /* the log is not held for who is filled */
+    NODE_MUTANT_FILLED_LOG_KEPT,    /* ... and his own does not begin behind what he was given */
+    NODE_MUTANT_FILLED_IS_SETTLED,  /* a deletion is left out although a page may have the row */
+    NODE_MUTANT_ID_GIVEN_TWICE,     /* to who joins: that of a member that has left */
+    NODE_MUTANT_MOVED_VOTES,        /* a node votes wherever it was started */
+    NODE_MUTANT_LEVEL_OF_LEADER,    /* what it understands is taken for what all do */
+    NODE_MUTANT_READ_BY_ANYBODY,    /* reads need no right */
+    NODE_MUTANT_SERVE_BY_ANYBODY,   /* nor does a worker */
+    NODE_MUTANT_SESSION_OF_ANYBODY, /* who knows a session's id may speak for it */
+    NODE_MUTANT_REVOKED_WORKS_ON,   /* a deleted credential keeps what it has attached */
+    NODE_MUTANT_ACT_UNRECORDED,     /* what cannot be put on record at once is done all the same */
+    NODE_MUTANT_TERMS_GO_ON,        /* those of a new cluster, from where a backup was made */
+    NODE_MUTANT_SESSION_OUTLIVES,   /* the cluster in which it was handed steps */
+    NODE_MUTANT_PLACE_OF_ANYBODY,   /* a backup goes on with what another cluster has */
+    NODE_MUTANT_LEASE_ENDS_WITH_CONNECTION,
+    NODE_MUTANT_LEASE_RENEWED_IN_PART,      /* by a new leader */
+    NODE_MUTANT_REMOTE_HELD_IGNORED,        /* a poll returns steps that the worker holds */
     NODE_MUTANT_REMOTE_POLL_UNCONFIRMED,    /* a poll is answered without proof of leadership */
     NODE_MUTANT_REMOTE_GRACE_SHORT,         /* a new leader does not wait for a remote lease */
     NODE_MUTANT_REMOTE_INHERITED_UNSENT,    /* what an earlier leader sent counts as never sent */

@@ -108,9 +108,14 @@ void leases_activate(struct partition *partition)
         return;
     role_activate(partition);
     for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next) {
-        const uint64_t grace_us =
-            remote_is_session_id(s->id) ? remote_grace_us(partition) : sessions_grace_us(partition);
-        session_expire_at(partition, s, partition->replica->now_us + grace_us);
+        /* Nobody knows when the previous leader last heard of a worker, so every lease restarts. */
+        const uint64_t lease_us =
+            remote_is_session_id(s->id)
+                ? remote_grace_us(partition)
+                : (uint64_t)partition->replica->options.session_lease_ms * 1000;
+        session_expire_at(partition, s,
+                          partition->replica->now_us +
+                              (NODE_MUTANT(LEASE_RENEWED_IN_PART) ? lease_us / 2 : lease_us));
     }
 }
 
@@ -121,7 +126,7 @@ void leases_goodbye(struct partition *partition, const struct msg_goodbye *goodb
     struct client_session *session = session_find(partition, goodbye->session);
     if (session == NULL)
         return;
-    session_expire_at(partition, session, partition->replica->now_us);
+    session_dismiss(partition, session);
     if (goodbye->is_begun_known && session->begun == NULL)
         session->begun = fences_copy(&goodbye->begun); /* without memory all may have begun */
 }
@@ -165,6 +170,11 @@ static bool take_back(struct partition *partition, const struct client_session *
 
 static void lose(struct partition *partition, struct client_session *session)
 {
+    /* Revoked steps occupy slots too, but the worker has lost them already. */
+    const uint32_t slot_count = dispatch_session_taken(partition->dispatch, session->id);
+    if (!session->is_lost && !session->is_dismissed && slot_count > session->withdrawn.count)
+        registry_report_expiry(partition, session, slot_count - (uint32_t)session->withdrawn.count);
+
     session_lose(partition, session);
     attaching_forget(partition, session);
     if (session->losses_waiting == 0 && take_back(partition, session)) {

@@ -1,8 +1,8 @@
-/* Leases: what is out to a session stays its own until it is gone past its grace. Then each
- * hand-out is taken back, by a logged command.
+/* Leases: a session keeps its steps until it has been silent for one lease, whatever happens to its
+ * connections. Then each hand-out is taken back, by a logged command.
  *
  * What is out is rows (TABLE_HANDOUT): a new leader finds them before it decides anything, and
- * gives their sessions time to attach. Leases are soft state of the leader.
+ * renews the lease of each of their sessions in full. Leases are soft state of the leader.
  */
 #ifndef PAWL_NODE_REPLICA_LEASES_H
 #define PAWL_NODE_REPLICA_LEASES_H
@@ -20,7 +20,7 @@ void leases_begin(struct partition *partition);
 void leases_activate(struct partition *partition);
 /* This node does not lead any more: it forgets all sessions. */
 void leases_end(struct partition *partition);
-/* The session leaves by itself: it has no grace. */
+/* The session leaves by itself: its lease ends now. */
 void leases_goodbye(struct partition *partition, const struct msg_goodbye *goodbye);
 void leases_due(struct partition *partition);
 uint64_t leases_deadline_us(const struct partition *partition);

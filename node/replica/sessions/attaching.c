@@ -110,7 +110,7 @@ static bool complete(struct partition *partition, struct client_session *session
     if (refusal != PAWL_OK) {
         turn_away(partition, session, attach, refusal, diag.text);
         session_suspend(partition, session);
-        session_expire_at(partition, session, partition->replica->now_us);
+        session_dismiss(partition, session);
         return true;
     }
     arena_reset(&partition->replica->scratch); /* a turn may see thousands of attaches */

@@ -17,7 +17,7 @@ void attaching_take(struct partition *partition, const struct msg_attach *attach
 /* Those that waited are answered as far as that is possible now. */
 void attaching_go_on(struct partition *partition);
 void attaching_forget(struct partition *partition, struct client_session *session);
-/* Its session has its grace to attach again. */
+/* Its session can attach again until it expires. */
 void attaching_connection_closed(struct partition *partition,
                                  const struct client_connection *connection);
 

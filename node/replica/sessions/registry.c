@@ -215,6 +215,22 @@ static enum pawl_error worker_read(const struct partition *partition,
     return PAWL_OK;
 }
 
+void registry_report_expiry(const struct partition *partition, const struct client_session *session,
+                            uint32_t step_count)
+{
+    const struct replica_options *options = &partition->replica->options;
+    struct worker_seen worker = {.session = session->id};
+    struct arena arena = {0};
+    if (options->lease_expired == NULL)
+        return;
+
+    /* Of a worker that has never reached this leader, only the session is known. */
+    if (session->worker.card.size > 0)
+        (void)worker_read(partition, session, &arena, &worker);
+    options->lease_expired(&worker, step_count, options->session_lease_ms);
+    arena_done(&arena);
+}
+
 /* Times of the cluster's clock from those of this node. */
 static enum pawl_error past_list(const struct partition *partition, struct arena *arena,
                                  struct list *list_out)

@@ -32,6 +32,10 @@ MUST_USE enum pawl_error registry_serve(struct partition *partition, struct clie
 /* The session ends. */
 void registry_forget(struct partition *partition, struct client_session *session);
 
+/* Reports to the log that the session's lease has expired while it held steps. */
+void registry_report_expiry(const struct partition *partition, const struct client_session *session,
+                            uint32_t step_count);
+
 /* Everybody, in the arena. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error registry_list(const struct partition *partition, struct arena *arena,
                                        struct workers_seen *workers_out);

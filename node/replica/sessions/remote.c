@@ -68,7 +68,7 @@ uint64_t remote_grace_us(const struct partition *partition)
 {
     const uint32_t lease_ms = partition->replica->options.session_lease_ms;
     if (NODE_MUTANT(REMOTE_GRACE_SHORT))
-        return sessions_grace_us(partition);
+        return (uint64_t)lease_ms * 1000 / 6;
     return with_margin_us(lease_ms > SESSION_LEASE_MS ? lease_ms : SESSION_LEASE_MS);
 }
 

@@ -6,13 +6,9 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 
-uint64_t sessions_grace_us(const struct partition *partition)
-{
-    const struct replica_options *options = &partition->replica->options;
-    const uint64_t grace_ms =
-        2 * (uint64_t)options->election_timeout_ms_max + RECONNECT_BACKOFF_MS_MAX;
-    return (grace_ms < options->session_lease_ms ? grace_ms : options->session_lease_ms) * 1000;
-}
+/* How long a session with nothing to lose outlives its connection, so that its last requests are
+ * still decided. Every command of the CLI leaves one behind: a whole lease would fill the table. */
+enum { IDLE_SESSION_US = 1500 * 1000 };
 
 struct client_session *session_find(const struct partition *partition, struct id128 id)
 {
@@ -42,8 +38,7 @@ struct client_session *session_new(struct partition *partition, struct id128 id)
         return NULL;
     }
     session->id = id;
-    session_expire_at(partition, session,
-                      partition->replica->now_us + sessions_grace_us(partition));
+    session_lease_begin(partition, session);
     LIST_APPEND(&partition->sessions.all, session, link);
     partition->sessions.count++;
     return session;
@@ -91,6 +86,7 @@ void session_attaches(struct client_session *session, uint64_t connection, uint6
 void session_attached(struct client_session *session)
 {
     session->is_attached = true;
+    session->is_dismissed = false;
 }
 
 void session_suspend(struct partition *partition, struct client_session *session)
@@ -102,11 +98,21 @@ void session_suspend(struct partition *partition, struct client_session *session
 
 void session_detach(struct partition *partition, struct client_session *session)
 {
-    const uint64_t expires_us = partition->replica->now_us + sessions_grace_us(partition);
+    const uint64_t expires_us = partition->replica->now_us + IDLE_SESSION_US;
+    const bool is_idle = (dispatch_session_taken(partition->dispatch, session->id) == 0 &&
+                          !session->worker.is_drained) ||
+                         NODE_MUTANT(LEASE_ENDS_WITH_CONNECTION);
+
     session->connection = 0;
-    if (expires_us < session->expires_us)
+    if (is_idle && expires_us < session->expires_us)
         session_expire_at(partition, session, expires_us);
     session_suspend(partition, session);
+}
+
+void session_dismiss(struct partition *partition, struct client_session *session)
+{
+    session->is_dismissed = true;
+    session_expire_at(partition, session, partition->replica->now_us);
 }
 
 void session_lose(struct partition *partition, struct client_session *session)

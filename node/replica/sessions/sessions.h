@@ -20,6 +20,7 @@ struct client_session {
     uint64_t attachment; /* the newest seen */
     uint64_t expires_us; /* monotonic; silent until then, it loses its leases */
     bool is_attached;
+    bool is_dismissed;        /* it has said goodbye or was rejected, so its end is no expiry */
     bool is_lost;             /* its hand-outs are being taken back */
     uint32_t losses_waiting;  /* commands that take one back and wait for rows */
     struct fences *begun;     /* leases.c: when it has left, all that it may have begun; NULL: not
@@ -48,7 +49,7 @@ void sessions_done(struct partition *partition);
 
 /* NULL: it is not known. */
 struct client_session *session_find(const struct partition *partition, struct id128 id);
-/* With the grace that a session has to attach. NULL: no memory. */
+/* It starts with a whole lease. NULL: no memory. */
 struct client_session *session_new(struct partition *partition, struct id128 id);
 /* Nothing of it is with attaching.c and withdrawn.c any more. */
 void session_free(struct partition *partition, struct client_session *session);
@@ -59,7 +60,7 @@ void session_attaches(struct client_session *session, uint64_t connection, uint6
 void session_attached(struct client_session *session);
 /* Nothing more is handed to it until it attaches again. */
 void session_suspend(struct partition *partition, struct client_session *session);
-/* Its connection is gone: it has its grace to attach again. */
+/* Its connection is gone. A session that holds steps keeps the rest of its lease. */
 void session_detach(struct partition *partition, struct client_session *session);
 /* The attachment is the session's newest. */
 bool session_is_newest(const struct partition *partition, struct id128 id, uint64_t attachment);
@@ -68,11 +69,11 @@ bool session_is_newest(const struct partition *partition, struct id128 id, uint6
 bool session_renew(struct partition *partition, const struct client_connection *connection,
                    uint64_t term, uint64_t attachment);
 
-/* How long a session may stay away. */
-uint64_t sessions_grace_us(const struct partition *partition);
 void session_lease_begin(struct partition *partition, struct client_session *session);
 void session_expire_at(struct partition *partition, struct client_session *session,
                        uint64_t expires_us);
+/* Ends the lease now, because the worker has said goodbye or was rejected. */
+void session_dismiss(struct partition *partition, struct client_session *session);
 /* It has lost its leases: they are taken back. */
 void session_lose(struct partition *partition, struct client_session *session);
 /* A command that takes back one of the session's hand-outs begins or ends to wait for rows. */

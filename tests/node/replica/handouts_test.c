@@ -185,6 +185,62 @@ static void test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits(vo
                     1000000);
 }
 
+static uint32_t expired_step_count;
+
+static void expiry_count(const struct worker_seen *worker, uint32_t step_count, uint32_t lease_ms)
+{
+    (void)worker, (void)lease_ms;
+    expired_step_count += step_count;
+}
+
+/* Second by second, because a node extends the leases by a pause of its own. */
+static void seconds_pass(struct single *single, int count)
+{
+    expired_step_count = 0;
+    single->replica->options.lease_expired = expiry_count;
+    while (count-- > 0)
+        single_sleep(single, 1000000);
+}
+
+static void expect_one_whole_lease(struct single *single)
+{
+    seconds_pass(single, SESSION_LEASE_MS / 1000 - 1);
+    single_attach_worker(single, 3, 3, 1, "a.work");
+    assert_int_equal(single->handouts.count, 1);
+    assert_int_equal(expired_step_count, 0);
+
+    seconds_pass(single, 2);
+    assert_int_equal(single->handouts.count, 2);
+    assert_int_equal(expired_step_count, 1);
+}
+
+static void test_a_closed_connection_does_not_shorten_the_lease(void **state)
+{
+    start(*state, 1, 11, "patient", none);
+    single_close(*state, 2);
+    expect_one_whole_lease(*state);
+}
+
+static void test_a_new_leader_renews_the_lease_in_full(void **state)
+{
+    start(*state, 1, 11, "patient", none);
+    seconds_pass(*state, 8);
+    single_restart(*state);
+    expect_one_whole_lease(*state);
+}
+
+static void test_sessions_without_steps_do_not_pile_up(void **state)
+{
+    struct single *single = *state;
+    const size_t before = single->replica->partition.sessions.count;
+    single_close(single, 1);
+    single_close(single, 2);
+
+    seconds_pass(single, 2);
+    assert_true(single->replica->partition.sessions.count <= before - 2);
+    assert_int_equal(expired_step_count, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -198,6 +254,10 @@ int main(void)
             test_steps_that_take_more_writes_than_an_entry_has_leave_in_several, begin, end),
         cmocka_unit_test_setup_teardown(
             test_dispatch_that_is_refused_is_tried_again_and_keeps_the_limits, begin, end),
+        cmocka_unit_test_setup_teardown(test_a_closed_connection_does_not_shorten_the_lease, begin,
+                                        end),
+        cmocka_unit_test_setup_teardown(test_a_new_leader_renews_the_lease_in_full, begin, end),
+        cmocka_unit_test_setup_teardown(test_sessions_without_steps_do_not_pile_up, begin, end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -60,7 +60,7 @@ def _check_ledgers(test, *payments):
 
 
 def case_kill_a_worker(test):
-    cluster = _open(test, 'hold')
+    cluster = _open(test, 'hold', worker_lease=f'{LEASE_S}s')
     first = Payment(test, 'first', delay_ms=600000)
     ids = _start(test, 'hold')
     first.wait_facts('start', RUNS)
@@ -75,7 +75,7 @@ def case_kill_a_worker(test):
 
 def case_kill_a_worker_and_the_leader(test):
     """The new leader has never met the worker that is gone."""
-    cluster = _open(test, 'hold', 3, **SHIPPED)
+    cluster = _open(test, 'hold', 3, worker_lease=f'{LEASE_S}s', **SHIPPED)
     first = Payment(test, 'first', delay_ms=600000)
     ids = _start(test, 'hold')
     first.wait_facts('start', RUNS)
@@ -91,7 +91,7 @@ def case_kill_a_worker_and_the_leader(test):
 
 
 def case_at_most_once(test):
-    cluster = _open(test, 'once')
+    cluster = _open(test, 'once', worker_lease=f'{LEASE_S}s')
     first = Payment(test, 'first', delay_ms=600000)
     ids = _start(test, 'once')
     first.wait_facts('start', RUNS)

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "tests/sim/check/cluster/leases.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 
@@ -267,6 +268,8 @@ void host_dial_failed(struct sim *sim, uint32_t index, uint32_t slot)
 
 void host_frame(struct sim *sim, uint32_t index, uint64_t connection, const struct packet *frame)
 {
+    if (frame->type == FRAME_HEARTBEAT)
+        lease_check_heartbeat(&sim->hosts[index], packet_body(frame));
     host_input(&sim->hosts[index], &(struct client_input){.kind = CLIENT_IN_FRAME,
                                                           .connection = connection,
                                                           .type = frame->type,

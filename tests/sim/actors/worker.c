@@ -5,6 +5,7 @@
 #include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/check/cluster/leases.h"
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
@@ -37,6 +38,7 @@ struct task_held {
     struct id128 run;
     uint32_t step;
     uint64_t late_at_ms;
+    uint64_t reported_us; /* for the first time; 0: not yet */
     struct step_script script;
     bool is_turn;
     char effect[257]; /* the idempotency key, if the step returns it; else empty */
@@ -108,7 +110,7 @@ static uint32_t open_turns(const struct worker *worker)
 
 static void report(struct worker *worker, uint64_t number)
 {
-    const struct task_held *task = &worker->tasks[number & ~BY_KEY];
+    struct task_held *task = &worker->tasks[number & ~BY_KEY];
     const uint8_t outcome = number & BY_KEY ? (uint8_t)task->script.outcome : task->outcome;
     struct host *host = worker->host;
     struct buffer body = {0}, output = {0};
@@ -136,6 +138,8 @@ static void report(struct worker *worker, uint64_t number)
         request = (struct client_request){
             .kind = REQUEST_REPORT, .request = random_id(&host->random), .fence = task->fence};
     }
+    if (task->reported_us == 0)
+        task->reported_us = host->sim->events.now_us;
     request.body = buffer_bytes(&body);
     actor_ask(host, &request, "", number);
     buffer_done(&body);
@@ -330,6 +334,7 @@ static void timer(void *self, uint64_t number)
         return;
     }
     if (number == SAY_GOODBYE) {
+        lease_check_goodbye(worker->host);
         host_input(worker->host, &(struct client_input){.kind = CLIENT_IN_GOODBYE});
         return;
     }
@@ -384,6 +389,8 @@ static void answer(void *self, const struct client_output *answer)
               (unsigned)worker->host->index, (unsigned long long)fence->term,
               (unsigned long long)fence->index, (unsigned)fence->ordinal,
               answer->error == PAWL_OK ? "taken" : pawl_error_name(answer->error));
+    if (answer->error == PAWL_OK)
+        lease_check_heard(worker->host, worker->tasks[number].reported_us);
     if (is_open)
         host_timer(worker->host, random_between(&worker->host->random, 10000, 300000), number);
 }

@@ -48,7 +48,9 @@ struct receipt { /* a worker was handed a step */
     uint64_t input_hash, key_hash;
     bool is_round; /* the same input is the same work, and no other is */
     bool is_begun;
-    bool is_void; /* the cluster was set back behind it: nothing but its fence counts */
+    bool is_given_up;  /* its session has said goodbye */
+    uint64_t heard_us; /* its session last sent something then that a leader has answered */
+    bool is_void;      /* the cluster was set back behind it: nothing but its fence counts */
 };
 
 struct completion { /* a report was acknowledged */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/check/cluster/leases.h"
 #include "tests/sim/check/engine/id_queues.h"
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
@@ -458,6 +459,8 @@ static void step_taken_back(const struct page *page, struct story *story,
     if (event->kind == EV_LEASE_LOST && plan->is_calm && plan->has_mover)
         sim_fail(page->sim, "P5", "entry %llu: step %u of %s is taken from its worker",
                  (ull)page->index, (unsigned)event->step, story->workflow_id);
+    if (event->kind == EV_LEASE_LOST)
+        lease_check_loss(page->sim, page->index, &event->fence);
     struct story *child = child_of(page->promises, step);
     if (step->is_out && child != NULL) {
         child->unwanted_us = page->sim->events.now_us;
