@@ -3,7 +3,7 @@ find_package(Threads REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 
 pawl_room(client
-  FOLDERS core lib people values worker .
+  FOLDERS core values lib people worker .
   ROOMS wire proto
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 
@@ -14,7 +14,8 @@ add_library(pawl_shared SHARED
 set_target_properties(pawl_shared PROPERTIES
   OUTPUT_NAME pawl VERSION ${PROJECT_VERSION} SOVERSION 0
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/libpawl.map)
-target_link_options(pawl_shared PRIVATE
+# nng's threads run until the process exits, so dlclose must unmap neither libpawl nor nng.
+target_link_options(pawl_shared PRIVATE -Wl,-z,nodelete
   -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/libpawl.map)
 target_link_libraries(pawl_shared PRIVATE $<LINK_ONLY:pawl_client>)
 
@@ -59,3 +60,10 @@ install(EXPORT pawl NAMESPACE pawl:: FILE pawl-config.cmake
   DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl-config-version.cmake
   DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
+
+# find_package looks beside each bin folder on PATH, so this makes it find a source build too.
+if(PROJECT_IS_TOP_LEVEL)
+  set(package ${PROJECT_BINARY_DIR}/lib/cmake/pawl)
+  export(EXPORT pawl NAMESPACE pawl:: FILE ${package}/pawl-config.cmake)
+  file(COPY ${CMAKE_CURRENT_BINARY_DIR}/pawl-config-version.cmake DESTINATION ${package})
+endif()

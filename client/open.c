@@ -30,6 +30,7 @@ static void worker_due(struct pawl *pawl)
 static const struct worker_hooks worker_hooks = {
     .handed_out = pool_take,
     .withdrawn = pool_withdraw,
+    .offer_changed = worker_follow_offer,
     .refused = worker_refused,
     .lease_renewed = pool_resume,
     .left = worker_left,

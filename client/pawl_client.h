@@ -146,6 +146,7 @@ const void *pawl_answer_msgpack(const struct pawl_answer *answer, size_t *size_o
 /* Returns the string at a top-level key. Returns NULL if the key is missing or is not a string,
  * and without memory. Lives as long as the answer. */
 const char *pawl_answer_text(struct pawl_answer *answer, const char *key);
+/* Frees the answer of a plain call. Ignores NULL and the answer that a callback borrows. */
 void pawl_answer_free(struct pawl_answer *answer);
 
 typedef void (*pawl_answered)(struct pawl_answer *answer, void *user);
@@ -390,6 +391,11 @@ typedef void (*pawl_withdrawn)(struct pawl_task *task, void *user);
  * workers. A loop that runs in a forked child calls it once, with PAWL_E_CLOSED. */
 typedef void (*pawl_refused)(enum pawl_error error, const char *detail, void *user);
 
+/* Is called on the handle's thread, when the worker reaches the leader again, for each task that
+ * the cluster has taken back during a silence of about 5 seconds or more. Log `detail`. The task is
+ * revoked as well, and is valid only during the call, unless a handler still has it. */
+typedef void (*pawl_lease_lost)(const struct pawl_task *task, const char *detail, void *user);
+
 /* Creates the worker of a handle. Returns PAWL_E_EXISTS if the handle already has one. If the
  * handle is in a loop, pawl_loop_run calls the handlers and the callbacks, none of which may
  * block, and `threads` must be 0. */
@@ -407,7 +413,26 @@ void pawl_worker_on_acknowledged(struct pawl_worker *worker, pawl_acknowledged a
                                  void *user);
 void pawl_worker_on_withdrawn(struct pawl_worker *worker, pawl_withdrawn withdrawn, void *user);
 void pawl_worker_on_refused(struct pawl_worker *worker, pawl_refused refused, void *user);
+void pawl_worker_on_lease_lost(struct pawl_worker *worker, pawl_lease_lost lease_lost, void *user);
+/* Starts the worker, which connects in the background. pawl_worker_get_state shows the outcome. */
 PAWL_MUST_USE enum pawl_error pawl_worker_start(struct pawl_worker *worker, struct pawl_diag *diag);
+
+enum pawl_worker_state {
+    PAWL_WORKER_STARTING,     /* no leader has accepted it yet */
+    PAWL_WORKER_SERVING,      /* the only state in which it is ready */
+    PAWL_WORKER_RECONNECTING, /* it keeps its steps for the rest of its lease */
+    PAWL_WORKER_DRAINING,     /* it is stopping, and waits for its running steps */
+    PAWL_WORKER_STOPPED,      /* also after its handle was closed */
+    PAWL_WORKER_FAILED,       /* the cluster has rejected it, as for pawl_refused */
+};
+
+/* Returns the state of a worker, for a readiness check. `diag` receives the reason why the worker
+ * cannot connect or was rejected, and otherwise an empty text. It sends no request, and any thread
+ * may call it, also in a callback and for a worker in a loop. */
+enum pawl_worker_state pawl_worker_get_state(struct pawl_worker *worker, struct pawl_diag *diag);
+/* Returns the name of a state as in the SDKs, such as "serving". The string is static. */
+const char *pawl_worker_state_name(enum pawl_worker_state state);
+
 /* Drains a worker. It accepts no new steps, returns those that have not started, and waits until
  * all others, including those of PAWL_TASK_DETACHED, are reported and acknowledged. With a
  * `timeout_ms` of 0, it waits without a limit.
@@ -538,6 +563,37 @@ PAWL_MUST_USE enum pawl_error pawl_task_get_json(struct pawl_task *task, const c
 /* Returns the message of the error that the task keeps, or NULL. Use it as the detail of a failure
  * that you report yourself, for example with PAWL_EFFECT_NONE. */
 const char *pawl_task_argument_error(const struct pawl_task *task);
+
+/* ---- Results ---- */
+
+/* These functions read a part of an answer, such as the result of a workflow, with the paths and
+ * the rules of the pawl_task_get_ functions. They do not change pawl_answer_error. Strings live as
+ * long as the answer. One thread at a time may call them for an answer. */
+
+/* Returns the type of a part. */
+PAWL_FORMAT(2)
+enum pawl_type pawl_answer_get_type(struct pawl_answer *answer, const char *path, ...);
+/* Each reads a part. Returns PAWL_E_INVALID if it is missing or has another type. */
+PAWL_FORMAT(3)
+PAWL_MUST_USE enum pawl_error pawl_answer_get_string(struct pawl_answer *answer,
+                                                     const char **value_out, const char *path, ...);
+PAWL_FORMAT(3)
+PAWL_MUST_USE enum pawl_error pawl_answer_get_int(struct pawl_answer *answer, int64_t *value_out,
+                                                  const char *path, ...);
+PAWL_FORMAT(3)
+PAWL_MUST_USE enum pawl_error pawl_answer_get_double(struct pawl_answer *answer, double *value_out,
+                                                     const char *path, ...);
+PAWL_FORMAT(3)
+PAWL_MUST_USE enum pawl_error pawl_answer_get_bool(struct pawl_answer *answer, bool *value_out,
+                                                   const char *path, ...);
+PAWL_FORMAT(3)
+PAWL_MUST_USE enum pawl_error pawl_answer_get_length(struct pawl_answer *answer, size_t *length_out,
+                                                     const char *path, ...);
+PAWL_FORMAT(3)
+PAWL_MUST_USE enum pawl_error pawl_answer_get_json(struct pawl_answer *answer,
+                                                   const char **json_out, const char *path, ...);
+/* Returns the message for the first part that could not be read, or "" if there is none. */
+const char *pawl_answer_path_error(const struct pawl_answer *answer);
 
 /* ---- Ending a task ---- */
 

@@ -226,16 +226,30 @@ static bool is_newest(const struct client_core *core, const struct link *link, u
 }
 
 /* Fences that are held, and ended without a report. */
-static void tell_withdrawn(struct client_core *core, struct link *link, const struct list *fences)
+static void tell_withdrawn(struct client_core *core, struct link *link, const struct list *fences,
+                           uint64_t silent_ms)
 {
     const struct msg_fence *fence = fences->elements;
     if (!outbox_reserve(&core->outbox, fences->count)) {
         attachment_break(core, link, "out of memory");
         return;
     }
-    for (size_t i = 0; i < fences->count; i++)
-        if (held_has(&core->held, &fence[i]))
-            outbox_add(&core->outbox, CLIENT_OUT_WITHDRAWN)->handout.fence = fence[i];
+    for (size_t i = 0; i < fences->count; i++) {
+        if (!held_has(&core->held, &fence[i]))
+            continue;
+        struct client_output *output = outbox_add(&core->outbox, CLIENT_OUT_WITHDRAWN);
+        output->handout.fence = fence[i];
+        output->silent_ms = silent_ms;
+    }
+}
+
+/* Returns how long no leader has heard of the session, or 0 if no lease can expire in that time.
+ * The leader cannot report an expiry, because it forgets an expired session. */
+static uint64_t long_silence_ms(const struct client_core *core)
+{
+    const uint64_t silent_ms = core->now_ms - core->attachment.heard_ms;
+
+    return silent_ms + silent_ms / CLOCK_DIFFERS_BY >= SESSION_LEASE_MS_MIN ? silent_ms : 0;
 }
 
 /* The leader takes back everything that a rejected session holds. */
@@ -243,7 +257,7 @@ static void refused(struct client_core *core, struct link *link,
                     const struct msg_attached *attached)
 {
     const struct list held = {.elements = held_first(&core->held), .count = core->held.count};
-    tell_withdrawn(core, link, &held);
+    tell_withdrawn(core, link, &held, 0);
     core->attachment.refusal = pawl_error_from_wire(attached->error);
     snprintf(core->trouble, sizeof core->trouble, "%.*s", (int)attached->detail.size,
              (const char *)attached->detail.data);
@@ -267,6 +281,7 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
         attachment->connection != link->connection || attachment->number != attached.attachment)
         return false;
     attachment->refusal = PAWL_OK;
+    attachment->error = pawl_error_from_wire(attached.error);
     if (attached.error == PAWL_E_UNAUTHENTICATED || attached.error == PAWL_E_FORBIDDEN) {
         refused(core, link, &attached);
         return true;
@@ -275,6 +290,7 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
         attachment_retry(core);
         return false;
     }
+    const uint64_t silent_ms = long_silence_ms(core);
     attachment->state = ATTACHMENT_HELD;
     core->requests.waits_max = attached.waits_max;
     attachment->fail_count = 0;
@@ -288,7 +304,7 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
               leader_clock_ms(attached.monotonic_ms, attached.clock_ms));
     attachment->heartbeat_at_ms = core->now_ms + core->heartbeat_ms;
     address_worked(core, link->address);
-    tell_withdrawn(core, link, &attached.withdrawn);
+    tell_withdrawn(core, link, &attached.withdrawn, silent_ms);
     if (core->offer.is_goodbye_due)
         goodbye_send(core);
     return false;
@@ -301,7 +317,7 @@ void withdrawn_take(struct client_core *core, struct link *link, struct bytes bo
         link_close(core, link, "malformed message");
     else if (core->attachment.state == ATTACHMENT_HELD &&
              is_newest(core, link, withdrawn.term, withdrawn.attachment))
-        tell_withdrawn(core, link, &withdrawn.fences);
+        tell_withdrawn(core, link, &withdrawn.fences, 0);
 }
 
 void heartbeat_take(struct client_core *core, struct link *link, struct bytes body)

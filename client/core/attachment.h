@@ -5,10 +5,10 @@
  *
  * The lease: from when the leader is known to have led and to have heard of this session, nobody
  * gives away what the session holds for LEASE_MS. Whoever does so waits longer: the leader until
- * the session was silent for at least SESSION_LEASE_MS_MIN, or its connection closed for a grace;
- * the next leader for that grace, from when it is active. Steps begin only under the lease, so a
- * process that stood still begins nothing before it has heard from the leader again, and with that
- * of everything that was withdrawn meanwhile.
+ * the session was silent for at least SESSION_LEASE_MS_MIN, and the next leader as long, from when
+ * it is active. (Up to release 0.5.0, they wait as little as 1.3 s for a session without a
+ * connection.) Steps begin only under the lease, so a process that stood still begins nothing
+ * before it has heard from the leader again, and with that of everything that was withdrawn.
  */
 #ifndef PAWL_CLIENT_ATTACHMENT_H
 #define PAWL_CLIENT_ATTACHMENT_H
@@ -37,6 +37,7 @@ struct attachment {
     uint64_t clock_heard_ms;     /* ... and when */
     uint64_t ahead_ms;           /* the leader's own is no further ahead of ours, mod 2^64 ... */
     uint64_t ahead_known_ms;     /* ... as known since then */
+    enum pawl_error error;       /* in the last answer to an attach */
     enum pawl_error refusal;     /* of the last attach, for good: the next one comes only when there
                                     is something new to ask for. 0: none */
 };

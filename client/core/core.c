@@ -215,6 +215,32 @@ uint64_t client_lease_until(const struct client_core *core)
     return client_is_attached(core) ? core->attachment.lease_until_ms : 0;
 }
 
+enum offer_state client_offer_state(const struct client_core *core)
+{
+    if (core->offer.credit == 0)
+        return OFFER_NONE;
+    return client_is_attached(core) && !core->offer.is_changed ? OFFER_ACCEPTED : OFFER_PENDING;
+}
+
+void client_offer_explain(struct client_core *core, struct pawl_diag *diag)
+{
+    const enum pawl_error error = core->attachment.error;
+    const char *what = "cannot reach the cluster", *why = core->trouble;
+
+    if (links_reach_leader(core)) {
+        what = "the leader has not accepted the worker yet";
+        why = error != PAWL_OK ? pawl_error_text(error) : "";
+    } else if (link_any(core) != NULL && core->leader.node == 0) {
+        what = "the cluster has no leader";
+        why = id128_is_none(core->cluster) ? pawl_error_text(PAWL_E_NOT_BOOTSTRAPPED) : "";
+    } else if (link_any(core) != NULL) {
+        what = "cannot reach the leader";
+    } else if (why[0] == '\0') {
+        what = "no node has answered yet";
+    }
+    (void)diag_fail(diag, PAWL_E_NOT_READY, "%s%s%s", what, why[0] != '\0' ? ": " : "", why);
+}
+
 void client_member_addresses(const struct client_core *core, struct buffer *out)
 {
     const size_t before = out->size;

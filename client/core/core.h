@@ -108,6 +108,7 @@ struct client_output {
     uint64_t index;
     struct msg_handout handout;
     uint64_t late_at_ms; /* its time is up then, on the clock of now_ms; UINT64_MAX: never */
+    uint64_t silent_ms;  /* it was withdrawn in a silence this long, which can end a lease; or 0 */
 };
 
 struct client_outputs {
@@ -131,6 +132,15 @@ bool client_is_leaving(const struct client_core *core);
 /* No step that was handed out begins from then on, on the clock of now_ms, unless the lease is
  * renewed; 0: the session is not attached. */
 uint64_t client_lease_until(const struct client_core *core);
+
+enum offer_state {
+    OFFER_NONE, /* the session is no worker's, or the worker stops */
+    OFFER_PENDING,
+    OFFER_ACCEPTED, /* by the leader, under the present attachment */
+};
+enum offer_state client_offer_state(const struct client_core *core);
+/* Writes why an offer is pending. */
+void client_offer_explain(struct client_core *core, struct pawl_diag *diag);
 
 /* Appends the addresses at which the cluster has confirmed a member, as "host:port,host:port".
  * Appends nothing unless a leader is known: a node without one may have an outdated list. */

@@ -2,12 +2,24 @@
 
 #include <stdlib.h>
 
+#include "client/values/reader.h"
 #include "proto/text/json.h"
+
+static void reader_drop(struct pawl_answer *answer)
+{
+    if (answer->reader == NULL)
+        return;
+
+    path_reader_done(answer->reader);
+    free(answer->reader);
+    answer->reader = NULL;
+}
 
 void answer_set(struct pawl_answer *answer, enum pawl_error error, struct bytes detail,
                 struct bytes value, uint64_t index)
 {
     enum { JSON_BYTES_KEPT = 64 << 10 };
+    reader_drop(answer);
     arena_reset(&answer->texts);
     buffer_reset(&answer->json);
     if (answer->json.capacity > JSON_BYTES_KEPT)
@@ -41,6 +53,7 @@ struct reason answer_reason(const struct pawl_answer *answer)
 
 void answer_done(struct pawl_answer *answer)
 {
+    reader_drop(answer);
     arena_done(&answer->texts);
     buffer_done(&answer->json);
     buffer_done(&answer->kept);
@@ -67,12 +80,13 @@ struct pawl_answer *answer_keep(const struct pawl_answer *answer)
     answer_set(copy, answer->error, detail, value, answer->index);
     answer_set_reason(copy, answer->reason);
     copy->kept = kept;
+    copy->is_owned = true;
     return copy;
 }
 
 void pawl_answer_free(struct pawl_answer *answer)
 {
-    if (answer == NULL)
+    if (answer == NULL || !answer->is_owned)
         return;
     answer_done(answer);
     free(answer);
@@ -134,4 +148,78 @@ const char *pawl_answer_text(struct pawl_answer *answer, const char *key)
     if (!value_map_get(answer->value, bytes_string(key), &value) || !value_string(value, &text))
         return NULL;
     return arena_string(&answer->texts, text);
+}
+
+/* ---- parts, by path and type ---- */
+
+/* Returns NULL without memory. */
+static struct path_reader *reader_of(struct pawl_answer *answer)
+{
+    if (answer->reader != NULL)
+        return answer->reader;
+
+    answer->reader = malloc(sizeof *answer->reader);
+    if (answer->reader != NULL)
+        *answer->reader = (struct path_reader){.value = answer->value, .noun = "value"};
+    return answer->reader;
+}
+
+enum pawl_type pawl_answer_get_type(struct pawl_answer *answer, const char *path, ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_type(&part);
+}
+
+enum pawl_error pawl_answer_get_string(struct pawl_answer *answer, const char **value_out,
+                                       const char *path, ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_string(&part, value_out);
+}
+
+enum pawl_error pawl_answer_get_int(struct pawl_answer *answer, int64_t *value_out,
+                                    const char *path, ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_int(&part, value_out);
+}
+
+enum pawl_error pawl_answer_get_double(struct pawl_answer *answer, double *value_out,
+                                       const char *path, ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_double(&part, value_out);
+}
+
+enum pawl_error pawl_answer_get_bool(struct pawl_answer *answer, bool *value_out, const char *path,
+                                     ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_bool(&part, value_out);
+}
+
+enum pawl_error pawl_answer_get_length(struct pawl_answer *answer, size_t *length_out,
+                                       const char *path, ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_length(&part, length_out);
+}
+
+enum pawl_error pawl_answer_get_json(struct pawl_answer *answer, const char **json_out,
+                                     const char *path, ...)
+{
+    struct path_part part;
+    PATH_PART_FIND(reader_of(answer), path, &part);
+    return path_part_json(&part, json_out);
+}
+
+const char *pawl_answer_path_error(const struct pawl_answer *answer)
+{
+    return answer->reader != NULL ? answer->reader->diag.text : "";
 }

@@ -16,6 +16,8 @@ struct pawl_answer {
     struct arena texts;   /* strings that were asked for */
     struct buffer json;
     struct buffer kept;
+    struct path_reader *reader; /* NULL until a part is read by its path */
+    bool is_owned;              /* by the caller; a callback only borrows its answer */
 };
 
 /* A view of what is passed in. The answer is zeroed, or was used before: its memory is used again.

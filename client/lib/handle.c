@@ -172,7 +172,7 @@ static void output_carry_out(struct pawl *pawl, const struct client_output *outp
         pawl->hooks->refused(pawl, output->error, output->detail);
         break;
     case CLIENT_OUT_WITHDRAWN:
-        pawl->hooks->withdrawn(pawl, &output->handout.fence);
+        pawl->hooks->withdrawn(pawl, &output->handout.fence, output->silent_ms);
         break;
     }
 }
@@ -205,6 +205,15 @@ static void lease_publish(struct pawl *pawl)
     pawl->hooks->lease_renewed(pawl);
 }
 
+static void offer_publish(struct pawl *pawl)
+{
+    const enum offer_state before = pawl->offer_state;
+
+    pawl->offer_state = client_offer_state(pawl->core);
+    if (pawl->offer_state != before || pawl->offer_state == OFFER_PENDING)
+        pawl->hooks->offer_changed(pawl);
+}
+
 enum pawl_error handle_step(struct pawl *pawl, struct client_input input)
 {
     struct client_outputs outputs;
@@ -212,6 +221,7 @@ enum pawl_error handle_step(struct pawl *pawl, struct client_input input)
     TRY(client_step(pawl->core, &input, &outputs));
     for (size_t i = 0; i < outputs.count; i++)
         output_carry_out(pawl, &outputs.output[i]);
+    offer_publish(pawl);
     lease_publish(pawl);
     if (pawl->leaving != NULL && !client_is_leaving(pawl->core))
         pawl->hooks->left(pawl);

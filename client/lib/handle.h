@@ -39,7 +39,8 @@ struct call {
 /* What the handle tells its worker, on the library's thread. There may be no worker any more. */
 struct worker_hooks {
     void (*handed_out)(struct pawl *pawl, const struct client_output *output);
-    void (*withdrawn)(struct pawl *pawl, const struct msg_fence *fence);
+    void (*withdrawn)(struct pawl *pawl, const struct msg_fence *fence, uint64_t silent_ms);
+    void (*offer_changed)(struct pawl *pawl); /* offer_state, or the reason why it is pending */
     void (*refused)(struct pawl *pawl, enum pawl_error error, struct bytes detail);
     void (*due)(struct pawl *pawl);           /* worker_due_ms has come */
     void (*lease_renewed)(struct pawl *pawl); /* while steps waited for it */
@@ -106,6 +107,7 @@ struct pawl {
     struct client_core *core;
     uint64_t now_ms;        /* of the last step */
     uint64_t worker_due_ms; /* 0: the worker has no timer */
+    enum offer_state offer_state;
     struct ids *ids;
     struct pawl_answer answer;          /* the one that is being given */
     struct pawl_worker *leaving;        /* its goodbye is not said yet; holds a reference */

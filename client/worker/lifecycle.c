@@ -34,6 +34,7 @@ static void notice_run(struct pawl *pawl, struct submission *submission)
     struct bytes types[SESSION_TYPES_MAX];
     if (!notice->is_goodbye) {
         input.kind = CLIENT_IN_WORKER;
+        worker->status.is_offered = true;
         size_t count = 0;
         for (size_t i = 0; i < worker->handler_count; i++)
             if (!worker->handlers[i].is_paused && !worker->handlers[i].is_crowded)
@@ -240,6 +241,7 @@ enum pawl_error pawl_worker_stop(struct pawl_worker *worker, uint32_t timeout_ms
     if (worker->state != WORKER_STARTED)
         return PAWL_OK;
     worker->state = WORKER_STOPPED;
+    worker_status_change(worker, STATUS_STOP_REQUESTED, NULL);
     TRY(notice_send(worker, 0, false));
     pool_stop(worker);
     bool is_drained = worker_wait(worker, is_idle, timeout_ms == 0 ? NULL : &deadline);
@@ -251,6 +253,7 @@ enum pawl_error pawl_worker_stop(struct pawl_worker *worker, uint32_t timeout_ms
     TRY(notice_send(worker, 0, true));
     deadline = deadline_after(HANDOVER_MS);
     (void)worker_wait(worker, has_left, &deadline);
+    worker_status_change(worker, STATUS_STOPPED, NULL);
     return is_drained ? PAWL_OK : PAWL_E_TIMEOUT;
 }
 
@@ -271,6 +274,7 @@ enum pawl_error pawl_worker_stop_async(struct pawl_worker *worker, uint32_t time
 
     const uint64_t now_ms = handle_now_ms();
     worker->state = WORKER_STOPPED;
+    worker_status_change(worker, STATUS_STOP_REQUESTED, NULL);
     worker->stop.phase = STOP_DRAINING;
     worker->stop.deadline_ms = timeout_ms == 0 ? UINT64_MAX : now_ms + timeout_ms;
     worker->stop.stopped = stopped;
@@ -301,6 +305,7 @@ static void stop_leave(struct pawl_worker *worker, uint64_t now_ms)
 static void stop_finish(struct pawl_worker *worker, enum pawl_error result)
 {
     worker->stop.phase = STOP_NONE;
+    worker_status_change(worker, STATUS_STOPPED, NULL);
     if (worker->stop.stopped != NULL)
         worker->stop.stopped(result, worker->stop.user);
 }
@@ -361,6 +366,7 @@ static void stop_abandon(struct pawl_worker *worker)
                              worker->stop.phase == STOP_HANDING_OVER;
     worker->acknowledged = NULL;
     worker->withdrawn = NULL;
+    worker->lease_lost = NULL;
     worker->stop.phase = STOP_NONE;
     if (!has_session)
         return;

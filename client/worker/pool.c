@@ -124,7 +124,7 @@ static bool is_fence(const struct pawl_task *task, const struct msg_fence *fence
            own->index == fence->index && own->ordinal == fence->ordinal;
 }
 
-void pool_withdraw(struct pawl *pawl, const struct msg_fence *fence)
+void pool_withdraw(struct pawl *pawl, const struct msg_fence *fence, uint64_t silent_ms)
 {
     struct pawl_worker *worker = worker_of(pawl);
     if (worker == NULL)
@@ -137,6 +137,8 @@ void pool_withdraw(struct pawl *pawl, const struct msg_fence *fence)
     if (task != NULL && !is_waiting)
         task_hold(task);
     pthread_mutex_unlock(&worker->mutex);
+    if (task != NULL && silent_ms > 0)
+        task_lease_lapsed(task, silent_ms);
     if (is_waiting) {
         task_return(task);
     } else if (task != NULL) {

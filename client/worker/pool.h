@@ -6,7 +6,7 @@
 
 /* On the library's thread: a hand-out has come, or was withdrawn. */
 void pool_take(struct pawl *pawl, const struct client_output *output);
-void pool_withdraw(struct pawl *pawl, const struct msg_fence *fence);
+void pool_withdraw(struct pawl *pawl, const struct msg_fence *fence, uint64_t silent_ms);
 /* The lease was renewed while steps waited for it. */
 void pool_resume(struct pawl *pawl);
 /* On the library's thread, before a goodbye: what never began is not held any more, whether its

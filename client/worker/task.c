@@ -82,7 +82,7 @@ void task_hold(struct pawl_task *task)
 
 static void values_free(struct task_values *values)
 {
-    arena_done(&values->strings);
+    path_reader_done(&values->arguments);
     pawl_builder_free(values->output);
     free(values);
 }
@@ -122,11 +122,39 @@ static void task_close(struct pawl_task *task)
     pthread_mutex_unlock(&worker->mutex);
 }
 
+static void lease_loss_tell(const struct pawl_task *task, uint64_t silent_ms)
+{
+    const struct pawl_worker *worker = task->worker;
+    struct pawl_diag diag;
+    if (worker->lease_lost == NULL)
+        return;
+
+    (void)diag_fail(&diag, PAWL_E_STALE,
+                    "lost the lease on the step %s of the workflow %s after %llu s without contact "
+                    "with the leader",
+                    task->type, task->workflow_id, (unsigned long long)(silent_ms + 500) / 1000);
+    worker->lease_lost(task, diag.text, worker->lease_lost_user);
+}
+
+void task_lease_lapsed(struct pawl_task *task, uint64_t silent_ms)
+{
+    if (atomic_load(&task->is_withdrawn) || atomic_load(&task->is_returned))
+        return;
+
+    /* The assignment is also gone if its report arrived and only the answer was lost. */
+    if (atomic_load(&task->is_ended))
+        task->silent_ms = silent_ms;
+    else
+        lease_loss_tell(task, silent_ms);
+}
+
 static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer)
 {
     (void)pawl;
     struct pawl_task *task = (struct pawl_task *)call;
     struct pawl_worker *worker = task->worker;
+    if (task->silent_ms > 0 && pawl_answer_error(answer) == PAWL_E_STALE)
+        lease_loss_tell(task, task->silent_ms);
     if (worker->acknowledged != NULL && !atomic_load(&task->is_returned))
         worker->acknowledged(task, pawl_answer_error(answer), worker->acknowledged_user);
     task_close(task);
@@ -277,10 +305,10 @@ void task_return(struct pawl_task *task)
 /* The handler may have done some of its work before it read the argument. */
 static void task_fail_argument(struct pawl_task *task)
 {
-    const bool is_invalid = task->values->error == PAWL_E_INVALID;
+    const bool is_invalid = task->values->arguments.error == PAWL_E_INVALID;
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .type = is_invalid ? "validation" : NULL,
-                                         .detail = task->values->diag.text,
+                                         .detail = task->values->arguments.diag.text,
                                          .is_final = is_invalid,
                                          .effect = PAWL_EFFECT_UNKNOWN};
     (void)pawl_task_fail_as(task, &problem, NULL);
@@ -290,7 +318,7 @@ static void task_fail_argument(struct pawl_task *task)
  * again. */
 void task_fail_unreported(struct pawl_task *task, const char *refusal, bool is_too_large)
 {
-    if (task->values != NULL && task->values->error != PAWL_OK) {
+    if (task->values != NULL && task->values->arguments.error != PAWL_OK) {
         task_fail_argument(task);
         return;
     }

@@ -2,17 +2,14 @@
 #ifndef PAWL_CLIENT_TASK_H
 #define PAWL_CLIENT_TASK_H
 
-#include "client/values/path.h"
+#include "client/values/reader.h"
 #include "client/worker/worker.h"
 #include "proto/messages/fence_text.h"
 #include "proto/messages/traceparent.h"
 
 /* What a handler has read by path and has built (values.c). One thread at a time uses it. */
 struct task_values {
-    struct path_cache cache;
-    struct arena strings;
-    enum pawl_error error; /* of the first argument that could not be read */
-    struct pawl_diag diag;
+    struct path_reader arguments;
     struct pawl_builder *output; /* NULL: the output is null */
 };
 
@@ -31,6 +28,7 @@ struct pawl_task {
     uint64_t late_at_ms;       /* it does not begin from then on; UINT64_MAX: no limit */
     uint64_t share;
     uint64_t arrived_ms;
+    uint64_t silent_ms;         /* of task_lease_lapsed, until its report is answered; 0: none */
     struct msg_handout handout; /* views into texts */
     char run[37];
     char fence[FENCE_TEXT_BYTES];
@@ -58,6 +56,9 @@ void task_handle(struct pawl_task *task);
 void task_fail_unreported(struct pawl_task *task, const char *refusal, bool is_too_large);
 /* Its handler is told, once. On the library's thread. */
 void task_withdraw(struct pawl_task *task);
+/* The cluster no longer has the assignment after a long silence. Reports the lost lease, unless the
+ * task was revoked before or its report turns out to be accepted. On the library's thread. */
+void task_lease_lapsed(struct pawl_task *task, uint64_t silent_ms);
 /* It never began: give it back, and both references with it. */
 void task_return(struct pawl_task *task);
 /* Make call a report on it that tells of no outcome. */

@@ -58,6 +58,7 @@ void worker_orphan(struct pawl_worker *worker)
 {
     if (worker == NULL)
         return;
+    worker_status_change(worker, STATUS_STOPPED, NULL);
     pthread_mutex_lock(&worker->mutex);
     worker->pawl = NULL;
     pthread_cond_broadcast(&worker->idle);
@@ -199,9 +200,15 @@ void pawl_worker_on_refused(struct pawl_worker *worker, pawl_refused refused, vo
     worker->refused_user = user;
 }
 
+void pawl_worker_on_lease_lost(struct pawl_worker *worker, pawl_lease_lost lease_lost, void *user)
+{
+    worker->lease_lost = lease_lost;
+    worker->lease_lost_user = user;
+}
+
 void worker_refused(struct pawl *pawl, enum pawl_error error, struct bytes detail)
 {
-    struct pawl_diag diag;
+    struct pawl_diag diag = {0};
     pthread_mutex_lock(&pawl->mutex);
     struct pawl_worker *worker = pawl->worker;
     if (worker != NULL)
@@ -210,8 +217,54 @@ void worker_refused(struct pawl *pawl, enum pawl_error error, struct bytes detai
     if (worker == NULL)
         return;
     (void)diag_fail(&diag, error, "%.*s", (int)detail.size, (const char *)detail.data);
+    worker_status_change(worker, STATUS_REJECTED, &diag);
     if (worker->refused != NULL)
         worker->refused(error, diag.text, worker->refused_user);
+    worker_release(worker);
+}
+
+void worker_status_change(struct pawl_worker *worker, enum status_event event,
+                          const struct pawl_diag *cause)
+{
+    if (wire_is_inherited()) /* a thread of the parent may hold the mutex */
+        return;
+
+    pthread_mutex_lock(&worker->mutex);
+    enum pawl_worker_state state = worker->status.state;
+    if (status_advance(&state, event)) {
+        worker->status.state = state;
+        worker->status.cause = cause != NULL ? *cause : (struct pawl_diag){0};
+    }
+    pthread_mutex_unlock(&worker->mutex);
+}
+
+enum pawl_worker_state pawl_worker_get_state(struct pawl_worker *worker, struct pawl_diag *diag)
+{
+    if (wire_fork_check(diag) != PAWL_OK)
+        return PAWL_WORKER_FAILED;
+
+    pthread_mutex_lock(&worker->mutex);
+    const enum pawl_worker_state state = worker->status.state;
+    if (diag != NULL)
+        *diag = worker->status.cause;
+    pthread_mutex_unlock(&worker->mutex);
+    return state;
+}
+
+void worker_follow_offer(struct pawl *pawl)
+{
+    struct pawl_diag cause = {0};
+    struct pawl_worker *worker = worker_of(pawl);
+    if (worker == NULL)
+        return;
+
+    /* Before this worker is offered, the state is that of the handle's previous one. */
+    if (worker->status.is_offered && pawl->offer_state == OFFER_ACCEPTED) {
+        worker_status_change(worker, STATUS_ACCEPTED, NULL);
+    } else if (worker->status.is_offered && pawl->offer_state == OFFER_PENDING) {
+        client_offer_explain(pawl->core, &cause);
+        worker_status_change(worker, STATUS_PENDING, &cause);
+    }
     worker_release(worker);
 }
 

@@ -10,6 +10,7 @@
 
 #include "client/lib/handle.h"
 #include "client/worker/assignment.h"
+#include "client/worker/status.h"
 #include "proto/base/list.h"
 
 struct handler {
@@ -40,6 +41,11 @@ struct pawl_worker {
     bool is_stopping;                  /* nothing begins any more */
     bool is_ending;                    /* the threads */
     bool is_leave_taken;
+    struct {
+        enum pawl_worker_state state;
+        struct pawl_diag cause;
+        bool is_offered; /* only the library's thread uses this */
+    } status;
     struct {
         bool is_scheduled;        /* the handle's timer is set, or about to be */
         uint32_t sending_count;   /* unanswered requests */
@@ -76,6 +82,8 @@ struct pawl_worker {
     void *withdrawn_user;
     pawl_refused refused;
     void *refused_user;
+    pawl_lease_lost lease_lost;
+    void *lease_lost_user;
 };
 
 const struct handler *handler_find(const struct pawl_worker *worker, struct bytes type);
@@ -85,6 +93,11 @@ void worker_hold(struct pawl_worker *worker);
 void worker_release(struct pawl_worker *worker);
 /* On the library's thread: the cluster gives it nothing any more. */
 void worker_refused(struct pawl *pawl, enum pawl_error error, struct bytes detail);
+/* Takes the worker's mutex. `cause` may be NULL. */
+void worker_status_change(struct pawl_worker *worker, enum status_event event,
+                          const struct pawl_diag *cause);
+/* Applies the handle's offer_state to its worker, on the library's thread. */
+void worker_follow_offer(struct pawl *pawl);
 /* On the library's thread: the goodbye of the one that is leaving is said, or never will be. */
 void worker_left(struct pawl *pawl);
 /* The handle is closed. worker may be NULL. */

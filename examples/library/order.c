@@ -34,10 +34,14 @@ static enum pawl_error await(struct pawl *pawl, const char *id, struct pawl_diag
 {
     const struct pawl_target target = {.size = sizeof target, .workflow_id = id};
     struct pawl_answer *output;
-    const enum pawl_error error = pawl_result(pawl, &target, &output, diag);
+    const char *address;
+    enum pawl_error error = pawl_result(pawl, &target, &output, diag);
     if (error == PAWL_OK) {
-        const char *address = pawl_answer_text(output, "shippedTo");
-        printf("%s: shipped to %s\n", id, address != NULL ? address : "nowhere");
+        error = pawl_answer_get_string(output, &address, "shippedTo");
+        if (error == PAWL_OK)
+            printf("%s: shipped to %s\n", id, address);
+        else
+            snprintf(diag->text, sizeof diag->text, "%s", pawl_answer_path_error(output));
     }
     pawl_answer_free(output);
     return error;

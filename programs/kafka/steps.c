@@ -1,6 +1,7 @@
 #include "programs/kafka/steps.h"
 
 #include "client/worker/assignment.h"
+#include "programs/common/exec/serving.h"
 #include "runtime/prometheus.h"
 
 #define KEY_HEADER "kafka_key"
@@ -144,6 +145,7 @@ enum pawl_error steps_open(struct steps *steps, struct bridge *bridge, struct pa
     TRY(producer_open(&steps->producer, false, diag));
     TRY(pawl_worker_new(pawl, &options, &steps->worker, diag));
     TRY(pawl_worker_handle(steps->worker, "asyncapi", step_publish, steps, diag));
+    pawl_worker_on_lease_lost(steps->worker, serving_log_lost_lease, NULL);
     pawl_worker_on_refused(steps->worker, worker_refused, bridge);
     return pawl_worker_start(steps->worker, diag);
 }

@@ -26,6 +26,12 @@ target_link_libraries(client_shared_test PRIVATE pawl_shared)
 add_test(NAME client_shared_test COMMAND client_shared_test)
 pawl_threaded(client_pawl_test client_shared_test client_loop_worker_test)
 
+add_executable(client_unload_test unload_test.c)
+target_include_directories(client_unload_test PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(client_unload_test PRIVATE cmocka)
+add_dependencies(client_unload_test pawl_shared)
+add_test(NAME client_unload_test COMMAND client_unload_test $<TARGET_FILE:pawl_shared>)
+
 # Programs that test_library.py runs, also under the sanitizers. They use libpawl as a service does.
 add_custom_target(client_services)
 add_dependencies(threaded_tests client_services)

@@ -53,6 +53,7 @@ def main():
             run('cmake', '--install', sys.argv[1], '--prefix', top / 'a', '--component', component)
         (top / 'a').rename(top / 'moved')
         build_user(top / 'find', find, f'-DCMAKE_PREFIX_PATH={top}/moved')
+        build_user(top / 'source', find, f'-DCMAKE_PREFIX_PATH={sys.argv[1]}')
 
         commit = run('git', '-C', ROOT, 'rev-parse', 'HEAD').strip()
         build = build_user(top / 'fetch', fetch, f'-DPAWL_GIT=file://{ROOT}',

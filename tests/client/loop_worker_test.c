@@ -21,6 +21,7 @@ static struct {
     struct pawl *pawl;
     struct pawl_worker *worker;
     pawl_handler handler;
+    pawl_answered result_reader; /* optional */
     struct pawl_task *held;
     bool is_held, is_answered, is_stopped, is_withdrawn;
     enum pawl_error stop_result;
@@ -96,7 +97,8 @@ static void run_until(bool *flag)
 
 static void record_result(struct pawl_answer *answer, void *user)
 {
-    (void)user;
+    if (bed.result_reader != NULL)
+        bed.result_reader(answer, user);
     snprintf(bed.result, sizeof bed.result, "%s", pawl_answer_json(answer));
     bed.is_answered = true;
 }
@@ -382,6 +384,73 @@ static void test_a_freed_worker_leaves_without_calling_back(void **state)
     assert_int_equal(pawl_worker_new(bed.pawl, &options, &bed.worker, NULL), PAWL_E_INVALID);
 }
 
+/* ---- states and results ---- */
+
+static void expect_state(const char *name)
+{
+    assert_string_equal(pawl_worker_state_name(pawl_worker_get_state(bed.worker, NULL)), name);
+}
+
+static void test_the_state_follows_a_start_and_a_stop(void **state)
+{
+    (void)state;
+    struct pawl_diag why = {.text = "stale"};
+    expect_state("starting");
+
+    struct pawl_task *task = start_held("1");
+    assert_int_equal(pawl_worker_get_state(bed.worker, &why), PAWL_WORKER_SERVING);
+    assert_string_equal(why.text, "");
+
+    assert_int_equal(pawl_worker_stop_async(bed.worker, 0, NULL, NULL, NULL), PAWL_OK);
+    expect_state("draining");
+    assert_int_equal(pawl_task_complete(task, NULL), PAWL_OK);
+    while (pawl_worker_get_state(bed.worker, NULL) == PAWL_WORKER_DRAINING)
+        iterate(-1);
+    expect_state("stopped");
+}
+
+static void read_parts(struct pawl_answer *answer, void *user)
+{
+    (void)user;
+    const char *text;
+    int64_t integer;
+    double real;
+    size_t length;
+    bool flag;
+    pawl_answer_free(answer); /* it is borrowed, so this does nothing */
+    assert_string_equal(pawl_answer_path_error(answer), "");
+
+    assert_int_equal(pawl_answer_get_length(answer, &length, "output"), PAWL_OK);
+    assert_int_equal(pawl_answer_get_int(answer, &integer, "output[%d].%s", 0, "a.b"), PAWL_OK);
+    assert_int_equal(pawl_answer_get_double(answer, &real, "output[1]"), PAWL_OK);
+    assert_int_equal(pawl_answer_get_bool(answer, &flag, "output[2]"), PAWL_OK);
+    assert_true(length == 3 && integer == 7 && real == 2.5 && flag);
+    assert_int_equal(pawl_answer_get_string(answer, &text, "status"), PAWL_OK);
+    assert_string_equal(text, "completed");
+    assert_int_equal(pawl_answer_get_json(answer, &text, "output[0]"), PAWL_OK);
+    assert_string_equal(text, "{\"a.b\":7}");
+    assert_int_equal(pawl_answer_get_type(answer, "output[3]"), PAWL_TYPE_NULL);
+
+    assert_int_equal(pawl_answer_get_int(answer, &integer, "status"), PAWL_E_INVALID);
+    assert_int_equal(pawl_answer_get_type(answer, "output["), PAWL_TYPE_ERROR);
+    assert_string_equal(pawl_answer_path_error(answer),
+                        "the value \"status\" is a string; expected an integer");
+    assert_int_equal(pawl_answer_error(answer), PAWL_OK);
+}
+
+static void test_a_result_is_read_by_path(void **state)
+{
+    (void)state;
+    const char *output = "[{\"a.b\":7},2.5,true]";
+    bed.result_reader = read_parts;
+
+    /* Callbacks share one answer, which must keep neither positions nor errors. */
+    for (int round = 0; round < 2; round++) {
+        assert_int_equal(pawl_task_complete_json(start_held("1"), output, NULL), PAWL_OK);
+        run_until(&bed.is_answered);
+    }
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, bed_open, bed_close)
 
 int main(void)
@@ -397,6 +466,8 @@ int main(void)
         CASE(test_stopping_hands_over_at_its_timeout),
         CASE(test_closing_the_handle_ends_a_stop),
         CASE(test_a_freed_worker_leaves_without_calling_back),
+        CASE(test_the_state_follows_a_start_and_a_stop),
+        CASE(test_a_result_is_read_by_path),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -40,6 +40,45 @@ static enum pawl_task_state ship(struct pawl_task *task, void *user)
     return PAWL_TASK_DONE;
 }
 
+static void log_lost_lease(const struct pawl_task *task, const char *detail, void *user)
+{
+    (void)task, (void)user;
+    fprintf(stderr, "%s\n", detail);
+}
+
+/* Logs the worker's state until a signal arrives. Returns false if the cluster rejects it. */
+static bool serve(struct pawl_worker *worker, const sigset_t *stop)
+{
+    const struct timespec second = {.tv_sec = 1, .tv_nsec = 0};
+    unsigned down_s = 0;
+    while (sigtimedwait(stop, NULL, &second) < 0) {
+        struct pawl_diag why;
+        const enum pawl_worker_state state = pawl_worker_get_state(worker, &why);
+        if (state == PAWL_WORKER_FAILED) {
+            fprintf(stderr, "the cluster has rejected the worker: %s\n", why.text);
+            return false;
+        }
+
+        if (state != PAWL_WORKER_SERVING && down_s % 10 == 0)
+            fprintf(stderr, "the worker is %s: %s\n", pawl_worker_state_name(state), why.text);
+        else if (state == PAWL_WORKER_SERVING && down_s > 0)
+            fputs("the worker is serving\n", stderr);
+        down_s = state == PAWL_WORKER_SERVING ? 0 : down_s + 1;
+    }
+    return true;
+}
+
+static bool start(struct pawl_worker *worker, struct pawl_diag *diag)
+{
+    pawl_worker_on_lease_lost(worker, log_lost_lease, NULL);
+    return pawl_worker_handle(worker, "reserve", record, NULL, diag) == PAWL_OK &&
+           pawl_worker_handle(worker, "release", record, NULL, diag) == PAWL_OK &&
+           pawl_worker_handle(worker, "charge", charge, NULL, diag) == PAWL_OK &&
+           pawl_worker_handle(worker, "refund", record, NULL, diag) == PAWL_OK &&
+           pawl_worker_handle(worker, "ship", ship, NULL, diag) == PAWL_OK &&
+           pawl_worker_start(worker, diag) == PAWL_OK;
+}
+
 int main(void)
 {
     sigset_t stop;
@@ -51,15 +90,11 @@ int main(void)
     struct pawl *pawl = NULL;
     struct pawl_worker *worker = NULL;
     struct pawl_diag diag;
-    int number, status = 1;
+    int status = 1;
     if (pawl_open(NULL, &pawl, &diag) || pawl_worker_new(pawl, NULL, &worker, &diag) ||
-        pawl_worker_handle(worker, "reserve", record, NULL, &diag) ||
-        pawl_worker_handle(worker, "release", record, NULL, &diag) ||
-        pawl_worker_handle(worker, "charge", charge, NULL, &diag) ||
-        pawl_worker_handle(worker, "refund", record, NULL, &diag) ||
-        pawl_worker_handle(worker, "ship", ship, NULL, &diag) || pawl_worker_start(worker, &diag))
+        !start(worker, &diag))
         fprintf(stderr, "cannot start the worker: %s\n", diag.text);
-    else if (sigwait(&stop, &number) == 0)
+    else if (serve(worker, &stop))
         status = pawl_worker_stop(worker, 25000) != PAWL_OK; /* lets running steps finish */
 
     pawl_worker_free(worker);

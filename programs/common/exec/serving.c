@@ -84,6 +84,12 @@ static void worker_refused(enum pawl_error error, const char *detail, void *user
     kill(getpid(), SIGTERM);
 }
 
+void serving_log_lost_lease(const struct pawl_task *task, const char *detail, void *user)
+{
+    (void)task, (void)user;
+    log_plain("warn", "%s", detail);
+}
+
 /* A second signal ends what still runs at once. */
 static void *impatience_await(void *self)
 {
@@ -179,6 +185,7 @@ static enum pawl_error worker_make(struct server *server, struct pawl_worker **w
         !assignments_share(*worker_out, serving->share_of, serving->user))
         return PAWL_E_NO_MEMORY;
     pawl_worker_on_withdrawn(*worker_out, running_withdraw, serving->running);
+    pawl_worker_on_lease_lost(*worker_out, serving_log_lost_lease, NULL);
     pawl_worker_on_refused(*worker_out, worker_refused, server);
     for (const char *const *type = serving->types; *type != NULL && error == PAWL_OK; type++)
         error = pawl_worker_handle(*worker_out, *type, serving->handler, serving->user, diag);

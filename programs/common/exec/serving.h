@@ -28,5 +28,7 @@ struct serving {
 
 /* A whole command, with the options of `pawl run`. */
 enum exit_code serving_run(const struct arguments *arguments, const struct serving *serving);
+/* For pawl_worker_on_lease_lost. */
+void serving_log_lost_lease(const struct pawl_task *task, const char *detail, void *user);
 
 #endif

@@ -1,58 +1,13 @@
 """Where a node listens is one thing, and where others reach it another: containers, translated
 addresses, names that lead elsewhere from one moment to the next."""
 import os
-import socket
-import threading
 
 import pytest
 
 from cluster import SUPPORT, free_ports, wait_until
+from relay import Relay
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
-
-
-def _pass_on(source, target):
-    """Until one side ends."""
-    try:
-        while data := source.recv(1 << 16):
-            target.sendall(data)
-    except OSError:
-        pass
-    for end in (source, target):
-        try:
-            end.shutdown(socket.SHUT_RDWR)
-        except OSError:
-            pass
-
-
-class Relay:
-    """What a router does that translates addresses."""
-
-    def __init__(self, port, target):
-        self.address, self.target, self.passed = f'127.0.0.1:{port}', target, 0
-        self.listener = socket.create_server(('127.0.0.1', port), backlog=128)
-        threading.Thread(target=self._serve, daemon=True).start()
-
-    def close(self):
-        """Nobody gets through any more."""
-        self.listener.shutdown(socket.SHUT_RDWR)
-        self.listener.close()
-
-    def _serve(self):
-        while True:
-            try:
-                caller, _ = self.listener.accept()
-            except OSError:
-                return
-            host, port = self.target.rsplit(':', 1)
-            try:
-                answerer = socket.create_connection((host, int(port)))
-            except OSError:
-                caller.close()
-                continue
-            self.passed += 1
-            for ends in ((caller, answerer), (answerer, caller)):
-                threading.Thread(target=_pass_on, args=ends, daemon=True).start()
 
 
 def _start(test, workflow, **where):

@@ -3,6 +3,8 @@ import json
 import os
 import re
 import signal
+import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -114,9 +116,47 @@ def case_the_client_and_the_worker_of_the_guide(test):
     assert (waiting.wait(), waiting.log()) == (0, 'o-1: shipped to 1 "Main" St\n')
     late = order('late')
     assert (late.wait(), late.log()) == (0, 'o-1: shipped to 1 "Main" St\n')
-    assert worker.log().splitlines() == ['o-1: reserve', 'o-1: charge', 'o-1: ship']
+    assert re.findall(r'^o-1: (.*)', worker.log(), re.M) == ['reserve', 'charge', 'ship']
 
     wrong = test.pawl('wf', 'start', 'order', '-i', '{"item": "book", "amount": false}', '--wait')
     assert 'the argument "amount" is a boolean; expected a number' in wrong.err, wrong
     worker.terminate()
     assert worker.wait() == 0, worker.log()
+
+
+def case_the_starter_reports_an_unreachable_cluster_and_a_rejection(test):
+    [node] = test.cluster(1).form().nodes
+    program, credential = _program(test, 'client_example_worker'), test.path('few.pawl')
+    test.pawl_ok('auth', 'create', 'few', '--can', 'serve:reserve', '--out', credential,
+                 namespace='default')
+    rejected = test.spawn('rejected', [program], dict(test.environment, PAWL_CONNECTION=credential))
+    assert rejected.wait() == 1
+    assert re.search('has rejected the worker: .*release', rejected.log())
+
+    node.kill()
+    worker = test.spawn('worker', [program])
+    wait_until('the reason',
+               lambda: f'is starting: cannot reach the cluster: {node.client}' in worker.log())
+    node.start()
+    wait_until('the recovery', lambda: 'the worker is serving' in worker.log())
+    node.kill()
+    wait_until('the outage', lambda: 'is reconnecting: cannot reach the cluster' in worker.log())
+
+
+def case_the_guide_turns_an_exception_into_a_failure(test):
+    guide = Path(ROOT, 'docs/guides/library.md').read_text()
+    [guard] = re.findall(r'^```cpp\n(.*?)^```$', guide, re.S | re.M)
+    hello = Path(ROOT, 'examples/hello/hello.c').read_text()
+    hello = hello.replace('(void)user;', 'throw std::bad_exception();')
+    source = test.write('hello.cc', guard + hello.replace(', greet,', ', guarded<greet>,'))
+    library = os.path.abspath(os.path.join(test.options.build, 'client'))
+    subprocess.run(['c++', source, '-o', test.path('hello'), f'-I{library}/installed',
+                    f'-L{library}', f'-Wl,-rpath,{library}', '-lpawl'], check=True)
+
+    test.cluster(1).form()
+    test.pawl_ok('def', 'deploy', os.path.join(ROOT, 'examples/hello/hello.yaml'))
+    worker = test.spawn('worker', [test.path('hello')])
+    test.pawl_ok('wf', 'start', 'hello', '--id', 'one', '-i', '{"name": "Ada"}')
+    wait_until('the failure', lambda: 'bad_exception' in test.pawl_ok('-o', 'json', 'wf', 'history',
+                                                                      'one').out)
+    assert worker.is_running()
