@@ -149,6 +149,7 @@ static enum pawl_error steps_dispatch(struct stage *stage)
 
             stage->types[i].has_waiting = false;
             TRY(stage_decide(stage, &command));
+            stage->types[i].has_waiting |= stage->decision.has_more;
             has_moved = stage->decision.handout_count > 0;
         }
     return PAWL_OK;
