@@ -2,6 +2,7 @@
 
 #include "workflow/query/people/decisions.h"
 #include "workflow/query/people/task_view.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/time/time.h"
@@ -229,6 +230,16 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
     }
 }
 
+/* A cancelled run stays open while it drains, cleans up and compensates. */
+static bool is_cancelled(const struct run_row *row)
+{
+    const struct token_row *tokens = row->tokens.elements;
+    for (size_t i = 0; i < row->tokens.count; i++)
+        if (tokens[i].undoing.is_for_cancel)
+            return true;
+    return run_is_being_cancelled(row);
+}
+
 static enum pawl_error details_find(struct query *query, const struct query_run *run,
                                     enum audience audience, struct request_form *form,
                                     struct parts *parts)
@@ -242,7 +253,7 @@ static enum pawl_error details_find(struct query *query, const struct query_run 
         TRY(decisions_find(query, run, &parts->decisions, &lacks_decisions));
     parts->is_truncated |= lacks_decisions;
     parts->can_withdraw = audience == AUDIENCE_REQUESTER && form->offers_withdrawal &&
-                          run_status_is_open(run->row.status) && !run->row.is_cancelling;
+                          run_status_is_open(run->row.status) && !is_cancelled(&run->row);
     return PAWL_OK;
 }
 
