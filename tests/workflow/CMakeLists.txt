@@ -2,6 +2,8 @@ pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
   ledger/steps.c ROOMS workflow)
 
+add_subdirectory(sizes)
+
 pawl_test(workflow_time_test SOURCES definition/time_test.c ROOMS time)
 pawl_test(workflow_mistakes_test SOURCES definition/mistakes_test.c ROOMS workflow)
 pawl_test(workflow_pattern_test SOURCES definition/pattern_test.c ROOMS schema)

@@ -21,3 +21,5 @@ pawl_test(store_rows_map_test SOURCES rows_map_test.c ROOMS store proto)
 pawl_test(store_memory_test SOURCES memory_test.c ROOMS store proto)
 pawl_test(store_pool_test SOURCES pool_test.c ROOMS store proto LIBRARIES support_disk)
 pawl_test(store_row_digest_test SOURCES row_digest_test.c ROOMS store proto)
+pawl_test(store_lmdb_many_values_test SOURCES lmdb_many_values_test.c subject.c scratch.c
+  ROOMS store_lmdb store proto LIBRARIES support_disk)

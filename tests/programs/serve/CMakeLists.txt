@@ -1,3 +1,4 @@
+pawl_test(serve_record_test SOURCES record_test.c ROOMS cli)
 pawl_test(serve_processes_test SOURCES processes_test.c ROOMS cli)
 pawl_test(serve_transcript_test SOURCES transcript_test.c fake_cluster.c fake_system.c
   ../../transcripts/script.c ../../transcripts/transcript.c ROOMS cli client
