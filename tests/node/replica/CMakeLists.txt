@@ -24,6 +24,7 @@ pawl_test(node_replica_test SOURCES replica_test.c ROOMS replica LIBRARIES suppo
 target_link_options(node_replica_test PRIVATE -Wl,--wrap=wf_decide)
 pawl_test(node_restore_test SOURCES restore_test.c ROOMS replica LIBRARIES support_disk)
 pawl_test(node_rounds_test SOURCES rounds_test.c ROOMS replica LIBRARIES support_replica)
+pawl_test(node_rule_scan_test SOURCES rule_scan_test.c ROOMS replica LIBRARIES support_workflow)
 pawl_test(node_tally_test SOURCES tally_test.c ROOMS replica)
 pawl_test(node_timer_lines_test SOURCES timer_lines_test.c ROOMS replica)
 pawl_test(node_timers_test SOURCES timers_test.c ROOMS replica LIBRARIES support_replica)
