@@ -97,6 +97,23 @@ static void test_a_refusal_is_not_for_what_was_asked_after_its_attach(void **sta
     rig_close(&rig);
 }
 
+static void test_a_delayed_request_makes_a_rejected_client_attach_again(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    ask(&rig, 1, REQUEST_START);
+    hear_response(&rig, 1, 1, PAWL_E_BUSY);
+    offer(&rig, 2);
+    hear_attached(&rig, 1, 5, 2, PAWL_E_FORBIDDEN);
+    buffer_reset(&rig.film);
+
+    rig.now_ms += 1000;
+    tick(&rig);
+    expect(&rig, "1> attach 3 term 5 credit 2 charge\n");
+    rig_close(&rig);
+}
+
 static void test_a_worker_that_is_turned_away_is_told(void **state)
 {
     (void)state;
@@ -875,6 +892,7 @@ int main(void)
         cmocka_unit_test(test_request_before_any_leader_is_sent_once_attached),
         cmocka_unit_test(test_who_is_turned_away_is_told_and_asks_no_more_by_itself),
         cmocka_unit_test(test_a_refusal_is_not_for_what_was_asked_after_its_attach),
+        cmocka_unit_test(test_a_delayed_request_makes_a_rejected_client_attach_again),
         cmocka_unit_test(test_a_worker_that_is_turned_away_is_told),
         cmocka_unit_test(test_lost_connection_resends_under_the_next_attachment),
         cmocka_unit_test(test_higher_term_wins_at_once_and_the_new_leader_is_dialled),

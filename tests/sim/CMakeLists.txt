@@ -25,6 +25,10 @@ add_executable(sim
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client support_ledger)
 
+pawl_test(checkers_test SOURCES check/checkers_test.c ../workflow/support/effects.c
+  ../workflow/support/driver.c ../workflow/recovery/steps.c ROOMS replica
+  LIBRARIES support_replica support_workflow support_ledger)
+
 # sim_test(NAME LABEL ARGUMENT...)
 function(sim_test name label)
   add_test(NAME sim_${name} COMMAND sim ${ARGN})

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/maintenance/comparing.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/timekeeper.h"
@@ -35,8 +36,10 @@ struct follower {
     struct job *jobs;
     uint64_t now_us;
     bool holds_flushes, writes_topics;
+    bool holds_readmission;     /* its record in the log */
     uint8_t search_value_count; /* if not 0, each entry has search rows with so many values */
     bool hears_pieces;          /* its leader's messages arrive in one each */
+    size_t sums_count;          /* of the frames that it has sent */
     uint64_t match_index;       /* as it told its leader */
 };
 
@@ -58,6 +61,7 @@ static void peer_send(void *self, uint64_t node, uint8_t type, const struct byte
     struct buffer body = {0};
     struct arena arena = {0};
     struct msg_raft message;
+    follower->sums_count += type == FRAME_PEER_SUMS;
     if (type == FRAME_PEER_PIECE_TAKEN || type == FRAME_PEER_SUMS)
         return;
     assert_int_equal(type, FRAME_PEER_RAFT);
@@ -97,6 +101,9 @@ static struct job *take_job(struct follower *follower)
         struct job *job = *at;
         if (job->kind == JOB_FLUSH && follower->holds_flushes)
             continue;
+        if (job->kind == JOB_LOG_APPEND && follower->holds_readmission &&
+            job->append.record_count > 0 && job->append.records[0].kind == WAL_INCARNATION)
+            return NULL;
         *at = job->next;
         return job;
     }
@@ -589,9 +596,47 @@ static void test_node_that_may_have_moved_has_no_vote_until_others_know(void **s
     assert_true(replica_status(follower->replica).is_vote_withheld);
 }
 
+static int begin_without_vote(void **state)
+{
+    const struct replica_restored restored = {.is_vote_withheld = true};
+    return begin_restored(state, 2, &restored, (struct bytes){NULL, 0});
+}
+
+/* An operator who sees the vote may stop the next node, so it must survive a power cut. */
+static void test_vote_is_reported_only_when_it_is_durable(void **state)
+{
+    struct follower *follower = *state;
+    follower->holds_readmission = true;
+    append_one(follower);
+    const struct msg_raft commit = append_after(1);
+    hear(follower, &commit);
+    assert_false(follower->replica->partition.consensus.is_vote_withheld);
+    assert_true(replica_status(follower->replica).is_vote_withheld);
+
+    follower->holds_readmission = false;
+    heartbeat(follower);
+    assert_false(replica_status(follower->replica).is_vote_withheld);
+}
+
+static void test_sums_without_an_answer_are_sent_again(void **state)
+{
+    static const struct rows_sum sums[TABLE_COUNT];
+    struct follower *follower = *state;
+    append_one(follower);
+    comparing_stored(&follower->replica->partition, 1, sums);
+    assert_int_equal(follower->sums_count, 2);
+
+    follower->now_us += (uint64_t)follower->replica->options.compare_interval_ms * 1000;
+    turn(follower, NULL);
+    assert_int_equal(follower->sums_count, 4);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_sums_without_an_answer_are_sent_again, begin, end),
+        cmocka_unit_test_setup_teardown(test_vote_is_reported_only_when_it_is_durable,
+                                        begin_without_vote, end),
         cmocka_unit_test_setup_teardown(test_follower_whose_store_stands_still_takes_only_so_much,
                                         begin, end),
         cmocka_unit_test_setup_teardown(

@@ -278,9 +278,55 @@ test_start_with_damage_among_entries_that_the_store_lacks_withholds_the_vote(voi
     sim_disk_free(machine.disk);
 }
 
+/* The log has lost the records that replaced its entries of term 2. */
+static void test_entries_that_damage_brings_back_are_discarded(void **state)
+{
+    struct machine machine = machine_with_rot(ENTRIES);
+    const struct rows_port rows = rows_map_port(machine.rows);
+    const struct rows_mark mark = {.index = ENTRIES + 1, .term = 3};
+    struct replica_restored restored;
+    struct arena arena = {0};
+    (void)state;
+    assert_int_equal(rows.flush(rows.self, 0, &mark, NULL, 0, NULL), PAWL_OK);
+
+    assert_int_equal(start(&machine, true, &restored, &arena), PAWL_OK);
+    assert_int_equal(restored.log.last_index, mark.index);
+    assert_int_equal(restored.log.base_term, mark.term);
+    arena_done(&arena);
+    rows_map_free(machine.rows);
+    sim_disk_free(machine.disk);
+}
+
+static void test_an_unreadable_credential_or_configuration_is_corruption(void **state)
+{
+    static const uint8_t key[KEY_BYTES];
+    const struct bytes garbage = BYTES_LITERAL("\xc1");
+    const struct row_write writes[] = {
+        {.table = TABLE_META, .key = BYTES_LITERAL(CONFIGURATION_KEY), .value = garbage},
+        {.table = TABLE_CREDENTIAL, .key = bytes_of(key, sizeof key), .value = garbage}};
+    const struct rows_mark mark = {.index = 1, .term = 2};
+    (void)state;
+
+    for (size_t i = 0; i < sizeof writes / sizeof *writes; i++) {
+        struct machine machine = machine_that_took_part(1, 0);
+        const struct rows_port rows = rows_map_port(machine.rows);
+        struct replica_restored restored;
+        struct arena arena = {0};
+        assert_int_equal(rows.flush(rows.self, 0, &mark, &writes[i], 1, NULL), PAWL_OK);
+
+        assert_int_equal(start(&machine, true, &restored, &arena), PAWL_OK);
+        assert_true(restored.is_store_lost);
+        arena_done(&arena);
+        rows_map_free(machine.rows);
+        sim_disk_free(machine.disk);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_entries_that_damage_brings_back_are_discarded),
+        cmocka_unit_test(test_an_unreadable_credential_or_configuration_is_corruption),
         cmocka_unit_test(test_start_that_ends_at_any_write_never_gives_a_lost_vote_back),
         cmocka_unit_test(test_start_of_a_new_node_that_ends_at_any_write_withholds_nothing),
         cmocka_unit_test(test_restore_of_a_log_that_cannot_be_says_which_entry),

@@ -42,7 +42,7 @@ struct single {
         uint64_t at_us;
     } answers[SINGLE_ANSWERS_MAX]; /* by correlation */
     char detail[256];              /* of the last error */
-    uint8_t value[1024];           /* of the last response */
+    uint8_t value[4096];           /* of the last response */
     size_t value_size;             /* 0 if it does not fit */
     struct single_handouts {
         uint64_t connection, attachment; /* of the last */

@@ -6,6 +6,7 @@
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/check/engine/incidents.h"
+#include "tests/sim/check/engine/stalls.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 
@@ -14,8 +15,8 @@ enum {
     RESOLVES_MAX = 4,
     WATCHES_MAX = 4,
     PATIENCE_MS = 90000,
-    TOLD_US_MAX = 10000000, /* of who waits, where nothing is wrong */
-    RESTED_US = 2000000,    /* beyond that: so long nobody resolves anything */
+    TOLD_US_MAX = STALL_UNREPORTED_US_MAX, /* of who waits, where nothing is wrong */
+    RESTED_US = 2000000,                   /* beyond that: so long nobody resolves anything */
 };
 
 /* What a question is about: the detail of its request. */
@@ -172,26 +173,13 @@ static void watch_begin(struct mender *mender, size_t number)
     ask(mender, REQUEST_RESULT, (struct id128){{0}}, &target, PATIENCE_MS, ABOUT_RESULT + number);
 }
 
-/* After the healing, a leader may still wait for the follower that completes its quorum. */
-static bool has_active_leader(const struct sim *sim)
-{
-    for (uint32_t i = 0; i < sim->plan.node_count; i++)
-        if (sim->nodes[i].is_up && replica_status(sim->nodes[i].replica).is_active)
-            return true;
-    return false;
-}
-
 /* He is told, and not only once the waiting is over. */
 static void watch_check(struct mender *mender, struct watch *watch)
 {
     struct sim *sim = mender->host->sim;
-    const uint64_t now_us = sim->events.now_us;
-    if (!watch->is_open || !sim->is_healing || !incidents_stop(sim, watch->workflow_id) ||
-        !has_active_leader(sim))
-        watch->stopped_since_us = 0;
-    else if (watch->stopped_since_us == 0)
-        watch->stopped_since_us = now_us;
-    else if (now_us - watch->stopped_since_us > TOLD_US_MAX)
+    const bool is_stalled =
+        watch->is_open && sim->is_healing && incidents_stop(sim, watch->workflow_id);
+    if (stall_is_overdue(sim, is_stalled, &watch->stopped_since_us))
         sim_fail(sim, "told", "%s waits for a person, and who waits for its result does not know",
                  watch->workflow_id);
 }
