@@ -54,7 +54,11 @@ static void an_attach_waits_until_the_loss_of_the_worker_is_committed(void **sta
         single_sleep(&node, 100000);
     assert_true(raft_last_index(node.replica->partition.raft) > assigned_index);
 
+    node.attached = PAWL_E_NOT_READY;
     single_attach_holder(&node, 3, 2, 2, "work", 1, &held, 1);
+    single_sleep(&node, 1000);
+    assert_int_equal(node.attached, PAWL_E_NOT_READY);
+
     node.holds_appends = false;
     single_sleep(&node, 1000);
     assert_int_equal(node.withdrawn_count, 1);

@@ -325,8 +325,9 @@ static void a_timeout_restarts_in_full_after_each_of_several_incidents(void **st
 {
     static const char *const sources[] = {
         SAFE DO(TASK("b", "timeout: { after: PT10S }, do: [ " WORK("a") " ]")),
-        SAFE DO(GUARD(WORK("a"), "errors: { with: { status: 408 } }, retry: { delay: PT1H, "
-                                 "limit: { attempt: { count: 9, duration: PT10S } } }")),
+        SAFE DO(GUARD(PAUSING(WORK("a")),
+                      "errors: { with: { status: 408 } }, retry: { delay: PT1H, "
+                      "limit: { attempt: { count: 9, duration: PT10S } } }")),
     };
 
     for (size_t i = 0; i < COUNT_OF(sources); i++, world_renew(state)) {
@@ -334,8 +335,7 @@ static void a_timeout_restarts_in_full_after_each_of_several_incidents(void **st
         for (int round = 0; round < 3; round++) {
             play("n");
             driver_advance_ms(86400000);
-            if (running("w")[0] == '\0')
-                ACCEPTED(CONTROL_RETRY);
+            ACCEPTED(CONTROL_RETRY);
             driver_advance_ms(9999);
             assert_string_equal(running("w"), "work");
         }

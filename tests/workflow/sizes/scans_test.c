@@ -181,12 +181,15 @@ static void the_oldest_step_of_each_type_is_found_among_all_workers(void **state
                            "\ndo: [ { a: { call: t%u } } ]",
                            kind / 3, kind % 3, kind % 3));
     }
-    for (uint64_t i = 0; i < 6; i++)
-        assert_int_equal(
-            dispatch_session_put(driven.dispatch, world_id(253 + i), &types[i % 2 * 3], 3, 100),
-            PAWL_OK);
 
     for (uint32_t i = 0; i < 300; i++) {
+        /* The workers with the oldest steps are neither the first nor the last in the table. */
+        for (uint64_t k = 0; k < 2 && i % 100 == 0; k++) {
+            const struct id128 worker = world_id(253 + (i / 50 + 2) % 6 + k);
+            assert_int_equal(dispatch_session_put(driven.dispatch, worker, &types[3 * k], 3, 100),
+                             PAWL_OK);
+        }
+
         const uint32_t kind = draw_below(6);
         const struct msg_start message = {.namespace_name = bytes_string(text("n%u", kind / 3)),
                                           .definition = bytes_string(text("t%u", kind % 3))};

@@ -314,13 +314,18 @@ static void a_continuation_takes_up_to_two_mib_of_signals(void **state)
 
 static void a_long_chain_keeps_its_state_its_signals_and_a_released_version(void **state)
 {
+    const char *consumed = "{\"type\": \"add\", \"source\": \"/s\", \"id\": \"0\"}";
     (void)state;
     driver_deploy(FUNCTION("2.0.0-rc", ""));
-    turn("w", START COMMAND("'continue'"), ", 'state': 0");
+    driver_signal("w", consumed);
+    turn("w", START, ADD);
+    turn("w",
+         text("{'input': 'signal', 'signal': '%s'}," COMMAND("'continue'"), signal_name("w", 0)),
+         ", 'state': 0");
 
     for (int i = 1; i <= 40; i++) {
         driver_signal("w", text("{\"type\": \"add\", \"source\": \"/s\", \"id\": \"%d\"}", i));
-        driver_signal("w", "{\"type\": \"add\", \"source\": \"/s\", \"id\": \"1\"}");
+        driver_signal("w", consumed);
         turn("w", text(START COMMAND("'continue', 'value': %d"), i), "");
     }
     assert_json(driver_show("w", "[.version, .input, .state, .pendingEvents[].id]"),
