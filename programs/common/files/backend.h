@@ -47,6 +47,7 @@ struct object_draft {
     char path[PATH_MAX]; /* "": it has no name */
     uint64_t size;
     char sha256[65];
+    bool is_mounted; /* it belongs to mounted_backend */
 };
 
 /* clang-format off */
@@ -76,5 +77,10 @@ struct backend {
 /* clang-format on */
 
 extern const struct backend directory_backend, bucket_backend;
+
+/* These use the file of a draft directly, and block as long as its disk does. */
+MUST_USE enum pawl_error directory_append(struct object_draft *draft, struct bytes data,
+                                          struct pawl_diag *diag);
+void directory_discard(struct object_draft *draft);
 
 #endif
