@@ -145,7 +145,8 @@ static inline bool token_row_lacks_arguments(const struct token_row *row)
 
 /* ---- drains ---- */
 
-/* Returns the number of frames that all branches of the widest drain around this one share, or 0. */
+/* Returns the number of frames that all branches of the widest drain around this one share, or
+ * 0. */
 static inline uint32_t branch_drain_scope(const struct token_row *row)
 {
     return row->halt.frozen;

@@ -9,10 +9,12 @@
  * decide->fault, which is retryable. */
 MUST_USE enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run,
                                            struct token *token, bool *is_retried_out);
-/* Keeps decide->fault, which is packed, until a drain has finished. `error` has its source, its depth and whether it is caught. */
+/* Keeps decide->fault, which is packed, until a drain has finished. `error` has its source, its
+ * depth and whether it is caught. */
 MUST_USE enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *run,
                                             struct token *token, struct kept_error error);
-/* Keeps it with an incident instead. The timeout of the failed task stops, and the others continue. */
+/* Keeps it with an incident instead. The timeout of the failed task stops, and the others
+ * continue. */
 MUST_USE enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run,
                                                struct token *token, struct bytes reason);
 MUST_USE enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run,

@@ -101,7 +101,8 @@ enum {
     STEPS_REPORTABLE = STEPS_RUNNING | 1 << STEP_HELD,
 };
 
-/* The states from which a step can reach each state. None includes STEP_COMPLETED, which is final. */
+/* The states from which a step can reach each state. None includes STEP_COMPLETED, which is
+ * final. */
 static const uint16_t step_origins[] = {
     [STEP_NONE] = STEPS_NEW | STEPS_WAITING | STEPS_RUNNING | STEPS_SHELVED,
     [STEP_READY] = STEPS_OFFERABLE,

@@ -1,4 +1,6 @@
-/* The transitions between the states of a branch and of a step (rows/derived/branch_state.h and step_state.h). Tables in transition.c say which are allowed. Timers, queues, incidents and history are the caller's. */
+/* The transitions between the states of a branch and of a step (rows/derived/branch_state.h and
+ * step_state.h). Tables in transition.c say which are allowed. Timers, queues, incidents and
+ * history are the caller's. */
 #ifndef PAWL_WORKFLOW_RUN_STATE_TRANSITION_H
 #define PAWL_WORKFLOW_RUN_STATE_TRANSITION_H
 
