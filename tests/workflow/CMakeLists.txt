@@ -2,6 +2,8 @@ pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
   ledger/steps.c ROOMS workflow)
 
+add_subdirectory(sizes)
+
 pawl_test(workflow_time_test SOURCES definition/time_test.c ROOMS time)
 pawl_test(workflow_mistakes_test SOURCES definition/mistakes_test.c ROOMS workflow)
 pawl_test(workflow_pattern_test SOURCES definition/pattern_test.c ROOMS schema)
@@ -77,6 +79,8 @@ pawl_test(workflow_position_test SOURCES recovery/position_test.c recovery/steps
 pawl_test(workflow_unknown_list_test SOURCES recovery/unknown_list_test.c recovery/steps.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_effects_test SOURCES recovery/effects_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_facts_test SOURCES recovery/facts_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_renewal_test SOURCES recovery/renewal_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
