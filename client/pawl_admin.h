@@ -146,6 +146,9 @@ struct pawl_control {
     /* migrate: give pending compensations the arguments that the target version computes. The
      * answer counts them as renewedCompensations, and otherwise as outdatedCompensations. */
     bool renew_compensations;
+    /* Any options as a JSON object, with the names of the HTTP API, such as {"newKey": true}. They
+     * replace the members above. An unknown name is PAWL_E_INVALID. May be NULL. */
+    const char *options_json;
 };
 
 /* Cancels, pauses, repairs or deletes a workflow. A failed run can be retried, skipped or
@@ -405,6 +408,7 @@ struct pawl_batch {
     const char *task, *output_json; /* skip, settle: as in struct pawl_control */
     enum pawl_effect effect;        /* settle: of the listed keys, or else of all matching steps */
     bool renew_compensations;       /* migrate: as in struct pawl_control */
+    const char *options_json;       /* of the operation, as in struct pawl_control */
 };
 
 /* Starts, pauses, resumes or stops a batch, which applies one operation to many workflows of the

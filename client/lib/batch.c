@@ -4,11 +4,12 @@
 #include "client/lib/options.h"
 #include "client/lib/published.h"
 #include "client/lib/question.h"
+#include "client/lib/repair.h"
 #include "proto/text/json.h"
 
 /* What it gives in JSON, as values. */
 struct batch_values {
-    struct buffer event, input, map, output, list;
+    struct buffer event, input, map, output, list, options;
 };
 
 struct entry {
@@ -108,7 +109,7 @@ static enum pawl_error batch_read(const char *text, struct id128 *batch_out, str
 }
 
 static enum pawl_error batch_ask(struct pawl *pawl, enum request_kind kind, const char *after,
-                                 const struct pawl_batch *batch, const struct batch_values *values,
+                                 const struct pawl_batch *batch, struct batch_values *values,
                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     struct msg_batch message = {.namespace_name = question_namespace(pawl),
@@ -123,15 +124,19 @@ static enum pawl_error batch_ask(struct pawl *pawl, enum request_kind kind, cons
                                             .effect = (uint8_t)batch->effect,
                                             .renews_compensations = batch->renew_compensations,
                                             .reason = bytes_string(batch->reason),
-                                            .by = bytes_string(batch->by),
-                                            .lists_children = batch->asks == PAWL_ACT_DELETE},
+                                            .by = bytes_string(batch->by)},
                                 .event = buffer_bytes(&values->event),
                                 .list = buffer_bytes(&values->list),
                                 .lists_keys = batch->keys != NULL,
                                 .after = bytes_string(after),
                                 .rate = batch->rate,
                                 .rate_s = batch->rate_s};
-    if (batch->act == PAWL_BATCH_BEGIN && (message.list.size > 0 || batch->renew_compensations))
+    TRY(repair_complete(&message.control, REPAIR_OF_BATCH, batch->options_json, &values->options,
+                        diag));
+    if (message.act == BATCH_BEGIN && message.control.required_level != 0)
+        message.act = BATCH_BEGIN_VERSIONED;
+    if (message.act == BATCH_BEGIN &&
+        (message.list.size > 0 || message.control.renews_compensations))
         message.act = BATCH_BEGIN_EXTENDED;
     TRY(batch_read(batch->batch, &message.batch, diag));
     const struct question question = {.kind = kind,
@@ -162,6 +167,7 @@ static enum pawl_error batch_call(struct pawl *pawl, enum request_kind kind, con
     buffer_done(&values.map);
     buffer_done(&values.output);
     buffer_done(&values.list);
+    buffer_done(&values.options);
     return error;
 }
 

@@ -2,6 +2,7 @@
 #include "client/lib/options.h"
 #include "client/lib/published.h"
 #include "client/lib/question.h"
+#include "client/lib/repair.h"
 #include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
 
@@ -232,7 +233,7 @@ enum pawl_error pawl_reply(struct pawl *pawl, const struct pawl_reply *given,
 
 /* What a control gives in JSON, as values. */
 struct control_values {
-    struct buffer output, variables, input, map;
+    struct buffer output, variables, input, map, options;
 };
 
 static enum pawl_error control_read(const struct pawl_control *control,
@@ -249,14 +250,25 @@ static enum pawl_error control_read(const struct pawl_control *control,
     return PAWL_OK;
 }
 
+/* An older leader rejects a kind that it does not know, but would ignore a new field. */
+static enum request_kind control_kind(const struct msg_control *message)
+{
+    if (message->required_level != 0)
+        return REQUEST_CONTROL_VERSIONED;
+    if (message->renews_compensations || message->renews_key)
+        return REQUEST_CONTROL_RENEW;
+    return message->visit.size > 0 ? REQUEST_CONTROL_AT : REQUEST_CONTROL;
+}
+
+/* The struct gets no further members, because `options_json` reaches every declared option. */
 static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control *control,
-                                   const struct control_values *values, struct way way,
+                                   struct control_values *values, struct way way,
                                    struct pawl_diag *diag)
 {
     struct msg_control message = {
         .namespace_name = question_namespace(pawl),
         .workflow_id = bytes_string(control->workflow_id),
-        .act = control->signals != NULL ? CONTROL_SKIP_SIGNALS : (uint8_t)control->act,
+        .act = (uint8_t)control->act,
         .signals = bytes_string(control->signals),
         .task = bytes_string(control->task),
         .output = buffer_bytes(&values->output),
@@ -276,17 +288,13 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         .renews_key = control->new_key,
         .seen = bytes_string(control->seen),
         .new_id = bytes_string(control->new_id),
-        .lists_children = control->act == PAWL_ACT_DELETE,
         .visit = bytes_string(control->visit),
     };
     if (control->run != NULL && !id128_parse(bytes_string(control->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          control->run);
-    /* An older leader rejects a kind that it does not know, but would ignore a new field. */
-    const bool renews = control->renew_compensations || control->new_key;
-    const struct question question = {.kind = renews                   ? REQUEST_CONTROL_RENEW
-                                              : control->visit != NULL ? REQUEST_CONTROL_AT
-                                                                       : REQUEST_CONTROL,
+    TRY(repair_complete(&message, REPAIR_OF_RUN, control->options_json, &values->options, diag));
+    const struct question question = {.kind = control_kind(&message),
                                       .message = &message,
                                       .request_id = control->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, control->timeout_ms)};
@@ -306,18 +314,8 @@ static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *
     TRY(text_given_check(control.visit, "the visit", diag));
     TRY(text_given_check(control.seen, "the history cursor", diag));
     TRY(text_given_check(control.new_id, "the new workflow id", diag));
-    TRY(text_edges_check(control.new_id, "the new workflow id", diag));
     TRY(text_given_check(control.signals, "the signal type", diag));
-    if (control.signals != NULL && control.act != PAWL_ACT_SKIP)
-        return diag_fail(diag, PAWL_E_INVALID, "a signal type applies only to skip");
-    if (control.repeat && control.act != PAWL_ACT_RETRY && control.act != PAWL_ACT_MIGRATE)
-        return diag_fail(diag, PAWL_E_INVALID, "repeat applies only to retry and migrate");
     TRY(text_given_check(control.key, "the idempotency key", diag));
-    if ((control.key != NULL || control.effect != 0 || control.all) &&
-        control.act != PAWL_ACT_SETTLE)
-        return diag_fail(diag, PAWL_E_INVALID, "key, effect and all apply only to settle");
-    if (control.new_key && control.act != PAWL_ACT_RETRY)
-        return diag_fail(diag, PAWL_E_INVALID, "a new key applies only to retry");
     enum pawl_error error = control_read(&control, &values, diag);
     if (error == PAWL_OK)
         error = control_ask(pawl, &control, &values, way, diag);
@@ -325,6 +323,7 @@ static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *
     buffer_done(&values.variables);
     buffer_done(&values.input);
     buffer_done(&values.map);
+    buffer_done(&values.options);
     return error;
 }
 

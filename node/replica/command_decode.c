@@ -2,6 +2,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/remote.h"
+#include "proto/messages/repair_options.h"
 #include "proto/text/callback_token.h"
 
 /* Takes only the names, so that a client cannot supply the result of the scan. */
@@ -124,6 +125,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_CONTROL:
     case REQUEST_CONTROL_AT:
     case REQUEST_CONTROL_RENEW:
+    case REQUEST_CONTROL_VERSIONED:
         out->kind = CMD_CONTROL;
         return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
     case REQUEST_CREDENTIAL:
@@ -173,29 +175,29 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     return body_decode(replica, request, connection, out);
 }
 
+static uint32_t control_level(const struct msg_control *control)
+{
+    static const uint8_t levels[] = {[CONTROL_DELETE] = 2,
+                                     [CONTROL_MIGRATE] = LEVEL_MIGRATION,
+                                     [CONTROL_FORK] = LEVEL_PAST,
+                                     [CONTROL_GIVE_UP] = LEVEL_INCIDENTS,
+                                     [CONTROL_DELETE_WITH_CHILDREN] = LEVEL_DELETIONS,
+                                     [CONTROL_SETTLE] = LEVEL_EFFECTS};
+    const bool is_listed = control->act < sizeof levels && levels[control->act] != 0;
+    const uint32_t of_operation = is_listed ? levels[control->act] : 1;
+    const uint32_t of_options = repair_options_level(control, REPAIR_OF_RUN);
+    return of_operation > of_options ? of_operation : of_options;
+}
+
 uint32_t command_level(const struct command *command)
 {
-    if (command->kind == CMD_CONTROL &&
-        (command->control.act == CONTROL_SETTLE || command->control.renews_key))
-        return LEVEL_EFFECTS;
+    if (command->kind == CMD_CONTROL)
+        return control_level(&command->control);
     if (command->kind == CMD_UNDEPLOY && command->undeploy.operation != UNDEPLOY_DELETE)
         return LEVEL_BULK_REPAIRS;
-    if (command->kind == CMD_CONTROL && command->control.renews_compensations)
-        return LEVEL_BULK_REPAIRS;
     if (command->kind == CMD_UNDEPLOY ||
-        (command->kind == CMD_CONTROL && command->control.act == CONTROL_DELETE_WITH_CHILDREN) ||
         (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))
         return LEVEL_DELETIONS;
-    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_GIVE_UP)
-        return LEVEL_INCIDENTS;
-    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_MIGRATE)
-        return LEVEL_MIGRATION;
-    if (command->kind == CMD_CONTROL && command->control.seen.size > 0)
-        return LEVEL_ARCHIVE; /* earlier releases would delete whatever has happened */
-    if (command->kind == CMD_CONTROL && command->control.act == CONTROL_FORK)
-        return LEVEL_PAST;
-    if (command->kind == CMD_CONTROL)
-        return command->control.act == CONTROL_DELETE ? 2 : 1;
     if (command->kind == CMD_PUBLISH)
         return command->publish.wants_reply || command->publish.definition.size > 0
                    ? LEVEL_SIGNAL_OPTIONS

@@ -268,6 +268,12 @@ static const struct field target_fields[] = {
 SCHEMA_LOOPS(target)
 const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, target);
 
+#define WIRE_BOOL   FIELD_BOOL
+#define WIRE_NUMBER FIELD_U32
+#define WIRE_EFFECT FIELD_U8
+#define WIRE_TEXT   FIELD_STRING
+#define WIRE_VALUE  FIELD_VALUE
+
 static const struct field control_fields[] = {
     FIELD(struct msg_control, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default"),
@@ -278,50 +284,11 @@ static const struct field control_fields[] = {
           .meaning = "1 cancel, 2 terminate, 3 pause, 4 resume, 5 retry, 6 skip, 7 delete, 8 set, "
                      "9 move, 10 migrate, 11 fork, 20 give up, 21 delete with children, "
                      "28 skip signals, 29 settle"),
-    FIELD(struct msg_control, task, 5, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
-          .meaning =
-              "retry, skip, set: name or pointer; empty: all, or the only one; move: where to; "
-              "fork: from which step, or its number"),
-    FIELD(struct msg_control, output, 6, FIELD_VALUE, .max = VALUE_BYTES_MAX,
-          .meaning = "skip: in place of the task's"),
-    FIELD(struct msg_control, reason, 7, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
-          .meaning = "for the history"),
-    FIELD(struct msg_control, by, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "who asks, as the caller tells it"),
-    FIELD(struct msg_control, is_dry_run, 9, FIELD_BOOL, .meaning = "change nothing"),
-    FIELD(struct msg_control, incident, 10, FIELD_U32,
-          .meaning = "only what this one stops; 0: whatever"),
-    FIELD(struct msg_control, variables, 11, FIELD_VALUE, .max = VALUE_BYTES_MAX,
-          .meaning = "set: $context; an object is laid over the one that is there"),
-    FIELD(struct msg_control, input, 12, FIELD_VALUE, .max = VALUE_BYTES_MAX,
-          .meaning =
-              "set: what the task at hand works on, likewise; move, fork: what the other one does"),
-    FIELD(struct msg_control, version, 13, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "migrate, fork: the version under which it goes on"),
-    FIELD(struct msg_control, map, 14, FIELD_VALUE, .max = VALUE_BYTES_MAX,
-          .meaning =
-              "migrate, fork: {task: task there}, by name or pointer; the others keep their names"),
-    FIELD(struct msg_control, new_id, 15, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "fork: workflow id of the new run; empty: the same"),
-    FIELD(struct msg_control, seen, 16, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "delete: only if its history still ends there; empty: wherever"),
-    FIELD(struct msg_control, visit, 18, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "only if the run is still at this task visit"),
-    FIELD(struct msg_control, lists_children, 24, FIELD_BOOL,
-          .meaning = "delete: list the children that remain"),
-    FIELD(struct msg_control, repeats, 25, FIELD_BOOL,
-          .meaning = "retry, migrate: a new child may repeat the work of the old one"),
-    FIELD(struct msg_control, signals, 31, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
-          .meaning = "skip signals: their type"),
-    FIELD(struct msg_control, key, 40, FIELD_STRING, .max = CONTROL_TEXT_BYTES_MAX,
-          .meaning = "settle: the idempotency key of the step"),
-    FIELD(struct msg_control, effect, 41, FIELD_U8, .meaning = "settle: 1 none, 3 done"),
-    FIELD(struct msg_control, settles_all, 42, FIELD_BOOL,
-          .meaning = "settle: every step that matches"),
-    FIELD(struct msg_control, renews_key, 43, FIELD_BOOL,
-          .meaning = "retry: under a new idempotency key"),
-    FIELD(struct msg_control, renews_compensations, 50, FIELD_BOOL,
-          .meaning = "migrate: recompute the pending compensations"),
+#define REPAIR_OPTION(member, number, kind, max_, meaning_, ...)                                   \
+    FIELD(struct msg_control, member, number, WIRE_##kind, .max = (max_), .meaning = (meaning_)),
+#include "proto/messages/repair_options.def"
+    FIELD(struct msg_control, required_level, 127, FIELD_U32,
+          .meaning = "the cluster version that the options need"),
 };
 const struct schema schema_control = SCHEMA("control", struct msg_control, control_fields);
 
@@ -414,7 +381,8 @@ static const struct field batch_fields[] = {
     FIELD(struct msg_batch, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default; of BATCHES: all"),
     FIELD(struct msg_batch, act, 2, FIELD_U8,
-          .meaning = "1 begin, 2 pause, 3 resume, 4 stop, 5 begin with a list or a renewal"),
+          .meaning = "1 begin, 2 pause, 3 resume, 4 stop, 5 begin with a list or a renewal, "
+                     "6 begin with a required level"),
     FIELD(struct msg_batch, batch, 3, FIELD_ID, .meaning = "which one; of begin none"),
     FIELD(struct msg_batch, query, 4, FIELD_STRING, .max = QUERY_BYTES_MAX,
           .meaning = "begin: of which runs, as FIND has it"),

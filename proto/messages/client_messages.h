@@ -312,36 +312,19 @@ enum control_act {
     CONTROL_SETTLE = 29,          /* states whether a step has taken effect */
 };
 
+#define REPAIR_MEMBER_BOOL   bool
+#define REPAIR_MEMBER_NUMBER uint32_t
+#define REPAIR_MEMBER_EFFECT uint8_t
+#define REPAIR_MEMBER_TEXT   struct bytes
+#define REPAIR_MEMBER_VALUE  struct bytes
+
 struct msg_control {
     struct bytes namespace_name, workflow_id;
-    struct id128 run;  /* as in struct msg_target */
-    uint8_t act;       /* enum control_act */
-    struct bytes task; /* name or pointer; RETRY, SKIP, SET: empty: all, or the only one; MOVE: the
-                          one where it goes on; FORK: the step from which the other run does, by
-                          name, pointer or number */
-    struct bytes
-        output; /* SKIP: value in place of the task's; empty: of a wait its input, else null */
-    struct bytes reason, by; /* for the history, as the caller tells it */
-    bool is_dry_run;         /* answer what would be, and change nothing */
-    uint32_t incident;       /* RETRY, SKIP, GIVE_UP: only what this one stops; 0: whatever */
-    struct bytes variables;  /* SET: $context; empty: stay as they are, like */
-    struct bytes input;      /* SET: what the task at hand works on; MOVE: what that one does;
-                                MIGRATE: likewise, where it is needed and not kept; FORK: what the
-                                step begins with */
-    struct bytes version;    /* MIGRATE: the other one; FORK: likewise; empty: as the run has it */
-    struct bytes map;        /* MIGRATE, FORK: {task: task there}, where it is not the usual one */
-    struct bytes new_id;     /* FORK: workflow id of the other run; empty: the same */
-    struct bytes seen;       /* DELETE: `next` of its newest history page: nothing has come since;
-                                empty: whatever has */
-    bool lists_children;     /* DELETE: the answer lists the children that remain */
-    bool repeats;            /* RETRY, MIGRATE: a new child may repeat the work of the old one */
-    struct bytes visit;      /* only if the run is still at this one, from WHY; empty: at any */
-    struct bytes signals;    /* SKIP_SIGNALS: their type */
-    struct bytes key;        /* SETTLE: the idempotency key of the step; empty: any */
-    uint8_t effect;          /* SETTLE: EFFECT_DONE or EFFECT_NONE */
-    bool settles_all;        /* SETTLE: several steps may match */
-    bool renews_key;         /* RETRY: the step gets a new idempotency key */
-    bool renews_compensations; /* MIGRATE: pending ones get the arguments of that version */
+    struct id128 run;        /* as in struct msg_target */
+    uint8_t act;             /* enum control_act */
+    uint32_t required_level; /* the cluster version that the options need, if it is 14 or later */
+#define REPAIR_OPTION(member, number, kind, ...) REPAIR_MEMBER_##kind member;
+#include "proto/messages/repair_options.def"
 };
 
 /* An event: for all who listen in a namespace, or for one run alone. */
@@ -426,8 +409,9 @@ enum batch_act {
     BATCH_BEGIN = 1,
     BATCH_PAUSE = 2,
     BATCH_RESUME = 3,
-    BATCH_STOP = 4,           /* for good; what has been done stays so */
-    BATCH_BEGIN_EXTENDED = 5, /* BEGIN with fields that an older node would skip */
+    BATCH_STOP = 4,            /* for good; what has been done stays so */
+    BATCH_BEGIN_EXTENDED = 5,  /* BEGIN with fields that an older node would skip */
+    BATCH_BEGIN_VERSIONED = 6, /* BEGIN with `control.required_level`, likewise */
 };
 enum { BATCH_LIST_BYTES_MAX = 1 << 20, BATCH_ENTRY_BYTES_MAX = 1024 };
 struct msg_batch {

@@ -1,5 +1,6 @@
 /* What is asked of many runs, and how far that has come. */
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/batching.h"
 #include "workflow/run/commands/batch.h"
@@ -35,9 +36,11 @@ static enum pawl_error one_pack(struct query *query, const struct msg_batch *wan
                           (int)namespace_name.size, (const char *)namespace_name.data);
     TRY(error);
     pack_array(query->scratch, 1);
-    pack_map(query->scratch, wf_batch_pair_count(&batch) + 2);
+    const struct counted answer = counted_map(query->scratch);
     wf_batch_pack(query->scratch, &batch);
-    return left_pack(query, &batch);
+    TRY(left_pack(query, &batch));
+    counted_close(answer);
+    return PAWL_OK;
 }
 
 static enum pawl_error row_pack(struct query *query, const struct row *stored)
@@ -49,8 +52,9 @@ static enum pawl_error row_pack(struct query *query, const struct row *stored)
         return PAWL_E_CORRUPT;
     memcpy(id.byte, stored->key.data + at, sizeof id.byte);
     TRY(wf_batch_get(&query->rows, bytes_of(stored->key.data, at - 1), id, &batch));
-    pack_map(query->scratch, wf_batch_pair_count(&batch));
+    const struct counted answer = counted_map(query->scratch);
     wf_batch_pack(query->scratch, &batch);
+    counted_close(answer);
     return PAWL_OK;
 }
 

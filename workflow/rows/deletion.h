@@ -50,7 +50,6 @@ extern const struct schema schema_undeploy, schema_child_run, schema_descendants
 /* Returns true if the operation is a deletion that needs struct descendants. */
 bool control_needs_descendants(const struct msg_control *control);
 /* Packs deletedChildCount, remainingChildCount and remainingChildren. */
-enum { DESCENDANTS_PAIRS = 3 };
 void descendants_pack(struct buffer *out, const struct descendants *descendants);
 
 static inline bool descendants_exist(const struct descendants *descendants)

@@ -7,6 +7,7 @@
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
+#include "programs/cli/workflow/repair_flags.h"
 #include "programs/common/exec/ending.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/rate.h"
@@ -156,22 +157,6 @@ static bool rate_read(const char *text, struct pawl_batch *batch)
     return true;
 }
 
-static enum pawl_act act_of(const char *verb)
-{
-    static const struct {
-        const char *verb;
-        enum pawl_act act;
-    } acts[] = {{"cancel", PAWL_ACT_CANCEL},   {"terminate", PAWL_ACT_TERMINATE},
-                {"pause", PAWL_ACT_PAUSE},     {"resume", PAWL_ACT_RESUME},
-                {"retry", PAWL_ACT_RETRY},     {"delete", PAWL_ACT_DELETE},
-                {"migrate", PAWL_ACT_MIGRATE}, {"skip", PAWL_ACT_SKIP},
-                {"settle", PAWL_ACT_SETTLE},   {"signal", 0}};
-    size_t i = 0;
-    while (strcmp(acts[i].verb, verb) != 0)
-        i++;
-    return acts[i].act;
-}
-
 /* How many workflows it would come to now. */
 static enum pawl_error count(struct session *session, const char *query, uint64_t *count_out)
 {
@@ -303,7 +288,7 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
     const struct arguments *arguments = session->arguments;
     const bool is_dry = arguments->values[OPTION_DRY_RUN] != NULL;
     char request[37], by[NAME_BYTES_MAX], hint[128];
-    if (batch->input_json != NULL && !wants_json(arguments))
+    if (arguments->values[OPTION_INPUT] != NULL && !wants_json(arguments))
         fputs("warning: every workflow gets the same --input; without it, each recovers its own\n",
               stderr);
     if (arguments->values[OPTION_EVALUATE] != NULL)
@@ -321,8 +306,8 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
     }
     const enum pawl_error error =
         pawl_batch(session->pawl, batch, &session->answer, &session->diag);
-    if (error == PAWL_OK && batch->asks == PAWL_ACT_MIGRATE && !batch->renew_compensations &&
-        !wants_json(arguments))
+    if (error == PAWL_OK && batch->asks == PAWL_ACT_MIGRATE &&
+        arguments->values[OPTION_RENEW_COMPENSATIONS] == NULL && !wants_json(arguments))
         fputs("without --renew-compensations, pending compensations keep their arguments\n",
               stderr);
     if (error == PAWL_OK && arguments->values[OPTION_WAIT] != NULL)
@@ -336,7 +321,7 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
 
 /* What a batch takes from the command line as JSON. */
 struct given {
-    struct buffer whole, data, input, map, output, list;
+    struct buffer whole, data, options, list;
     const char **lines; /* point into `list` */
     size_t line_count, line_capacity;
     struct pawl_publish event;
@@ -373,8 +358,6 @@ static enum pawl_error given_read(struct session *session, struct given *given,
     if (word != NULL)
         TRY(event_argument_read(word, &given->whole, &session->diag));
     TRY(json_given_text("--data", arguments->values[OPTION_DATA], &given->data, &session->diag));
-    TRY(json_given_text("--input", arguments->values[OPTION_INPUT], &given->input, &session->diag));
-    TRY(pairs_given_text(arguments, &given->map, &session->diag));
     given->event = (struct pawl_publish){.size = sizeof given->event,
                                          .type = given->whole.size > 0 ? NULL : word,
                                          .event_json = (const char *)given->whole.data,
@@ -383,11 +366,6 @@ static enum pawl_error given_read(struct session *session, struct given *given,
                                          .source = arguments->values[OPTION_SOURCE],
                                          .subject = arguments->values[OPTION_SUBJECT]};
     batch->event = word != NULL ? &given->event : NULL;
-    batch->input_json = (const char *)given->input.data;
-    batch->map_json = (const char *)given->map.data;
-    TRY(json_given_text("--result", arguments->values[OPTION_RESULT], &given->output,
-                        &session->diag));
-    batch->output_json = (const char *)given->output.data;
 
     if (arguments->values[OPTION_IDS] != NULL) {
         TRY(lines_read(arguments->values[OPTION_IDS], given, &session->diag));
@@ -409,13 +387,16 @@ static enum exit_code query_begin(const struct arguments *arguments, struct pawl
     if (code != EXIT_OK)
         return code;
     const enum pawl_error error = given_read(&session, &given, batch);
-    code = error == PAWL_OK ? begin(&session, batch) : session_fail(&session, error, NULL);
+    code = error == PAWL_OK
+               ? repair_flags_read(&session, REPAIR_OF_BATCH, bytes_of(NULL, 0), &given.options)
+               : session_fail(&session, error, NULL);
+    batch->options_json = (const char *)given.options.data;
+    if (code == EXIT_OK)
+        code = begin(&session, batch);
     session_close(&session);
     buffer_done(&given.whole);
     buffer_done(&given.data);
-    buffer_done(&given.input);
-    buffer_done(&given.map);
-    buffer_done(&given.output);
+    buffer_done(&given.options);
     buffer_done(&given.list);
     free((void *)given.lines);
     return code;
@@ -425,17 +406,12 @@ enum exit_code batch_begin(const struct arguments *arguments)
 {
     const char *const *values = arguments->values;
     const char *verb = arguments->command->verb, *wrong = NULL;
-    struct pawl_batch batch = {
-        .size = sizeof batch,
-        .act = PAWL_BATCH_BEGIN,
-        .asks = act_of(verb),
-        .query = values[OPTION_QUERY],
-        .version = values[OPTION_TO],
-        .task = values[OPTION_TASK],
-        .effect = (enum pawl_effect)step_effect_parse(bytes_string(values[OPTION_EFFECT])),
-        .renew_compensations = values[OPTION_RENEW_COMPENSATIONS] != NULL,
-        .reason = values[OPTION_REASON],
-        .request_id = values[OPTION_REQUEST]};
+    struct pawl_batch batch = {.size = sizeof batch,
+                               .act = PAWL_BATCH_BEGIN,
+                               .asks = repair_operation_named(verb),
+                               .query = values[OPTION_QUERY],
+                               .request_id = values[OPTION_REQUEST]};
+    const enum step_effect effect = step_effect_parse(bytes_string(values[OPTION_EFFECT]));
     const bool selects =
         batch.query != NULL || values[OPTION_IDS] != NULL || values[OPTION_KEYS] != NULL;
     if (batch.asks == PAWL_ACT_DELETE)
@@ -446,12 +422,11 @@ enum exit_code batch_begin(const struct arguments *arguments)
         wrong = "missing query; pass --query QUERY to select the workflows, or --ids or --keys";
     else if (values[OPTION_IDS] != NULL && values[OPTION_KEYS] != NULL)
         wrong = "pass either --ids or --keys, not both";
-    else if (batch.asks == PAWL_ACT_SETTLE && batch.effect != PAWL_EFFECT_DONE &&
-             batch.effect != PAWL_EFFECT_NONE)
+    else if (batch.asks == PAWL_ACT_SETTLE && effect != EFFECT_DONE && effect != EFFECT_NONE)
         wrong = "pass --effect done if the steps happened, or --effect none if they did not";
     else if (arguments->word_count > 0 && batch.asks != 0)
         wrong = "pass either a batch ID or --query, not both";
-    else if (batch.asks == PAWL_ACT_MIGRATE && batch.version == NULL)
+    else if (batch.asks == PAWL_ACT_MIGRATE && values[OPTION_TO] == NULL)
         wrong = "missing target version; pass --to VERSION";
     else if (values[OPTION_RATE] != NULL && !rate_read(values[OPTION_RATE], &batch))
         wrong = "invalid --rate; expected a rate such as 100/s, 5/m or 20/h";

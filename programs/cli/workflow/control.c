@@ -8,7 +8,7 @@
 #include "programs/cli/workflow/history.h"
 #include "programs/cli/workflow/loops.h"
 #include "programs/cli/workflow/outcomes.h"
-#include "programs/common/shell/json_given.h"
+#include "programs/cli/workflow/repair_flags.h"
 #include "programs/common/shell/target.h"
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"
@@ -253,7 +253,7 @@ static printer *printer_of(struct session *session, const struct pawl_control *c
     static printer *const set_printers[] = {[NEXT_NOTHING] = set_print,
                                             [NEXT_RETRY] = set_stopped_print,
                                             [NEXT_ASK_WHY] = set_unrepeatable_print};
-    if (control->is_dry_run)
+    if (session->arguments->values[OPTION_DRY_RUN] != NULL)
         return told_dry;
     if (control->act == PAWL_ACT_SET && !wants_json(session->arguments))
         return set_printers[next_repair_find(session)];
@@ -348,77 +348,19 @@ static const char *act_that_moves(enum pawl_act act)
     return act == PAWL_ACT_SKIP ? "skip" : NULL;
 }
 
-/* What an act brings in JSON. */
-struct given {
-    const char *output, *variables, *input, *map;
-};
-static const struct given nothing;
-
-/* The option that names the task which an act is about. */
-static enum option task_option(enum pawl_act act)
-{
-    if (act == PAWL_ACT_FORK)
-        return OPTION_FROM;
-    return act == PAWL_ACT_MOVE ? OPTION_TO : OPTION_TASK;
-}
-
-/* Appends the indices of `--item 3,1` to the task, as "[3][1]". False if they are malformed. */
-static bool items_append(const char *task, const char *items, char *out, size_t capacity)
-{
-    size_t size = (size_t)snprintf(out, capacity, "%s", task != NULL ? task : "");
-    for (;; items++) {
-        const size_t digits = strspn(items, "0123456789");
-        if (digits == 0 || size + digits + 2 >= capacity)
-            return false;
-        size += (size_t)snprintf(out + size, capacity - size, "[%.*s]", (int)digits, items);
-        items += digits;
-        if (*items != ',')
-            return *items == '\0';
-    }
-}
-
 static enum exit_code ask(struct session *session, const struct pawl_target *target,
-                          enum pawl_act act, const struct given *given)
+                          enum pawl_act act, const char *options_json)
 {
     const struct arguments *arguments = session->arguments;
-    char request[37], by[NAME_BYTES_MAX], hint[128], task[CONTROL_TEXT_BYTES_MAX];
-    const char *items = arguments->values[OPTION_ITEM];
-    struct pawl_control control = {
-        .size = sizeof control,
-        .act = act,
-        .workflow_id = target->workflow_id,
-        .run = target->run,
-        .task = arguments->values[task_option(act)],
-        .version = arguments->values[act == PAWL_ACT_MIGRATE ? OPTION_TO : OPTION_VERSION],
-        .new_id = arguments->values[OPTION_ID],
-        .repeat = arguments->values[OPTION_REPEAT] != NULL,
-        .renew_compensations = arguments->values[OPTION_RENEW_COMPENSATIONS] != NULL,
-        .signals = arguments->values[OPTION_SIGNALS],
-        .key = arguments->values[OPTION_KEY],
-        .effect =
-            (enum pawl_effect)step_effect_parse(bytes_string(arguments->values[OPTION_EFFECT])),
-        .all = arguments->values[OPTION_ALL] != NULL,
-        .new_key = arguments->values[OPTION_NEW_KEY] != NULL,
-        .incident = option_number(arguments, OPTION_INCIDENT),
-        .output_json = given->output,
-        .variables_json = given->variables,
-        .input_json = given->input,
-        .map_json = given->map,
-        .reason = arguments->values[OPTION_REASON],
-        .by = asker_name(by),
-        .request_id = arguments->values[OPTION_REQUEST],
-        .is_dry_run = arguments->values[OPTION_DRY_RUN] != NULL};
-    if (items != NULL && !items_append(control.task, items, task, sizeof task))
-        return session_fail(
-            session,
-            diag_fail(&session->diag, PAWL_E_INVALID, "--item must be an index such as 3, or 3,1"),
-            NULL);
-    if (items != NULL && given->variables != NULL)
-        return session_fail(
-            session,
-            diag_fail(&session->diag, PAWL_E_INVALID, "--variables changes all items; omit --item"),
-            NULL);
-    control.task = items != NULL ? task : control.task;
+    const bool has_version = act == PAWL_ACT_MIGRATE || arguments->values[OPTION_VERSION] != NULL;
+    char request[37], by[NAME_BYTES_MAX], hint[128];
+    struct pawl_control control = {.size = sizeof control,
+                                   .act = act,
+                                   .workflow_id = target->workflow_id,
+                                   .run = target->run,
+                                   .by = asker_name(by),
+                                   .request_id = arguments->values[OPTION_REQUEST],
+                                   .options_json = options_json};
     if (control.request_id == NULL) {
         request_draw(request);
         control.request_id = request[0] != '\0' ? request : NULL;
@@ -426,8 +368,8 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
     const enum pawl_error error =
         pawl_control(session->pawl, &control, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
-        return session_missed_or(
-            session, control.version != NULL ? "pawl def ls lists the deployed versions" : NULL);
+        return session_missed_or(session,
+                                 has_version ? "pawl def ls lists the deployed versions" : NULL);
     if (error == PAWL_E_CONFLICT && act == PAWL_ACT_SKIP)
         return session_fail(session, error,
                             "pawl wf why explains what the workflow is waiting for");
@@ -435,8 +377,9 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         const enum exit_code code =
             code_answered(session, error, code_fork_pack,
                           error == PAWL_OK ? printer_of(session, &control) : told);
-        if (error == PAWL_OK && act_that_moves(act) != NULL && !control.is_dry_run &&
-            control.signals == NULL && !wants_json(arguments))
+        if (error == PAWL_OK && act_that_moves(act) != NULL &&
+            arguments->values[OPTION_DRY_RUN] == NULL &&
+            arguments->values[OPTION_SIGNALS] == NULL && !wants_json(arguments))
             places_tell(session, act_that_moves(act));
         return code;
     }
@@ -445,29 +388,18 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
     return session_fail(session, error, hint);
 }
 
-static enum exit_code cancel(struct session *session, const struct pawl_target *target)
+static enum exit_code operate(struct session *session, const struct pawl_target *target)
 {
-    return ask(session, target, PAWL_ACT_CANCEL, &nothing);
-}
+    struct buffer options = {0};
+    enum pawl_act act = repair_operation_named(session->arguments->command->verb);
+    if (act == PAWL_ACT_DELETE)
+        act = delete_operation(session->arguments);
 
-static enum exit_code terminate(struct session *session, const struct pawl_target *target)
-{
-    return ask(session, target, PAWL_ACT_TERMINATE, &nothing);
-}
-
-static enum exit_code pause_it(struct session *session, const struct pawl_target *target)
-{
-    return ask(session, target, PAWL_ACT_PAUSE, &nothing);
-}
-
-static enum exit_code resume(struct session *session, const struct pawl_target *target)
-{
-    return ask(session, target, PAWL_ACT_RESUME, &nothing);
-}
-
-static enum exit_code retry(struct session *session, const struct pawl_target *target)
-{
-    return ask(session, target, PAWL_ACT_RETRY, &nothing);
+    enum exit_code code = repair_flags_read(session, REPAIR_OF_RUN, bytes_of(NULL, 0), &options);
+    if (code == EXIT_OK)
+        code = ask(session, target, act, (const char *)options.data);
+    buffer_done(&options);
+    return code;
 }
 
 /* Its id means the newest run alone: who deletes for somebody's privacy has to know of others. */
@@ -500,129 +432,16 @@ static void earlier_tell(struct session *session, const char *id)
 static enum exit_code delete_it(struct session *session, const struct pawl_target *target)
 {
     const struct arguments *arguments = session->arguments;
-    const enum exit_code code = ask(session, target, delete_operation(arguments), &nothing);
+    const enum exit_code code = operate(session, target);
     if (code == EXIT_OK && target->workflow_id != NULL && !wants_json(arguments) &&
         arguments->values[OPTION_DRY_RUN] == NULL)
         earlier_tell(session, target->workflow_id);
     return code;
 }
 
-/* The JSON that an option gives, in text; no bytes: it is absent. */
-static enum pawl_error json_take(struct session *session, enum option option, struct buffer *text)
+enum exit_code workflow_control(const struct arguments *arguments)
 {
-    char name[32];
-    snprintf(name, sizeof name, "--%s", option_rows[option].name);
-    return json_given_text(name, session->arguments->values[option], text, &session->diag);
-}
-
-static enum exit_code result_ask(struct session *session, const struct pawl_target *target,
-                                 enum pawl_act act)
-{
-    struct buffer text = {0};
-    const enum pawl_error error = json_take(session, OPTION_RESULT, &text);
-    const struct given given = {.output = (const char *)text.data};
-    const enum exit_code code =
-        error == PAWL_OK
-            ? ask(session, target, act, &given)
-            : session_fail(session, error,
-                           json_given_advice(session->arguments->values[OPTION_RESULT]));
-    buffer_done(&text);
-    return code;
-}
-
-static enum exit_code skip(struct session *session, const struct pawl_target *target)
-{
-    return result_ask(session, target, PAWL_ACT_SKIP);
-}
-
-static enum exit_code settle(struct session *session, const struct pawl_target *target)
-{
-    return result_ask(session, target, PAWL_ACT_SETTLE);
-}
-
-static enum exit_code data_ask(struct session *session, const struct pawl_target *target,
-                               enum pawl_act act)
-{
-    struct buffer variables = {0}, input = {0};
-    enum option option = OPTION_VARIABLES;
-    enum pawl_error error = json_take(session, option, &variables);
-    if (error == PAWL_OK)
-        error = json_take(session, option = OPTION_INPUT, &input);
-    const struct given given = {.variables = (const char *)variables.data,
-                                .input = (const char *)input.data};
-    const enum exit_code code =
-        error == PAWL_OK
-            ? ask(session, target, act, &given)
-            : session_fail(session, error, json_given_advice(session->arguments->values[option]));
-    buffer_done(&variables);
-    buffer_done(&input);
-    return code;
-}
-
-static enum exit_code version_ask(struct session *session, const struct pawl_target *target,
-                                  enum pawl_act act)
-{
-    struct buffer input = {0}, map = {0};
-    enum exit_code code;
-    enum pawl_error error = json_take(session, OPTION_INPUT, &input);
-    if (error != PAWL_OK) {
-        code = session_fail(session, error,
-                            json_given_advice(session->arguments->values[OPTION_INPUT]));
-    } else if ((error = pairs_given_text(session->arguments, &map, &session->diag)) != PAWL_OK) {
-        code = session_fail(session, error, NULL);
-    } else {
-        const struct given given = {.input = (const char *)input.data,
-                                    .map = (const char *)map.data};
-        code = ask(session, target, act, &given);
-    }
-    buffer_done(&input);
-    buffer_done(&map);
-    return code;
-}
-
-static enum exit_code migrate(struct session *session, const struct pawl_target *target)
-{
-    return version_ask(session, target, PAWL_ACT_MIGRATE);
-}
-
-static enum exit_code fork_it(struct session *session, const struct pawl_target *target)
-{
-    return version_ask(session, target, PAWL_ACT_FORK);
-}
-
-static enum exit_code set(struct session *session, const struct pawl_target *target)
-{
-    return data_ask(session, target, PAWL_ACT_SET);
-}
-
-static enum exit_code move(struct session *session, const struct pawl_target *target)
-{
-    return data_ask(session, target, PAWL_ACT_MOVE);
-}
-
-enum exit_code workflow_cancel(const struct arguments *arguments)
-{
-    return with_target(arguments, cancel);
-}
-
-enum exit_code workflow_terminate(const struct arguments *arguments)
-{
-    return with_target(arguments, terminate);
-}
-
-enum exit_code workflow_pause(const struct arguments *arguments)
-{
-    return with_target(arguments, pause_it);
-}
-
-enum exit_code workflow_resume(const struct arguments *arguments)
-{
-    return with_target(arguments, resume);
-}
-
-enum exit_code workflow_retry(const struct arguments *arguments)
-{
-    return with_target(arguments, retry);
+    return with_target(arguments, operate);
 }
 
 enum exit_code workflow_delete(const struct arguments *arguments)
@@ -631,39 +450,22 @@ enum exit_code workflow_delete(const struct arguments *arguments)
 }
 
 /* Without --to there is nothing to ask a cluster for. */
-static enum exit_code with_goal(const struct arguments *arguments, const char *missing,
-                                enum exit_code (*act)(struct session *session,
-                                                      const struct pawl_target *target))
+static enum exit_code with_goal(const struct arguments *arguments, const char *missing)
 {
     if (arguments->values[OPTION_TO] != NULL)
-        return with_target(arguments, act);
+        return with_target(arguments, operate);
     (void)error_print(arguments, PAWL_E_INVALID, missing, NULL);
     return EXIT_USAGE;
 }
 
 enum exit_code workflow_move(const struct arguments *arguments)
 {
-    return with_goal(arguments, "missing target task; pass --to TASK", move);
+    return with_goal(arguments, "missing target task; pass --to TASK");
 }
 
 enum exit_code workflow_migrate(const struct arguments *arguments)
 {
-    return with_goal(arguments, "missing target version; pass --to VERSION", migrate);
-}
-
-enum exit_code workflow_fork(const struct arguments *arguments)
-{
-    return with_target(arguments, fork_it);
-}
-
-enum exit_code workflow_set(const struct arguments *arguments)
-{
-    return with_target(arguments, set);
-}
-
-enum exit_code workflow_skip(const struct arguments *arguments)
-{
-    return with_target(arguments, skip);
+    return with_goal(arguments, "missing target version; pass --to VERSION");
 }
 
 enum exit_code workflow_settle(const struct arguments *arguments)
@@ -671,7 +473,7 @@ enum exit_code workflow_settle(const struct arguments *arguments)
     const enum step_effect effect =
         step_effect_parse(bytes_string(arguments->values[OPTION_EFFECT]));
     if (effect == EFFECT_DONE || effect == EFFECT_NONE)
-        return with_target(arguments, settle);
+        return with_target(arguments, operate);
     (void)error_print(arguments, PAWL_E_INVALID,
                       "pass --effect done if the step happened, or --effect none if it did not",
                       NULL);

@@ -41,7 +41,6 @@ enum option {
     OPTION_DRY_RUN,
     OPTION_CHILDREN,
     OPTION_SIGNALS,
-    OPTION_REPEAT,
     OPTION_INCIDENT,
     OPTION_FAILED,
     OPTION_TASK,
@@ -99,7 +98,9 @@ enum option {
     OPTION_IDS,
     OPTION_KEYS,
     OPTION_EVALUATE,
-    OPTION_RENEW_COMPENSATIONS,
+#define REPAIR_OPTION(...)
+#define REPAIR_FLAG(constant, ...) OPTION_##constant,
+#include "proto/messages/repair_options.def"
     OPTION_PRIORITY,
     OPTION_DEMO,
     OPTION_FINAL,

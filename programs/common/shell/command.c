@@ -38,7 +38,6 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_DRY_RUN] = {"dry-run", 0, KIND_FLAG, 0, NULL},
     [OPTION_CHILDREN] = {"children", 0, KIND_FLAG, 0, NULL},
     [OPTION_SIGNALS] = {"signals", 0, KIND_TEXT, 0, "TYPE"},
-    [OPTION_REPEAT] = {"repeat", 0, KIND_FLAG, 0, NULL},
     [OPTION_INCIDENT] = {"incident", 0, KIND_NUMBER, INT32_MAX, "N"},
     [OPTION_FAILED] = {"failed", 0, KIND_TEXT, 0, "DURATION"},
     [OPTION_TASK] = {"task", 0, KIND_TEXT, 0, "NAME"},
@@ -106,7 +105,9 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_IDS] = {"ids", 0, KIND_TEXT, 0, "FILE|-"},
     [OPTION_KEYS] = {"keys", 0, KIND_TEXT, 0, "FILE|-"},
     [OPTION_EVALUATE] = {"evaluate", 0, KIND_FLAG, 0, NULL},
-    [OPTION_RENEW_COMPENSATIONS] = {"renew-compensations", 0, KIND_FLAG, 0, NULL},
+#define REPAIR_OPTION(...)
+#define REPAIR_FLAG(constant, flag, ...) [OPTION_##constant] = {flag, 0, KIND_FLAG, 0, NULL},
+#include "proto/messages/repair_options.def"
     [OPTION_LISTEN] = {"listen", 0, KIND_TEXT, 0, "HOST:PORT"},
     [OPTION_MONITOR] = {"monitor", 0, KIND_TEXT, 0, "HOST:PORT"},
     [OPTION_TLS_CERT] = {"tls-cert", 0, KIND_TEXT, 0, "FILE"},

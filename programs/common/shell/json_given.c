@@ -49,24 +49,6 @@ enum pawl_error json_given_text(const char *option, const char *given, struct bu
 }
 
 /* What a shell does to JSON that is not quoted is the usual mistake. */
-enum pawl_error pairs_given_text(const struct arguments *arguments, struct buffer *text,
-                                 struct pawl_diag *diag)
-{
-    struct buffer map = {0};
-    if (arguments->pair_count == 0)
-        return PAWL_OK;
-    pack_map(&map, (uint32_t)arguments->pair_count);
-    for (size_t i = 0; i < arguments->pair_count; i++) {
-        const char *pair = arguments->pairs[i], *middle = strchr(pair, '=');
-        pack_string(&map, bytes_of(pair, (size_t)(middle - pair)));
-        pack_text(&map, middle + 1);
-    }
-    json_write(buffer_bytes(&map), JSON_COMPACT, text);
-    buffer_append(text, "", 1);
-    buffer_done(&map);
-    return text->is_failed ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for --map") : PAWL_OK;
-}
-
 const char *json_given_advice(const char *given)
 {
     if (given[0] == '@' || strcmp(given, "-") == 0)

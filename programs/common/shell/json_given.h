@@ -12,9 +12,6 @@ MUST_USE enum pawl_error json_given_read(const char *option, const char *given,
 /* The same as compact text that ends with a NUL; given NULL: nothing is appended. */
 MUST_USE enum pawl_error json_given_text(const char *option, const char *given, struct buffer *text,
                                          struct pawl_diag *diag);
-/* What the pairs of --map say, likewise; without any nothing is appended. */
-MUST_USE enum pawl_error pairs_given_text(const struct arguments *arguments, struct buffer *text,
-                                          struct pawl_diag *diag);
 /* What helps when it is not JSON; NULL: nothing usual. */
 const char *json_given_advice(const char *given);
 

@@ -2,58 +2,32 @@
 #include <stdlib.h>
 
 #include "programs/gateway/routes/route.h"
-#include "proto/messages/client_messages.h"
+#include "proto/messages/repair_options.h"
+#include "proto/value/counted.h"
 #include "workflow/time/timestamp.h"
 
-/* Returns 0 for a name that is not in the table. */
-static enum pawl_act operation_named(const char *name)
+/* Returns the options in the body as JSON. The schema of each operation admits only its own. */
+static const char *options_of(struct request *request)
 {
-    static const struct {
-        const char *name;
-        enum pawl_act operation;
-    } operations[] = {
-        {"cancel", PAWL_ACT_CANCEL},   {"terminate", PAWL_ACT_TERMINATE},
-        {"pause", PAWL_ACT_PAUSE},     {"resume", PAWL_ACT_RESUME},
-        {"retry", PAWL_ACT_RETRY},     {"skip", PAWL_ACT_SKIP},
-        {"give-up", PAWL_ACT_GIVE_UP}, {"set", PAWL_ACT_SET},
-        {"move", PAWL_ACT_MOVE},       {"migrate", PAWL_ACT_MIGRATE},
-        {"fork", PAWL_ACT_FORK},       {"delete", PAWL_ACT_DELETE},
-        {"settle", PAWL_ACT_SETTLE},
-    };
-    for (size_t i = 0; i < sizeof operations / sizeof operations[0]; i++)
-        if (strcmp(operations[i].name, name) == 0)
-            return operations[i].operation;
-    return 0;
+    struct buffer packed = {0};
+    const struct counted options = counted_map(&packed);
+    for (const struct repair_option *each = repair_options; each->name != NULL; each++)
+        pack_optional_value(&packed, each->name, member_of(request->body, each->name));
+    counted_close(options);
+
+    /* libpawl rejects null, so a lack of memory cannot drop the options. */
+    const char *json = packed.is_failed ? NULL : request_json(request, buffer_bytes(&packed));
+    buffer_done(&packed);
+    return json != NULL ? json : "null";
 }
 
-/* The schema of each operation admits only the members that apply to it. */
 static struct pawl_control control_of(struct request *request, const char *operation)
 {
-    return (struct pawl_control){
-        .size = sizeof(struct pawl_control),
-        .act = operation_named(operation),
-        .workflow_id = request_text(request, "workflowId"),
-        .run = request_text(request, "run"),
-        .task = body_text(request, "task"),
-        .output_json = body_json(request, "output"),
-        .reason = body_text(request, "reason"),
-        .by = body_text(request, "actor"),
-        .is_dry_run = value_map_is_true(request->body, BYTES_LITERAL("dryRun")),
-        .incident = (uint32_t)request_member_integer(request->body, "incident", 0),
-        .variables_json = body_json(request, "variables"),
-        .input_json = body_json(request, "input"),
-        .version = body_text(request, "version"),
-        .map_json = body_json(request, "taskMap"),
-        .visit = body_text(request, "visit"),
-        .repeat = value_map_is_true(request->body, BYTES_LITERAL("repeat")),
-        .renew_compensations =
-            value_map_is_true(request->body, BYTES_LITERAL("renewCompensations")),
-        .signals = body_text(request, "signals"),
-        .key = body_text(request, "key"),
-        .effect = (enum pawl_effect)step_effect_parse(bytes_string(body_text(request, "effect"))),
-        .all = value_map_is_true(request->body, BYTES_LITERAL("all")),
-        .new_key = value_map_is_true(request->body, BYTES_LITERAL("newKey")),
-        .new_id = body_text(request, "workflowId")};
+    return (struct pawl_control){.size = sizeof(struct pawl_control),
+                                 .act = repair_operation_named(operation),
+                                 .workflow_id = request_text(request, "workflowId"),
+                                 .run = request_text(request, "run"),
+                                 .options_json = options_of(request)};
 }
 
 void route_control(struct request *request)
@@ -106,15 +80,15 @@ static void reply_resolution(struct request *request)
 {
     const struct resolution *resolution = request->state;
     struct buffer out = {.is_failed = resolution->rejections.is_failed};
-    pack_map(&out, 3u + (resolution->left_open_count > 0));
+    const struct counted answer = counted_map(&out);
     pack_pair_unsigned(&out, "resolved", resolution->resolved_count);
-    if (resolution->left_open_count > 0)
-        pack_pair_unsigned(&out, "leftOpen", resolution->left_open_count);
+    pack_optional_unsigned(&out, "leftOpen", resolution->left_open_count);
     pack_text(&out, "rejections");
     pack_array(&out, resolution->rejected_count);
     buffer_append(&out, resolution->rejections.data, resolution->rejections.size);
     pack_text(&out, "next");
     pack_value(&out, member_of(resolution->page, "next"));
+    counted_close(answer);
     request_reply_take(request, 200, &out);
 }
 
@@ -242,8 +216,8 @@ static void read_rate(const char *text, struct pawl_batch *batch)
     batch->rate_s = slash[1] == 'h' ? 3600 : slash[1] == 'm' ? 60 : 1;
 }
 
-static enum pawl_error check_batch(const struct pawl_batch *batch, bool has_children,
-                                   struct pawl_diag *diag)
+static enum pawl_error check_batch(const struct pawl_batch *batch, struct bytes body,
+                                   bool has_children, struct pawl_diag *diag)
 {
     const bool is_signal = batch->asks == 0, is_migration = batch->asks == PAWL_ACT_MIGRATE;
     if (is_signal && batch->event == NULL)
@@ -252,10 +226,10 @@ static enum pawl_error check_batch(const struct pawl_batch *batch, bool has_chil
         return diag_fail(diag, PAWL_E_INVALID, "'event' applies only to the operation signal");
     if (has_children && batch->asks != PAWL_ACT_DELETE)
         return diag_fail(diag, PAWL_E_INVALID, "'children' applies only to the operation delete");
-    if (is_migration && batch->version == NULL)
+    if (is_migration && member_of(body, "version").size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the operation migrate requires 'version'");
-    if (!is_migration &&
-        (batch->version != NULL || batch->input_json != NULL || batch->map_json != NULL))
+    if (!is_migration && (member_of(body, "version").size > 0 ||
+                          member_of(body, "input").size > 0 || member_of(body, "taskMap").size > 0))
         return diag_fail(diag, PAWL_E_INVALID,
                          "'version', 'taskMap' and 'input' apply only to the operation migrate");
     return PAWL_OK;
@@ -269,19 +243,9 @@ void route_start_batch(struct request *request)
     struct pawl_batch batch = {.size = sizeof batch,
                                .act = PAWL_BATCH_BEGIN,
                                .query = body_text(request, "query"),
-                               .asks = operation_named(operation != NULL ? operation : ""),
+                               .asks = repair_operation_named(operation != NULL ? operation : ""),
                                .event = event.event_json != NULL ? &event : NULL,
-                               .task = body_text(request, "task"),
-                               .output_json = body_json(request, "output"),
-                               .effect = (enum pawl_effect)step_effect_parse(
-                                   value_map_string(request->body, BYTES_LITERAL("effect"))),
-                               .renew_compensations = value_map_is_true(
-                                   request->body, BYTES_LITERAL("renewCompensations")),
-                               .version = body_text(request, "version"),
-                               .input_json = body_json(request, "input"),
-                               .map_json = body_json(request, "taskMap"),
-                               .reason = body_text(request, "reason"),
-                               .by = body_text(request, "actor")};
+                               .options_json = options_of(request)};
     if (value_map_part(request->body, BYTES_LITERAL("ids")).size > 0)
         batch.ids = body_texts(request, "ids", &batch.id_count);
     if (value_map_part(request->body, BYTES_LITERAL("keys")).size > 0)
@@ -291,7 +255,7 @@ void route_start_batch(struct request *request)
     if (rate != NULL)
         read_rate(rate, &batch);
     const bool has_children = value_map_is_true(request->body, BYTES_LITERAL("children"));
-    const enum pawl_error error = check_batch(&batch, has_children, &request->diag);
+    const enum pawl_error error = check_batch(&batch, request->body, has_children, &request->diag);
     if (error != PAWL_OK) {
         route_fail(request, error);
         return;

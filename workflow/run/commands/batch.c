@@ -6,7 +6,9 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/messages/repair_options.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -77,9 +79,7 @@ static void refusals_pack(struct buffer *out, const struct list *list)
     pack_text(out, "refusals");
     pack_array(out, (uint32_t)list->count);
     for (size_t i = 0; i < list->count; i++) {
-        const struct reason stable = {refusals[i].reason_name, refusals[i].reason_values};
-        pack_map(out, 3u + (refusals[i].entry.size > 0) + (stable.name.size > 0) +
-                          (stable.values.size > 0));
+        const struct counted rejection = counted_map(out);
         pack_pair_string(out, "reason",
                          refusals[i].reason.size > 0 ? refusals[i].reason
                                                      : BYTES_LITERAL("other reasons"));
@@ -88,16 +88,12 @@ static void refusals_pack(struct buffer *out, const struct list *list)
             pack_pair_string(out, "run", BYTES_LITERAL(""));
         else
             pack_pair_id(out, "run", refusals[i].run);
-        if (refusals[i].entry.size > 0)
-            pack_pair_string(out, "entry", refusals[i].entry);
+        pack_optional_string(out, "entry", refusals[i].entry);
 
         /* The member `reason` was released as the message. */
-        if (stable.name.size > 0)
-            pack_pair_string(out, "stableReason", stable.name);
-        if (stable.values.size > 0) {
-            pack_text(out, "values");
-            pack_value(out, stable.values);
-        }
+        pack_optional_string(out, "stableReason", refusals[i].reason_name);
+        pack_optional_value(out, "values", refusals[i].reason_values);
+        counted_close(rejection);
     }
 }
 
@@ -138,19 +134,12 @@ void wf_batch_pack(struct buffer *out, const struct batch *batch)
     descendants_pack(out, &progress->children);
 }
 
-uint32_t wf_batch_pair_count(const struct batch *batch)
-{
-    const bool has_children = control_needs_descendants(&batch->row.asked.control);
-    const bool has_effect = batch->row.asked.control.act == CONTROL_SETTLE;
-    return BATCH_PAIRS + (has_children ? 1u + DESCENDANTS_PAIRS : 0u) + has_effect +
-           (batch->row.listed_count > 0) + (batch->progress.children.unsettled_count > 0);
-}
-
 static enum pawl_error answer_make(struct decide *decide, const struct batch *batch)
 {
     const size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, wf_batch_pair_count(batch));
+    const struct counted answer = counted_map(decide->scratch);
     wf_batch_pack(decide->scratch, batch);
+    counted_close(answer);
     TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
     return wf_request_answer_keep(decide);
 }
@@ -213,21 +202,19 @@ static enum pawl_error options_check(struct decide *decide, const struct msg_bat
     const struct msg_control *control = &asked->control;
     const bool is_settle = control->act == CONTROL_SETTLE;
     const bool is_for_steps = is_settle || control->act == CONTROL_SKIP;
-    if ((is_for_steps || control->renews_compensations || asked->list.size > 0) &&
-        decide->context->level < LEVEL_BULK_REPAIRS)
-        return version_reject(decide, "this batch needs", LEVEL_BULK_REPAIRS);
+    uint32_t level = repair_options_level(control, REPAIR_OF_BATCH);
+    if ((is_for_steps || asked->list.size > 0) && level < LEVEL_BULK_REPAIRS)
+        level = LEVEL_BULK_REPAIRS;
+    if (decide->context->level < level)
+        return version_reject(decide, "this batch needs", level);
 
     if (is_settle && control->effect != EFFECT_DONE && control->effect != EFFECT_NONE)
         return option_reject(decide, "effect", "settle needs the effect done or none");
-    if (!is_settle && control->effect != EFFECT_UNSTATED)
-        return option_reject(decide, "effect", "an effect applies only to settle");
-    if (!is_for_steps && (control->task.size > 0 || control->output.size > 0))
-        return option_reject(decide, control->task.size > 0 ? "task" : "output",
-                             "a task or a result applies only to skip and settle");
-    if (control->renews_compensations && control->act != CONTROL_MIGRATE)
-        return option_reject(decide, "renewCompensations",
-                             "only a migration can renew compensations");
-    return PAWL_OK;
+
+    struct pawl_diag diag;
+    const struct repair_option *misplaced =
+        repair_option_misplaced(control, REPAIR_OF_BATCH, &diag);
+    return misplaced != NULL ? option_reject(decide, misplaced->name, diag.text) : PAWL_OK;
 }
 
 static enum pawl_error list_check(struct decide *decide, struct bytes list, uint32_t *count_out)
@@ -416,7 +403,8 @@ enum pawl_error wf_batch(struct decide *decide)
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;
-    return asked->act == BATCH_BEGIN || asked->act == BATCH_BEGIN_EXTENDED
+    return asked->act == BATCH_BEGIN || asked->act == BATCH_BEGIN_EXTENDED ||
+                   asked->act == BATCH_BEGIN_VERSIONED
                ? batch_begin(decide, namespace_name)
                : batch_move(decide, namespace_name);
 }

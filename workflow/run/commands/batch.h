@@ -18,8 +18,6 @@ MUST_USE enum pawl_error wf_batch_get(struct changes *changes, struct bytes name
 /* How far it has come; as its state says, it has ended. */
 MUST_USE enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch);
 /* For answers, the pairs of a map that the caller begins. */
-enum { BATCH_PAIRS = 16 }; /* of every batch */
-uint32_t wf_batch_pair_count(const struct batch *batch);
 void wf_batch_pack(struct buffer *out, const struct batch *batch);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/past.h"
@@ -174,87 +175,54 @@ static void unpaused_pack(struct buffer *out, const struct run *run, uint32_t co
     }
 }
 
-/* Packs the counts that are not zero, unless `out` is NULL, and returns their number. */
-static uint32_t counts_pack(struct buffer *out, const struct decide *decide, const struct run *run)
+static void counts_pack(struct buffer *out, const struct decide *decide, const struct run *run)
 {
-    const struct descendants *deleted = decide->descendants;
-    const struct {
-        const char *key;
-        uint32_t count;
-    } pairs[] = {{"discardedSignals", run->discarded_signal_count},
-                 {"discardedCompensations", run->discarded_compensation_count},
-                 {"unsettledChildCount", deleted != NULL ? (uint32_t)deleted->unsettled_count : 0},
-                 {"renewedCompensations", run->renewed_count},
-                 {"outdatedCompensations", run->outdated_count}};
-    uint32_t packed = 0;
-    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
-        packed += pairs[i].count > 0;
-        if (pairs[i].count > 0 && out != NULL)
-            pack_pair_unsigned(out, pairs[i].key, pairs[i].count);
-    }
-    return packed;
+    pack_optional_unsigned(out, "discardedSignals", run->discarded_signal_count);
+    pack_optional_unsigned(out, "discardedCompensations", run->discarded_compensation_count);
+    if (decide->descendants != NULL)
+        pack_optional_unsigned(out, "unsettledChildCount", decide->descendants->unsettled_count);
+    pack_optional_unsigned(out, "renewedCompensations", run->renewed_count);
+    pack_optional_unsigned(out, "outdatedCompensations", run->outdated_count);
 }
 
 /* What a person has changed is only shown before it is: the answer is kept. */
 static enum pawl_error answer_make(struct decide *decide, const struct run *run)
 {
     struct buffer *out = decide->scratch;
-    const size_t begin = out->size;
     const bool is_shown = decide->command->control.is_dry_run;
-    const bool has_variables = is_shown && run->variables_set.after.size > 0;
-    const bool has_input = is_shown && run->input_set.after.size > 0;
-    const bool has_version = decide->command->control.act == CONTROL_MIGRATE;
-    const bool has_mapping = is_shown && run->mapping.size > 0;
-    const bool has_children = run->told_count > 0;
     const uint32_t unpaused = unpaused_count(decide, run);
-    const uint32_t draining = wf_draining_count(run), unknown = run->row.unknown_count;
-    pack_map(out, 5u + has_variables + has_input + has_version + has_mapping + has_children +
-                      counts_pack(NULL, decide, run) + (unpaused > 0) + (draining > 0) +
-                      (unknown > 0) + (run->collected.size > 0) + run->is_unchecked +
-                      (run->warning.reason != NULL) +
-                      (decide->descendants != NULL ? DESCENDANTS_PAIRS : 0u));
+    const struct counted answer = counted_map(out);
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_text(out, "status");
     pack_text(out, run_status_name(run->row.status));
     pack_pair_unsigned(out, "toUndo", undoing_count(run));
-    pack_text(out, "limitAt");
-    if (limit_us(run) != 0)
-        time_pack(limit_us(run), out);
-    else
-        pack_null(out);
-    if (has_children)
-        pack_pair_unsigned(out, "children", run->told_count);
-    if (draining > 0)
-        pack_pair_unsigned(out, "draining", draining);
-    if (unknown > 0)
-        pack_pair_unsigned(out, "unknownOutcomes", unknown);
+    time_pair_pack(out, "limitAt", limit_us(run));
+
+    pack_optional_unsigned(out, "children", run->told_count);
+    pack_optional_unsigned(out, "draining", wf_draining_count(run));
+    pack_optional_unsigned(out, "unknownOutcomes", run->row.unknown_count);
     if (unpaused > 0)
         unpaused_pack(out, run, unpaused);
     if (decide->descendants != NULL)
         descendants_pack(out, decide->descendants);
-    (void)counts_pack(out, decide, run);
-    if (has_variables)
+    counts_pack(out, decide, run);
+
+    if (is_shown && run->variables_set.after.size > 0)
         setting_pack(out, "variables", &run->variables_set);
-    if (has_input)
+    if (is_shown && run->input_set.after.size > 0)
         setting_pack(out, "input", &run->input_set);
-    if (has_version)
+    if (decide->command->control.act == CONTROL_MIGRATE)
         pack_pair_string(out, "version", run->row.version);
-    if (has_mapping) {
-        pack_text(out, "tasks");
-        pack_value(out, run->mapping);
-    }
-    if (run->collected.size > 0) {
-        pack_text(out, "collected");
-        pack_value(out, run->collected);
-    }
+    if (is_shown)
+        pack_optional_value(out, "tasks", run->mapping);
+    pack_optional_value(out, "collected", run->collected);
     if (run->warning.reason != NULL)
         warning_pack(out, run);
-    if (run->is_unchecked) {
-        pack_text(out, "dataUnchecked");
-        pack_bool(out, true);
-    }
-    return wf_scratch_take(decide, begin, &decide->decision->answer);
+    pack_optional_flag(out, "dataUnchecked", run->is_unchecked);
+
+    counted_close(answer);
+    return wf_scratch_take(decide, answer.head, &decide->decision->answer);
 }
 
 enum pawl_error wf_refuse_ended(struct decide *decide, const struct run *run)
@@ -348,44 +316,28 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
                                   struct bytes *value_out)
 {
     const struct msg_control *control = &decide->command->control;
-    const struct {
-        const char *key;
-        struct bytes value;
-    } pairs[] = {{"variables", control->variables},
-                 {"input", control->input},
-                 {"map", control->map},
-                 {"recovered", wf_recovered(decide)},
-                 {"renewCompensations",
-                  control->renews_compensations ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
-                 {"newKey", control->renews_key ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
-                 {"sparesUnknown",
-                  wf_retry_spares_unknown(decide, run) ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)},
-                 {"repeat", control->repeats ? BYTES_LITERAL("\xc3") : bytes_of(NULL, 0)}};
-    const bool has_version = control->act == CONTROL_MIGRATE;
     struct buffer *out = decide->scratch;
-    const size_t begin = out->size;
-    uint32_t count =
-        (has_version ? 2u : 0u) + (control->incident != 0) + (control->signals.size > 0);
-    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++)
-        count += pairs[i].value.size > 0;
-    if (count == 0)
-        return PAWL_OK;
-    pack_map(out, count);
-    if (has_version) {
+    const struct counted given = counted_map(out);
+    if (control->act == CONTROL_MIGRATE) {
         pack_pair_string(out, "from", run->row.version);
         pack_pair_string(out, "to", control->version);
     }
-    if (control->incident != 0)
-        pack_pair_unsigned(out, "incident", control->incident);
-    if (control->signals.size > 0)
-        pack_pair_string(out, "signals", control->signals);
-    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
-        if (pairs[i].value.size == 0)
-            continue;
-        pack_text(out, pairs[i].key);
-        pack_value(out, pairs[i].value);
-    }
-    return wf_scratch_take(decide, begin, value_out);
+    pack_optional_unsigned(out, "incident", control->incident);
+    pack_optional_string(out, "signals", control->signals);
+    pack_optional_value(out, "variables", control->variables);
+    pack_optional_value(out, "input", control->input);
+    pack_optional_value(out, "map", control->map);
+    pack_optional_value(out, "recovered", wf_recovered(decide));
+    pack_optional_flag(out, "renewCompensations", control->renews_compensations);
+    pack_optional_flag(out, "newKey", control->renews_key);
+    pack_optional_flag(out, "sparesUnknown", wf_retry_spares_unknown(decide, run));
+    pack_optional_flag(out, "repeat", control->repeats);
+
+    const uint32_t count = counted_close(given);
+    TRY(wf_scratch_take(decide, given.head, value_out));
+    if (count == 0)
+        *value_out = bytes_of(NULL, 0);
+    return PAWL_OK;
 }
 
 static enum pawl_error drain_check(struct decide *decide, const struct run *run,

@@ -1,6 +1,7 @@
 #include "workflow/run/decision/request.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/messages/repair_options.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/value_sum.h"
 #include "workflow/run/decision/decision.h"
@@ -39,6 +40,11 @@ static uint64_t control_sum(uint64_t sum, const struct msg_control *control)
         const struct bytes statement[] = {bytes_of(flags, sizeof flags), control->key};
         sum = sum_of(sum, statement, sizeof statement / sizeof statement[0]);
     }
+
+    /* Stored sums fix how the older options count. */
+    for (const struct repair_option *each = repair_options; each->name != NULL; each++)
+        if (each->level >= REPAIR_LEVEL_VERSIONED && repair_option_get(each, control).size > 0)
+            sum = wf_sum(wf_sum(sum, bytes_string(each->name)), repair_option_get(each, control));
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
 

@@ -1,0 +1,13 @@
+/* Reads the flags of a repair or a batch, as proto/messages/repair_options.def declares them. */
+#ifndef PAWL_CLI_WORKFLOW_REPAIR_FLAGS_H
+#define PAWL_CLI_WORKFLOW_REPAIR_FLAGS_H
+
+#include "programs/common/shell/session.h"
+#include "proto/messages/repair_options.h"
+
+/* Writes `options_json` for the session's command, with a final NUL. `pairs` has further options,
+ * packed, and may be empty. Prints the error if it fails. */
+MUST_USE enum exit_code repair_flags_read(struct session *session, enum repair_scope scope,
+                                          struct bytes pairs, struct buffer *json);
+
+#endif

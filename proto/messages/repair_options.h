@@ -1,0 +1,55 @@
+/* The table that repair_options.def declares, and what all interfaces derive from it. */
+#ifndef PAWL_PROTO_MESSAGES_REPAIR_OPTIONS_H
+#define PAWL_PROTO_MESSAGES_REPAIR_OPTIONS_H
+
+#include "proto/messages/client_messages.h"
+
+/* From this cluster version on, a leader checks `required_level`, and so rejects the options that
+ * it does not know. A new option therefore needs no request number of its own. */
+enum { REPAIR_LEVEL_VERSIONED = 14 };
+
+enum repair_kind {
+    REPAIR_BOOL,
+    REPAIR_NUMBER,
+    REPAIR_EFFECT,
+    REPAIR_TEXT,
+    REPAIR_VALUE,
+};
+
+enum repair_scope { REPAIR_OF_RUN, REPAIR_OF_BATCH };
+
+struct repair_option {
+    const char *name; /* in the HTTP API and in `options_json`; NULL ends the table */
+    const char *flag; /* of the CLI, without the hyphens; may be NULL */
+    size_t offset;    /* in struct msg_control */
+    enum repair_kind kind;
+
+    /* A bit for each enum control_act that accepts it: for one run, and in a batch. The oldest
+     * options have all bits, because they were released as ignored where they have no meaning. */
+    uint32_t operations, batches;
+    uint32_t level;       /* the cluster version that it needs */
+    uint32_t batch_level; /* the same in a batch, if that is higher */
+    bool may_be_empty;    /* for a text */
+};
+
+extern const struct repair_option repair_options[];
+
+/* Returns the bytes of the option's value, or none if it is not set. */
+struct bytes repair_option_get(const struct repair_option *option,
+                               const struct msg_control *control);
+/* Sets the options that a map names. `control` then points into the map. Returns PAWL_E_INVALID for
+ * an unknown name or a wrong value, and PAWL_E_LIMIT for one that is too large. */
+MUST_USE enum pawl_error repair_options_set(struct msg_control *control, struct bytes map,
+                                            struct pawl_diag *diag);
+/* Returns an option that is set although the operation does not accept it, with a message in
+ * `diag`, or else NULL. */
+const struct repair_option *repair_option_misplaced(const struct msg_control *control,
+                                                    enum repair_scope scope,
+                                                    struct pawl_diag *diag);
+/* Returns the cluster version that the options need, including those of a newer sender. */
+uint32_t repair_options_level(const struct msg_control *control, enum repair_scope scope);
+
+/* Returns the enum control_act with this name in the HTTP API and the CLI, or 0. */
+uint8_t repair_operation_named(const char *name);
+
+#endif
