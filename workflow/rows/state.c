@@ -392,6 +392,9 @@ static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, error, 10, FIELD_STRING),
     FIELD(struct undo_row, items, 20, FIELD_BINARY),
     FIELD(struct undo_row, is_renewed, 50, FIELD_BOOL),
+    FIELD(struct undo_row, lacks_result, 60, FIELD_BOOL),
+    FIELD(struct undo_row, variables, 61, FIELD_BINARY, .is_list = true),
+    FIELD(struct undo_row, supplied_output, 62, FIELD_BINARY),
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 

@@ -388,6 +388,11 @@ struct undo_row {
     struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
     struct bytes items; /* as in struct journal_event */
     bool is_renewed;    /* a migration has replaced its type and arguments */
+
+    /* From LEVEL_EFFECT_FACTS on; see run/eval/undo_result.h. */
+    bool lacks_result;     /* its arguments read a result that no worker has delivered */
+    struct list variables; /* with `lacks_result`: struct bytes, by slot; empty ones are not kept */
+    struct bytes supplied_output; /* its $output, if an operator has supplied the result */
 };
 
 enum timer_kind {

@@ -316,7 +316,6 @@ static void test_only_what_happened_is_compensated(void **state)
     step_lose("/c/");
     REJECTED_AS(STEP_AMBIGUOUS, HAPPENED);
     REJECTED("no such step", HAPPENED, .key = BYTES_LITERAL("typo"));
-    REJECTED_AS(STEP_NOT_AWAITED, HAPPENED, .key = key, RESULT);
     assert_int_equal(CONTROL(CONTROL_SETTLE, .effect = EFFECT_UNKNOWN), PAWL_E_INVALID);
     ACCEPTED(HAPPENED, .key = key);
     REJECTED("no such step", NOT_HAPPENED, .key = key);

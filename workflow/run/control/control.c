@@ -52,12 +52,14 @@ static const struct act {
     [CONTROL_SETTLE] = {"settle", wf_settle, 0, FAILED_STAYS},
 };
 
-/* Returns whether the command continues a run that has failed. */
-static bool reopens(const struct msg_control *control, const struct run *run)
+/* Finds whether the command continues a run that has failed. */
+static enum pawl_error reopens(struct decide *decide, struct run *run, bool *reopens_out)
 {
-    const bool has_result = control->act == CONTROL_SETTLE && control->output.size > 0;
-    return run->row.status == RUN_FAULTED &&
-           (acts[control->act].when_failed == FAILED_GOES_ON || has_result);
+    const uint8_t act = decide->command->control.act;
+    const bool has_failed = run->row.status == RUN_FAULTED;
+    *reopens_out = has_failed && acts[act].when_failed == FAILED_GOES_ON;
+    return has_failed && act == CONTROL_SETTLE ? wf_settle_reopens(decide, run, reopens_out)
+                                               : PAWL_OK;
 }
 
 static enum pawl_error control_check(struct decide *decide)
@@ -356,7 +358,8 @@ static enum pawl_error drain_check(struct decide *decide, const struct run *run,
 enum pawl_error wf_control_again(struct decide *decide, struct run *run)
 {
     const struct act *act = &acts[decide->command->control.act];
-    const bool goes_on = reopens(&decide->command->control, run);
+    bool goes_on;
+    TRY(reopens(decide, run, &goes_on));
     TRY(drain_check(decide, run, act));
     TRY(goes_on ? failed_mend(decide, run, act) : act->carry_out(decide, run));
     return wf_advance(decide, run);
@@ -418,11 +421,12 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         return wf_settle_finished(decide, run, &event);
     const bool has_failed = run->row.status == RUN_FAULTED &&
                             (run->failed.count > 0 || control->act == CONTROL_SKIP_SIGNALS);
-    const bool goes_on = reopens(&decide->command->control, run);
+    bool goes_on = run->row.status == RUN_FAULTED && act->when_failed == FAILED_GOES_ON;
     if (!run_status_is_open(run->row.status) && !goes_on &&
         !(has_failed && act->when_failed == FAILED_STAYS))
         return wf_refuse_ended(decide, run);
     TRY(wf_run_define(decide, run));
+    TRY(reopens(decide, run, &goes_on)); /* a settlement needs the definition for that */
     TRY(function_check(decide, run, act));
     TRY(wf_quota_given(decide, run->row.namespace_name));
     const bool had_fault = wf_has_fault(run);

@@ -2,7 +2,9 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/control/branch.h"
@@ -22,6 +24,12 @@ static bool has_happened(const struct decide *decide)
     return decide->command->control.effect == EFFECT_DONE;
 }
 
+/* `token` awaits the step, or is NULL. */
+static bool completes(const struct settlement *settlement, const struct token *token)
+{
+    return settlement->result.size > 0 && token != NULL && !token_row_is_frozen(&token->row);
+}
+
 /* ---- the history ---- */
 
 static enum pawl_error selection_record(struct decide *decide, struct run *run,
@@ -29,6 +37,12 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
 {
     const struct settlement *settlements = selected.elements;
     struct buffer *out = decide->scratch;
+    struct token *token = NULL;
+    if (selected.count == 1)
+        TRY(wf_settle_token_find(decide, run, settlements[0].key, &token));
+
+    /* A single completion has its result in the next history event. */
+    const bool has_results = token == NULL || !completes(&settlements[0], token);
     const size_t begin = out->size;
     pack_map(out, 2);
     pack_pair_string(out, "effect",
@@ -36,12 +50,13 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
     pack_text(out, "steps");
     pack_array(out, (uint32_t)selected.count);
     for (size_t i = 0; i < selected.count; i++) {
-        pack_map(out, 1u + (settlements[i].task.size > 0) + (settlements[i].compensation.size > 0));
+        const struct counted step = counted_map(out);
         pack_pair_string(out, "key", settlements[i].key);
-        if (settlements[i].task.size > 0)
-            pack_pair_string(out, "task", settlements[i].task);
-        if (settlements[i].compensation.size > 0)
-            pack_pair_string(out, "compensationOf", settlements[i].compensation);
+        pack_optional_string(out, "task", settlements[i].task);
+        pack_optional_string(out, "compensationOf", settlements[i].compensation);
+        if (has_results && decide->context->level >= LEVEL_EFFECT_FACTS)
+            pack_optional_value(out, "result", settlements[i].result);
+        counted_close(step);
     }
 
     assert(run->event_count > 0 && run->events[0].kind == EV_CONTROLLED);
@@ -64,7 +79,10 @@ static enum pawl_error selection_recall(struct decide *decide, const struct run 
         settlements[selected_out->count++] = (struct settlement){
             .key = value_map_string(step, BYTES_LITERAL("key")),
             .task = value_map_string(step, BYTES_LITERAL("task")),
-            .compensation = value_map_string(step, BYTES_LITERAL("compensationOf"))};
+            .compensation = value_map_string(step, BYTES_LITERAL("compensationOf")),
+            .result = value_map_part(step, BYTES_LITERAL("result"))};
+    if (selected_out->count == 1 && settlements[0].result.size == 0)
+        settlements[0].result = decide->command->control.output;
     return PAWL_OK;
 }
 
@@ -186,11 +204,19 @@ static enum pawl_error others_stop(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
-static enum pawl_error step_complete(struct decide *decide, struct run *run, struct token *token)
+static enum pawl_error step_complete(struct decide *decide, struct run *run, struct token *token,
+                                     struct bytes result)
 {
-    TRY(wf_token_skip(decide, run, token));
+    const struct command *settle = decide->command;
+    struct command skip = *settle;
+    skip.control.output = result;
+
+    decide->command = &skip;
+    const enum pawl_error error = wf_token_skip(decide, run, token);
+    decide->command = settle;
+
     token->move.is_settled = false; /* unlike a skipped step, it stores its compensation */
-    return run->is_reopened ? others_stop(decide, run) : PAWL_OK;
+    return error;
 }
 
 /* Without `defaults: safe`, an unknown outcome has not stored one. */
@@ -212,28 +238,31 @@ static enum pawl_error compensation_store(struct decide *decide, struct run *run
 static enum pawl_error step_settle(struct decide *decide, struct run *run,
                                    const struct settlement *settlement)
 {
-    const bool has_result = decide->command->control.output.size > 0;
     struct token *token;
     TRY(wf_settle_token_find(decide, run, settlement->key, &token));
-    if (has_result && (token == NULL || token_row_is_frozen(&token->row)))
+    const bool is_completion = completes(settlement, token);
+    if (settlement->result.size > 0 && !is_completion &&
+        decide->context->level < LEVEL_EFFECT_FACTS)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(STEP_NOT_AWAITED),
                          "the run no longer waits for the result of that step; nothing was "
                          "changed; settle it without one");
-    if (has_happened(decide) && !has_result)
+    if (has_happened(decide) && !is_completion)
         wf_work_forbid_repeat(run, EFFECT_DONE);
     if (token == NULL) {
         tries_recount(decide, run, settlement);
         if (has_happened(decide) && settlement->compensation.size == 0)
             wf_work_lasts(run);
-        return PAWL_OK;
+        return wf_settle_result_give(decide, run, settlement);
     }
 
     outcome_replace(run, token, has_happened(decide) ? OUTCOME_DONE : OUTCOME_PRESUMED_NONE);
     if (!has_happened(decide))
         return PAWL_OK;
     TRY(wf_effect_known(decide, run, token, &token->row.awaited));
-    return has_result ? step_complete(decide, run, token)
-                      : compensation_store(decide, run, token, settlement->key);
+    if (is_completion)
+        return step_complete(decide, run, token, settlement->result);
+    TRY(compensation_store(decide, run, token, settlement->key));
+    return wf_settle_result_give(decide, run, settlement);
 }
 
 /* ---- its compensation ---- */
@@ -341,16 +370,20 @@ static enum pawl_error steps_settle(struct decide *decide, struct run *run)
         TRY(compensation_decide(decide, run, settlements[i].compensation, false));
         TRY(step_settle(decide, run, &settlements[i]));
     }
+    if (run->is_reopened)
+        TRY(others_stop(decide, run));
 
     /* Incidents come last, because a compensation that continues would ask about the others. */
-    for (size_t i = 0; i < selected.count; i++)
+    for (size_t i = 0; i < selected.count; i++) {
         TRY(compensation_decide(decide, run, settlements[i].compensation, true));
+        TRY(wf_settle_result_resume(decide, run, &settlements[i]));
+    }
     return has_happened(decide) && run_status_is_open(run->row.status) ? tries_stop(decide, run)
                                                                        : PAWL_OK;
 }
 
-/* The places of a failed run act as its tokens meanwhile. */
-static enum pawl_error failed_settle(struct decide *decide, struct run *run)
+/* Lets the places of a failed run act as its tokens, until places_close. */
+static enum pawl_error places_open(struct decide *decide, struct run *run)
 {
     struct token_row *places = run->failed.elements;
     struct token *tokens = arena_array(decide->arena, run->failed.count, sizeof *tokens);
@@ -365,11 +398,45 @@ static enum pawl_error failed_settle(struct decide *decide, struct run *run)
                                    .next = run->tokens};
         run->tokens = &tokens[i];
     }
-    TRY(steps_settle(decide, run));
+    return PAWL_OK;
+}
 
-    run->tokens = NULL;
-    for (size_t i = 0; i < run->failed.count; i++)
-        places[i] = tokens[i].row;
+static void places_close(struct run *run)
+{
+    struct token_row *place = run->failed.elements;
+    for (; run->tokens != NULL; run->tokens = run->tokens->next)
+        *place++ = run->tokens->row;
+}
+
+static enum pawl_error failed_settle(struct decide *decide, struct run *run)
+{
+    TRY(places_open(decide, run));
+    TRY(steps_settle(decide, run));
+    places_close(run);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_settle_reopens(struct decide *decide, struct run *run, bool *reopens_out)
+{
+    assert(run->row.status == RUN_FAULTED);
+
+    /* A replayed command has an output only if it has completed a step. */
+    *reopens_out = decide->command->control.output.size > 0;
+    if (run->reliving != NULL || decide->context->level < LEVEL_EFFECT_FACTS)
+        return PAWL_OK;
+
+    struct list selected;
+    TRY(places_open(decide, run));
+    TRY(wf_settle_select(decide, run, &selected));
+
+    const struct settlement *settlements = selected.elements;
+    *reopens_out = false;
+    for (size_t i = 0; i < selected.count && !*reopens_out; i++) {
+        struct token *token;
+        TRY(wf_settle_token_find(decide, run, settlements[i].key, &token));
+        *reopens_out = completes(&settlements[i], token);
+    }
+    places_close(run);
     return PAWL_OK;
 }
 

@@ -7,6 +7,7 @@
  *    has reversed by hand. The run can then only be cancelled.
  * 4. The key of a failed compensation settles that compensation. Nothing else selects it, because
  *    a repeated statement about the step must not count for its compensation.
+ * 5. A result completes a step that the run awaits. Otherwise only the compensation receives it.
  */
 #ifndef PAWL_WORKFLOW_RUN_CONTROL_SETTLE_H
 #define PAWL_WORKFLOW_RUN_CONTROL_SETTLE_H
@@ -18,6 +19,7 @@ struct settlement {
     struct bytes key;
     struct bytes task;         /* its pointer, if it is listed and could recur under that key */
     struct bytes compensation; /* the key of the call whose compensation it decides; may be empty */
+    struct bytes result;       /* may be empty */
     bool is_reversed;          /* it has completed, and the operator has reversed it by hand */
 };
 
@@ -26,6 +28,18 @@ MUST_USE enum pawl_error wf_settle(struct decide *decide, struct run *run);
 /* The same for a run that cannot continue. Records `event`, and finishes the run. */
 MUST_USE enum pawl_error wf_settle_finished(struct decide *decide, struct run *run,
                                             const struct journal_event *event);
+/* Finds whether decide->command completes a step of the failed run, which then continues. */
+MUST_USE enum pawl_error wf_settle_reopens(struct decide *decide, struct run *run,
+                                           bool *reopens_out);
+
+/* ---- settle_result.c ---- */
+
+/* Computes the arguments of the step's compensation, if they wait for the settlement's result. */
+MUST_USE enum pawl_error wf_settle_result_give(struct decide *decide, struct run *run,
+                                               const struct settlement *settlement);
+/* Starts that compensation, if an incident has asked for its arguments. */
+MUST_USE enum pawl_error wf_settle_result_resume(struct decide *decide, struct run *run,
+                                                 const struct settlement *settlement);
 
 /* ---- settle_select.c ---- */
 

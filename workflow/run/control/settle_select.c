@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/attention.h"
@@ -203,6 +204,8 @@ static enum pawl_error settlement_add(struct selection *selection, struct settle
     if (!ARENA_RESERVE(decide->arena, &selection->found, &selection->capacity,
                        selection->count + 1))
         return PAWL_E_NO_MEMORY;
+    if (settlement.result.size == 0)
+        settlement.result = selection->control->output;
     selection->found[selection->count++] = settlement;
     return PAWL_OK;
 }
@@ -324,6 +327,34 @@ static enum pawl_error reversed_select(struct selection *selection,
     return settlement_add(selection, settlement, (struct obstacle){.text = NULL});
 }
 
+/* ---- a step that is known to have happened, but whose compensation lacks its result ---- */
+
+static enum pawl_error resultless_select(struct selection *selection,
+                                         const struct pending_undo *pending)
+{
+    struct run *run = selection->run;
+    const struct task *task = run->definition->tasks[pending->task];
+    if (pending->is_inherited || pending->is_unknown || task->compensation == NULL ||
+        !wf_undo_reads_output(task->compensation))
+        return PAWL_OK;
+
+    struct undo_row undo;
+    struct bytes key;
+    struct token *awaiting;
+    TRY(wf_undo_get(selection->decide, run, pending->number, &undo));
+    TRY(wf_undo_work_key(selection->decide, run, &undo, &key));
+    TRY(wf_settle_token_find(selection->decide, run, key, &awaiting));
+
+    const struct token *asking = run->tokens;
+    while (asking != NULL && asking->row.undoing.undo != pending->number)
+        asking = asking->next;
+    if (undo.error.size == 0 || awaiting != NULL ||
+        !is_selected(selection, key, asking, &(struct unknown_step){.task = undo.pointer}))
+        return PAWL_OK;
+    return settlement_add(selection, (struct settlement){.key = key, .compensation = key},
+                          (struct obstacle){.text = NULL});
+}
+
 /* ---- a compensation that has failed ---- */
 
 static enum pawl_error doubt_select(struct selection *selection)
@@ -379,6 +410,12 @@ enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct 
 
     if (control->key.size > 0)
         TRY(doubt_select(&selection));
+
+    const bool is_only_result = selection.count == 0 && control->output.size > 0 &&
+                                run->definition != NULL &&
+                                decide->context->level >= LEVEL_EFFECT_FACTS;
+    for (size_t i = 0; i < run->undo_count && is_only_result; i++)
+        TRY(resultless_select(&selection, &run->undos[i]));
 
     const bool is_reversal = selection.count == 0 && may_reverse(&selection);
     for (size_t i = 0; i < run->undo_count && is_reversal; i++)

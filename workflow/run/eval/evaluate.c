@@ -171,10 +171,14 @@ static enum pawl_error tasks_variable(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
-static enum pawl_error variable_get(struct decide *decide, struct run *run,
-                                    const struct place *place, uint32_t slot, struct bytes *out)
+enum pawl_error wf_variable_get(struct decide *decide, struct run *run, const struct place *place,
+                                uint32_t slot, struct bytes *out)
 {
     uint32_t number;
+    if (place->kept != NULL && place->kept[slot].size > 0) {
+        *out = place->kept[slot];
+        return PAWL_OK;
+    }
     switch ((enum variable_slot)slot) {
     case SLOT_CONTEXT:
         number = *wf_token_context(run, place->token, place->is_inside ? NULL : place->frame);
@@ -234,7 +238,7 @@ static inline enum pawl_error variables_get(struct decide *decide, struct run *r
     TRY(memory_check(decide));
     for (uint32_t slot = 0; used != 0; slot++, used >>= 1)
         if ((used & 1) != 0) {
-            TRY(variable_get(decide, run, place, slot, &variables[slot]));
+            TRY(wf_variable_get(decide, run, place, slot, &variables[slot]));
             *is_large_out |= variables[slot].size >= SERIES_BYTES_MIN;
         }
     return PAWL_OK;

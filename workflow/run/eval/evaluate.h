@@ -21,8 +21,12 @@ struct place {
     struct bytes error;             /* being looked at; empty: none is */
     bool is_inside;                 /* $context is that of the frame's item or branch */
     uint32_t error_slot;            /* variable that holds it; 0: none does */
+    const struct bytes *kept; /* by slot: variables of a task that the run has left; may be NULL */
 };
 
+MUST_USE enum pawl_error wf_variable_get(struct decide *decide, struct run *run,
+                                         const struct place *place, uint32_t slot,
+                                         struct bytes *out);
 /* `.` is the frame's input. It may stay deferred, as with wf_place_dot. */
 MUST_USE enum pawl_error wf_place_of_input(struct decide *decide, struct run *run,
                                            const struct token *token,

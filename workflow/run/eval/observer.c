@@ -197,6 +197,9 @@ static enum pawl_error capture_observe(struct decide *decide, struct run *run,
     assert(token->frame_count <= FRAMES_MAX);
     token_copy.frames = memcpy(frames, token->frames, token->frame_count * sizeof *frames);
 
+    if (wanted->stored.supplied_output.size > 0)
+        output = wanted->stored.supplied_output;
+
     const struct fault fault = decide->fault;
     const uint64_t fuel_spent = decide->fuel_spent;
     TRY(renewal_compute(decide, &run_copy, &token_copy, output, wanted));

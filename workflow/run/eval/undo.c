@@ -8,6 +8,7 @@
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/observer.h"
+#include "workflow/run/eval/undo_result.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/name.h"
@@ -256,6 +257,13 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     if (undo.error.size > 0 && is_dropped(decide, run, &undo))
         return PAWL_E_EXPRESSION;
     TRY(visit_find(decide, run, token, &undo));
+
+    /* With `compensateOn: [unknown]`, null stands for the missing result. */
+    const bool has_no_result =
+        output.size == 0 || (task->compensation->on_unknown && bytes_equal(output, value_null));
+    if (has_no_result && wf_undo_reads_output(task->compensation))
+        TRY(wf_undo_variables_keep(decide, run, token, &undo));
+
     decide->fault = fault;
     token->ended_task = 0;
     TRY(wf_name_get(decide, run, task, &undo.name));
@@ -288,8 +296,10 @@ enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct run *run
     const bool is_drafted = decide->context->level >= LEVEL_EFFECTS;
     TRY(wf_undo_compute(decide, run, token, is_drafted ? value_null : bytes_of(NULL, 0), undo));
     decide->fault = fault;
-    if (wf_undo_reads_output(wf_run_task(run, wf_token_top(token))->compensation))
+    if (wf_undo_reads_output(wf_run_task(run, wf_token_top(token))->compensation)) {
         undo->error = BYTES_LITERAL("they need the result, which is unknown");
+        TRY(wf_undo_variables_keep(decide, run, token, undo));
+    }
     if (decide->changes.bytes + undo->arguments.size > DECISION_BYTES_MAX / 2) {
         undo->arguments = value_empty_map;
         undo->error = BYTES_LITERAL("those of the interrupted steps are too large together");
