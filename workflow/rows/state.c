@@ -134,6 +134,8 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, request, 24, FIELD_BINARY),
     FIELD(struct token_row, halt, 25, FIELD_MESSAGE, .schema = &schema_halt),
     FIELD(struct token_row, is_postponed, 60, FIELD_BOOL),
+    FIELD(struct token_row, replaced_key, 70, FIELD_STRING),
+    FIELD(struct token_row, replaced_may_have_effect, 71, FIELD_BOOL),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);

@@ -233,6 +233,10 @@ struct token_row {
     struct halt halt;
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
     struct bytes request;    /* that `pawl.reply` answers here (run/events/reply.h); empty: none */
+
+    /* The step that a migration has discarded, until the token moves; from LEVEL_EFFECT_FACTS. */
+    struct bytes replaced_key;
+    bool replaced_may_have_effect;
 };
 
 /* The innermost task. */

@@ -88,7 +88,7 @@ static enum pawl_error token_key(struct decide *decide, const struct run *run,
                                  const struct token_row *token, struct bytes *key_out)
 {
     struct step_row step = token->awaited;
-    *key_out = bytes_of(NULL, 0);
+    *key_out = token->replaced_key;
     if (token->undoing.undo != 0) {
         struct undo_row undo;
         TRY(wf_undo_get(decide, run, token->undoing.undo, &undo));

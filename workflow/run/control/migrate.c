@@ -15,6 +15,7 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/control/new_key.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/eval/starter.h"
@@ -510,10 +511,12 @@ static enum pawl_error place_leave(struct migration *migration, struct place *pl
     place->frame_count--;
     if (place->token == NULL) {
         place->row->frames.count--;
+        TRY(wf_key_remember(decide, migration->run, place->row));
         wf_place_drop_step(place->row);
         return PAWL_OK;
     }
     if (branch_state_of(place->row).tag == BRANCH_FAILED) {
+        TRY(wf_key_remember(decide, migration->run, place->row));
         wf_place_drop_step(place->row); /* it stays stopped, as a failed run does */
         return wf_frame_pop(decide, migration->run, place->token);
     }

@@ -1,7 +1,11 @@
 #include "workflow/run/control/new_key.h"
 
+#include <assert.h>
+
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
+#include "workflow/run/control/settle.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
@@ -16,23 +20,26 @@ static enum pawl_error reject(struct decide *decide, struct reason reason, const
                      "cannot use a new key, because %s; nothing was changed; %s", cause, remedy);
 }
 
+static bool may_have_effect(const struct step_row *step)
+{
+    return wf_outcome_rule(wf_step_outcome(step))->renewal == RENEWAL_REJECTED;
+}
+
 /* An earlier attempt of a `try` may have used the key too, which only the run remembers. */
-static enum pawl_error effect_find(struct decide *decide, struct run *run,
-                                   const struct step_row *step, bool *is_possible_out)
+static enum pawl_error effect_check(struct decide *decide, struct run *run, struct bytes key,
+                                    bool is_possible)
 {
     struct list listed;
-    struct bytes key;
-    TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
     TRY(wf_unknown_list(decide, run, &listed));
 
     const struct unknown_step *steps = listed.elements;
-    *is_possible_out = wf_outcome_rule(wf_step_outcome(step))->renewal == RENEWAL_REJECTED;
     for (size_t i = 0; i < listed.count; i++)
-        *is_possible_out |= bytes_equal(steps[i].key, key);
-    for (size_t i = 0; i < run->undo_count; i++)
-        *is_possible_out |=
-            run->undos[i].task == step->task && bytes_equal(run->undos[i].visit, step->visit);
-    return PAWL_OK;
+        is_possible |= bytes_equal(steps[i].key, key);
+    if (!is_possible)
+        return PAWL_OK;
+    return reject(decide, REASON(KEY_MAY_HAVE_EFFECT),
+                  "the step may have taken effect under its current key",
+                  "find out, and settle it first");
 }
 
 /* A renewal covers all visits of the task in its item. Returns whether a `try` could therefore
@@ -53,30 +60,67 @@ static bool covers_other_iterations(const struct run *run, const struct token *t
             (frame->loops > 0 || (i > item_depth && has_other_rounds)))
             return true;
     }
-    return false;
+
+    /* A migration can put further tasks beside the step, which an earlier attempt may have run. */
+    return has_repeated && wf_run_task(run, wf_token_top(token))->first != 0;
+}
+
+static enum pawl_error task_renew(struct decide *decide, struct run *run, const struct token *token)
+{
+    struct item_buffer buffer;
+    if (covers_other_iterations(run, token))
+        return reject(decide, REASON(KEY_COVERS_ITERATIONS),
+                      "an enclosing try could repeat other iterations under new keys",
+                      "skip the step, or fork from it");
+    return wf_visit_renew(decide, run, wf_token_top(token)->task,
+                          wf_item_path(token, wf_item_depth(run, token), &buffer));
+}
+
+enum pawl_error wf_key_remember(struct decide *decide, const struct run *run, struct token_row *row)
+{
+    if (decide->context->level < LEVEL_EFFECT_FACTS || !wf_step_has_outcome(&row->awaited))
+        return PAWL_OK;
+    row->replaced_may_have_effect = may_have_effect(&row->awaited);
+    return wf_idempotency_key(decide->arena, run->id, &row->awaited, &row->replaced_key);
+}
+
+/* After a migration, the token waits before its task, which would start under the old key. */
+static enum pawl_error replaced_renew(struct decide *decide, struct run *run,
+                                      const struct token *token)
+{
+    const struct token_row *row = &token->row;
+    struct pending_undo *pending;
+    TRY(wf_settle_undo_find(decide, run, row->replaced_key, &pending));
+    TRY(effect_check(decide, run, row->replaced_key,
+                     row->replaced_may_have_effect || pending != NULL));
+
+    struct task_frame frames[FRAMES_MAX];
+    struct token entered = *token;
+    assert(token->frame_count < FRAMES_MAX);
+    entered.frames = memcpy(frames, token->frames, token->frame_count * sizeof *frames);
+    frames[entered.frame_count++] = (struct task_frame){.task = row->task};
+    return task_renew(decide, run, &entered);
 }
 
 enum pawl_error wf_key_renew(struct decide *decide, struct run *run, struct token *token)
 {
     struct step_row *step = &token->row.awaited;
-    struct item_buffer buffer;
-    bool may_have_effect;
+    if (token->row.replaced_key.size > 0 && branch_parked_move(&token->row) == MOVE_ENTER &&
+        !run->definition->tasks[token->row.task]->is_batch)
+        return replaced_renew(decide, run, token);
     if (!step_is_held(step) || !wf_step_has_outcome(step))
         return reject(decide, REASON(NOT_AT_TASK), "the run has not stopped at a worker's step",
                       "move or fork repeats a task under new keys");
 
-    TRY(effect_find(decide, run, step, &may_have_effect));
-    if (may_have_effect)
-        return reject(decide, REASON(KEY_MAY_HAVE_EFFECT),
-                      "the step may have taken effect under its current key",
-                      "find out, and settle it first");
-    if (covers_other_iterations(run, token))
-        return reject(decide, REASON(KEY_COVERS_ITERATIONS),
-                      "an enclosing try could repeat other iterations under new keys",
-                      "skip the step, or fork from it");
+    struct bytes key;
+    bool is_possible = may_have_effect(step);
+    for (size_t i = 0; i < run->undo_count; i++)
+        is_possible |=
+            run->undos[i].task == step->task && bytes_equal(run->undos[i].visit, step->visit);
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
+    TRY(effect_check(decide, run, key, is_possible));
 
-    TRY(wf_visit_renew(decide, run, step->task,
-                       wf_item_path(token, wf_item_depth(run, token), &buffer)));
+    TRY(task_renew(decide, run, token));
     step->outcome = OUTCOME_NONE;
     const enum pawl_error error = wf_visit(decide, run, token, &step->visit);
     return error == PAWL_E_EXPRESSION ? wf_refuse_fault(decide, "cannot use a new key") : error;

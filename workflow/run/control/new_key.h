@@ -7,5 +7,8 @@
 /* Gives the failed step of the token a new idempotency key. Returns PAWL_E_CONFLICT if work could
  * then be done under two keys. */
 MUST_USE enum pawl_error wf_key_renew(struct decide *decide, struct run *run, struct token *token);
+/* Keeps what wf_key_renew must know about the stopped step that a migration is about to discard. */
+MUST_USE enum pawl_error wf_key_remember(struct decide *decide, const struct run *run,
+                                         struct token_row *row);
 
 #endif

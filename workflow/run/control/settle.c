@@ -249,6 +249,10 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
     if (has_happened(decide) && !is_completion)
         wf_work_forbid_repeat(run, EFFECT_DONE);
     if (token == NULL) {
+        struct token *migrated = wf_settle_replaced_find(run, settlement->key);
+        if (migrated != NULL)
+            migrated->row.replaced_may_have_effect = has_happened(decide);
+
         tries_recount(decide, run, settlement);
         if (has_happened(decide) && settlement->compensation.size == 0)
             wf_work_lasts(run);

@@ -54,6 +54,8 @@ MUST_USE enum pawl_error wf_settle_token_find(struct decide *decide, const struc
                                               struct bytes key, struct token **token_out);
 MUST_USE enum pawl_error wf_settle_undo_find(struct decide *decide, struct run *run,
                                              struct bytes key, struct pending_undo **pending_out);
+/* Returns the token whose step with the key a migration has discarded, or NULL. */
+struct token *wf_settle_replaced_find(const struct run *run, struct bytes key);
 /* Finds the token that has stopped at the compensation with the key, if that may have taken
  * effect, or NULL. Sets `step_out` to its last attempt. */
 MUST_USE enum pawl_error wf_settle_doubt_find(struct decide *decide, struct run *run,

@@ -64,6 +64,14 @@ enum pawl_error wf_settle_token_find(struct decide *decide, const struct run *ru
     return PAWL_OK;
 }
 
+struct token *wf_settle_replaced_find(const struct run *run, struct bytes key)
+{
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.replaced_key.size > 0 && is_same_work(key, token->row.replaced_key))
+            return token;
+    return NULL;
+}
+
 static enum pawl_error undo_key(struct decide *decide, struct run *run,
                                 const struct pending_undo *pending, struct bytes *key_out)
 {

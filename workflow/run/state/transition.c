@@ -174,10 +174,17 @@ void wf_place_drop_step(struct token_row *row)
 
 /* ---- the normal course ---- */
 
+static void replaced_forget(struct token_row *row)
+{
+    row->replaced_key.size = 0;
+    row->replaced_may_have_effect = false;
+}
+
 void wf_token_move(struct token *token, const struct move *move)
 {
     assert(is_in(token, allowed[MOVE].from));
     token->move = *move;
+    replaced_forget(&token->row);
     assert(is_in(token, allowed[MOVE].to));
 }
 
@@ -211,6 +218,7 @@ void wf_token_reset(struct token *token)
     token->row.state = 0;
     token->row.halt = (struct halt){.kind = HALT_NONE};
     token->is_thawed = false;
+    replaced_forget(&token->row);
     assert(is_in(token, allowed[RESET].to));
 }
 
