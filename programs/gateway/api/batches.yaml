@@ -127,6 +127,9 @@ components:
         renewCompensations:
           type: boolean
           description: With `migrate`, recompute the arguments of pending compensations.
+        newKey:
+          type: boolean
+          description: With `retry`, give each step, which must have had no effect, a new key.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

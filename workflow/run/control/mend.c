@@ -303,13 +303,18 @@ bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run)
 
 static enum pawl_error key_renew(struct decide *decide, struct run *run)
 {
+    /* A batch cannot name the items of each run, so it renews all of them or none. */
+    const bool takes_several =
+        (run->is_in_batch || run->reliving != NULL) && decide->context->level >= LEVEL_EFFECT_FACTS;
     struct token *found = NULL;
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         if (!(run->is_reopened || can_retry(&token->row)) || !is_meant(decide, run, token))
             continue;
-        if (found != NULL)
+        if (found != NULL && !takes_several)
             return refuse_nothing(decide, REASON(TASK_AMBIGUOUS),
                                   "a new key applies to one step; specify its task");
+        if (found != NULL)
+            TRY(wf_key_renew(decide, run, found));
         found = token;
     }
     return found != NULL ? wf_key_renew(decide, run, found) : PAWL_OK;
