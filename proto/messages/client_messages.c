@@ -273,6 +273,7 @@ const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, t
 #define WIRE_EFFECT FIELD_U8
 #define WIRE_TEXT   FIELD_STRING
 #define WIRE_VALUE  FIELD_VALUE
+#define WIRE_TABLE  FIELD_BINARY
 
 static const struct field control_fields[] = {
     FIELD(struct msg_control, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,

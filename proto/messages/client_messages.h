@@ -317,6 +317,7 @@ enum control_act {
 #define REPAIR_MEMBER_EFFECT uint8_t
 #define REPAIR_MEMBER_TEXT   struct bytes
 #define REPAIR_MEMBER_VALUE  struct bytes
+#define REPAIR_MEMBER_TABLE  struct bytes
 
 struct msg_control {
     struct bytes namespace_name, workflow_id;

@@ -55,6 +55,7 @@ struct bytes repair_option_get(const struct repair_option *option,
         return bytes_of(member, *(const uint32_t *)member != 0 ? sizeof(uint32_t) : 0);
     case REPAIR_TEXT:
     case REPAIR_VALUE:
+    case REPAIR_TABLE:
         break;
     }
     return *(const struct bytes *)member;
@@ -91,6 +92,7 @@ static enum pawl_error option_set(const struct repair_option *option, struct byt
         return require(text.size > 0 || option->may_be_empty, option, "omitted if it is empty",
                        diag);
     case REPAIR_VALUE:
+    case REPAIR_TABLE:
         break;
     }
     *(struct bytes *)member = value;

@@ -14,6 +14,7 @@ enum repair_kind {
     REPAIR_EFFECT,
     REPAIR_TEXT,
     REPAIR_VALUE,
+    REPAIR_TABLE, /* a large value that a batch checks once, not whenever it reads its row */
 };
 
 enum repair_scope { REPAIR_OF_RUN, REPAIR_OF_BATCH };

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "programs/cli/batch/evaluate.h"
+#include "programs/cli/batch/list_file.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
@@ -12,8 +13,6 @@
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/rate.h"
 #include "programs/common/shell/session.h"
-#include "programs/common/shell/text_file.h"
-#include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"
 #include "proto/value/value.h"
@@ -321,34 +320,10 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
 
 /* What a batch takes from the command line as JSON. */
 struct given {
-    struct buffer whole, data, options, list;
-    const char **lines; /* point into `list` */
-    size_t line_count, line_capacity;
+    struct buffer whole, data, options;
+    struct list_file list;
     struct pawl_publish event;
 };
-
-/* Ignores blank lines, and blanks around an entry. */
-static enum pawl_error lines_read(const char *path, struct given *given, struct pawl_diag *diag)
-{
-    char *rest;
-    const enum pawl_error error = text_read(path, TEXT_BYTES_MAX, &given->list, diag);
-    TRY(error == PAWL_E_IO ? PAWL_E_INVALID
-                           : error); /* nothing was sent, so the outcome is known */
-    for (char *line = strtok_r((char *)given->list.data, "\r\n", &rest); line != NULL;
-         line = strtok_r(NULL, "\r\n", &rest)) {
-        line += strspn(line, " \t");
-        for (size_t end = strlen(line); end > 0 && strchr(" \t", line[end - 1]) != NULL; end--)
-            line[end - 1] = '\0';
-        if (line[0] == '\0')
-            continue;
-        if (!ARRAY_RESERVE(&given->lines, &given->line_capacity, given->line_count + 1))
-            return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the list");
-        given->lines[given->line_count++] = line;
-    }
-    return given->line_count > 0 ? PAWL_OK
-                                 : diag_fail(diag, PAWL_E_INVALID,
-                                             "%s is empty; no batch was started", path_name(path));
-}
 
 static enum pawl_error given_read(struct session *session, struct given *given,
                                   struct pawl_batch *batch)
@@ -368,13 +343,13 @@ static enum pawl_error given_read(struct session *session, struct given *given,
     batch->event = word != NULL ? &given->event : NULL;
 
     if (arguments->values[OPTION_IDS] != NULL) {
-        TRY(lines_read(arguments->values[OPTION_IDS], given, &session->diag));
-        batch->ids = given->lines;
-        batch->id_count = given->line_count;
+        TRY(list_file_read(arguments->values[OPTION_IDS], false, &given->list, &session->diag));
+        batch->ids = given->list.entries;
+        batch->id_count = given->list.count;
     } else if (arguments->values[OPTION_KEYS] != NULL) {
-        TRY(lines_read(arguments->values[OPTION_KEYS], given, &session->diag));
-        batch->keys = given->lines;
-        batch->key_count = given->line_count;
+        TRY(list_file_read(arguments->values[OPTION_KEYS], true, &given->list, &session->diag));
+        batch->keys = given->list.entries;
+        batch->key_count = given->list.count;
     }
     return PAWL_OK;
 }
@@ -387,9 +362,9 @@ static enum exit_code query_begin(const struct arguments *arguments, struct pawl
     if (code != EXIT_OK)
         return code;
     const enum pawl_error error = given_read(&session, &given, batch);
-    code = error == PAWL_OK
-               ? repair_flags_read(&session, REPAIR_OF_BATCH, bytes_of(NULL, 0), &given.options)
-               : session_fail(&session, error, NULL);
+    code = error == PAWL_OK ? repair_flags_read(&session, REPAIR_OF_BATCH,
+                                                buffer_bytes(&given.list.outputs), &given.options)
+                            : session_fail(&session, error, NULL);
     batch->options_json = (const char *)given.options.data;
     if (code == EXIT_OK)
         code = begin(&session, batch);
@@ -397,8 +372,7 @@ static enum exit_code query_begin(const struct arguments *arguments, struct pawl
     buffer_done(&given.whole);
     buffer_done(&given.data);
     buffer_done(&given.options);
-    buffer_done(&given.list);
-    free((void *)given.lines);
+    list_file_done(&given.list);
     return code;
 }
 

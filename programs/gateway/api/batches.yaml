@@ -130,6 +130,12 @@ components:
         newKey:
           type: boolean
           description: With `retry`, give each step, which must have had no effect, a new key.
+        outputs:
+          type: object
+          additionalProperties: true
+          description: >-
+            With `skip` or `settle`, maps entries of `keys` to their own results, of at most 1 MiB
+            together. The other keys get `output`.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

@@ -3,12 +3,14 @@
 #include "workflow/run/commands/batch.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/repair_options.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -52,7 +54,7 @@ enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch)
                                &schema_batch_progress, &batch->progress, false);
     batch->progress.ended_us = decide->context->now_us;
     batch->row.end = batch->progress;
-    batch->row.asked.list = bytes_of(NULL, 0);
+    batch->row.asked.list = batch->row.asked.control.outputs = bytes_of(NULL, 0);
     TRY(changes_delete(&decide->changes, TABLE_BATCH_OPEN, batch->key));
     return changes_put_row(&decide->changes, TABLE_BATCH, batch->key, &schema_batch_row,
                            &batch->row, false);
@@ -236,6 +238,42 @@ static enum pawl_error list_check(struct decide *decide, struct bytes list, uint
     return PAWL_OK;
 }
 
+static int by_bytes(const void *left, const void *right)
+{
+    return bytes_compare(*(const struct bytes *)left, *(const struct bytes *)right);
+}
+
+/* A result under a misspelt key would leave its step without one. */
+static enum pawl_error outputs_check(struct decide *decide, const struct batch_row *row)
+{
+    const struct bytes outputs = row->asked.control.outputs;
+    if (outputs.size == 0)
+        return PAWL_OK;
+    TRY(value_check(outputs, NULL, &decide->decision->diag));
+    if (!row->asked.lists_keys || value_kind_of(outputs) != VALUE_MAP)
+        return option_reject(decide, "outputs", "'outputs' must map listed keys to their results");
+    if (row->asked.control.effect == EFFECT_NONE)
+        return option_reject(decide, "outputs", "a step that did not happen has no result");
+
+    struct bytes *keys = arena_array(decide->arena, row->listed_count + 1, sizeof *keys);
+    if (keys == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0, offset = 0; i < row->listed_count; offset += keys[i++].size + 1)
+        keys[i] = batch_entry_at(row->asked.list, offset);
+    qsort(keys, row->listed_count, sizeof *keys, by_bytes);
+
+    struct node_pairs pairs = node_pairs_of(outputs);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
+        struct pawl_diag diag;
+        if (bsearch(&pair.key, keys, row->listed_count, sizeof *keys, by_bytes) != NULL)
+            continue;
+        (void)diag_fail(&diag, PAWL_E_INVALID, "'outputs' has a key that is not listed: %.*s",
+                        (int)pair.key.size, (const char *)pair.key.data);
+        return option_reject(decide, "outputs", diag.text);
+    }
+    return PAWL_OK;
+}
+
 /* After "these happened", a batch for "the rest did not" could overtake the first one. */
 static enum pawl_error settling_check(struct decide *decide, const struct row *stored)
 {
@@ -328,6 +366,7 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     TRY(asked_check(decide, asked));
     TRY(options_check(decide, asked));
     TRY(list_check(decide, asked->list, &batch.row.listed_count));
+    TRY(outputs_check(decide, &batch.row));
     TRY(event_make(decide, batch.id, asked));
     if (decide->context->evaluated != NULL) { /* the evaluation continues with this row */
         decide->decision->answer = codec_encode_in(decide->arena, &schema_batch_row, &batch.row);

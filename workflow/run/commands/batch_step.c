@@ -190,6 +190,9 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
     const uint8_t act = asked->control.act;
     if (asked->lists_keys && (act == CONTROL_SETTLE || act == CONTROL_RETRY || act == CONTROL_SKIP))
         command.control.key = step->entry;
+    struct bytes own;
+    if (asked->control.outputs.size > 0 && value_map_get(asked->control.outputs, step->entry, &own))
+        command.control.output = own;
     command.control.settles_all =
         act == CONTROL_SETTLE && !asked->lists_keys && asked->control.output.size == 0;
     command.past.found = act == CONTROL_MIGRATE ? step->recovered : step->descendants;
