@@ -13,15 +13,21 @@ const deploy = (cluster: Cluster, name: string, pawl: string, tasks: string) =>
   );
 
 /** Starts a workflow, and takes its step without ever reporting. The lease outlasts the test. */
-async function startAndHold(cluster: Cluster, definition: string, type: string) {
+async function startAndTake(cluster: Cluster, definition: string, type: string) {
   await cluster.api('POST', `${API}/workflows`, { definition, workflowId: definition });
   const poll = { sequence: 1, types: [type], slots: 1, waitMs: 20_000 };
+  const worker = `${API}/workers/${crypto.randomUUID()}`;
   const { steps } = await cluster.api<Schemas['PollResponse']>(
     'POST',
-    `${API}/workers/${crypto.randomUUID()}/poll`,
+    `${worker}/poll`,
     poll,
   );
-  return steps[0]?.idempotencyKey ?? 'no step';
+  return { worker, step: steps[0] };
+}
+
+async function startAndHold(cluster: Cluster, definition: string, type: string) {
+ const { step } = await startAndTake(cluster, definition, type);
+ return step?.idempotencyKey ?? 'no step';
 }
 
 test('an operator decides about a step whose outcome is unknown', async ({ page, cluster }) => {
@@ -37,10 +43,10 @@ test('an operator decides about a step whose outcome is unknown', async ({ page,
   await submit(page, 'Skip');
   const list = page.getByRole('table', { name: 'Unknown outcomes' });
   await expect(list).toContainText(key);
-  await expect(button(why(page), 'Compensate')).toBeVisible();
+  await expect(button(why(page), 'Settle as done')).toBeVisible();
   await expectAccessible(page);
-  await button(why(page), 'Nothing happened').click();
-  await submit(page, 'Nothing happened');
+  await button(why(page), 'Settle as not done').click();
+  await submit(page, 'Settle');
   await expectStatus(page, 'Cancelled');
   await expect(list).toBeHidden();
 });
@@ -84,4 +90,28 @@ test('an operator settles the step of a finished run', async ({ page, cluster })
   await page.getByRole('dialog').getByLabel('Outcome').selectOption('done');
   await submit(page, 'Settle');
   await expect(list).toBeHidden();
+});
+
+test('an incident shows its effect, and only repairs that can work', async ({ page, cluster }) => {
+  await deploy(cluster, 'payout', 'defaults: safe', 'transfer: {call: transfer}');
+  const { worker, step } = await startAndTake(cluster, 'payout', 'transfer');
+  const detail = 'no response arrived\n  at send (bank.js:7)\n  at transfer (payout.js:21)';
+  const error = { type: 'outcome-unknown', effect: 'unknown', retryable: false, detail };
+  await cluster.api('POST', `${worker}/reports`, { reports: [{ outcome: 'failed', run: step?.run, step: step?.step, fence: step?.fence, error }] });
+
+  await page.goto(workflowUrl('outcomes', 'payout'));
+  await expect(why(page).getByRole('listitem')).toHaveText([
+    /If it happened\s*Settle as done/,
+    /If it did not\s*Settle as not done/,
+    /Cancel workflow/,
+  ]);
+  await expect(why(page)).toContainText('Effect: Unknown');
+  await expect(why(page)).not.toContainText(';');
+  expect(await why(page).innerText()).toMatch(/bank\.js:7\)\n/);
+  await expectAccessible(page);
+
+  await button(why(page), 'Settle as done').click();
+  await page.getByRole('dialog').getByLabel('Output (optional)').fill('{"id": 7}');
+  await submit(page, 'Settle');
+  await expectStatus(page, 'Completed');
 });

@@ -35,7 +35,7 @@ uint8_t repair_operation_named(const char *name)
     return 0;
 }
 
-static const struct repair_option *option_named(struct bytes name)
+const struct repair_option *repair_option_named(struct bytes name)
 {
     for (const struct repair_option *option = repair_options; option->name != NULL; option++)
         if (bytes_equal(name, bytes_string(option->name)))
@@ -113,7 +113,7 @@ enum pawl_error repair_options_set(struct msg_control *control, struct bytes map
         TRY(value_take(&cursor, &value));
         (void)value_string(key, &name);
 
-        const struct repair_option *option = option_named(name);
+        const struct repair_option *option = repair_option_named(name);
         if (option == NULL)
             return diag_fail(diag, PAWL_E_INVALID, "unknown option '%.*s'", (int)name.size,
                              (const char *)name.data);

@@ -35,6 +35,8 @@ struct repair_option {
 
 extern const struct repair_option repair_options[];
 
+/* Returns NULL if no option has the name. */
+const struct repair_option *repair_option_named(struct bytes name);
 /* Returns the bytes of the option's value, or none if it is not set. */
 struct bytes repair_option_get(const struct repair_option *option,
                                const struct msg_control *control);

@@ -70,7 +70,7 @@ def test_the_commands_of_why_repair_each_effect(test: Any) -> None:
     assert accepted['idempotencyKey'] != declined['idempotencyKey']
     assert '--repeat' in test.pawl('wf', 'retry', 'p', namespace='shop').err
     assert '; pawl wf why names' in wf(test, 'set', 'p', '--variables', '{"a": 2}')
-    follow(test, 'pawl wf settle')
+    follow(test, 'to continue without repeating it')
 
     assert serve(api, 'charge', error=OUTAGE | {'retryable': False})['input'] == 7
     wf(test, 'cancel', 'p')

@@ -90,7 +90,8 @@ def test_errors_and_waits(test, gateway):
     for name, reason, values, hint in WAITS:
         [wait] = gateway.get(f'{API}workflows/{name}/why').json['waits']
         expect(wait, reason, values)
-        assert hint in test.pawl_ok('wf', 'why', name).err, name
+        why = test.pawl_ok('wf', 'why', name)
+        assert hint in (why.out if 'choices' in wait else why.err), name
 
     expect(gateway.post(API + 'workflows/done/pause', {}).json, 'run-finished',
            {'status': 'completed'})

@@ -5,47 +5,27 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
+#include "workflow/query/choices.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 
-enum { REPAIRS_MAX = 3, KEYS_MAX = 16 };
-enum { PROBED_BRANCHES_MAX = 8 }; /* each dry run loads the whole run */
-
-struct repair {
-    const char *operation, *when;
-    const char *needs; /* the member of the request that only the operator knows; may be NULL */
-    enum step_effect effect;
-    struct bytes key, task;
-    uint32_t incident;
-    bool renews_key;
-};
-
-struct plan {
-    const struct adviser *adviser;
-    const struct token_row *token;
-    struct wait *wait;
-    struct bytes keys[KEYS_MAX];
-    struct repair repairs[REPAIRS_MAX];
-    uint32_t key_count, repair_count;
-};
-
-static void repair_add(struct plan *plan, struct repair repair)
+static void repair_add(struct repair_plan *plan, struct repair repair)
 {
     assert(plan->repair_count < REPAIRS_MAX);
     plan->repairs[plan->repair_count++] = repair;
 }
 
-static void retry_add(struct plan *plan, const char *when)
+static void retry_add(struct repair_plan *plan, const char *when)
 {
     repair_add(plan, (struct repair){
                          .operation = "retry", .when = when, .incident = plan->token->incident});
 }
 
 /* Adds both answers to the question whether the work that `selector` names has happened. */
-static void question_add(struct plan *plan, struct repair selector, bool needs_output)
+static void question_add(struct repair_plan *plan, struct repair selector, bool needs_output)
 {
     struct repair done = selector, none = selector;
     done.operation = none.operation = "settle";
@@ -60,7 +40,7 @@ static void question_add(struct plan *plan, struct repair selector, bool needs_o
     repair_add(plan, none);
 }
 
-static enum pawl_error listed_get(const struct plan *plan, struct unknown_row *row_out)
+static enum pawl_error listed_get(const struct repair_plan *plan, struct unknown_row *row_out)
 {
     struct query *query = plan->adviser->query;
     const struct query_run *run = plan->adviser->run;
@@ -71,7 +51,8 @@ static enum pawl_error listed_get(const struct plan *plan, struct unknown_row *r
                            &schema_unknown_row, row_out);
 }
 
-static enum pawl_error step_get(const struct plan *plan, uint32_t number, struct step_row *step_out)
+static enum pawl_error step_get(const struct repair_plan *plan, uint32_t number,
+                                struct step_row *step_out)
 {
     struct query *query = plan->adviser->query;
     *step_out = (struct step_row){.outcome = OUTCOME_UNRECORDED};
@@ -84,7 +65,7 @@ static enum pawl_error step_get(const struct plan *plan, uint32_t number, struct
 
 /* ---- a failed step ---- */
 
-static enum pawl_error new_key_offer(struct plan *plan)
+static enum pawl_error new_key_offer(struct repair_plan *plan)
 {
     struct query *query = plan->adviser->query;
     const struct msg_control control = {.run = plan->adviser->run->id,
@@ -107,7 +88,7 @@ static enum pawl_error new_key_offer(struct plan *plan)
 }
 
 /* A parent or a child can keep a failed run from continuing, whatever the result is. */
-static enum pawl_error result_probe(const struct plan *plan, bool *takes_result_out)
+static enum pawl_error result_probe(const struct repair_plan *plan, bool *takes_result_out)
 {
     struct query *query = plan->adviser->query;
     const struct msg_control control = {.run = plan->adviser->run->id,
@@ -123,7 +104,7 @@ static enum pawl_error result_probe(const struct plan *plan, bool *takes_result_
     return PAWL_OK;
 }
 
-static enum pawl_error step_plan(struct plan *plan, bool can_retry)
+static enum pawl_error step_plan(struct repair_plan *plan, bool can_retry)
 {
     const struct step_row *step = &plan->token->awaited;
     const struct outcome_rule *rule = wf_outcome_rule(step->outcome);
@@ -222,7 +203,7 @@ static bool is_first_attempt(const struct token_row *token)
 }
 
 /* Finds the task whose step has taken effect, if all tasks before it have completed, or NULL. */
-static enum pawl_error accepted_find(const struct plan *plan, const struct task_frame *frame,
+static enum pawl_error accepted_find(const struct repair_plan *plan, const struct task_frame *frame,
                                      const struct task **accepted_out)
 {
     const struct definition *definition = plan->adviser->definition;
@@ -252,7 +233,7 @@ static enum pawl_error accepted_find(const struct plan *plan, const struct task_
 }
 
 /* A move gives the remaining tasks new keys, so no earlier attempt may have reached them. */
-static enum pawl_error move_offer(struct plan *plan, const struct task *accepted)
+static enum pawl_error move_offer(struct repair_plan *plan, const struct task *accepted)
 {
     struct query *query = plan->adviser->query;
     const struct msg_control control = {
@@ -279,7 +260,7 @@ static enum pawl_error move_offer(struct plan *plan, const struct task *accepted
 }
 
 /* Continues behind the step. Skipping a `try` with further tasks would omit their work. */
-static enum pawl_error accepted_plan(struct plan *plan, const struct task_frame *frame)
+static enum pawl_error accepted_plan(struct repair_plan *plan, const struct task_frame *frame)
 {
     const struct task *accepted;
     TRY(accepted_find(plan, frame, &accepted));
@@ -304,7 +285,7 @@ static enum pawl_error accepted_plan(struct plan *plan, const struct task_frame 
     return PAWL_OK;
 }
 
-static enum pawl_error try_plan(struct plan *plan)
+static enum pawl_error try_plan(struct repair_plan *plan)
 {
     struct task *const *tasks = plan->adviser->definition->tasks;
     const struct task_frame *frames = plan->token->frames.elements;
@@ -347,7 +328,7 @@ static enum pawl_error try_plan(struct plan *plan)
 
 /* ---- a compensation ---- */
 
-static enum pawl_error undecided_plan(struct plan *plan, const struct pending_undo *pending,
+static enum pawl_error undecided_plan(struct repair_plan *plan, const struct pending_undo *pending,
                                       const struct undo_row *undo)
 {
     const struct step_row call = {
@@ -370,7 +351,7 @@ static enum pawl_error undecided_plan(struct plan *plan, const struct pending_un
     for (size_t i = 0; i < listed.steps.count && selector.key.size == 0; i++) {
         if (!bytes_equal(steps[i].covered_by, key))
             continue;
-        if (plan->key_count < KEYS_MAX) {
+        if (plan->key_count < REPAIR_KEYS_MAX) {
             plan->keys[plan->key_count++] = steps[i].key;
         } else { /* too many for one answer, so they are settled one by one */
             selector.key = plan->keys[0];
@@ -389,7 +370,7 @@ static enum pawl_error undecided_plan(struct plan *plan, const struct pending_un
 }
 
 /* A compensation is a write too, so one that may have happened is not simply sent again. */
-static enum pawl_error exhausted_plan(struct plan *plan)
+static enum pawl_error exhausted_plan(struct repair_plan *plan)
 {
     struct bytes key;
     TRY(query_doubtful_undo_key(&plan->adviser->query->rows, plan->adviser->run->id, plan->token,
@@ -407,7 +388,7 @@ static enum pawl_error exhausted_plan(struct plan *plan)
     return PAWL_OK;
 }
 
-static enum pawl_error compensation_plan(struct plan *plan)
+static enum pawl_error compensation_plan(struct repair_plan *plan)
 {
     const struct query_run *run = plan->adviser->run;
     struct query *query = plan->adviser->query;
@@ -422,6 +403,12 @@ static enum pawl_error compensation_plan(struct plan *plan)
                             &schema_undo_row, &undo));
         if (!id128_is_none(undo.child)) /* the obstacle is in the child */
             return PAWL_OK;
+
+        /* One step's result cannot stand for that of a function with further tasks. */
+        const struct task *task = plan->adviser->definition->tasks[undos[i].task];
+        const bool is_one_step = task->first == 0 || task->first == task->last;
+        plan->lacks_result =
+            undo.lacks_result && undo.error.size > 0 && (is_one_step || !undos[i].is_unknown);
         if (undos[i].is_unknown)
             return undecided_plan(plan, &undos[i], &undo);
         if (undo.error.size == 0)
@@ -438,7 +425,7 @@ static enum pawl_error compensation_plan(struct plan *plan)
 
 /* ---- all of them ---- */
 
-static enum pawl_error plan_make(struct plan *plan)
+static enum pawl_error plan_make(struct repair_plan *plan)
 {
     const struct token_row *token = plan->token;
     const struct wait *wait = plan->wait;
@@ -467,33 +454,8 @@ static enum pawl_error plan_make(struct plan *plan)
     return PAWL_OK;
 }
 
-static void repair_pack(struct buffer *out, const struct repair *repair)
-{
-    pack_map(out, 3u + (repair->needs != NULL));
-    pack_pair_string(out, "operation", bytes_string(repair->operation));
-    pack_pair_string(out, "when", bytes_string(repair->when));
-    if (repair->needs != NULL)
-        pack_pair_string(out, "needs", bytes_string(repair->needs));
-
-    pack_text(out, "request");
-    pack_map(out, 0u + (repair->effect != EFFECT_UNSTATED) + (repair->key.size > 0) +
-                      (repair->task.size > 0) + (repair->incident != 0) + repair->renews_key);
-    if (repair->effect != EFFECT_UNSTATED)
-        pack_pair_string(out, "effect", bytes_string(step_effect_name(repair->effect)));
-    if (repair->key.size > 0)
-        pack_pair_string(out, "key", repair->key);
-    if (repair->task.size > 0)
-        pack_pair_string(out, "task", repair->task);
-    if (repair->incident != 0)
-        pack_pair_unsigned(out, "incident", repair->incident);
-    if (repair->renews_key) {
-        pack_text(out, "newKey");
-        pack_bool(out, true);
-    }
-}
-
 /* The other repairs of such a plan are no complete answer, so the wait's sentence gives it. */
-static bool needs_upgrade(const struct plan *plan)
+static bool needs_upgrade(const struct repair_plan *plan)
 {
     for (uint32_t i = 0; i < plan->repair_count; i++)
         if (plan->repairs[i].effect != EFFECT_UNSTATED)
@@ -504,10 +466,13 @@ static bool needs_upgrade(const struct plan *plan)
 enum pawl_error repairs_find(const struct adviser *adviser, const struct token_row *token,
                              struct wait *wait)
 {
-    struct plan plan = {.adviser = adviser, .token = token, .wait = wait};
+    struct repair_plan plan = {.adviser = adviser, .token = token, .wait = wait};
     struct buffer *out = adviser->query->scratch;
     TRY(plan_make(&plan));
-    if (plan.repair_count == 0 || needs_upgrade(&plan))
+    if (needs_upgrade(&plan))
+        return PAWL_OK;
+    TRY(choices_find(&plan));
+    if (plan.repair_count == 0)
         return PAWL_OK;
 
     const size_t begin = out->size;
@@ -515,10 +480,7 @@ enum pawl_error repairs_find(const struct adviser *adviser, const struct token_r
     pack_array(out, plan.key_count);
     for (uint32_t i = 0; i < plan.key_count; i++)
         pack_string(out, plan.keys[i]);
-    pack_text(out, "repairs");
-    pack_array(out, plan.repair_count);
-    for (uint32_t i = 0; i < plan.repair_count; i++)
-        repair_pack(out, &plan.repairs[i]);
+    repairs_pack(out, "repairs", plan.repairs, plan.repair_count);
     return query_answer_take(adviser->query, begin, &wait->repairs);
 }
 

@@ -86,6 +86,7 @@ struct wait {
     uint8_t effect;         /* enum step_effect, of the step that `repairs` are about */
     bool offers_new_key;
     struct bytes repairs; /* the pairs `keys` and `repairs` (repairs.h); may be empty */
+    struct bytes choices; /* the pair `choices` (choices.h); may be empty */
 };
 
 struct why {

@@ -1,10 +1,10 @@
 /* Why a run stands still, in sentences. */
+#include "proto/value/counted.h"
 #include "workflow/query/why.h"
 
 #include "proto/messages/client_messages.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/query/scan/unknown.h"
 #include "workflow/query/why_words.h"
 #include "workflow/time/time.h"
 
@@ -584,73 +584,77 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
 
 /* ---- as a value ---- */
 
-static uint32_t texts_pack(struct buffer *out, const struct wait *wait)
+static void fields_pack(struct buffer *out, const struct wait *wait)
 {
-    const struct {
-        const char *key;
-        struct bytes text;
-    } texts[] = {{"visit", wait->visit},  {"task", wait->task},
-                 {"type", wait->type},    {"source", wait->source},
-                 {"by", wait->by},        {"effect", bytes_string(step_effect_name(wait->effect))},
-                 {"detail", wait->detail}};
-    uint32_t pairs = 0;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if (texts[i].text.size == 0)
-            continue;
-        pack_pair_string(out, texts[i].key, texts[i].text);
-        pairs++;
-    }
-    return pairs;
-}
+    pack_optional_string(out, "visit", wait->visit);
+    pack_optional_string(out, "task", wait->task);
+    pack_optional_string(out, "type", wait->type);
+    pack_optional_string(out, "source", wait->source);
+    pack_optional_string(out, "by", wait->by);
+    pack_optional_string(out, "effect", bytes_string(step_effect_name(wait->effect)));
+    pack_optional_string(out, "detail", wait->detail);
 
-static uint32_t numbers_pack(struct buffer *out, const struct wait *wait)
-{
-    const struct {
-        const char *key;
-        uint32_t number;
-    } numbers[] = {{"step", wait->step},
-                   {"attempt", wait->attempt},
-                   {"incident", wait->incident},
-                   {"toUndo", wait->count}};
-    const struct {
-        const char *key;
-        uint64_t us;
-    } times[] = {{"since", wait->since_us}, {"due", wait->due_us}};
-    uint32_t pairs = 0;
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-        if (numbers[i].number == 0)
-            continue;
-        pack_pair_unsigned(out, numbers[i].key, numbers[i].number);
-        pairs++;
-    }
+    pack_optional_unsigned(out, "step", wait->step);
+    pack_optional_unsigned(out, "attempt", wait->attempt);
+    pack_optional_unsigned(out, "incident", wait->incident);
+    pack_optional_unsigned(out, "toUndo", wait->count);
     if (wait->items.count > 0) {
         pack_text(out, "items");
         pack_array(out, (uint32_t)wait->items.count);
         for (size_t i = 0; i < wait->items.count; i++)
             pack_unsigned(out, ((const uint32_t *)wait->items.elements)[i]);
-        pairs++;
     }
-    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
-        if (times[i].us == 0)
-            continue;
-        pack_text(out, times[i].key);
-        time_pack(times[i].us, out);
-        pairs++;
-    }
-    return pairs;
+
+    if (wait->since_us != 0)
+        time_pair_pack(out, "since", wait->since_us);
+    if (wait->due_us != 0)
+        time_pair_pack(out, "due", wait->due_us);
 }
 
-static uint32_t crew_pack(struct teller *teller, struct buffer *out, const struct wait *wait)
+/* The stored text of an unknown outcome consists of its key and its repairs. */
+static struct bytes summary_of(const struct wait *wait)
 {
-    if (wait->cause != WAIT_FOR_WORKER)
-        return 0;
+    if (!bytes_equal(wait->incident_kind, BYTES_LITERAL("outcome-unknown")))
+        return legacy_code_detail(wait->detail);
+    return bytes_string(
+        wait->effect == EFFECT_DONE
+            ? "the run is compensating, and only a part of this function has completed"
+            : "the run is compensating, and this task may have taken effect");
+}
+
+/* Packs the parts of the sentence separately, for a display that gives each its own line. */
+static void parts_pack(struct teller *teller, struct buffer *out, const struct wait *wait)
+{
+    enum { SEPARATOR_BYTES = sizeof "; " - 1 };
+    pack_pair_string(out, "summary", summary_of(wait));
+    pack_value(out, wait->choices);
+
+    pack_text(out, "notes");
+    const struct counted notes = counted_array(out);
+    if (wait->help == HELP_OTHER && (wait->accepted & ACCEPTS_RETRY) == 0) {
+        buffer_reset(teller->says);
+        say(teller, "retry is rejected: ");
+        say_bytes(teller, wait->obstacle);
+        pack_string(out, buffer_bytes(teller->says));
+    }
+    if (wait->help == HELP_DATA && wait->items.count > 0 && wait->operation == 0)
+        pack_text(out, "set cannot change the item of a loop");
+    if (wait->signals.size > SEPARATOR_BYTES)
+        pack_string(out, bytes_of(wait->signals.data + SEPARATOR_BYTES,
+                                  wait->signals.size - SEPARATOR_BYTES));
+    if (teller->workers->is_cluster_paused)
+        pack_text(out, "the cluster is paused, so no step is dispatched and no timer fires");
+    counted_close(notes);
+}
+
+static void crew_pack(struct teller *teller, struct buffer *out, const struct wait *wait)
+{
     const struct crew crew = crew_of(teller, wait);
     const size_t shown = crew.count < SHOWN_MAX ? crew.count : SHOWN_MAX;
     pack_text(out, "workers");
     pack_array(out, (uint32_t)shown);
     for (size_t i = 0; i < shown; i++)
         worker_pack(crew.at[i], out);
-    return 1;
 }
 
 /* Some reasons were released under other names, which the gateway and the CLI translate. */
@@ -675,31 +679,31 @@ static struct bytes because_name(enum reason_id id)
     return reason_from(id).name;
 }
 
-static void wait_pack(struct teller *teller, struct buffer *out, struct buffer *pairs,
-                      const struct wait *wait)
+static void wait_pack(struct teller *teller, struct buffer *out, const struct wait *wait)
 {
-    buffer_reset(pairs);
     wait_tell(teller, wait);
-    uint32_t count = texts_pack(pairs, wait);
-    count += numbers_pack(pairs, wait);
-    count += crew_pack(teller, pairs, wait);
-    count += wait->repairs.size > 0 ? 2 : 0;
-    buffer_append(pairs, wait->repairs.data, wait->repairs.size);
-    count += progress_pack(teller->workers, wait, teller->why->waits.count, pairs);
-    pack_map(out, 3 + count);
+    out->is_failed |= teller->says->is_failed;
+
+    const struct counted answer = counted_map(out);
     pack_pair_string(out, "because", because_name(teller->because));
     pack_pair_string(out, "says", buffer_bytes(teller->says));
-    buffer_append(out, pairs->data, pairs->size);
+    fields_pack(out, wait);
+    if (wait->cause == WAIT_FOR_WORKER)
+        crew_pack(teller, out, wait);
+    pack_value(out, wait->repairs);
+    (void)progress_pack(teller->workers, wait, teller->why->waits.count, out);
     pack_text(out, "values");
     pack_value(out, teller->values);
+    if (wait->choices.size > 0)
+        parts_pack(teller, out, wait);
+    counted_close(answer);
 }
 
-static void why_pack(struct teller *teller, struct buffer *out, struct buffer *pairs)
+static void why_pack(struct teller *teller, struct buffer *out)
 {
     const struct why *why = teller->why;
     const struct wait *waits = why->waits.elements;
-    pack_map(out, 5u + (why->visit.size > 0) + (why->loops.size > 0) +
-                      (why->unknown.size > 0 ? UNKNOWN_PAIRS : 0u));
+    const struct counted answer = counted_map(out);
     pack_pair_string(out, "namespace", why->namespace_name);
     pack_pair_string(out, "workflowId", why->workflow_id);
     pack_pair_id(out, "run", why->run);
@@ -711,7 +715,8 @@ static void why_pack(struct teller *teller, struct buffer *out, struct buffer *p
     pack_text(out, "waits");
     pack_array(out, (uint32_t)why->waits.count);
     for (size_t i = 0; i < why->waits.count; i++)
-        wait_pack(teller, out, pairs, &waits[i]);
+        wait_pack(teller, out, &waits[i]);
+    counted_close(answer);
 }
 
 static bool is_sound(const struct why *why)
@@ -727,19 +732,18 @@ enum pawl_error wf_why_tell(struct bytes found, const struct workers_seen *worke
                             struct arena *arena, struct bytes *answer_out)
 {
     struct why why;
-    struct buffer out = {0}, says = {0}, pairs = {0};
+    struct buffer out = {0}, says = {0};
     struct teller teller = {
         .why = &why, .workers = workers, .now_us = now_us, .arena = arena, .says = &says};
     const enum pawl_error error = codec_decode(&schema_why, found, arena, &why, NULL);
     if (error != PAWL_OK || !is_sound(&why))
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
-    why_pack(&teller, &out, &pairs);
+    why_pack(&teller, &out);
     struct bytes answer = arena_copy(arena, buffer_bytes(&out));
-    if (out.is_failed || says.is_failed || pairs.is_failed)
+    if (out.is_failed || says.is_failed)
         answer.data = NULL;
     buffer_done(&out);
     buffer_done(&says);
-    buffer_done(&pairs);
     if (answer.data == NULL)
         return PAWL_E_NO_MEMORY;
     *answer_out = answer;

@@ -3,6 +3,7 @@
 
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/code/view.h"
+#include "programs/cli/workflow/incident_view.h"
 #include "programs/cli/workflow/loops.h"
 #include "programs/cli/workflow/outcomes.h"
 #include "programs/cli/workflow/wait.h"
@@ -235,11 +236,9 @@ static void why_print(struct bytes answer)
                    alike - ITEMS_SHOWN);
             continue;
         }
-        text_print(stdout, value_map_string(wait, BYTES_LITERAL("says")));
-        putchar('\n');
-        repairs_print(answer, wait);
+        wait_print(answer, wait);
         progress_print(wait);
-        hint_print(hint_for_wait(wait));
+        hint_print(wait_hint(wait));
     }
     loops_print(answer);
     unknown_outcomes_print(answer);

@@ -48,68 +48,9 @@ void unknown_outcomes_print(struct bytes answer)
                (long long)count);
 }
 
-/* Prints a word so that a shell reads it unchanged. */
-static void word_print(const char *prefix, struct bytes word)
-{
-    const uint8_t *quote;
-    if (word.size == 0)
-        return;
-
-    printf("%s '", prefix);
-    while ((quote = memchr(word.data, '\'', word.size)) != NULL) {
-        const size_t size = (size_t)(quote - word.data);
-        text_print(stdout, bytes_of(word.data, size));
-        fputs("'\\''", stdout);
-        word = bytes_of(quote + 1, word.size - size - 1);
-    }
-    text_print(stdout, word);
-    putchar('\'');
-}
-
 static bool has_member(struct bytes map, const char *key, const char *text)
 {
     return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
-}
-
-static void repair_print(struct bytes why, struct bytes repair)
-{
-    const struct bytes request = value_map_part(repair, BYTES_LITERAL("request"));
-    const bool renews_key = value_map_is_true(request, BYTES_LITERAL("newKey"));
-    const bool is_settle = has_member(repair, "operation", "settle");
-    const bool is_move = has_member(repair, "operation", "move");
-    int64_t incident;
-    if (!renews_key && !is_settle && !is_move && !has_member(repair, "needs", "output"))
-        return; /* the sentence names it, and it needs no options */
-
-    fputs(renews_key                                   ? "  after a correction: "
-          : has_member(repair, "when", "happened")     ? "  if it happened: "
-          : has_member(repair, "when", "not-happened") ? "  if it did not: "
-                                                       : "  ",
-          stdout);
-    member_print("pawl wf ", repair, "operation");
-    member_print(" ", why, "run");
-    if (!has_member(why, "namespace", "default"))
-        member_print(" -n ", why, "namespace");
-    if (is_settle)
-        member_print(" --effect ", request, "effect");
-    if (renews_key)
-        fputs(" --new-key", stdout);
-
-    word_print(" --key", value_map_string(request, BYTES_LITERAL("key")));
-    word_print(is_move ? " --to" : " --task", value_map_string(request, BYTES_LITERAL("task")));
-    if (is_settle && value_integer(value_map_part(request, BYTES_LITERAL("incident")), &incident))
-        printf(" --incident %lld", (long long)incident);
-    puts(has_member(repair, "needs", "output")  ? " --result JSON"
-         : has_member(repair, "needs", "input") ? " --input JSON"
-         : has_member(repair, "needs", "key")   ? " --key KEY"
-                                                : "");
-}
-
-void repairs_print(struct bytes why, struct bytes wait)
-{
-    struct node_elements repairs = node_elements_of(value_map_part(wait, BYTES_LITERAL("repairs")));
-    for (struct bytes repair; node_element_next(&repairs, &repair);)
-        repair_print(why, repair);
 }
 
 enum next_repair next_repair_find(struct session *session)

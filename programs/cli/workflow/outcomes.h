@@ -10,7 +10,5 @@ void unknown_outcomes_print(struct bytes answer);
 enum next_repair { NEXT_NOTHING, NEXT_RETRY, NEXT_ASK_WHY };
 /* Returns what continues the run in the session's answer. */
 enum next_repair next_repair_find(struct session *session);
-/* Prints the commands for the repairs of one wait of `why` that settle a step or renew its key. */
-void repairs_print(struct bytes why, struct bytes wait);
 
 #endif

@@ -98,6 +98,16 @@ static void hindrance_find(struct bytes why, struct hindrance *hindrance)
         snprintf(hindrance->because, sizeof hindrance->because, "%.*s", TEXT(because));
         (void)diag_fail(&hindrance->says, PAWL_OK, "%.*s", TEXT(says));
         hindrance->hint = hint_for_wait(wait);
+
+        int64_t incident;
+        const struct bytes summary = value_map_string(wait, BYTES_LITERAL("summary"));
+        if (summary.size > 0 &&
+            value_integer(value_map_part(wait, BYTES_LITERAL("incident")), &incident)) {
+            (void)diag_fail(&hindrance->says, PAWL_OK,
+                            "an operator must resolve incident %lld: %.*s", (long long)incident,
+                            TEXT(summary));
+            hindrance->hint = hint_for_code(PAWL_E_WAITS_FOR_PERSON);
+        }
         return;
     }
 }
@@ -129,7 +139,7 @@ static void look(struct session *session, const struct pawl_target *target, stru
     if (now.because[0] == '\0' || wants_json(session->arguments))
         return;
     fputs("waiting: ", stderr);
-    text_print(stderr, bytes_string(now.says.text));
+    lines_print(stderr, bytes_string(now.says.text));
     fputc('\n', stderr);
     hint_print(now.hint);
 }

@@ -148,6 +148,24 @@ void text_print(FILE *file, struct bytes text)
     }
 }
 
+void lines_print(FILE *file, struct bytes text)
+{
+    while (text.size > 0 && (text.data[text.size - 1] == '\n' || text.data[text.size - 1] == '\r'))
+        text.size--;
+
+    size_t begin = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        if (byte != '\n' && byte != '\t' && !(byte == '\r' && text.data[i + 1] == '\n'))
+            continue;
+        text_print(file, bytes_of(text.data + begin, i - begin));
+        fputs(byte == '\n' ? "\n  | " : byte == '\t' ? "    " : "", file);
+        begin = i + 1;
+    }
+    if (begin < text.size)
+        text_print(file, bytes_of(text.data + begin, text.size - begin));
+}
+
 void json_text_print(FILE *file, struct bytes json)
 {
     for (size_t i = 0; i < json.size; i++)
@@ -194,7 +212,10 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
         return exit_code_of(error);
     }
     fprintf(stderr, "error[PAWL_%s]: ", names_error_code(error));
-    text_print(stderr, bytes_string(text));
+    if (error == PAWL_E_WAITS_FOR_PERSON || error == PAWL_E_WORKFLOW_FAILED)
+        lines_print(stderr, bytes_string(text)); /* it can have a worker's traceback */
+    else
+        text_print(stderr, bytes_string(text));
     fputc('\n', stderr);
     if (advice != NULL && advice[0] != '\0')
         fprintf(stderr, "hint: %s\n", advice);
@@ -435,7 +456,13 @@ static void cells_print(FILE *file, struct bytes array, const struct column *col
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &row) == PAWL_OK; i++)
         for (size_t at = 0; columns[at].title != NULL; at++) {
             cell_of(row, columns, at, &cell);
-            padded_print(file, buffer_bytes(&cell), widths[at], columns[at + 1].title == NULL);
+            const bool is_last = columns[at + 1].title == NULL;
+            if (is_last && columns[at].key != NULL && strcmp(columns[at].key, "detail") == 0) {
+                lines_print(file, buffer_bytes(&cell));
+                fputc('\n', file);
+            } else {
+                padded_print(file, buffer_bytes(&cell), widths[at], is_last);
+            }
         }
     buffer_done(&cell);
 }

@@ -596,6 +596,15 @@ components:
           type: array
           description: Take the first one whose `when` holds, and then call `why` again.
           items: {$ref: '#/components/schemas/Repair'}
+        summary: {type: string, description: 'With `choices`, what happened.'}
+        choices:
+          type: array
+          description: For a person, the repairs of an incident or a failure, best first.
+          items: {$ref: '#/components/schemas/Repair'}
+        notes:
+          type: array
+          description: With `choices`, the other facts of the message.
+          items: {type: string}
     Repair:
       type: object
       description: A request that repairs a run.
@@ -606,9 +615,12 @@ components:
           type: string
           description: >-
             `always`, `happened`, `not-happened`, or `corrected` if you have changed the data.
+            Only in `choices`: `reported`, `repeatable`, `wrong-data`, `wrong-definition` and
+            `corrected-code`.
         needs:
           type: string
           description: >-
             A member that you must add to the request: the step's `output`, the `input` of the
-            compensation or the next task, or a `key` from `unknownSteps`.
+            compensation or the next task, or a `key` from `unknownSteps`. Only in `choices`: the
+            target `version` or `task`.
         request: {description: The body of the request.}

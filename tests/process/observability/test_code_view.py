@@ -56,7 +56,7 @@ def run_three(test):
         await_why(test, workflow, rf'approved \({SIGNAL}\): it waits for an event')
         test.pawl_ok('wf', 'signal', workflow, 'approved')
     test.pawl_ok('wf', 'result', 'good')
-    await_why(test, 'defect', f'code .*incident 1: {DIVISION}.*runs the function again')
+    await_why(test, 'defect', f'(?s)code .*incident 1: {DIVISION}.*after correcting the code')
     check_incidents(test)
     test.pawl_ok('wf', 'cancel', 'defect')
     assert test.pawl('wf', 'result', 'defect').code == 7

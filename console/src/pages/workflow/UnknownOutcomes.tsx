@@ -32,7 +32,7 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
     { header: 'Type', cell: ({ type }) => type },
     { header: 'Idempotency key', cell: ({ key }) => <code>{key}</code> },
     { header: 'Compensation', cell: compensationOf },
-    { header: 'Action', cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} /> },
+    { header: 'Action', cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} takesOutput /> },
   ];
   return (
     <Notice

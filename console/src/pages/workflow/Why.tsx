@@ -6,11 +6,13 @@ import { inboxLink, pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
 import { Candidates } from './HumanTasks';
+import { Incident } from './Incident';
 import {
   incidentKindOf,
   needsVerdict,
   OPERATIONS,
   VERDICTS,
+  type ControlBody,
   type Operation,
 } from './actions/operations';
 import { SettleButton } from './actions/Settle';
@@ -63,7 +65,7 @@ interface WhyProps {
   waits: Wait[];
   /** The source line that a workflow written as code has reached. */
   line?: string;
-  onOperation: (operation: Operation, task?: string) => void;
+  onOperation: (operation: Operation, task?: string, preset?: ControlBody) => void;
   onSignal: (wait: Wait) => void;
 }
 
@@ -80,6 +82,15 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
     .map((wait) => ({ wait, ...explain(wait) }))
     .sort((a, b) => Number(b.tone === 'danger') - Number(a.tone === 'danger'));
   const notices = explained.map(({ wait, title, tone, operations = [], page }, index) => {
+    const heading = wait.task ? `${title} at ${taskName(wait.task)}${where}` : title;
+    if (wait.choices) {
+      return (
+        <Notice key={index} tone={tone} title={heading}>
+          <Incident workflow={workflow} wait={wait} onOperation={onOperation} />
+        </Notice>
+      );
+    }
+
     const child = workflow.steps.find(({ step }) => step === wait.step);
     const isVerdict = needsVerdict(workflow, wait);
     const offered = operations.filter((operation) => !isVerdict || operation in VERDICTS);
@@ -140,7 +151,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
       <Notice
         key={index}
         tone={tone}
-        title={wait.task ? `${title} at ${taskName(wait.task)}${where}` : title}
+        title={heading}
         actions={actions}
       >
         {tone === 'danger' ? <Traceback message={wait.message} /> : capitalize(wait.message)}

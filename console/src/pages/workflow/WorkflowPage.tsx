@@ -26,7 +26,7 @@ import { Activity } from './Activity';
 import { ControlDialog } from './actions/ControlDialog';
 import { useLiveUpdates, useRun, type RunState } from './live';
 import { loopFacts } from './loops';
-import { hasIncident, OPERATIONS, type Operation } from './actions/operations';
+import { hasIncident, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
 import { SignalDialog } from './actions/SignalDialog';
 import { UnknownOutcomes } from './UnknownOutcomes';
 import { Why } from './Why';
@@ -36,7 +36,7 @@ type Workflow = Schemas['Workflow'];
 type Wait = Schemas['Wait'];
 
 type OpenDialog =
-  | { kind: 'control'; operation: Operation; task?: string }
+  | { kind: 'control'; operation: Operation; task?: string; preset?: ControlBody }
   | { kind: 'signal'; wait?: Wait }
   | { kind: 'start' };
 
@@ -157,7 +157,7 @@ function RunView({ state }: { state: RunState }) {
           workflow={workflow}
           waits={waits}
           line={isCode(document) ? lineOf(workflow.variables) : undefined}
-          onOperation={(operation, task) => open({ kind: 'control', operation, task })}
+          onOperation={(operation, task, preset) => open({ kind: 'control', operation, task, preset })}
           onSignal={(wait) => open({ kind: 'signal', wait })}
         />
         <UnknownOutcomes workflow={workflow} />
@@ -168,6 +168,7 @@ function RunView({ state }: { state: RunState }) {
         <ControlDialog
           operation={dialog.operation}
           task={dialog.task}
+preset={dialog.preset}
           opened={dialog.opened}
           live={state}
           document={document}

@@ -36,6 +36,8 @@ interface ControlDialogProps {
   document: unknown;
   /** The task that the user has pointed at. */
   task?: string;
+  /** The request of the repair that the user has chosen. */
+  preset?: ControlBody;
   onClose: () => void;
 }
 
@@ -135,6 +137,7 @@ export function ControlDialog({
   live,
   document,
   task,
+  preset,
   onClose,
 }: ControlDialogProps) {
   const { workflow, waits } = opened;
@@ -168,7 +171,7 @@ export function ControlDialog({
   const [isAnywhere, setAnywhere] = useState(false);
   const [repeat, setRepeat] = useState(false);
   const [renews, setRenews] = useState(false);
-  const [newKey, setNewKey] = useState(false);
+  const [newKey, setNewKey] = useState(preset?.newKey ?? false);
   const [taskMap, setTaskMap] = useState<TaskMap>();
   const variables = workflow.variables ?? {};
   const at = visitOf(opened, live, isMove ? undefined : verdict ? task : form.task);
@@ -191,7 +194,7 @@ export function ControlDialog({
     operation === 'retry' && mayHaveHappened && !form.task ? meant[0]?.incident : undefined;
   const offersNewKey =
     operation === 'retry' &&
-    waits.some(({ repairs }) => repairs?.some(({ request }) => (request as ControlBody).newKey));
+    waits.some(({ choices, repairs }) => (choices ?? repairs)?.some(({ request }) => (request as ControlBody).newKey));
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
     task: form.task,

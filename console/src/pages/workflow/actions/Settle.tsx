@@ -7,14 +7,16 @@ import { useDenial } from '../../../shell/session';
 import { Button, Field, Select, toast } from '../../../ui';
 import { ReasonField } from '../../common';
 import { andReload } from '../live';
-import { control } from './operations';
+import { control, type ControlBody } from './operations';
 
 type Effect = Schemas['SettleRequest']['effect'];
 
 interface SettleProps {
   workflow: Schemas['Workflow'];
-  stepKey: string;
-  /** The run has stopped at the step, and can continue with its result. */
+  stepKey?: string;
+  /** A request from `why`, which selects the step and proposes its effect. */
+  preset?: ControlBody;
+  /** The run or the step's compensation can use its result. */
   takesOutput?: boolean;
   /** The key is that of a compensation that has failed. */
   isCompensation?: boolean;
@@ -23,16 +25,17 @@ interface SettleProps {
 function SettleDialog({
   workflow,
   stepKey,
+  preset,
   takesOutput,
   isCompensation,
   onClose,
 }: SettleProps & { onClose: () => void }) {
-  const [effect, setEffect] = useState<Effect | ''>('');
+  const [effect, setEffect] = useState<Effect | ''>(preset?.effect ?? '');
   const [text, setText] = useState('');
   const [reason, setReason] = useState('');
   const hasOutput = takesOutput && effect === 'done';
   const { value: output, error } = tryParseJson(hasOutput ? text : '');
-  const body = { key: stepKey, effect: effect || undefined, output, reason: reason || undefined };
+  const body = { ...(preset ?? { key: stepKey }), effect: effect || undefined, output, reason: reason || undefined };
 
   const ifDone = isCompensation ? 'continue without sending it' : 'keep its compensation';
   const ifNone = isCompensation ? 'wait for a retry' : 'discard its compensation';
@@ -55,8 +58,8 @@ function SettleDialog({
       }}
     >
       <p>
-        Look up the key <code>{stepKey}</code> in the service. Settling does not send the step
-        again.
+{stepKey && <>Look up the key <code>{stepKey}</code> in the service. </>}
+Settling does not send the step again.
       </p>
       <Field label="Outcome">
         <Select value={effect} onChange={(event) => setEffect(event.target.value as Effect | '')}>
@@ -68,7 +71,7 @@ function SettleDialog({
       {hasOutput && (
         <JsonField
           label="Output (optional)"
-          hint="The workflow continues with this result. Without one, it stays stopped."
+          hint="The compensation receives this result. A workflow that waits at the step continues only with one."
           text={text}
           onChange={setText}
         />
@@ -78,15 +81,20 @@ function SettleDialog({
   );
 }
 
+function labelOf({ effect }: ControlBody = {}): string {
+  if (!effect) return 'Settle';
+  return effect === 'done' ? 'Settle as done' : 'Settle as not done';
+}
+
 /** Lets an operator state whether a step has taken effect. */
-export function SettleButton(props: SettleProps) {
+export function SettleButton({ variant, ...props }: SettleProps & { variant?: 'primary' | 'default' }) {
   // The dialog keeps the step that the operator saw, even if the run moves on to another.
   const [opened, setOpened] = useState<SettleProps>();
   const denial = useDenial('control');
   return (
     <>
-      <Button disabledReason={denial} onClick={() => setOpened(props)}>
-        Settle
+      <Button variant={variant} disabledReason={denial} onClick={() => setOpened(props)}>
+{labelOf(props.preset)}
       </Button>
       {opened && <SettleDialog {...opened} onClose={() => setOpened(undefined)} />}
     </>

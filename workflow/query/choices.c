@@ -1,0 +1,206 @@
+#include "workflow/query/choices.h"
+
+#include <assert.h>
+
+#include "proto/value/code_step.h"
+#include "workflow/rows/derived/branch_state.h"
+#include "workflow/run/control/control.h"
+
+enum { CHOICES_MAX = 12 };
+
+struct choices {
+    const struct repair_plan *plan;
+    const struct wait *wait;
+    struct repair list[CHOICES_MAX];
+    uint32_t count;
+    uint8_t accepted; /* ACCEPTS_... */
+    bool is_turn;     /* the function of a workflow written as code has failed */
+};
+
+/* Only the first of several equal operations counts. */
+static void add(struct choices *choices, struct repair repair)
+{
+    for (uint32_t i = 0; i < choices->count && repair.effect == EFFECT_UNSTATED; i++)
+        if (strcmp(choices->list[i].operation, repair.operation) == 0 &&
+            choices->list[i].renews_key == repair.renews_key)
+            return;
+
+    assert(choices->count < CHOICES_MAX);
+    repair.when = repair.when != NULL ? repair.when : "always";
+    choices->list[choices->count++] = repair;
+}
+
+/* Naming its task instead of the incident would accept a second effect. */
+static void retry_add(struct choices *choices, const char *when, bool renews_key)
+{
+    add(choices, (struct repair){.operation = "retry",
+                                 .when = when,
+                                 .incident = choices->wait->incident,
+                                 .renews_key = renews_key});
+}
+
+static enum pawl_error probe(const struct choices *choices, struct msg_control control,
+                             bool *is_accepted_out)
+{
+    const struct adviser *adviser = choices->plan->adviser;
+    struct query *query = adviser->query;
+    struct control_probe result = {.is_rejected = true};
+    control.run = adviser->run->id;
+    control.incident = choices->wait->incident;
+
+    if (adviser->run->row.tokens.count <= PROBED_BRANCHES_MAX)
+        TRY(wf_control_probe(query->engine, &query->rows, query->level, query->scratch, &control,
+                             &result));
+    *is_accepted_out = !result.is_rejected;
+    return PAWL_OK;
+}
+
+/* The advice has tried the operations of a failed task, but not those of a stopped branch. */
+static enum pawl_error accepted_find(struct choices *choices)
+{
+    const struct token_row *token = choices->plan->token;
+    const enum wait_help help = choices->wait->help;
+    bool can_skip = help == HELP_SKIP || help == HELP_UNDO;
+    if (!can_skip && branch_state_of(token).tag == BRANCH_STOPPED)
+        TRY(probe(choices, (struct msg_control){.act = CONTROL_SKIP}, &can_skip));
+
+    choices->accepted = choices->wait->accepted;
+    if (can_skip)
+        choices->accepted |= ACCEPTS_SKIP;
+    if (help == HELP_SKIP || help == HELP_MOVE)
+        choices->accepted |= ACCEPTS_RETRY;
+    if (help != HELP_OTHER && !token->undoing.is_on)
+        choices->accepted |= ACCEPTS_CANCEL;
+    return PAWL_OK;
+}
+
+/* ---- the groups of choices, best first ---- */
+
+/* The safe repairs that need no correction. */
+static void direct_add(struct choices *choices)
+{
+    const struct repair_plan *plan = choices->plan;
+    if (plan->lacks_result && choices->wait->effect == EFFECT_UNSTATED)
+        add(choices, (struct repair){.operation = "settle",
+                                     .needs = "output",
+                                     .effect = EFFECT_DONE,
+                                     .incident = choices->wait->incident});
+
+    for (uint32_t i = 0; i < plan->repair_count; i++) {
+        struct repair repair = plan->repairs[i];
+        if (plan->lacks_result && repair.effect == EFFECT_DONE)
+            repair.needs = "output";
+        if (strcmp(repair.when, "corrected") != 0)
+            add(choices, repair);
+    }
+}
+
+/* A worker that has ruled out another attempt, as for a service without idempotency keys, would
+ * only fail the step again. */
+static enum pawl_error repetition_add(struct choices *choices)
+{
+    const struct adviser *adviser = choices->plan->adviser;
+    const struct run_row *row = &adviser->run->row;
+    if ((choices->accepted & ACCEPTS_RETRY) == 0 || choices->wait->help == HELP_NAMED ||
+        branch_kept_error(choices->plan->token).is_final)
+        return PAWL_OK;
+
+    if (row->status == RUN_FAULTED) { /* which keeps only the error itself */
+        struct bytes error;
+        struct problem problem;
+        TRY(query_value(adviser->query, adviser->run->id, &row->values, row->result, &error));
+        problem_unpack(error, &problem);
+        if (problem_is(problem.type, PROBLEM_OUTCOME_UNKNOWN))
+            return PAWL_OK;
+    }
+    retry_add(choices, "repeatable", false);
+    return PAWL_OK;
+}
+
+static enum pawl_error corrections_add(struct choices *choices)
+{
+    const struct repair_plan *plan = choices->plan;
+    const struct wait *wait = choices->wait;
+    struct wait at = {.place = wait->place};
+    if (plan->repair_count == 0) /* no retry could follow */
+        return PAWL_OK;
+    if (at.place.size == 0 && plan->adviser->run->row.tokens.count > 1)
+        TRY(advice_place_set(plan->adviser, plan->token, wait->task, &at));
+
+    add(choices, (struct repair){
+                     .operation = "set", .when = "wrong-data", .needs = "input", .task = at.place});
+    if (!plan->adviser->definition->is_code && !plan->token->undoing.is_on)
+        add(choices, (struct repair){
+                         .operation = "migrate", .when = "wrong-definition", .needs = "version"});
+    retry_add(choices, "corrected", false);
+    for (uint32_t i = 0; i < plan->repair_count; i++)
+        if (plan->repairs[i].renews_key)
+            add(choices, plan->repairs[i]);
+
+    bool takes_new_key = false;
+    if (plan->token->replaced_key.size > 0)
+        TRY(probe(choices, (struct msg_control){.act = CONTROL_RETRY, .renews_key = true},
+                  &takes_new_key));
+    if (takes_new_key)
+        retry_add(choices, "corrected", true);
+    return PAWL_OK;
+}
+
+/* A skip would drop the compensation of a step that may have happened, so `settle` comes first. */
+static void exits_add(struct choices *choices, bool may_have_effect)
+{
+    const struct wait *wait = choices->wait;
+    const bool is_compensating = choices->plan->token->undoing.is_on;
+    const bool may_skip = !may_have_effect || (is_compensating && wait->effect == EFFECT_DONE);
+
+    if ((choices->accepted & ACCEPTS_SKIP) != 0 && may_skip && !choices->is_turn)
+        add(choices,
+            (struct repair){.operation = "skip", .task = wait->place, .incident = wait->incident});
+    if ((choices->accepted & ACCEPTS_MOVE) != 0)
+        add(choices, (struct repair){.operation = "move", .needs = "task"});
+    if ((choices->accepted & ACCEPTS_CANCEL) != 0)
+        add(choices, (struct repair){.operation = "cancel"});
+    if (branch_state_of(choices->plan->token).tag == BRANCH_FAILED && !may_have_effect)
+        add(choices, (struct repair){.operation = "give-up", .incident = wait->incident});
+}
+
+/* Returns whether the way forward depends on the history, or on another run. */
+static bool needs_sentence(const struct repair_plan *plan)
+{
+    const enum wait_help help = plan->wait->help;
+    if (plan->repair_count == 0)
+        return help != HELP_OTHER && help != HELP_RAISE;
+    return help == HELP_TRY && plan->repair_count == 1;
+}
+
+enum pawl_error choices_find(const struct repair_plan *plan)
+{
+    struct query *query = plan->adviser->query;
+    struct wait *wait = plan->wait;
+    if (plan->token == NULL || needs_sentence(plan))
+        return PAWL_OK;
+
+    struct choices choices = {.plan = plan, .wait = wait};
+    choices.is_turn = step_is_turn(&plan->adviser->run->row, &plan->token->awaited) ||
+                      bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH));
+    const bool may_have_effect =
+        !choices.is_turn && (wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE);
+    TRY(accepted_find(&choices));
+
+    if (choices.is_turn) {
+        retry_add(&choices, "corrected-code", false);
+    } else {
+        direct_add(&choices);
+        if (wait->effect == EFFECT_UNKNOWN)
+            TRY(repetition_add(&choices));
+        if (!may_have_effect)
+            TRY(corrections_add(&choices));
+    }
+    exits_add(&choices, may_have_effect);
+    if (choices.count == 0)
+        return PAWL_OK;
+
+    const size_t begin = query->scratch->size;
+    repairs_pack(query->scratch, "choices", choices.list, choices.count);
+    return query_answer_take(query, begin, &wait->choices);
+}

@@ -1,0 +1,34 @@
+/* A request that repairs a run, as `why` proposes it. */
+#ifndef PAWL_WORKFLOW_QUERY_REPAIR_H
+#define PAWL_WORKFLOW_QUERY_REPAIR_H
+
+#include "workflow/query/advice.h"
+
+enum { REPAIRS_MAX = 3, REPAIR_KEYS_MAX = 16 };
+enum { PROBED_BRANCHES_MAX = 8 }; /* each dry run loads the whole run */
+
+struct repair {
+    const char *operation, *when;
+    const char *needs; /* the member of the request that only the operator knows; may be NULL */
+    enum step_effect effect;
+    struct bytes key, task;
+    uint32_t incident;
+    bool renews_key;
+};
+
+/* The safe repairs of one wait. */
+struct repair_plan {
+    const struct adviser *adviser;
+    const struct token_row *token;
+    struct wait *wait;
+    struct bytes keys[REPAIR_KEYS_MAX];
+    struct repair repairs[REPAIRS_MAX];
+    uint32_t key_count, repair_count;
+    bool lacks_result; /* the token waits at a compensation that needs the result of its step */
+};
+
+/* Packs the pair of `name` and the list. */
+void repairs_pack(struct buffer *out, const char *name, const struct repair *repairs,
+                  uint32_t count);
+
+#endif
