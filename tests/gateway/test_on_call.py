@@ -348,3 +348,113 @@ def test_rejections_have_stable_reasons(shop):
     problem = shop.api.withdrawDefinitionVersion(name='order', version='1.1.0', status=409)
     assert (problem['reason'], problem['values']) == (
         'last-release', {'definition': 'order', 'version': '1.1.0'})
+
+
+@SIZES
+@pytest.mark.shared
+@pytest.mark.parametrize('is_cancelled', [True, False])
+def test_the_refund_reads_the_result_of_its_charge(shop, size, is_cancelled):
+    shop.open(SAGA, size)
+    shop.serve(shop.lose_answer)
+    if is_cancelled:
+        shop.run(f'batch cancel {ALL} {NOW}')
+
+    unknown = set(shop.operator("wf keys 'definition = order'").split())
+    charged = {shop.keys[order]: json.dumps({'paid': shop.orders[order]}) for order in shop.some}
+    done = shop.test.write('done.txt', '\n'.join(map('\t'.join, charged.items())))
+    rest = shop.test.write('rest.txt', '\n'.join(unknown - set(charged)))
+    shop.operator(f'batch settle --keys {done} --effect done {NOW}')
+    shop.operator(f'batch settle --keys {rest} --effect none {NOW}')
+    if not is_cancelled:
+        shop.operator(f'batch cancel {ALL} {NOW}')
+
+    shop.serve(shop.book, shop.some)
+    assert shop.balances == dict.fromkeys(shop.some, 0)
+    assert shop.found('status = cancelled and @unsettled = false') == set(shop.orders)
+
+
+@SIZES
+@pytest.mark.shared
+@pytest.mark.parametrize('by_key', [False, True])
+def test_the_bank_remembers_the_arguments_of_each_key(shop, size, by_key):
+    seen = {}
+
+    def book(step):
+        if seen.setdefault(step['idempotencyKey'], step['input']) != step['input']:
+            return failure(422, 'this key had other arguments')
+        return shop.book(step)
+
+    shop.open(ORDER.replace('amount', 'amuont'), size)
+    shop.serve(book)
+    selection = '--keys ' + shop.test.write('keys.txt', '\n'.join(seen)) if by_key else ALL
+    shop.correct(ORDER)
+    shop.operator(f'batch migrate {ALL} --to 1.1.1 {NOW}')
+    shop.operator(f'batch retry {selection} --new-key {NOW}')
+    shop.serve(book)
+    assert shop.balances == shop.orders
+
+
+@pytest.mark.shared
+def test_a_batch_renews_the_keys_of_all_items_or_none(shop):
+    shop.open(ORDER.partition('do:')[0] + """do:
+- each:
+    for: {in: '[1, 2]'}
+    metadata: {pawl: {concurrency: 2}}
+    do: [charge: {call: charge, with: {amount: '${ $item }'}}]
+- ship: {wait: P1D}
+""", 2)
+    keys = set()
+
+    def fail(step):
+        keys.add(step['idempotencyKey'])
+        is_lost = (step['workflowId'], step['input']['amount']) == ('o2', 2)
+        return failure(400, 'no', 'unknown' if is_lost else 'none')
+
+    shop.serve(fail, range(4))
+    assert 'may have taken effect' in shop.run(f'batch retry {ALL} --new-key {NOW}', 4)
+    shop.serve(fail, range(2))
+    assert (len(keys), shop.worker.poll()) == (6, [])
+
+
+@pytest.mark.shared
+def test_a_mistake_in_the_results_starts_no_batch(shop):
+    shop.open(SAGA, 2)
+    shop.serve(shop.lose_answer)
+    key = shop.keys['o2']
+    for command, text, part in (
+            ('settle --effect done', f'{key}\t{{paid: 20}}', 'as JSON'),
+            ('settle --effect done', f'{key}\t1\n{key}\t2', 'two different results'),
+            ('settle --effect none', f'{key}\t1', 'has no result'),
+            ('retry', f'{key} {{}}', 'applies only to skip and settle')):
+        path = shop.test.write('keys.txt', text)
+        assert part in shop.run(f'batch {command} --keys {path} {NOW}', 1)
+
+    body = {'operation': 'settle', 'effect': 'done', 'query': '', 'keys': [key]}
+    typo = shop.api.gateway.post(f'{shop.api.gateway.shop}/batches', body | {'outputs': {'x': 1}})
+    assert (typo.status, typo.json['values']) == (400, {'option': 'outputs'})
+    assert shop.api.listBatches()['batches'] == []
+
+    path = shop.test.write('keys.txt', f'{key}  {{"paid": 20}} \r\n' * 2 + shop.keys['o1'])
+    shop.run(f"""batch settle --effect done --keys {path} --result '{{"paid": 1}}' {NOW}""")
+    shop.run(f'batch cancel {ALL} {NOW}')
+    shop.serve(shop.book)
+    assert shop.balances == {'o1': -1, 'o2': 0}
+
+
+@pytest.mark.shared
+def test_an_incident_has_one_line_for_each_fact_and_repair(shop):
+    shop.open(SAGA, 1)
+    shop.serve(lambda _: failure(504, 'no answer\r\n\tat Bank.send\x1b[2J\n', 'unknown'))
+    key = shop.keys['o1']
+    text = shop.run('wf why o1').replace(key, 'KEY')
+    assert text.replace(f'{key[:36]} -n {shop.test.shop}', 'RUN').startswith("""\
+/do/1/charge: an operator must resolve incident 1: 'charge' failed: no answer
+  |     at Bank.send?[2J
+  effect: unknown, so ask the service whether it happened
+  key: KEY
+  if it happened:                pawl wf settle RUN --effect done --key 'KEY' --result JSON
+  if it did not:                 pawl wf settle RUN --effect none --key 'KEY'
+  to compensate and end the run: pawl wf cancel RUN
+1 step has"""), text
+    for output in (shop.run('incident ls'), shop.run('wf result o1', 8)):
+        assert 'no answer\n  |     at Bank.send' in output

@@ -1,5 +1,6 @@
 pawl_test(proto_error_test SOURCES error_test.c ROOMS proto)
 pawl_test(proto_reasons_test SOURCES reasons_test.c ROOMS proto)
+pawl_test(proto_repair_options_test SOURCES repair_options_test.c ROOMS proto)
 pawl_test(proto_bytes_test SOURCES bytes_test.c ROOMS proto)
 pawl_test(proto_arena_test SOURCES arena_test.c ROOMS proto)
 pawl_test(proto_list_test SOURCES list_test.c ROOMS proto)

@@ -78,6 +78,8 @@ pawl_test(workflow_unknown_list_test SOURCES recovery/unknown_list_test.c recove
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_effects_test SOURCES recovery/effects_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_results_test SOURCES recovery/results_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_renewal_test SOURCES recovery/renewal_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c

@@ -1,0 +1,278 @@
+/* Results that an operator supplies, new keys after a migration, and the choices of `why`. */
+#include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
+#include "proto/text/json.h"
+#include "tests/workflow/recovery/steps.h"
+
+#define REFUND(expression, more)                                                                   \
+    "metadata: { pawl: { compensate: { call: undo, with: { x: '${ " expression " }' } }" more " }" \
+    " }"
+#define CHARGE(name, expression) TASK(name, "call: work, " REFUND(expression, ""))
+#define DATA                     TASK("data", "set: { n: 1 }, export: { as: { c: 2 } }")
+#define NEXT                     SAFE_HEAD("w", "2.0.0")
+#define FIXED                    TASK("a", "call: work, with: { fixed: true }")
+#define HAPPENED                 CONTROL_SETTLE, .effect = EFFECT_DONE
+#define SEVEN                    HAPPENED, .output = BYTES_LITERAL("\x07")
+#define MIGRATE                  CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0")
+#define NEW_KEY                  CONTROL_RETRY, .renews_key = true
+#define FORK_FROM(name)          CONTROL_FORK, .task = BYTES_LITERAL(name)
+#define REFUNDS(json)            assert_string_equal(refund_arguments(), "{\"x\":" json "}")
+#define REJECTED_AS(id, ...)                                                                       \
+    assert_true(CONTROL(__VA_ARGS__) == PAWL_E_CONFLICT &&                                         \
+                reason_is(driven.decision.reason, REASON_##id))
+#define CHOICES(text) assert_string_equal(choices(), "\"" text "\"")
+
+static void fails(const char *part, enum step_effect effect)
+{
+    const struct msg_report report = {.outcome = REPORT_FAILED,
+                                      .fault = {.effect = (uint8_t)effect, .status = 400}};
+    assert_int_equal(step_report(part, report), PAWL_OK);
+}
+
+static const char *key_of(const char *part)
+{
+    return arena_string(&driven.lasting, step_find(part)->handout.idempotency_key);
+}
+
+static const char *refund_arguments(void)
+{
+    struct buffer json = {0};
+    json_write(step_find("/undo")->handout.input, JSON_COMPACT, &json);
+    const char *text = arena_string(&driven.lasting, buffer_bytes(&json));
+    buffer_done(&json);
+    return text;
+}
+
+static const char *choices(void)
+{
+    return driver_why("w", "[.waits[].choices[]? | [.operation, (.when | select(. != \"always\")), "
+                           "(.needs // empty)] | join(\":\")] | join(\" \")");
+}
+
+/* ---- results ---- */
+
+static void test_a_result_meets_the_data_that_its_step_had(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(DATA TASK(
+        "each", "for: { in: '[3]' }, do: [ " TASK(
+                    "a", "call: work, output: { as: '. + $input.n' }, " REFUND(
+                             "[.n, $context.c, $item, $output, $task.output, $workflow.workflowId]",
+                             "")) " ]")));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+    CHOICES("settle:happened:output settle:not-happened");
+
+    REJECTED_AS(RESULT_NOT_USABLE, HAPPENED, .output = value_empty_map);
+    ACCEPTED(SEVEN);
+    REFUNDS("[1,2,3,8,8,\"w\"]");
+    step_complete("/undo");
+    STATUS("cancelled");
+}
+
+static void test_a_result_can_follow_its_settlement(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(CHARGE("a", "$output")));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(HAPPENED);
+    INCIDENTS("compensation-arguments");
+    CHOICES("settle:output set:input retry:corrected skip");
+
+    ACCEPTED(SEVEN, .incident = 3);
+    REFUNDS("7");
+    REJECTED_AS(NOTHING_TO_SETTLE, SEVEN);
+}
+
+static void test_an_accepted_step_takes_its_result_after_a_cancel(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(CHARGE("a", "$output")));
+    fails("/a/", EFFECT_DONE);
+    ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(SEVEN);
+    REFUNDS("7");
+}
+
+static void test_a_fork_inherits_a_supplied_result(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") WORK("b") WORK("c")));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(SEVEN);
+    step_complete("/b/");
+    step_complete("/c/");
+
+    ACCEPTED(FORK_FROM("c"));
+    ACCEPTED(CONTROL_CANCEL);
+    REFUNDS("7");
+}
+
+#define EAGER TASK("a", "call: work, " REFUND("$output", ", compensateOn: [completed, unknown]"))
+
+static void test_the_result_of_an_earlier_step_leaves_the_run_failed(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(GUARD(EAGER, "") WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN);
+    fails("/b/", EFFECT_NONE);
+    ACCEPTED(SEVEN);
+    STATUS("faulted");
+    DISPATCHED("a b");
+
+    ACCEPTED(CONTROL_CANCEL);
+    REFUNDS("7");
+}
+
+static void test_a_running_compensation_takes_no_result(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(EAGER));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+    REJECTED_AS(RESULT_NOT_USABLE, SEVEN);
+}
+
+static void test_a_renewal_keeps_a_supplied_result(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(SEVEN);
+    driver_deploy(NEXT DO(GUARD(CHARGE("a", "[$output]"), "") WORK("b")));
+    ACCEPTED(MIGRATE, .renews_compensations = true);
+    ACCEPTED(CONTROL_CANCEL);
+    REFUNDS("[7]");
+}
+
+static void test_data_that_was_not_kept_is_not_read_as_null(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(DATA GUARD(CHARGE("a", "$output"), "") WORK("b")));
+    fails("/a/", EFFECT_UNKNOWN);
+    driver_deploy(NEXT DO(DATA GUARD(CHARGE("a", "[$output, .n]"), "") WORK("b")));
+    ACCEPTED(MIGRATE);
+    REJECTED_AS(RESULT_NOT_USABLE, SEVEN);
+}
+
+static void test_a_result_waits_for_the_cluster_version(void **state)
+{
+    (void)state;
+    driven.level = LEVEL_EFFECT_FACTS - 1;
+    steps_start(SAFE DO(CHARGE("a", "$output")));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+    REJECTED_AS(STEP_NOT_AWAITED, SEVEN);
+
+    driven.level = LEVEL_EFFECT_FACTS;
+    ACCEPTED(SEVEN);
+    REFUNDS("7");
+}
+
+#define FUNCTION(body)                                                                             \
+    "use: { functions: { f: { " body " } } }\n" DO(TASK("pay", "call: f, " REFUND("$output", "")))
+
+static void test_a_function_of_one_step_has_the_result_of_that_step(void **state)
+{
+    (void)state;
+    steps_start(SAFE FUNCTION("call: work, output: { as: '[.]' }"));
+    fails("/pay", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(SEVEN);
+    REFUNDS("[7]");
+}
+
+static void test_a_longer_function_needs_its_own_result(void **state)
+{
+    (void)state;
+    steps_start(SAFE FUNCTION("do: [ " WORK("a") WORK("b") " ]"));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+    REJECTED_AS(RESULT_NOT_USABLE, SEVEN);
+    ACCEPTED(HAPPENED);
+    ACCEPTED(SEVEN);
+    REFUNDS("7");
+}
+
+/* ---- new keys ---- */
+
+static void test_a_migrated_step_gets_a_new_key(void **state)
+{
+    static const char *const versions[][2] = {
+        {SAFE DO(WORK("a") WORK("b")), NEXT DO(FIXED WORK("b"))},
+        {SAFE DO(WORK("a") WORK("b")), NEXT DO(DATA FIXED WORK("b"))},
+        {PLAIN DO(WORK("a") WORK("b")), DRIVER_HEAD("w", "2.0.0", "") DO(FIXED WORK("b"))},
+    };
+    steps_start(versions[steps_position(state)][0]);
+    const char *old = key_of("/a/");
+    fails("/a/", EFFECT_NONE);
+    driver_deploy(versions[steps_position(state)][1]);
+    ACCEPTED(MIGRATE);
+    assert_string_equal(driver_why("w", "any(.waits[].choices[]; .request.newKey)"), "true");
+
+    ACCEPTED(NEW_KEY);
+    assert_string_not_equal(key_of("/a/"), old);
+    step_complete("/a/");
+    step_complete("/b/");
+    ACCEPTED(FORK_FROM("b"));
+}
+
+static void test_a_migration_keeps_the_doubt_about_a_key(void **state)
+{
+    steps_start(SAFE DO(WORK("a")));
+    fails("/a/", EFFECT_UNKNOWN);
+    driver_deploy(NEXT DO(FIXED));
+    ACCEPTED(MIGRATE);
+    REJECTED_AS(KEY_MAY_HAVE_EFFECT, NEW_KEY);
+
+    const bool has_happened = steps_position(state) == 1;
+    ACCEPTED(CONTROL_SETTLE, .effect = has_happened ? EFFECT_DONE : EFFECT_NONE);
+    assert_int_equal(CONTROL(NEW_KEY), has_happened ? PAWL_E_CONFLICT : PAWL_OK);
+}
+
+/* ---- choices ---- */
+
+static void test_the_choices_follow_the_effect(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(WORK("a") TASK("b", "call: work, metadata: { pawl: { atMostOnce: true } }")
+                            TASK("c", "set: '${ .x.y }'")));
+    fails("/a/", EFFECT_NONE);
+    CHOICES("retry set:wrong-data:input migrate:wrong-definition:version retry:corrected skip "
+            "cancel give-up");
+    ACCEPTED(CONTROL_RETRY);
+    fails("/a/", EFFECT_UNKNOWN);
+    CHOICES("settle:happened:output settle:not-happened retry:repeatable cancel");
+    ACCEPTED(HAPPENED);
+    CHOICES("settle:output cancel");
+
+    ACCEPTED(SEVEN);
+    step_lose("/b/");
+    CHOICES("settle:happened:output settle:not-happened cancel");
+    ACCEPTED(SEVEN);
+    CHOICES("set:wrong-data:input migrate:wrong-definition:version retry:corrected skip move:task "
+            "cancel give-up");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(test_a_result_meets_the_data_that_its_step_had),
+        CASE(test_a_result_can_follow_its_settlement),
+        CASE(test_an_accepted_step_takes_its_result_after_a_cancel),
+        CASE(test_a_fork_inherits_a_supplied_result),
+        CASE(test_the_result_of_an_earlier_step_leaves_the_run_failed),
+        CASE(test_a_running_compensation_takes_no_result),
+        CASE(test_a_renewal_keeps_a_supplied_result),
+        CASE(test_data_that_was_not_kept_is_not_read_as_null),
+        CASE(test_a_result_waits_for_the_cluster_version),
+        CASE(test_a_function_of_one_step_has_the_result_of_that_step),
+        CASE(test_a_longer_function_needs_its_own_result),
+        AT_EACH_POSITION(test_a_migrated_step_gets_a_new_key),
+        AT(test_a_migration_keeps_the_doubt_about_a_key, 0),
+        AT(test_a_migration_keeps_the_doubt_about_a_key, 1),
+        CASE(test_the_choices_follow_the_effect),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
