@@ -42,7 +42,8 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
         TRY(wf_settle_token_find(decide, run, settlements[0].key, &token));
 
     /* A single completion has its result in the next history event. */
-    const bool has_results = token == NULL || !completes(&settlements[0], token);
+    const bool has_results = decide->context->level >= LEVEL_EFFECT_FACTS &&
+                             (token == NULL || !completes(&settlements[0], token));
     const size_t begin = out->size;
     pack_map(out, 2);
     pack_pair_string(out, "effect",
@@ -54,8 +55,10 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
         pack_pair_string(out, "key", settlements[i].key);
         pack_optional_string(out, "task", settlements[i].task);
         pack_optional_string(out, "compensationOf", settlements[i].compensation);
-        if (has_results && decide->context->level >= LEVEL_EFFECT_FACTS)
+        if (has_results && settlements[i].result.size > 0) {
             pack_optional_value(out, "result", settlements[i].result);
+            pack_optional_string(out, "resultFor", settlements[i].receiver);
+        }
         counted_close(step);
     }
 
@@ -80,7 +83,8 @@ static enum pawl_error selection_recall(struct decide *decide, const struct run 
             .key = value_map_string(step, BYTES_LITERAL("key")),
             .task = value_map_string(step, BYTES_LITERAL("task")),
             .compensation = value_map_string(step, BYTES_LITERAL("compensationOf")),
-            .result = value_map_part(step, BYTES_LITERAL("result"))};
+            .result = value_map_part(step, BYTES_LITERAL("result")),
+            .receiver = value_map_string(step, BYTES_LITERAL("resultFor"))};
     if (selected_out->count == 1 && settlements[0].result.size == 0)
         settlements[0].result = decide->command->control.output;
     return PAWL_OK;

@@ -20,7 +20,8 @@ struct settlement {
     struct bytes task;         /* its pointer, if it is listed and could recur under that key */
     struct bytes compensation; /* the key of the call whose compensation it decides; may be empty */
     struct bytes result;       /* may be empty */
-    bool is_reversed;          /* it has completed, and the operator has reversed it by hand */
+    struct bytes receiver; /* the key of the call whose compensation gets it, if that is another */
+    bool is_reversed;      /* it has completed, and the operator has reversed it by hand */
 };
 
 /* Carries out decide->command, whose history event is the run's newest request. */

@@ -10,11 +10,11 @@ static enum pawl_error pending_find(struct decide *decide, struct run *run,
                                     const struct settlement *settlement,
                                     struct pending_undo **pending_out)
 {
-    const bool is_named = settlement->compensation.size > 0;
+    const bool is_inner = settlement->receiver.size > 0;
     *pending_out = NULL;
     if (settlement->result.size == 0 || run->definition == NULL)
         return PAWL_OK;
-    return wf_settle_undo_find(decide, run, is_named ? settlement->compensation : settlement->key,
+    return wf_settle_undo_find(decide, run, is_inner ? settlement->receiver : settlement->key,
                                pending_out);
 }
 
@@ -60,7 +60,7 @@ enum pawl_error wf_settle_result_give(struct decide *decide, struct run *run,
     if (runner != NULL && step_is_awaited(&runner->row.awaited))
         return reject(decide, BYTES_LITERAL("it has already started without one"));
 
-    const bool is_inner = was_in_doubt && !bytes_equal(settlement->compensation, settlement->key);
+    const bool is_inner = settlement->receiver.size > 0;
     const enum pawl_error error =
         wf_undo_result_apply(decide, run, task, settlement->result, is_inner, &undo);
     if (error == PAWL_E_EXPRESSION)

@@ -246,6 +246,8 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
         settlement.task = step->task;
     if (!step->is_interrupted && pending != NULL)
         settlement.compensation = step->covered_by;
+    if (!bytes_equal(step->covered_by, step->key))
+        settlement.receiver = step->covered_by;
     return settlement_add(selection, settlement,
                           awaiting != NULL ? obstacle_of(selection, awaiting)
                                            : (struct obstacle){.text = NULL});
