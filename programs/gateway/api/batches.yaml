@@ -136,6 +136,9 @@ components:
           description: >-
             With `skip` or `settle`, maps entries of `keys` to their own results, of at most 1 MiB
             together. The other keys get `output`.
+        lateReport:
+          type: boolean
+          description: With `settle`, only steps whose late report proves `effect`, with its result.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

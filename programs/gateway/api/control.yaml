@@ -242,8 +242,11 @@ components:
         all:
           type: boolean
           description: Settle every unknown outcome that matches, not just one.
-        output: {description: 'With `done`, the result with which a stopped step completes.'}
+        output: {description: 'With `done`, the result for the next task and the compensation.'}
         <<: *common
+        lateReport:
+          type: boolean
+          description: Settle only steps whose late report proves `effect`, and use its result.
       example: {effect: done, reason: the bank has the charge}
     GiveUpRequest:
       type: object

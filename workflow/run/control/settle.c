@@ -350,9 +350,14 @@ static enum pawl_error selection_make(struct decide *decide, struct run *run,
         run->discarded_compensation_count = (uint32_t)selected_out->count;
     }
     if (control->settles_all && control->task.size + control->key.size + control->incident == 0 &&
-        !run_status_is_open(run->row.status))
+        !control->uses_late_report && !run_status_is_open(run->row.status))
         TRY(wf_unknown_clear_unlisted(decide, run));
 
+    if (selected_out->count == 0 && control->uses_late_report)
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(NOTHING_TO_SETTLE),
+                         "no such step has a late report that proves the effect %s; nothing was "
+                         "changed; look up its key in the service",
+                         step_effect_name(control->effect));
     if (selected_out->count == 0 && run->row.unknown_count == count_before)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(NOTHING_TO_SETTLE),
                          "the run has no such step to settle; nothing was changed%s",
@@ -457,6 +462,8 @@ enum pawl_error wf_settle(struct decide *decide, struct run *run)
     if (control->output.size > 0 && (control->effect != EFFECT_DONE || control->settles_all))
         return diag_fail(diag, PAWL_E_INVALID,
                          "a result applies only to one step with the effect done");
+    if (control->output.size > 0 && control->uses_late_report)
+        return diag_fail(diag, PAWL_E_INVALID, "use either a result or the late report, not both");
 
     const bool has_failed = run->row.status == RUN_FAULTED && run->failed.count > 0;
     return has_failed ? failed_settle(decide, run) : steps_settle(decide, run);

@@ -13,6 +13,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/evidence.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/unknown.h"
@@ -32,6 +33,7 @@ struct selection {
 struct obstacle {
     struct reason reason;
     const char *text;
+    bool yields_to_result; /* from a late report */
 };
 
 /* ---- by key ---- */
@@ -187,7 +189,8 @@ static struct obstacle obstacle_of(const struct selection *selection, const stru
         REASON_WITH(selection->decide->arena, STEP_IN_PROGRESS,
                     named_flag("isRunning", is_running)),
         is_running ? "an attempt of it is running; nothing was changed; wait for its report"
-                   : "it is about to be retried; nothing was changed; specify its result"};
+                   : "it is about to be retried; nothing was changed; specify its result",
+        !is_running};
 }
 
 static bool has_key(const struct selection *selection, struct bytes key)
@@ -203,6 +206,15 @@ static enum pawl_error settlement_add(struct selection *selection, struct settle
                                       struct obstacle obstacle)
 {
     struct decide *decide = selection->decide;
+    struct evidence evidence = {selection->control->effect, selection->control->output};
+    if (selection->control->uses_late_report)
+        TRY(wf_evidence_get(decide, selection->run, settlement.key, &evidence));
+    if (evidence.effect != selection->control->effect)
+        return PAWL_OK;
+    settlement.result = evidence.result;
+
+    if (obstacle.yields_to_result && settlement.result.size > 0)
+        obstacle.text = NULL;
     if (obstacle.text != NULL && selection->control->settles_all)
         return PAWL_OK;
     if (obstacle.text != NULL)
@@ -212,8 +224,6 @@ static enum pawl_error settlement_add(struct selection *selection, struct settle
     if (!ARENA_RESERVE(decide->arena, &selection->found, &selection->capacity,
                        selection->count + 1))
         return PAWL_E_NO_MEMORY;
-    if (settlement.result.size == 0)
-        settlement.result = selection->control->output;
     selection->found[selection->count++] = settlement;
     return PAWL_OK;
 }
