@@ -115,3 +115,20 @@ test('an incident shows its effect, and only repairs that can work', async ({ pa
   await submit(page, 'Settle');
   await expectStatus(page, 'Completed');
 });
+
+test('a late report settles its step', async ({ page, cluster }) => {
+  const task = 'late: {call: late, metadata: {pawl: {atMostOnce: true}}}';
+  await deploy(cluster, 'late', 'defaults: safe', task);
+  const { worker, step } = await startAndTake(cluster, 'late', 'late');
+  await cluster.api('DELETE', worker);
+  await page.goto(workflowUrl('outcomes', 'late'));
+  await expect(why(page)).toContainText('Effect: Unknown');
+
+  const report = { outcome: 'completed', run: step?.run, step: step?.step, fence: step?.fence };
+  await cluster.api('POST', `${worker}/reports`, { reports: [{ ...report, output: 'r-4711' }] });
+  await page.reload();
+  await expect(why(page)).toContainText('Late report: completed with "r-4711"');
+  await button(why(page).getByRole('listitem').first(), 'Use the report').click();
+  await submit(page, 'Settle');
+  await expectStatus(page, 'Completed');
+});

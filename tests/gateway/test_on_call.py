@@ -458,3 +458,24 @@ def test_an_incident_has_one_line_for_each_fact_and_repair(shop):
 1 step has"""), text
     for output in (shop.run('incident ls'), shop.run('wf result o1', 8)):
         assert 'no answer\n  |     at Bank.send' in output
+
+
+@pytest.mark.shared
+def test_late_reports_settle_their_steps(shop):
+    shop.open(SAGA.replace('{compensate', '{atMostOnce: true, compensate'), 4)
+    steps = {step['workflowId']: step for step in (shop.worker.take() for _ in shop.orders)}
+    shop.api.gateway.request('DELETE', f'{shop.api.gateway.shop}/workers/{shop.worker.id}')
+    wait_until('the incidents', lambda: shop.found('incident = true') == set(shop.orders))
+    shop.worker.report_all((steps[order], shop.book(steps[order])) for order in ('o1', 'o2', 'o3'))
+
+    lines = shop.run('wf why o1').splitlines()
+    assert lines[3].endswith('effect done, result {"paid":10}'), lines
+    shop.operator(lines[4].split('pawl ', 1)[1])
+    rest = shop.run(f"batch settle --query 'incident = true' --effect done --late-report {NOW}", 4)
+    assert 'applied 2, rejected 1' in rest
+    assert shop.found('incident = true') == {'o4'}
+
+    shop.worker = Worker(shop.api, 'refund')
+    shop.run(f'batch cancel {ALL} {NOW}')
+    shop.serve(shop.book, range(3))
+    assert shop.balances == {'o1': 0, 'o2': 0, 'o3': 0}

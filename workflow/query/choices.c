@@ -80,6 +80,8 @@ static enum pawl_error accepted_find(struct choices *choices)
 static void direct_add(struct choices *choices)
 {
     const struct repair_plan *plan = choices->plan;
+    if (plan->reported.operation != NULL)
+        add(choices, plan->reported);
     if (plan->lacks_result && choices->wait->effect == EFFECT_UNSTATED)
         add(choices, (struct repair){.operation = "settle",
                                      .needs = "output",

@@ -16,6 +16,7 @@ static void repair_pack(struct buffer *out, const struct repair *repair)
     pack_optional_string(out, "task", repair->task);
     pack_optional_unsigned(out, "incident", repair->incident);
     pack_optional_flag(out, "newKey", repair->renews_key);
+    pack_optional_flag(out, "lateReport", repair->uses_late_report);
     counted_close(request);
     counted_close(whole);
 }

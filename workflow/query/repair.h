@@ -13,7 +13,7 @@ struct repair {
     enum step_effect effect;
     struct bytes key, task;
     uint32_t incident;
-    bool renews_key;
+    bool renews_key, uses_late_report;
 };
 
 /* The safe repairs of one wait. */
@@ -24,6 +24,8 @@ struct repair_plan {
     struct bytes keys[REPAIR_KEYS_MAX];
     struct repair repairs[REPAIRS_MAX];
     uint32_t key_count, repair_count;
+    struct repair
+        reported;      /* settles one of the keys with its late report; may have no operation */
     bool lacks_result; /* the token waits at a compensation that needs the result of its step */
 };
 

@@ -454,6 +454,27 @@ static enum pawl_error plan_make(struct repair_plan *plan)
     return PAWL_OK;
 }
 
+static enum pawl_error reported_find(struct repair_plan *plan)
+{
+    struct unknown_row listed = {{NULL, 0}};
+    if (plan->wait->effect == EFFECT_UNKNOWN)
+        TRY(listed_get(plan, &listed));
+
+    const struct unknown_step *steps = listed.steps.elements;
+    for (size_t i = 0; i < listed.steps.count; i++) {
+        const enum step_effect effect = steps[i].late.effect;
+        const bool is_proof = effect == EFFECT_DONE || effect == EFFECT_NONE;
+        for (uint32_t k = 0; k < plan->key_count && is_proof; k++)
+            if (bytes_equal(plan->keys[k], steps[i].key))
+                plan->reported = (struct repair){.operation = "settle",
+                                                 .when = "reported",
+                                                 .effect = effect,
+                                                 .key = steps[i].key,
+                                                 .uses_late_report = true};
+    }
+    return PAWL_OK;
+}
+
 /* The other repairs of such a plan are no complete answer, so the wait's sentence gives it. */
 static bool needs_upgrade(const struct repair_plan *plan)
 {
@@ -471,6 +492,7 @@ enum pawl_error repairs_find(const struct adviser *adviser, const struct token_r
     TRY(plan_make(&plan));
     if (needs_upgrade(&plan))
         return PAWL_OK;
+    TRY(reported_find(&plan));
     TRY(choices_find(&plan));
     if (plan.repair_count == 0)
         return PAWL_OK;

@@ -1,5 +1,6 @@
 #include "programs/cli/workflow/incident_view.h"
 
+#include "programs/cli/workflow/outcomes.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/vocabulary/hints.h"
 #include "proto/messages/repair_options.h"
@@ -184,6 +185,19 @@ static void texts_print(const char *label, struct node_elements texts)
         part_print(label, text, "\n");
 }
 
+static void keys_print(struct bytes why, struct node_elements keys)
+{
+    struct bytes key;
+    for (struct bytes each; node_element_next(&keys, &each) && value_string(each, &key);) {
+        part_print("  key: ", key, "\n");
+
+        struct node_elements steps = list_of(why, "unknownSteps");
+        for (struct bytes step; node_element_next(&steps, &step);)
+            if (bytes_equal(value_map_string(step, BYTES_LITERAL("key")), key))
+                late_report_print("  ", step);
+    }
+}
+
 void wait_print(struct bytes why, struct bytes wait)
 {
     const struct node_elements choices = list_of(wait, "choices");
@@ -196,7 +210,7 @@ void wait_print(struct bytes why, struct bytes wait)
     summary_print(wait);
     part_print("  effect: ", phrase_of(effects, wait, "effect"), "\n");
     if (!has_member(wait, "effect", "none"))
-        texts_print("  key: ", list_of(wait, "keys"));
+        keys_print(why, list_of(wait, "keys"));
     texts_print("  note: ", list_of(wait, "notes"));
     repairs_print(why, choices);
 }

@@ -9,6 +9,24 @@ static void member_print(const char *prefix, struct bytes step, const char *key)
     text_print(stdout, value_map_string(step, bytes_string(key)));
 }
 
+void late_report_print(const char *indent, struct bytes step)
+{
+    struct bytes report;
+    if (!value_map_get(step, BYTES_LITERAL("lateReport"), &report))
+        return;
+
+    fputs(indent, stdout);
+    member_print("late report: ", report, "outcome");
+    member_print(" at ", report, "at");
+    member_print(", effect ", report, "effect");
+    const char *name = value_map_part(report, BYTES_LITERAL("error")).size > 0 ? "error" : "result";
+    if (value_map_part(report, bytes_string(name)).size > 0) {
+        printf(", %s ", name);
+        field_print(stdout, report, name);
+    }
+    puts(value_map_is_true(report, BYTES_LITERAL("omitted")) ? ", too large to show" : "");
+}
+
 static void step_print(struct bytes step, struct bytes workflow_id)
 {
     struct node_elements items = node_elements_of(value_map_part(step, BYTES_LITERAL("items")));
@@ -26,6 +44,7 @@ static void step_print(struct bytes step, struct bytes workflow_id)
     if (value_map_is_true(step, BYTES_LITERAL("compensated")))
         fputs(" (compensated, but possibly before it took effect)", stdout);
     putchar('\n');
+    late_report_print("    ", step);
 }
 
 void unknown_outcomes_print(struct bytes answer)

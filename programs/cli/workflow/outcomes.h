@@ -6,6 +6,8 @@
 
 /* Prints the list in an answer of show or why, or the count in that of a command. */
 void unknown_outcomes_print(struct bytes answer);
+/* Prints a line if the element of that list has a late report. */
+void late_report_print(const char *indent, struct bytes step);
 
 enum next_repair { NEXT_NOTHING, NEXT_RETRY, NEXT_ASK_WHY };
 /* Returns what continues the run in the session's answer. */

@@ -195,6 +195,59 @@ static void test_a_longer_function_needs_its_own_result(void **state)
     REFUNDS("7");
 }
 
+/* ---- late reports ---- */
+
+#define ONCE(name) TASK(name, "call: work, " REFUND("$output", ", atMostOnce: true"))
+#define REPORTED   HAPPENED, .uses_late_report = true
+
+static void reports_late(const char *part, const char *result)
+{
+    const struct msg_report report = {.outcome = REPORT_COMPLETED, .output = bytes_string(result)};
+    assert_int_equal(step_report(part, report), PAWL_E_STALE);
+}
+
+static void test_late_reports_complete_only_their_own_steps(void **state)
+{
+    const bool has_failed = steps_position(state) == 1;
+    steps_start(has_failed ? PLAIN DO(FORK(ONCE("a") ONCE("b") ONCE("c")) WORK("d") WORK("e"))
+                           : SAFE DO(FORK(ONCE("a") ONCE("b") ONCE("c")) WORK("d") WORK("e")));
+    step_lose("/a/");
+    if (!has_failed) {
+        step_lose("/b/");
+        step_lose("/c/");
+    }
+    REJECTED_AS(NOTHING_TO_SETTLE, REPORTED, .settles_all = true);
+
+    reports_late("/a/", "\x01");
+    reports_late("/b/", "\x02");
+    REJECTED_AS(NOTHING_TO_SETTLE, CONTROL_SETTLE, .effect = EFFECT_NONE, .uses_late_report = true);
+    ACCEPTED(REPORTED, .settles_all = true);
+    SHOWS(".unknownOutcomes", "1");
+
+    ACCEPTED(SEVEN);
+    DISPATCHED("a b c d");
+    assert_true(bytes_equal(step_find("/d/")->handout.input, BYTES_LITERAL("\x93\x01\x02\x07")));
+    step_complete("/d/");
+    step_complete("/e/");
+    ACCEPTED(FORK_FROM("d"));
+    DISPATCHED("e d");
+    assert_true(bytes_equal(step_find("/d/")->handout.input, BYTES_LITERAL("\x93\x01\x02\x07")));
+}
+
+static void test_a_late_report_reaches_the_compensation(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(ONCE("a")));
+    step_lose("/a/");
+    ACCEPTED(CONTROL_CANCEL);
+    reports_late("/a/", "\x05");
+    CHOICES("settle:reported settle:happened:output settle:not-happened");
+
+    assert_int_equal(CONTROL(SEVEN, .uses_late_report = true), PAWL_E_INVALID);
+    ACCEPTED(REPORTED);
+    REFUNDS("5");
+}
+
 /* ---- new keys ---- */
 
 static void test_a_migrated_step_gets_a_new_key(void **state)
@@ -269,6 +322,9 @@ int main(void)
         CASE(test_a_result_waits_for_the_cluster_version),
         CASE(test_a_function_of_one_step_has_the_result_of_that_step),
         CASE(test_a_longer_function_needs_its_own_result),
+        AT(test_late_reports_complete_only_their_own_steps, 0),
+        AT(test_late_reports_complete_only_their_own_steps, 1),
+        CASE(test_a_late_report_reaches_the_compensation),
         AT_EACH_POSITION(test_a_migrated_step_gets_a_new_key),
         AT(test_a_migration_keeps_the_doubt_about_a_key, 0),
         AT(test_a_migration_keeps_the_doubt_about_a_key, 1),

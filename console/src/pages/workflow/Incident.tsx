@@ -5,7 +5,7 @@ import { useDenial } from '../../shell/session';
 import { Button } from '../../ui';
 import { incidentKindOf, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
 import { SettleButton } from './actions/Settle';
-import { describeChoices, describeEffect, type Choice } from './choices';
+import { describeChoices, describeEffect, describeLateReport, type Choice } from './choices';
 
 interface IncidentProps {
   workflow: Schemas['Workflow'];
@@ -63,6 +63,8 @@ export function Incident(props: IncidentProps) {
         {effect !== 'none' && keys.map((key) => (
           <p key={key}><strong>Key:</strong> <code>{key}</code></p>
         ))}
+{props.workflow.unknownSteps?.map(({ key, lateReport }) => lateReport && keys.includes(key) && (
+<p key={key}><strong>Late report:</strong> {describeLateReport(lateReport)}</p>))}
         {notes.map((note) => (
           <p key={note}>{capitalize(note)}</p>
         ))}

@@ -5,12 +5,14 @@ import { workflowLink } from '../../shell/links';
 import { Notice, Table, type Column } from '../../ui';
 import { isOpen } from '../common';
 import { SettleButton } from './actions/Settle';
+import { describeLateReport } from './choices';
 
 type Step = Schemas['UnknownStep'];
 
 const EXPANDED_MAX = 5;
 
-function compensationOf({ interrupted, compensated }: Step): string {
+function compensationOf({ cause, interrupted, compensated }: Step): string {
+  if (cause) return 'Has not run; the step took effect';
   if (interrupted) return 'Interrupted; the step completed';
   return compensated ? 'Ran, possibly before the effect' : 'Has not run';
 }
@@ -34,6 +36,19 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
     { header: 'Compensation', cell: compensationOf },
     { header: 'Action', cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} takesOutput /> },
   ];
+  if (steps.some(({ lateReport }) => lateReport)) {
+    columns.push({
+      header: 'Late report',
+      cell: ({ key, lateReport }) => lateReport && (
+        <div className="row">
+          {describeLateReport(lateReport)}
+          {(lateReport.effect === 'done' || lateReport.effect === 'none') && (
+            <SettleButton workflow={workflow} preset={{ key, effect: lateReport.effect, lateReport: true }} />
+          )}
+        </div>
+      ),
+    });
+  }
   return (
     <Notice
       tone={isOpen(status) ? 'warning' : 'danger'}

@@ -1,4 +1,5 @@
 import type { Schemas } from '../../api/client';
+import { stringifyJson } from '../../lib/json';
 
 export type Choice = Schemas['Repair'];
 
@@ -40,4 +41,9 @@ export function describeChoices(choices: Choice[]): { choice: Choice; label: str
     const label = choice.when === 'always' ? purpose : CONDITIONS[choice.when];
     return purpose && label ? [{ choice, label }] : [];
   });
+}
+
+export function describeLateReport({ outcome, result, error, omitted }: Schemas['LateReport']): string {
+  if (omitted) return `${outcome}, too large to show`;
+  return `${outcome} with ${stringifyJson(error ?? result ?? null)}`;
 }

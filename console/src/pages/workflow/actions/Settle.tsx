@@ -58,11 +58,12 @@ function SettleDialog({
       }}
     >
       <p>
-{stepKey && <>Look up the key <code>{stepKey}</code> in the service. </>}
+{preset?.lateReport && 'The late report supplies the outcome and the result. '}
+{stepKey && !preset?.lateReport && <>Look up the key <code>{stepKey}</code> in the service. </>}
 Settling does not send the step again.
       </p>
       <Field label="Outcome">
-        <Select value={effect} onChange={(event) => setEffect(event.target.value as Effect | '')}>
+        <Select disabled={preset?.lateReport} value={effect} onChange={(event) => setEffect(event.target.value as Effect | '')}>
           <option value="">Not specified</option>
           <option value="done">It happened: {ifDone}</option>
           <option value="none">It did not happen: {ifNone}</option>
@@ -81,7 +82,8 @@ Settling does not send the step again.
   );
 }
 
-function labelOf({ effect }: ControlBody = {}): string {
+function labelOf({ effect, lateReport }: ControlBody = {}): string {
+  if (lateReport) return 'Use the report';
   if (!effect) return 'Settle';
   return effect === 'done' ? 'Settle as done' : 'Settle as not done';
 }
