@@ -17,17 +17,13 @@ async function startAndTake(cluster: Cluster, definition: string, type: string) 
   await cluster.api('POST', `${API}/workflows`, { definition, workflowId: definition });
   const poll = { sequence: 1, types: [type], slots: 1, waitMs: 20_000 };
   const worker = `${API}/workers/${crypto.randomUUID()}`;
-  const { steps } = await cluster.api<Schemas['PollResponse']>(
-    'POST',
-    `${worker}/poll`,
-    poll,
-  );
+  const { steps } = await cluster.api<Schemas['PollResponse']>('POST', `${worker}/poll`, poll);
   return { worker, step: steps[0] };
 }
 
 async function startAndHold(cluster: Cluster, definition: string, type: string) {
- const { step } = await startAndTake(cluster, definition, type);
- return step?.idempotencyKey ?? 'no step';
+  const { step } = await startAndTake(cluster, definition, type);
+  return step?.idempotencyKey ?? 'no step';
 }
 
 test('an operator decides about a step whose outcome is unknown', async ({ page, cluster }) => {
@@ -97,7 +93,9 @@ test('an incident shows its effect, and only repairs that can work', async ({ pa
   const { worker, step } = await startAndTake(cluster, 'payout', 'transfer');
   const detail = 'no response arrived\n  at send (bank.js:7)\n  at transfer (payout.js:21)';
   const error = { type: 'outcome-unknown', effect: 'unknown', retryable: false, detail };
-  await cluster.api('POST', `${worker}/reports`, { reports: [{ outcome: 'failed', run: step?.run, step: step?.step, fence: step?.fence, error }] });
+  await cluster.api('POST', `${worker}/reports`, {
+    reports: [{ outcome: 'failed', run: step?.run, step: step?.step, fence: step?.fence, error }],
+  });
 
   await page.goto(workflowUrl('outcomes', 'payout'));
   await expect(why(page).getByRole('listitem')).toHaveText([
@@ -120,7 +118,7 @@ test('a late report settles its step', async ({ page, cluster }) => {
   const task = 'late: {call: late, metadata: {pawl: {atMostOnce: true}}}';
   await deploy(cluster, 'late', 'defaults: safe', task);
   const { worker, step } = await startAndTake(cluster, 'late', 'late');
-  await cluster.api('DELETE', worker);
+  await cluster.api('POST', `${worker}/leave`, {});
   await page.goto(workflowUrl('outcomes', 'late'));
   await expect(why(page)).toContainText('Effect: Unknown');
 

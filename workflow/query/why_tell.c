@@ -631,7 +631,8 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
 
     pack_text(out, "notes");
     const struct counted notes = counted_array(out);
-    if (wait->help == HELP_OTHER && (wait->accepted & ACCEPTS_RETRY) == 0) {
+    const bool is_explained = wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE;
+    if (wait->help == HELP_OTHER && (wait->accepted & ACCEPTS_RETRY) == 0 && !is_explained) {
         buffer_reset(teller->says);
         say(teller, "retry is rejected: ");
         say_bytes(teller, wait->obstacle);

@@ -58,13 +58,31 @@ export function Incident(props: IncidentProps) {
         <Traceback message={summary} />
       </div>
       <div>
-        {place && <p><strong>At:</strong> {place}</p>}
-        {effect && <p><strong>Effect:</strong> {describeEffect(effect)}</p>}
-        {effect !== 'none' && keys.map((key) => (
-          <p key={key}><strong>Key:</strong> <code>{key}</code></p>
-        ))}
-{props.workflow.unknownSteps?.map(({ key, lateReport }) => lateReport && keys.includes(key) && (
-<p key={key}><strong>Late report:</strong> {describeLateReport(lateReport)}</p>))}
+        {place && (
+          <p>
+            <strong>At:</strong> {place}
+          </p>
+        )}
+        {effect && (
+          <p>
+            <strong>Effect:</strong> {describeEffect(effect)}
+          </p>
+        )}
+        {effect !== 'none' &&
+          keys.map((key) => (
+            <p key={key}>
+              <strong>Key:</strong> <code>{key}</code>
+            </p>
+          ))}
+        {props.workflow.unknownSteps?.map(
+          ({ key, lateReport }) =>
+            lateReport &&
+            keys.includes(key) && (
+              <p key={key}>
+                <strong>Late report:</strong> {describeLateReport(lateReport)}
+              </p>
+            ),
+        )}
         {notes.map((note) => (
           <p key={note}>{capitalize(note)}</p>
         ))}

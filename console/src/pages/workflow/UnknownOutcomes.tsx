@@ -34,19 +34,26 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
     { header: 'Type', cell: ({ type }) => type },
     { header: 'Idempotency key', cell: ({ key }) => <code>{key}</code> },
     { header: 'Compensation', cell: compensationOf },
-    { header: 'Action', cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} takesOutput /> },
+    {
+      header: 'Action',
+      cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} takesOutput />,
+    },
   ];
   if (steps.some(({ lateReport }) => lateReport)) {
     columns.push({
       header: 'Late report',
-      cell: ({ key, lateReport }) => lateReport && (
-        <div className="row">
-          {describeLateReport(lateReport)}
-          {(lateReport.effect === 'done' || lateReport.effect === 'none') && (
-            <SettleButton workflow={workflow} preset={{ key, effect: lateReport.effect, lateReport: true }} />
-          )}
-        </div>
-      ),
+      cell: ({ key, lateReport }) =>
+        lateReport && (
+          <div className="row">
+            {describeLateReport(lateReport)}
+            {(lateReport.effect === 'done' || lateReport.effect === 'none') && (
+              <SettleButton
+                workflow={workflow}
+                preset={{ key, effect: lateReport.effect, lateReport: true }}
+              />
+            )}
+          </div>
+        ),
     });
   }
   return (

@@ -148,12 +148,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
       </>
     );
     return (
-      <Notice
-        key={index}
-        tone={tone}
-        title={heading}
-        actions={actions}
-      >
+      <Notice key={index} tone={tone} title={heading} actions={actions}>
         {tone === 'danger' ? <Traceback message={wait.message} /> : capitalize(wait.message)}
         {wait.reason === 'human-task' && <Candidates args={child?.input} />}
         <StepProgress progress={wait.progress} log={wait.log} />

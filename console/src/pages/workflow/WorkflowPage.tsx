@@ -157,7 +157,9 @@ function RunView({ state }: { state: RunState }) {
           workflow={workflow}
           waits={waits}
           line={isCode(document) ? lineOf(workflow.variables) : undefined}
-          onOperation={(operation, task, preset) => open({ kind: 'control', operation, task, preset })}
+          onOperation={(operation, task, preset) =>
+            open({ kind: 'control', operation, task, preset })
+          }
           onSignal={(wait) => open({ kind: 'signal', wait })}
         />
         <UnknownOutcomes workflow={workflow} />
@@ -168,7 +170,7 @@ function RunView({ state }: { state: RunState }) {
         <ControlDialog
           operation={dialog.operation}
           task={dialog.task}
-preset={dialog.preset}
+          preset={dialog.preset}
           opened={dialog.opened}
           live={state}
           document={document}

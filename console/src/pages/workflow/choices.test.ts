@@ -8,7 +8,10 @@ test('a repair with an unknown operation or condition is not offered', () => {
     { operation: 'give-up', when: 'always', request: {} },
     { operation: 'cancel', when: 'always', request: {} },
   ];
-  expect(describeChoices(choices).map(({ label }) => label)).toEqual(['If you trust the late report', 'To compensate and end the run']);
+  expect(describeChoices(choices).map(({ label }) => label)).toEqual([
+    'If you trust the late report',
+    'To compensate and end the run',
+  ]);
 });
 
 test('a late report shows its result, unless that was omitted', () => {

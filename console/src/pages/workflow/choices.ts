@@ -43,7 +43,12 @@ export function describeChoices(choices: Choice[]): { choice: Choice; label: str
   });
 }
 
-export function describeLateReport({ outcome, result, error, omitted }: Schemas['LateReport']): string {
+export function describeLateReport({
+  outcome,
+  result,
+  error,
+  omitted,
+}: Schemas['LateReport']): string {
   if (omitted) return `${outcome}, too large to show`;
   return `${outcome} with ${stringifyJson(error ?? result ?? null)}`;
 }

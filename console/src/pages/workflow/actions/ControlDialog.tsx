@@ -194,7 +194,9 @@ export function ControlDialog({
     operation === 'retry' && mayHaveHappened && !form.task ? meant[0]?.incident : undefined;
   const offersNewKey =
     operation === 'retry' &&
-    waits.some(({ choices, repairs }) => (choices ?? repairs)?.some(({ request }) => (request as ControlBody).newKey));
+    waits.some(({ choices, repairs }) =>
+      (choices ?? repairs)?.some(({ request }) => (request as ControlBody).newKey),
+    );
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
     task: form.task,

@@ -35,7 +35,12 @@ function SettleDialog({
   const [reason, setReason] = useState('');
   const hasOutput = takesOutput && effect === 'done';
   const { value: output, error } = tryParseJson(hasOutput ? text : '');
-  const body = { ...(preset ?? { key: stepKey }), effect: effect || undefined, output, reason: reason || undefined };
+  const body = {
+    ...(preset ?? { key: stepKey }),
+    effect: effect || undefined,
+    output,
+    reason: reason || undefined,
+  };
 
   const ifDone = isCompensation ? 'continue without sending it' : 'keep its compensation';
   const ifNone = isCompensation ? 'wait for a retry' : 'discard its compensation';
@@ -58,12 +63,20 @@ function SettleDialog({
       }}
     >
       <p>
-{preset?.lateReport && 'The late report supplies the outcome and the result. '}
-{stepKey && !preset?.lateReport && <>Look up the key <code>{stepKey}</code> in the service. </>}
-Settling does not send the step again.
+        {preset?.lateReport && 'The late report supplies the outcome and the result. '}
+        {stepKey && !preset?.lateReport && (
+          <>
+            Look up the key <code>{stepKey}</code> in the service.{' '}
+          </>
+        )}
+        Settling does not send the step again.
       </p>
       <Field label="Outcome">
-        <Select disabled={preset?.lateReport} value={effect} onChange={(event) => setEffect(event.target.value as Effect | '')}>
+        <Select
+          disabled={preset?.lateReport}
+          value={effect}
+          onChange={(event) => setEffect(event.target.value as Effect | '')}
+        >
           <option value="">Not specified</option>
           <option value="done">It happened: {ifDone}</option>
           <option value="none">It did not happen: {ifNone}</option>
@@ -89,14 +102,17 @@ function labelOf({ effect, lateReport }: ControlBody = {}): string {
 }
 
 /** Lets an operator state whether a step has taken effect. */
-export function SettleButton({ variant, ...props }: SettleProps & { variant?: 'primary' | 'default' }) {
+export function SettleButton({
+  variant,
+  ...props
+}: SettleProps & { variant?: 'primary' | 'default' }) {
   // The dialog keeps the step that the operator saw, even if the run moves on to another.
   const [opened, setOpened] = useState<SettleProps>();
   const denial = useDenial('control');
   return (
     <>
       <Button variant={variant} disabledReason={denial} onClick={() => setOpened(props)}>
-{labelOf(props.preset)}
+        {labelOf(props.preset)}
       </Button>
       {opened && <SettleDialog {...opened} onClose={() => setOpened(undefined)} />}
     </>
