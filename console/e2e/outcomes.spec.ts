@@ -118,7 +118,7 @@ test('a late report settles its step', async ({ page, cluster }) => {
   const task = 'late: {call: late, metadata: {pawl: {atMostOnce: true}}}';
   await deploy(cluster, 'late', 'defaults: safe', task);
   const { worker, step } = await startAndTake(cluster, 'late', 'late');
-  await cluster.api('POST', `${worker}/leave`, {});
+  await cluster.api('POST', `${worker}/leave`, { sequence: 2, started: [step?.fence] });
   await page.goto(workflowUrl('outcomes', 'late'));
   await expect(why(page)).toContainText('Effect: Unknown');
 

@@ -464,7 +464,9 @@ def test_an_incident_has_one_line_for_each_fact_and_repair(shop):
 def test_late_reports_settle_their_steps(shop):
     shop.open(SAGA.replace('{compensate', '{atMostOnce: true, compensate'), 4)
     steps = {step['workflowId']: step for step in (shop.worker.take() for _ in shop.orders)}
-    shop.api.leaveWorker({}, workerId=shop.worker.id)
+    leave = {'sequence': shop.worker.sequence + 1,
+             'started': [step['fence'] for step in steps.values()]}
+    shop.api.leaveWorker(leave, workerId=shop.worker.id)
     wait_until('the incidents', lambda: shop.found('incident = true') == set(shop.orders))
     shop.worker.report_all((steps[order], shop.book(steps[order])) for order in ('o1', 'o2', 'o3'))
 

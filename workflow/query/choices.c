@@ -46,7 +46,7 @@ static enum pawl_error probe(const struct choices *choices, struct msg_control c
     struct query *query = adviser->query;
     struct control_probe result = {.is_rejected = true};
     control.run = adviser->run->id;
-    control.incident = choices->wait->incident;
+    control.incident = control.key.size == 0 ? choices->wait->incident : 0;
 
     if (adviser->run->row.tokens.count <= PROBED_BRANCHES_MAX)
         TRY(wf_control_probe(query->engine, &query->rows, query->level, query->scratch, &control,
@@ -76,12 +76,26 @@ static enum pawl_error accepted_find(struct choices *choices)
 
 /* ---- the groups of choices, best first ---- */
 
+/* A reported result can be of no use to the next task or the compensation. */
+static enum pawl_error reported_add(struct choices *choices)
+{
+    const struct repair *repair = &choices->plan->reported;
+    const struct msg_control settle = {.act = CONTROL_SETTLE,
+                                       .effect = (uint8_t)repair->effect,
+                                       .key = repair->key,
+                                       .uses_late_report = true};
+    bool is_accepted = repair->operation != NULL;
+    if (is_accepted && choices->plan->adviser->run->row.tokens.count <= PROBED_BRANCHES_MAX)
+        TRY(probe(choices, settle, &is_accepted));
+    if (is_accepted)
+        add(choices, *repair);
+    return PAWL_OK;
+}
+
 /* The safe repairs that need no correction. */
 static void direct_add(struct choices *choices)
 {
     const struct repair_plan *plan = choices->plan;
-    if (plan->reported.operation != NULL)
-        add(choices, plan->reported);
     if (plan->lacks_result && choices->wait->effect == EFFECT_UNSTATED)
         add(choices, (struct repair){.operation = "settle",
                                      .needs = "output",
@@ -192,6 +206,7 @@ enum pawl_error choices_find(const struct repair_plan *plan)
     if (choices.is_turn) {
         retry_add(&choices, "corrected-code", false);
     } else {
+        TRY(reported_add(&choices));
         direct_add(&choices);
         if (wait->effect == EFFECT_UNKNOWN)
             TRY(repetition_add(&choices));

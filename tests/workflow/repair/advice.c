@@ -1,9 +1,9 @@
 /* Checks that the engine accepts the commands that `why` recommends. */
 #include <assert.h>
 
+#include "proto/messages/repair_options.h"
 #include "tests/workflow/repair/scenario.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/run/control/control.h"
 
 /* Returns the reason of `why` at that position; empty if there are fewer. */
 static struct bytes why_ask(struct scenario *scenario, struct id128 run, size_t position)
@@ -51,6 +51,40 @@ static bool can_move(struct scenario *scenario, struct id128 run)
     return false;
 }
 
+static bool has_member(struct bytes map, const char *key, const char *text)
+{
+    return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
+}
+
+static struct msg_control control_of(struct scenario *scenario, struct id128 run,
+                                     struct bytes repair)
+{
+    const struct bytes name = value_map_string(repair, BYTES_LITERAL("operation"));
+    struct msg_control control = {
+        .run = run, .act = repair_operation_named(arena_string(&scenario->world.lasting, name))};
+    const enum pawl_error error =
+        repair_options_set(&control, value_map_part(repair, BYTES_LITERAL("request")), NULL);
+    assert(error == PAWL_OK);
+    return control;
+}
+
+/* Each choice must work that needs neither data nor a correction. */
+static void choices_check(struct scenario *scenario, struct id128 run, struct bytes wait)
+{
+    struct node_elements choices = node_elements_of(value_map_part(wait, BYTES_LITERAL("choices")));
+    for (struct bytes choice; node_element_next(&choices, &choice);) {
+        if (!has_member(choice, "needs", "") || has_member(choice, "when", "corrected") ||
+            has_member(choice, "when", "corrected-code"))
+            continue;
+
+        struct msg_control control = control_of(scenario, run, choice);
+        control.is_dry_run = true;
+        if (!repair_control(scenario, control))
+            repair_fail(scenario, "a choice of why is rejected",
+                        scenario->world.decision.diag.text);
+    }
+}
+
 /* Checks the advice for each task that waits for a retry, and any advice to move. */
 static void waits_check(struct scenario *scenario, struct id128 run)
 {
@@ -67,6 +101,7 @@ static void waits_check(struct scenario *scenario, struct id128 run)
             (strstr(says, "retry starts it now") != NULL && !repair_control(scenario, retry)) ||
             (strstr(says, "continues without it") != NULL && !repair_control(scenario, skip)))
             repair_fail(scenario, "a recommended command is rejected", says);
+        choices_check(scenario, run, wait);
     }
     scenario->world.index = index;
 }
@@ -104,30 +139,15 @@ void repair_advice_check(struct scenario *scenario)
 
 /* ---- an operator who reads only the fields ---- */
 
-static bool has_member(struct bytes map, const char *key, const char *text)
-{
-    return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
-}
-
 static void repair_send(struct scenario *scenario, struct id128 run, struct bytes repair,
                         struct bytes key)
 {
-    const struct bytes request = value_map_part(repair, BYTES_LITERAL("request"));
     struct buffer result = {0};
-    int64_t incident = 0;
-    (void)value_integer(value_map_part(request, BYTES_LITERAL("incident")), &incident);
     if (has_member(repair, "needs", "output"))
         effect_result_pack(&result, key);
 
-    const struct msg_control control = {
-        .run = run,
-        .act = wf_control_named(value_map_string(repair, BYTES_LITERAL("operation"))),
-        .effect = (uint8_t)step_effect_parse(value_map_string(request, BYTES_LITERAL("effect"))),
-        .key = value_map_string(request, BYTES_LITERAL("key")),
-        .task = value_map_string(request, BYTES_LITERAL("task")),
-        .renews_key = value_map_is_true(request, BYTES_LITERAL("newKey")),
-        .incident = (uint32_t)incident,
-        .output = buffer_bytes(&result)};
+    struct msg_control control = control_of(scenario, run, repair);
+    control.output = buffer_bytes(&result);
     /* `why` cannot know whether the run can continue with the operator's result. */
     if (!repair_control(scenario, control) &&
         (result.size == 0 ||
@@ -154,6 +174,16 @@ void repair_advice_follow(struct scenario *scenario)
 
     const char *finding = key.size == 0 ? "" : has_happened ? "happened" : "not-happened";
     const bool has_corrected = key.size > 0 && repair_draw(scenario, 2) == 0;
+
+    /* A person's best choice can use a late report, or give the result to the compensation. */
+    struct node_elements choices = node_elements_of(value_map_part(wait, BYTES_LITERAL("choices")));
+    struct bytes best;
+    if (has_happened && node_element_next(&choices, &best) &&
+        (has_member(best, "when", "reported") || has_member(best, "when", "happened"))) {
+        repair_send(scenario, run, best, key);
+        return;
+    }
+
     struct node_elements repairs = node_elements_of(value_map_part(wait, BYTES_LITERAL("repairs")));
     for (struct bytes repair; node_element_next(&repairs, &repair);) {
         const bool holds = has_member(repair, "when", "always") ||
