@@ -193,6 +193,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     struct buffer *out = decide->scratch;
     const bool is_shown = decide->command->control.is_dry_run;
     const uint32_t unpaused = unpaused_count(decide, run);
+    const uint32_t unknown = decide->command->control.act == CONTROL_DELETE
+                                 ? wf_owed_work(&run->row).counts[OWED_OUTCOMES]
+                                 : run->row.unknown_count;
+
     const struct counted answer = counted_map(out);
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
@@ -203,7 +207,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
 
     pack_optional_unsigned(out, "children", run->told_count);
     pack_optional_unsigned(out, "draining", wf_draining_count(run));
-    pack_optional_unsigned(out, "unknownOutcomes", run->row.unknown_count);
+    pack_optional_unsigned(out, "unknownOutcomes", unknown);
     if (unpaused > 0)
         unpaused_pack(out, run, unpaused);
     if (decide->descendants != NULL)

@@ -17,9 +17,11 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/abandoned.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/recovery/handled.h"
 #include "workflow/run/recovery/handler.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
@@ -99,6 +101,7 @@ static enum pawl_error others_fail(struct decide *decide, struct run *run, struc
         decide->fault.is_final = true;
         decide->fault.step = other->row.step;
     }
+    TRY(wf_abandoned_note_others(decide, run, token, token->frame_count - 1));
     const struct fault fault = decide->fault;
     const enum pawl_error error = wf_others_end(decide, run, token, token->frame_count - 1);
     if (error != PAWL_E_EXPRESSION)
@@ -139,9 +142,10 @@ static enum pawl_error completion_follow(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
-/* Offer the fault to the tries around the innermost frame; is_inside: to that frame first. */
+/* Offer the fault to the tries around the innermost frame; is_inside: to that frame first.
+ * `failed_step` is from wf_handled_cause. */
 static enum pawl_error fault_unwind(struct decide *decide, struct run *run, struct token *token,
-                                    bool is_inside)
+                                    bool is_inside, uint32_t failed_step)
 {
     bool is_caught = false;
     TRY(others_fail(decide, run, token));
@@ -157,7 +161,10 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
         if (is_batch && !is_caught) /* a tolerated error leaves the other items running */
             TRY(others_fail(decide, run, token));
     }
-    return is_caught ? PAWL_OK : uncaught(decide, run, token);
+    if (!is_caught)
+        return uncaught(decide, run, token);
+    TRY(wf_abandoned_list(decide, run, token));
+    return wf_handled_catch(decide, run, token, failed_step);
 }
 
 /* Stores the compensations of the functions that have done their work, as unwinding would. */
@@ -219,7 +226,7 @@ enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct to
     if (plan.course != FAULT_UNWINDS)
         return fault_keep(decide, run, token, ERROR_OF_TASK, depth, &plan);
     TRY(wf_failure_note(decide, run, token));
-    return fault_unwind(decide, run, token, false);
+    return fault_unwind(decide, run, token, false, decide->fault.step);
 }
 
 /* The step that the fault ends. One that may run at most once is not tried again by any policy: it
@@ -273,6 +280,8 @@ static enum pawl_error inside_end(struct decide *decide, struct run *run, struct
     struct fault fault = decide->fault;
     fault.is_final |= ends_item_compensation(run, token, depth);
     TRY(wf_failure_note(decide, run, token));
+    if (kind != ERROR_OF_TASK)
+        TRY(wf_abandoned_note_own(decide, run, token, depth));
     TRY(limit_replace(decide, run, token, kind, depth, &(uint64_t){0}));
     const enum pawl_error error = wf_token_interrupt(decide, run, token);
     if (error == PAWL_E_EXPRESSION) { /* storing the step's compensation has failed */
@@ -297,9 +306,10 @@ enum pawl_error wf_fault_interrupt(struct decide *decide, struct run *run, struc
     step_blame(token, &decide->fault);
     TRY(wf_fault_plan(decide, run, token, kind, depth, &plan));
     if (plan.course == FAULT_UNWINDS) {
+        const uint32_t failed_step = wf_handled_cause(decide, token);
         TRY(inside_end(decide, run, token, kind, depth));
         TRY(fault_note(decide, run, token));
-        return fault_unwind(decide, run, token, kind == ERROR_OF_ATTEMPT);
+        return fault_unwind(decide, run, token, kind == ERROR_OF_ATTEMPT, failed_step);
     }
     TRY(limit_replace(decide, run, token, kind, depth, &due_us));
     if (plan.course == FAULT_POSTPONED)
@@ -322,8 +332,9 @@ static enum pawl_error fault_continue(struct decide *decide, struct run *run, st
     }
     if (plan.course != FAULT_UNWINDS)
         return fault_keep(decide, run, token, kind, depth, &plan);
+    const uint32_t failed_step = wf_handled_cause(decide, token);
     TRY(inside_end(decide, run, token, kind, depth));
-    return fault_unwind(decide, run, token, kind == ERROR_OF_ATTEMPT);
+    return fault_unwind(decide, run, token, kind == ERROR_OF_ATTEMPT, failed_step);
 }
 
 enum pawl_error wf_fault_resume(struct decide *decide, struct run *run, struct token *token)
