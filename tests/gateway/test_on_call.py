@@ -463,12 +463,15 @@ def test_an_incident_has_one_line_for_each_fact_and_repair(shop):
 @pytest.mark.shared
 def test_late_reports_settle_their_steps(shop):
     shop.open(SAGA.replace('{compensate', '{atMostOnce: true, compensate'), 4)
-    steps = {step['workflowId']: step for step in (shop.worker.take() for _ in shop.orders)}
+    taken = wait_until('all steps', lambda: len(found := shop.worker.poll(4)) == 4 and found)
+    steps = {step['workflowId']: step for step in taken}
     leave = {'sequence': shop.worker.sequence + 1,
              'started': [step['fence'] for step in steps.values()]}
     shop.api.leaveWorker(leave, workerId=shop.worker.id)
     wait_until('the incidents', lambda: shop.found('incident = true') == set(shop.orders))
-    shop.worker.report_all((steps[order], shop.book(steps[order])) for order in ('o1', 'o2', 'o3'))
+    reports = [(steps[order], shop.book(steps[order])) for order in ('o1', 'o2', 'o3')]
+    reports[2][1]['output']['receipt'] = 'x' * 100_000  # too large to be shown
+    shop.worker.report_all(reports)
 
     lines = shop.run('wf why o1').splitlines()
     assert lines[3].endswith('effect done, result {"paid":10}'), lines

@@ -87,7 +87,7 @@ static void part_print(const char *before, struct bytes text, const char *after)
     if (text.size == 0)
         return;
     fputs(before, stdout);
-    lines_print(stdout, text);
+    text_lines_print(stdout, text);
     fputs(after, stdout);
 }
 

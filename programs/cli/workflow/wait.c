@@ -139,7 +139,7 @@ static void look(struct session *session, const struct pawl_target *target, stru
     if (now.because[0] == '\0' || wants_json(session->arguments))
         return;
     fputs("waiting: ", stderr);
-    lines_print(stderr, bytes_string(now.says.text));
+    text_lines_print(stderr, bytes_string(now.says.text));
     fputc('\n', stderr);
     hint_print(now.hint);
 }

@@ -35,7 +35,7 @@ static void fault_warn(struct bytes answer)
     const struct bytes cause = detail.size > 0 ? detail : title;
     fputs("warning: the workflow failed immediately", stderr);
     fputs(cause.size > 0 ? ": " : "", stderr);
-    lines_print(stderr, cause);
+    text_lines_print(stderr, cause);
     fputs("\nhint: pawl wf show prints the error; with --wait, a failure exits with code 7\n",
           stderr);
 }

@@ -148,7 +148,7 @@ void text_print(FILE *file, struct bytes text)
     }
 }
 
-void lines_print(FILE *file, struct bytes text)
+void text_lines_print(FILE *file, struct bytes text)
 {
     while (text.size > 0 && (text.data[text.size - 1] == '\n' || text.data[text.size - 1] == '\r'))
         text.size--;
@@ -213,7 +213,7 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
     }
     fprintf(stderr, "error[PAWL_%s]: ", names_error_code(error));
     if (error == PAWL_E_WAITS_FOR_PERSON || error == PAWL_E_WORKFLOW_FAILED)
-        lines_print(stderr, bytes_string(text)); /* it can have a worker's traceback */
+        text_lines_print(stderr, bytes_string(text)); /* it can have a worker's traceback */
     else
         text_print(stderr, bytes_string(text));
     fputc('\n', stderr);
@@ -458,7 +458,7 @@ static void cells_print(FILE *file, struct bytes array, const struct column *col
             cell_of(row, columns, at, &cell);
             const bool is_last = columns[at + 1].title == NULL;
             if (is_last && columns[at].key != NULL && strcmp(columns[at].key, "detail") == 0) {
-                lines_print(file, buffer_bytes(&cell));
+                text_lines_print(file, buffer_bytes(&cell));
                 fputc('\n', file);
             } else {
                 padded_print(file, buffer_bytes(&cell), widths[at], is_last);

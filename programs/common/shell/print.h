@@ -65,7 +65,7 @@ void size_write(uint64_t bytes, char text_out[SIZE_TEXT_BYTES]);
 void text_print(FILE *file, struct bytes text);
 /* The same, but keeps the lines and the indentation of a traceback. A bar marks each further line,
  * so that a worker's text cannot pass for a line of the command. */
-void lines_print(FILE *file, struct bytes text);
+void text_lines_print(FILE *file, struct bytes text);
 /* The same of what json_write has made; it means what it meant. */
 void json_text_print(FILE *file, struct bytes json);
 
