@@ -481,6 +481,22 @@ type HumanTaskList struct {
 // "quarantine".
 type IncidentKind string
 
+// LateReport is a schema of the HTTP API. A report that was rejected because its worker no
+// longer had the step.
+type LateReport struct {
+	At *time.Time `json:"at"`
+	// What the report proves about the step, which is "done", "none" or "unknown".
+	Effect string `json:"effect"`
+	// The error of a step that has failed.
+	Error json.RawMessage `json:"error,omitempty"`
+	// The result or the error is too large to show.
+	Omitted bool `json:"omitted,omitempty"`
+	// "completed" or "failed".
+	Outcome string `json:"outcome"`
+	// The result of a step that has completed.
+	Result json.RawMessage `json:"result,omitempty"`
+}
+
 // LoopProgress is a schema of the HTTP API.
 type LoopProgress struct {
 	// The items that have completed or were tolerated.
@@ -598,13 +614,15 @@ type RemainingChild struct {
 // Repair is a schema of the HTTP API. A request that repairs a run.
 type Repair struct {
 	// A member that you must add to the request: the step's "output", the "input" of the
-	// compensation or the next task, or a "key" from "unknownSteps".
+	// compensation or the next task, or a "key" from "unknownSteps". Only in "choices": the target
+	// "version" or "task".
 	Needs string `json:"needs,omitempty"`
 	// The last segment of its path, such as "settle".
 	Operation string `json:"operation"`
 	// The body of the request.
 	Request json.RawMessage `json:"request"`
-	// "always", "happened", "not-happened", or "corrected" if you have changed the data.
+	// "always", "happened", "not-happened", or "corrected" if you have changed the data. Only in
+	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition" and "corrected-code".
 	When string `json:"when"`
 }
 
@@ -711,7 +729,9 @@ type SettleRequest struct {
 	Incident int64 `json:"incident,omitempty"`
 	// The idempotency key of a step of the run or of one of its descendants.
 	Key string `json:"key,omitempty"`
-	// With "done", the result with which a stopped step completes.
+	// Settle only steps whose late report proves "effect", and use its result.
+	LateReport bool `json:"lateReport,omitempty"`
+	// With "done", the result for the next task and the compensation.
 	Output any `json:"output,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
@@ -806,15 +826,19 @@ type TaskMigration struct {
 // UnknownStep is a schema of the HTTP API. A step that may have taken effect, and was not
 // compensated afterwards.
 type UnknownStep struct {
+	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
+	// the run continued without its branch.
+	Cause string `json:"cause,omitempty"`
 	// Its compensation ran, but possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
-	// The step completed, but its branch or its compensation was interrupted.
+	// The step took effect, but failed, or its branch or compensation was ended.
 	Interrupted bool `json:"interrupted,omitempty"`
 	// The index of the item in each loop around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`
 	// The idempotency key to look up in the service.
-	Key  string `json:"key"`
-	Task string `json:"task"`
+	Key        string      `json:"key"`
+	LateReport *LateReport `json:"lateReport,omitempty"`
+	Task       string      `json:"task"`
 	// The step type.
 	Type string `json:"type"`
 	// The workflow itself or a descendant.
@@ -834,6 +858,8 @@ type Wait struct {
 	// The operator who paused the run.
 	Actor   string `json:"actor,omitempty"`
 	Attempt int64  `json:"attempt,omitempty"`
+	// For a person, the repairs of an incident or a failure, best first.
+	Choices []Repair `json:"choices,omitempty"`
 	// The last error, the reason for a pause, or the expected event types.
 	Detail string     `json:"detail,omitempty"`
 	DueAt  *time.Time `json:"dueAt,omitempty"`
@@ -848,8 +874,10 @@ type Wait struct {
 	// The end of the log of a running step's handler.
 	Log string `json:"log,omitempty"`
 	// The reason as a sentence.
-	Message              string `json:"message"`
-	PendingCompensations int64  `json:"pendingCompensations,omitempty"`
+	Message string `json:"message"`
+	// With "choices", the other facts of the message.
+	Notes                []string `json:"notes,omitempty"`
+	PendingCompensations int64    `json:"pendingCompensations,omitempty"`
 	// The latest progress value of a running step's handler.
 	Progress json.RawMessage `json:"progress,omitempty"`
 	Reason   string          `json:"reason"`
@@ -859,7 +887,9 @@ type Wait struct {
 	// The line of a function that has started it.
 	Source string `json:"source,omitempty"`
 	Step   int64  `json:"step,omitempty"`
-	Task   string `json:"task,omitempty"`
+	// With "choices", what happened.
+	Summary string `json:"summary,omitempty"`
+	Task    string `json:"task,omitempty"`
 	// The step type.
 	Type string `json:"type,omitempty"`
 	// Further values of the reason, as listed in the reference of reasons.

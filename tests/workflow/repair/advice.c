@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "proto/messages/repair_options.h"
+#include "proto/reasons/reasons.h"
 #include "tests/workflow/repair/scenario.h"
 #include "workflow/definition/read/node.h"
 
@@ -148,10 +149,11 @@ static void repair_send(struct scenario *scenario, struct id128 run, struct byte
 
     struct msg_control control = control_of(scenario, run, repair);
     control.output = buffer_bytes(&result);
-    /* `why` cannot know whether the run can continue with the operator's result. */
+    /* `why` cannot know whether the run or the compensation can use the operator's result. */
     if (!repair_control(scenario, control) &&
         (result.size == 0 ||
-         strstr(scenario->world.decision.diag.text, "would fail again") == NULL))
+         (strstr(scenario->world.decision.diag.text, "would fail again") == NULL &&
+          !reason_is(scenario->world.decision.reason, REASON_RESULT_NOT_USABLE))))
         repair_fail(scenario, "a repair of why is rejected", scenario->world.decision.diag.text);
     buffer_done(&result);
 }

@@ -151,6 +151,9 @@ class Wait(TypedDict):
     effect: NotRequired[str]
     keys: NotRequired[list[str]]
     repairs: NotRequired[list[Repair]]
+    summary: NotRequired[str]
+    choices: NotRequired[list[Repair]]
+    notes: NotRequired[list[str]]
 
 
 class LoopProgress(TypedDict):
@@ -160,6 +163,15 @@ class LoopProgress(TypedDict):
     total: int
 
 
+class LateReport(TypedDict):
+    outcome: str
+    effect: str
+    at: str
+    result: NotRequired[Any]
+    error: NotRequired[Any]
+    omitted: NotRequired[bool]
+
+
 class UnknownStep(TypedDict):
     workflowId: str
     task: str
@@ -167,7 +179,9 @@ class UnknownStep(TypedDict):
     key: str
     items: NotRequired[list[int]]
     interrupted: NotRequired[bool]
+    cause: NotRequired[str]
     compensated: NotRequired[bool]
+    lateReport: NotRequired[LateReport]
 
 
 class Explanation(TypedDict):

@@ -238,6 +238,10 @@ public final class Api {
   public record IncidentError(String cause, long count, String detail, String workflowId,
       @Nullable String type, @Nullable Long status, @Nullable String title) {}
 
+  /** The schema LateReport. */
+  public record LateReport(String outcome, String effect, Instant at, @Nullable Object result,
+      @Nullable Object error, boolean omitted) {}
+
   /** The schema LoopProgress. */
   public record LoopProgress(String task, List<Long> items, long finished, long total) {}
 
@@ -313,7 +317,14 @@ public final class Api {
 
   /** The schema UnknownStep. */
   public record UnknownStep(String workflowId, String task, String type, String key,
-      @Nullable List<Long> items, boolean interrupted, boolean compensated) {}
+      @Nullable List<Long> items, boolean interrupted, boolean compensated, @Nullable String cause,
+      @Nullable LateReport lateReport) {
+    /** Sets the components of later releases to null or false. */
+    public UnknownStep(String workflowId, String task, String type, String key,
+        @Nullable List<Long> items, boolean interrupted, boolean compensated) {
+      this(workflowId, task, type, key, items, interrupted, compensated, null, null);
+    }
+  }
 
   /** The schema ValueChange. */
   public record ValueChange(@Nullable Object before, @Nullable Object after) {}
@@ -325,7 +336,8 @@ public final class Api {
       @Nullable String actor, @Nullable String detail, @Nullable Object progress,
       @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers,
       @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
-      @Nullable List<String> keys, @Nullable List<Repair> repairs) {
+      @Nullable List<String> keys, @Nullable List<Repair> repairs, @Nullable String summary,
+      @Nullable List<Repair> choices, @Nullable List<String> notes) {
     /** Sets the components of later releases to null or false. */
     public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
         @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
@@ -333,7 +345,21 @@ public final class Api {
         @Nullable String actor, @Nullable String detail, @Nullable Object progress,
         @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
-          detail, progress, log, pendingCompensations, workers, null, null, null, null, null);
+          detail, progress, log, pendingCompensations, workers, null, null, null, null, null, null,
+          null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
+        @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
+        @Nullable List<Long> items, @Nullable Instant since, @Nullable Instant dueAt,
+        @Nullable String actor, @Nullable String detail, @Nullable Object progress,
+        @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers,
+        @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
+        @Nullable List<String> keys, @Nullable List<Repair> repairs) {
+      this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
+          detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
+          repairs, null, null, null);
     }
   }
 
