@@ -32,7 +32,7 @@ test('a workflow is started from a form, fails and is repaired @first', async ({
   await dialog.getByLabel('Amount').fill('12.50');
   await submit(page, 'Start');
 
-  await expect(why(page)).toContainText('there is no order with this ID');
+  await expect(why(page)).toContainText('There is no order with this ID');
   await expect(task(page, 'findOrder')).toHaveAttribute('data-state', 'failed');
 
   await button(why(page), 'Edit data').click();
