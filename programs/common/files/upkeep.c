@@ -1,11 +1,11 @@
 #include "programs/common/files/upkeep.h"
 
-#include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "programs/common/files/mounted.h"
 #include "programs/common/files/settings.h"
 
 #define MARK_PREFIX ".store-"
@@ -21,25 +21,12 @@ static const char *store_name(const struct file_store *store)
 
 enum pawl_error draft_append(struct object_draft *draft, struct bytes data, struct pawl_diag *diag)
 {
-    for (size_t done = 0; done < data.size;) {
-        const ssize_t count =
-            TEMP_FAILURE_RETRY(write(draft->fd, data.data + done, data.size - done));
-        if (count < 0)
-            return diag_fail(
-                diag, errno == ENOSPC || errno == EDQUOT ? PAWL_E_DISK_FULL : PAWL_E_NOT_READY,
-                "the file store cannot write: %s", strerror(errno));
-        done += (size_t)count;
-    }
-    draft->size += data.size;
-    return PAWL_OK;
+    return (draft->is_mounted ? mounted_append : directory_append)(draft, data, diag);
 }
 
 void draft_discard(struct object_draft *draft)
 {
-    if (draft->path[0] != '\0')
-        (void)unlink(draft->path);
-    if (draft->fd >= 0)
-        close(draft->fd);
+    (draft->is_mounted ? mounted_discard : directory_discard)(draft);
 }
 
 enum pawl_error file_note_read(struct file_store *store, const char *space, const char *name,
@@ -183,7 +170,10 @@ uint64_t file_store_space_bytes_max(const struct file_store *store)
 uint64_t file_store_room_bytes(const struct file_store *store)
 {
     struct statvfs disk;
-    if (store->off != NULL || statvfs(store->location.directory, &disk) != 0)
+    if (store->off != NULL)
+        return 0;
+    if (store->backend == &mounted_backend ? !mounted_measure(&store->location, &disk)
+                                           : statvfs(store->location.directory, &disk) != 0)
         return 0;
 
     const uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
