@@ -614,13 +614,15 @@ type RemainingChild struct {
 // Repair is a schema of the HTTP API. A request that repairs a run.
 type Repair struct {
 	// A member that you must add to the request: the step's "output", the "input" of the
-	// compensation or the next task, or a "key" from "unknownSteps".
+	// compensation or the next task, or a "key" from "unknownSteps". Only in "choices": the target
+	// "version" or "task".
 	Needs string `json:"needs,omitempty"`
 	// The last segment of its path, such as "settle".
 	Operation string `json:"operation"`
 	// The body of the request.
 	Request json.RawMessage `json:"request"`
-	// "always", "happened", "not-happened", or "corrected" if you have changed the data.
+	// "always", "happened", "not-happened", or "corrected" if you have changed the data. Only in
+	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition" and "corrected-code".
 	When string `json:"when"`
 }
 
@@ -727,7 +729,9 @@ type SettleRequest struct {
 	Incident int64 `json:"incident,omitempty"`
 	// The idempotency key of a step of the run or of one of its descendants.
 	Key string `json:"key,omitempty"`
-	// With "done", the result with which a stopped step completes.
+	// Settle only steps whose late report proves "effect", and use its result.
+	LateReport bool `json:"lateReport,omitempty"`
+	// With "done", the result for the next task and the compensation.
 	Output any `json:"output,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
@@ -854,6 +858,8 @@ type Wait struct {
 	// The operator who paused the run.
 	Actor   string `json:"actor,omitempty"`
 	Attempt int64  `json:"attempt,omitempty"`
+	// For a person, the repairs of an incident or a failure, best first.
+	Choices []Repair `json:"choices,omitempty"`
 	// The last error, the reason for a pause, or the expected event types.
 	Detail string     `json:"detail,omitempty"`
 	DueAt  *time.Time `json:"dueAt,omitempty"`
@@ -868,8 +874,10 @@ type Wait struct {
 	// The end of the log of a running step's handler.
 	Log string `json:"log,omitempty"`
 	// The reason as a sentence.
-	Message              string `json:"message"`
-	PendingCompensations int64  `json:"pendingCompensations,omitempty"`
+	Message string `json:"message"`
+	// With "choices", the other facts of the message.
+	Notes                []string `json:"notes,omitempty"`
+	PendingCompensations int64    `json:"pendingCompensations,omitempty"`
 	// The latest progress value of a running step's handler.
 	Progress json.RawMessage `json:"progress,omitempty"`
 	Reason   string          `json:"reason"`
@@ -879,7 +887,9 @@ type Wait struct {
 	// The line of a function that has started it.
 	Source string `json:"source,omitempty"`
 	Step   int64  `json:"step,omitempty"`
-	Task   string `json:"task,omitempty"`
+	// With "choices", what happened.
+	Summary string `json:"summary,omitempty"`
+	Task    string `json:"task,omitempty"`
 	// The step type.
 	Type string `json:"type,omitempty"`
 	// Further values of the reason, as listed in the reference of reasons.

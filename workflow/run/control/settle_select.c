@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/attention.h"
@@ -12,6 +13,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/evidence.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/unknown.h"
@@ -31,6 +33,7 @@ struct selection {
 struct obstacle {
     struct reason reason;
     const char *text;
+    bool yields_to_result; /* from a late report */
 };
 
 /* ---- by key ---- */
@@ -61,6 +64,14 @@ enum pawl_error wf_settle_token_find(struct decide *decide, const struct run *ru
             break;
     }
     return PAWL_OK;
+}
+
+struct token *wf_settle_replaced_find(const struct run *run, struct bytes key)
+{
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (token->row.replaced_key.size > 0 && is_same_work(key, token->row.replaced_key))
+            return token;
+    return NULL;
 }
 
 static enum pawl_error undo_key(struct decide *decide, struct run *run,
@@ -178,7 +189,8 @@ static struct obstacle obstacle_of(const struct selection *selection, const stru
         REASON_WITH(selection->decide->arena, STEP_IN_PROGRESS,
                     named_flag("isRunning", is_running)),
         is_running ? "an attempt of it is running; nothing was changed; wait for its report"
-                   : "it is about to be retried; nothing was changed; specify its result"};
+                   : "it is about to be retried; nothing was changed; specify its result",
+        !is_running};
 }
 
 static bool has_key(const struct selection *selection, struct bytes key)
@@ -194,6 +206,15 @@ static enum pawl_error settlement_add(struct selection *selection, struct settle
                                       struct obstacle obstacle)
 {
     struct decide *decide = selection->decide;
+    struct evidence evidence = {selection->control->effect, selection->control->output};
+    if (selection->control->uses_late_report)
+        TRY(wf_evidence_get(decide, selection->run, settlement.key, &evidence));
+    if (evidence.effect != selection->control->effect)
+        return PAWL_OK;
+    settlement.result = evidence.result;
+
+    if (obstacle.yields_to_result && settlement.result.size > 0)
+        obstacle.text = NULL;
     if (obstacle.text != NULL && selection->control->settles_all)
         return PAWL_OK;
     if (obstacle.text != NULL)
@@ -205,6 +226,13 @@ static enum pawl_error settlement_add(struct selection *selection, struct settle
         return PAWL_E_NO_MEMORY;
     selection->found[selection->count++] = settlement;
     return PAWL_OK;
+}
+
+static struct settlement settlement_of(const struct unknown_step *step)
+{
+    const bool is_in_function = !bytes_equal(step->covered_by, step->key);
+    return (struct settlement){.key = step->key,
+                               .receiver = is_in_function ? step->covered_by : bytes_of(NULL, 0)};
 }
 
 /* ---- the three kinds of candidate ---- */
@@ -230,7 +258,7 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
         return PAWL_OK;
 
     /* A step whose compensation was interrupted has completed, so it only leaves the list. */
-    struct settlement settlement = {.key = step->key};
+    struct settlement settlement = settlement_of(step);
     if (!step->is_interrupted && !step->is_compensated)
         settlement.task = step->task;
     if (!step->is_interrupted && pending != NULL)
@@ -324,6 +352,34 @@ static enum pawl_error reversed_select(struct selection *selection,
     return settlement_add(selection, settlement, (struct obstacle){.text = NULL});
 }
 
+/* ---- a step that is known to have happened, but whose compensation lacks its result ---- */
+
+static enum pawl_error resultless_select(struct selection *selection,
+                                         const struct pending_undo *pending)
+{
+    struct run *run = selection->run;
+    const struct task *task = run->definition->tasks[pending->task];
+    if (pending->is_inherited || pending->is_unknown || task->compensation == NULL ||
+        !wf_undo_reads_output(task->compensation))
+        return PAWL_OK;
+
+    struct undo_row undo;
+    struct bytes key;
+    struct token *awaiting;
+    TRY(wf_undo_get(selection->decide, run, pending->number, &undo));
+    TRY(wf_undo_work_key(selection->decide, run, &undo, &key));
+    TRY(wf_settle_token_find(selection->decide, run, key, &awaiting));
+
+    const struct token *asking = run->tokens;
+    while (asking != NULL && asking->row.undoing.undo != pending->number)
+        asking = asking->next;
+    if (undo.error.size == 0 || awaiting != NULL ||
+        !is_selected(selection, key, asking, &(struct unknown_step){.task = undo.pointer}))
+        return PAWL_OK;
+    return settlement_add(selection, (struct settlement){.key = key, .compensation = key},
+                          (struct obstacle){.text = NULL});
+}
+
 /* ---- a compensation that has failed ---- */
 
 static enum pawl_error doubt_select(struct selection *selection)
@@ -356,8 +412,7 @@ static enum pawl_error known_select(struct selection *selection, const struct un
     TRY(wf_settle_token_find(selection->decide, selection->run, step->key, &awaiting));
     if (awaiting != NULL) /* then stopped_select has decided */
         return PAWL_OK;
-    return settlement_add(selection, (struct settlement){.key = step->key},
-                          (struct obstacle){.text = NULL});
+    return settlement_add(selection, settlement_of(step), (struct obstacle){.text = NULL});
 }
 
 /* ---- the selection ---- */
@@ -398,6 +453,12 @@ enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct 
 
     if (control->key.size > 0)
         TRY(doubt_select(&selection));
+
+    const bool is_only_result = selection.count == 0 && control->output.size > 0 &&
+                                run->definition != NULL &&
+                                decide->context->level >= LEVEL_EFFECT_FACTS;
+    for (size_t i = 0; i < run->undo_count && is_only_result; i++)
+        TRY(resultless_select(&selection, &run->undos[i]));
 
     const bool is_reversal = selection.count == 0 && may_reverse(&selection);
     for (size_t i = 0; i < run->undo_count && is_reversal; i++)

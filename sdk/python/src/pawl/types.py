@@ -151,6 +151,9 @@ class Wait(TypedDict):
     effect: NotRequired[str]
     keys: NotRequired[list[str]]
     repairs: NotRequired[list[Repair]]
+    summary: NotRequired[str]
+    choices: NotRequired[list[Repair]]
+    notes: NotRequired[list[str]]
 
 
 class LoopProgress(TypedDict):
