@@ -72,6 +72,7 @@ class Release:
     has_gateway: bool = False  # and SDKs, feed readers, the Kafka bridge, formation and a chart
     has_services: bool = False  # resource files, SQL, hooks, sign-on and the Java SDK
     has_serve: bool = False  # and starters and workflows as code
+    has_files: bool = False  # and functions, blocks, compressed values and the run index
 
     def __str__(self):
         return self.commit[:8]
@@ -141,13 +142,13 @@ RELEASES = (
     Release('0.4.0', '7c0001175aec347d6660e6770fe104df88007444', has_gateway=True,
             has_services=True, has_serve=True),
     Release('0.5.0', '32dfe08e7ed9b84f5c1a9d5155feb7e144f2144f', has_gateway=True,
-            has_services=True, has_serve=True),
+            has_services=True, has_serve=True, has_files=True),
 )
 LAST = RELEASES[-1]
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
 WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
 WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
-VERSION_11 = RELEASES[2]
+VERSION_9, VERSION_11, VERSION_12 = RELEASES[1:4]
 WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
 # The releases that have an SDK in each language.
 WITH_SDK = {**dict.fromkeys(('python', 'typescript', 'go'), WITH_GATEWAY), 'java': WITH_SERVICES}

@@ -21,9 +21,10 @@ def test_header_is_compatible(release, tmp_path):
     assert abi.header_breaks(_interface(release, tmp_path), today) == {}
 
 
-def test_format_4_header_differs_only_where_the_library_detects_it(tmp_path):
+@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
+def test_format_4_header_differs_only_where_the_library_detects_it(tmp_path, release):
     today = abi.read_header(HEADER, ROOT, tmp_path)
-    breaks = abi.header_breaks(_interface(FORMAT_4, tmp_path), today)
+    breaks = abi.header_breaks(_interface(release, tmp_path), today)
     assert {name.split('.')[0] for name in breaks} == {'pawl_options', 'pawl_init()'}
 
 
@@ -72,13 +73,14 @@ def test_version_is_the_same_everywhere(today, tmp_path):
         (r'uint32_t voters, ', r'uint64_t voters, ', {'pawl_init()'}),
     ],
 )
-def test_check_detects_a_changed_header(pattern, replacement, broken, tmp_path):
-    tree = RELEASES[0].build()
+@pytest.mark.parametrize('release', [RELEASES[0]], ids=str)
+def test_check_detects_a_changed_header(pattern, replacement, broken, tmp_path, release):
+    tree = release.build()
     text, count = re.subn(pattern, replacement, (tree / 'client' / 'pawl.h').read_text())
     assert count == 1
     (tmp_path / 'pawl.h').write_text(text)
     changed = abi.read_header(tmp_path / 'pawl.h', tree, tmp_path)
-    assert abi.header_breaks(_interface(RELEASES[0], tmp_path), changed).keys() == broken
+    assert abi.header_breaks(_interface(release, tmp_path), changed).keys() == broken
 
 
 def test_check_detects_changed_symbols():

@@ -346,8 +346,9 @@ def _first_answers(test, node):
     return session.facts
 
 
-def test_format_4_answers_differ_only_as_documented(test, today):
-    FORMAT_4.programs().use(test)
+@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
+def test_format_4_answers_differ_only_as_documented(test, today, release):
+    release.programs().use(test)
     node = test.cluster(1).start().nodes[0]
     test.environment['PAWL_NODES'] = node.client
     test.pawl_ok('cluster', 'init', '--peers', node.peer)

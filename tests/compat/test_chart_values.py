@@ -64,8 +64,9 @@ def test_values_remain(release):
         ('templates/node.yaml', 'Parallel', 'OrderedReady', 'podManagementPolicy: was'),
     ],
 )
-def test_check_detects_a_changed_chart(path, before, after, expected, tmp_path):
-    tree = WITH_GATEWAY[0].build()
+@pytest.mark.parametrize('release', [WITH_GATEWAY[0]], ids=str)
+def test_check_detects_a_changed_chart(path, before, after, expected, tmp_path, release):
+    tree = release.build()
     chart = shutil.copytree(tree / CHART, tmp_path / 'chart')
     (chart / path).write_text((chart / path).read_text().replace(before, after))
     assert expected in '\n'.join(_breaks(tree, chart))

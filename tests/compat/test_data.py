@@ -145,20 +145,20 @@ def test_held_directory_and_backup_open_in_the_release(test, today, release):
     _assert_whole(test, after)
 
 
-def test_releases_reject_a_newer_backup(test):
+@each_release
+def test_releases_reject_a_newer_backup(test, release):
     (node,), backup = test.cluster(1).form().nodes, test.path('backup')
     ask(test, 'retention set 1d --failed 9d')
     test.pawl_ok('backup', 'create', backup)
     node.kill()
     restored = _restore(test, backup, node)
-    for release in RELEASES:
-        release.programs().use(test)
-        outcome = test.pawl('backup', 'restore', backup, '--data', test.path(str(release)))
-        assert outcome.code != 0
-        assert 'use the release that wrote it' in outcome.err
-        restored.pawld = test.pawld
-        assert restored.start(wait=False).wait() != 0
-        assert 'newer release' in restored.said()
+    release.programs().use(test)
+    outcome = test.pawl('backup', 'restore', backup, '--data', test.path(str(release)))
+    assert outcome.code != 0
+    assert 'use the release that wrote it' in outcome.err
+    restored.pawld = test.pawld
+    assert restored.start(wait=False).wait() != 0
+    assert 'newer release' in restored.said()
 
 
 def _archive(test, folder, name):

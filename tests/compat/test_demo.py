@@ -3,7 +3,7 @@ import re
 from pathlib import Path
 
 from cluster import ROOT, Test, wait_until
-from releases import RELEASES, Programs
+from releases import LAST, Programs
 
 
 def run_demo(test: Test, name: str) -> list[str]:
@@ -16,7 +16,7 @@ def run_demo(test: Test, name: str) -> list[str]:
 
 
 def case_the_demo_keeps_its_earlier_definitions(test: Test) -> None:
-    RELEASES[-1].programs().use(test)
+    LAST.programs().use(test)
     [token] = run_demo(test, 'old')
     Programs(Path(ROOT), Path(test.options.build)).use(test)
     assert run_demo(test, 'new') == [token]

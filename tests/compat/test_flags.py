@@ -26,8 +26,9 @@ def test_commands_and_flags_remain(test, today, release):
     assert _rejected_today(test, today, release) == []
 
 
-def test_format_4_lost_only_the_documented_flag(test, today):
-    assert _rejected_today(test, today, FORMAT_4) == ['cluster init --peers 127.0.0.1:1']
+@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
+def test_format_4_lost_only_the_documented_flag(test, today, release):
+    assert _rejected_today(test, today, release) == ['cluster init --peers 127.0.0.1:1']
 
 
 def test_check_detects_a_lost_command_flag_or_choice(test):

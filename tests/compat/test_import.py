@@ -10,6 +10,8 @@ from cluster import Node, wait_until
 from releases import FORMAT_4
 from scenario import ask, events_of, serve, wait_for_event, write_definitions
 
+pytestmark = pytest.mark.part(FORMAT_4.part)
+
 BIG = {'item': 'x' * 400_000}  # a few of these make a backup of several chunks
 
 

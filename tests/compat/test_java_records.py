@@ -54,9 +54,10 @@ def add_field(tree: Path, position: int, name: str, kind: str, *required: str) -
     (tree / DOCUMENT).write_text(json.dumps(document))
 
 
-def test_callers_of_two_releases_survive_new_fields(tree: Path) -> None:
+@pytest.mark.parametrize('release', [WITH_SERVICES[0]], ids=str)
+def test_callers_of_two_releases_survive_new_fields(tree: Path, release: Release) -> None:
     # The first release's document and records, so that no real new field changes this case.
-    released = WITH_SERVICES[0].build()
+    released = release.build()
     shutil.copy(released / DOCUMENT, tree / DOCUMENT)
     shutil.rmtree((tree / API).parent)
     shutil.copytree((released / API).parent, (tree / API).parent)

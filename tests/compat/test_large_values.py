@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from cluster import SHIPPED, wait_until
-from releases import RELEASES
+from releases import VERSION_9, VERSION_12
 from scenario import hold_version
 
 HEAD = 'document: {dsl: 1.0.3, namespace: default, name: %s, version: 1.0.0}\n'
@@ -34,8 +34,9 @@ def allows_patches(node):
 
 
 @pytest.mark.slow
-def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today):
-    old = RELEASES[1].programs()  # 0.2.0
+@pytest.mark.parametrize('release', [VERSION_9], ids=str)
+def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today, release):
+    old = release.programs()
     old.use(test)
     cluster = test.cluster(3, **SHIPPED).form()
     today.use(test)
@@ -78,8 +79,9 @@ def test_a_context_and_a_list_grow_under_leaders_of_both_releases(test, today):
         assert json.loads(test.pawl_ok('wf', 'result', name).out) == parts
 
 
-def test_the_store_is_compressed_only_after_the_upgrade_is_final(test, today):
-    old = RELEASES[3].programs()  # 0.4.0
+@pytest.mark.parametrize('release', [VERSION_12], ids=str)
+def test_the_store_is_compressed_only_after_the_upgrade_is_final(test, today, release):
+    old = release.programs()
     old.use(test)
     (node,) = test.cluster(1).form().nodes
     test.pawl_ok('def', 'deploy', '-', stdin=HEAD % 'echo' + "do: [all: {set: '${ . }'}]")

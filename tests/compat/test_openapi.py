@@ -64,8 +64,9 @@ CHANGES = [
 ]
 
 
-def test_check_detects_a_changed_document():
-    tree = WITH_GATEWAY[0].build()
+@pytest.mark.parametrize('release', [WITH_GATEWAY[0]], ids=str)
+def test_check_detects_a_changed_document(release):
+    tree = release.build()
     old = _read(tree)
     for part, change, expected in CHANGES:
         new = _read(tree)

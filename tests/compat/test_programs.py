@@ -72,15 +72,18 @@ def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_pa
 
 
 @pytest.mark.parametrize('has_options', [True, False])
-def test_format_4_init_fails_without_touching_its_arguments(test, today, has_options, tmp_path):
-    program = FORMAT_4.programs().compile(SOURCE, tmp_path)
+@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
+def test_format_4_init_fails_without_touching_its_arguments(test, today, has_options, tmp_path,
+                                                            release):
+    program = release.programs().compile(SOURCE, tmp_path)
     cluster = test.cluster(1).form()
     done = _run(test, program, today, 'init', *([cluster.addresses] if has_options else []))
     assert (done.returncode, done.stdout) == (0, 'UNSUPPORTED\n')
 
 
-def test_format_4_client_is_told_why_it_is_rejected(test, today, tmp_path):
-    old = FORMAT_4.programs()
+@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
+def test_format_4_client_is_told_why_it_is_rejected(test, today, tmp_path, release):
+    old = release.programs()
     node = test.cluster(1).form().nodes[0]
     done = _run(test, old.compile(SOURCE, tmp_path), old, 'run', node.client)
     assert done.stdout.startswith('VERSION: ')

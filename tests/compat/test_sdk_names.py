@@ -87,9 +87,10 @@ def test_names_remain(language, release):
     assert names.breaks(old, new) == []
 
 
-@pytest.mark.parametrize('language', CHANGES)
-def test_check_detects_a_changed_interface(language, tmp_path):
-    tree = WITH_SDK[language][0].build()
+@pytest.mark.parametrize(('release', 'language'),
+                         [(WITH_SDK[language][0], language) for language in CHANGES], ids=str)
+def test_check_detects_a_changed_interface(release, language, tmp_path):
+    tree = release.build()
     copy = shutil.copytree(names.folder(language, tree), tmp_path / 'sdk')
     old = names.read(language, copy)
 

@@ -119,9 +119,10 @@ def test_released_program_works_with_todays_gateway(test, monkeypatch, release, 
 
 
 @pytest.mark.parametrize(('language', 'folder'), [('python', 'src'), ('typescript', 'dist')])
-def test_check_detects_a_removed_route(test, monkeypatch, language, folder):
+@pytest.mark.parametrize('release', [WITH_GATEWAY[0]], ids=str)
+def test_check_detects_a_removed_route(test, monkeypatch, language, folder, release):
     """The released SDK is changed to call a route that the gateway does not have."""
-    released, tree = WITH_GATEWAY[0].build(), Path(test.path('tree'))
+    released, tree = release.build(), Path(test.path('tree'))
     for path in ('tests/sdk/drivers', f'sdk/{language}'):
         shutil.copytree(released / path, tree / path,
                         ignore=shutil.ignore_patterns('node_modules', '__pycache__'))

@@ -2,8 +2,9 @@
 import json
 from typing import Any
 
+import pytest
 from cluster import SHIPPED, wait_until
-from releases import RELEASES, Programs
+from releases import VERSION_11, Programs, Release
 
 ORDER = """
 document: {dsl: 1.0.3, namespace: default, name: order, version: 1.0.0}
@@ -11,9 +12,10 @@ do: [{charge: {call: charge}}]
 """
 
 
-def test_a_step_with_arguments_in_the_header_and_its_queue_recover(test: Any,
-                                                                   today: Programs) -> None:
-    RELEASES[2].programs().use(test)  # 0.3.0
+@pytest.mark.parametrize('release', [VERSION_11], ids=str)
+def test_a_step_with_arguments_in_the_header_and_its_queue_recover(
+        test: Any, today: Programs, release: Release) -> None:
+    release.programs().use(test)
     [node] = test.cluster(1, **SHIPPED).form().nodes
     today.use(test)
     order = {'amount': 200, 'note': 'x' * 600}

@@ -214,9 +214,10 @@ def case_held_upgrade_goes_back_and_forward(test, old, new):
     shop.finish()
 
 
-def case_a_standby_needs_the_new_version(test, new):
+@pytest.mark.parametrize('release', [VERSION_11], ids=str)
+def case_a_standby_needs_the_new_version(test, new, release):
     """0.3.0 would ignore the request, or drop the flag later."""
-    cluster = _begin(test, VERSION_11.programs(), new)
+    cluster = _begin(test, release.programs(), new)
     far = Cluster(test, 1).nodes[0]
     far.pawld = cluster.nodes[0].pawld
     test.pawl_ok('cluster', 'join', cluster.nodes[0].token(), at=far.start())

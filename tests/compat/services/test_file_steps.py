@@ -1,4 +1,4 @@
-"""A released connector would ignore the arguments for files, so it must fail such a step."""
+"""A connector before 0.5.0 would ignore the arguments for files, so it must fail such a step."""
 
 import json
 from pathlib import Path
@@ -8,8 +8,10 @@ from cluster import Test
 from releases import WITH_SERVICES, Programs, Release
 from stub import Stub
 
+WITHOUT_FILES = [release for release in WITH_SERVICES if not release.has_files]
 
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+
+@pytest.mark.parametrize('release', WITHOUT_FILES, ids=str)
 def test_a_released_connector_sends_nothing(test: Test, today: Programs, release: Release) -> None:
     stub, marker = Stub({'/': lambda _: (200, {}, {})}), Path(test.path('ran'))
     test.defer(stub.close)
