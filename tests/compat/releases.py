@@ -148,6 +148,7 @@ LAST = RELEASES[-1]
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
 WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
 WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
+WITH_FILES = tuple(release for release in RELEASES if release.has_files)
 VERSION_9, VERSION_11, VERSION_12 = RELEASES[1:4]
 WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
 # The releases that have an SDK in each language.

@@ -26,6 +26,19 @@ SERVERS = {'dev', 'run', 'connect', 'gateway', 'sso', 'stats', 'traces', 'kafka'
 # These appear only when the machine is slow.
 UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
 NO_WORKFLOW = "--query 'definition = none'"
+CORRECTED = """
+document: { dsl: '1.0.3', namespace: shop, name: corrected, version: '1.0.0',
+            metadata: { pawl: { request: { withdraw: true } } } }
+input: { schema: { document: { properties: { what: {} } } } }
+do:
+  - correct: { call: pawl.human, with: { title: Correct, users: ['${ $workflow.startedBy }'] } }
+  - rest: { wait: PT1H }
+"""
+UNSURE = """
+document: { dsl: '1.0.3', namespace: shop, name: unsure, version: '1.0.0',
+            metadata: { pawl: { defaults: safe } } }
+do: [charge: { call: crash, metadata: { pawl: { atMostOnce: true } } }]
+"""
 
 
 class Session:
@@ -35,10 +48,10 @@ class Session:
         self.test, self.facts, self.lines = test, set(), []
         self.released = released  # the source tree of the release
 
-    def run(self, line, *values, code=0, at=None, namespace='shop'):
+    def run(self, line, *values, code=0, at=None, namespace='shop', stdin=''):
         """`values` replace the braces of `line`, and may differ between two sessions."""
         words = shlex.split(line.format(*values) if values else line)
-        outcome = self.test.pawl('-o', 'json', *words, namespace=namespace, at=at)
+        outcome = self.test.pawl('-o', 'json', *words, namespace=namespace, at=at, stdin=stdin)
         assert outcome.code == code, str(outcome)
         self.lines.append(line)
         answers = []
@@ -288,6 +301,48 @@ def _added_in_0_4(session, test):
     session.run('init {} --lang go --code', test.path('project'), code=2)
 
 
+def _added_in_0_5(session, test):
+    test.deploy(CORRECTED)
+    request = session.run('request submit corrected --input {}')['id']
+    (task,) = session.run('request show {}', request)['tasks']
+    session.run('request complete {}', task['id'])
+    session.run('request withdraw {}', request)
+
+    test.deploy(UNSURE)
+    serve(test, 'crash', 'exit 1')
+    session.run('wf start unsure --id unsure --wait', code=8)
+    session.run_all(f"""
+        wf why unsure
+        wf keys 'definition = unsure'
+        batch settle --query 'definition = unsure' --effect none --dry-run
+        batch skip {NO_WORKFLOW} --dry-run
+        wf settle unsure --effect done --result 7
+        wf history unsure
+        def withdraw hold@1.0.1
+        def restore hold@1.0.1
+        cluster resume""")
+
+    requests = ({'request': 'deploy', 'definition': UNSURE.replace('shop', 'default')},
+                {'request': 'start', 'definition': 'unsure', 'workflowId': 'a'},
+                {'request': 'advance'})
+    session.run('def simulate', stdin=''.join(f'{json.dumps(each)}\n' for each in requests))
+
+
+def _file_commands(session, test):
+    os.mkdir(test.path('files'))
+    gateway = Gateway(test, environment={'PAWL_FILES': test.path('files')}).start()
+    test.environment.update(PAWL_URL=gateway.url, PAWL_TOKEN=gateway.token)
+
+    name = session.run('file put {}', test.write('note.txt', 'text'))['$file']
+    session.run('file get {} {}', name, test.path('note.txt'))
+    session.run('file rm {}', name)
+    session.run('file get {} -', name, code=3)
+
+    del test.environment['PAWL_URL'], test.environment['PAWL_TOKEN']
+    gateway.kill()
+    shutil.rmtree(test.path('files'))
+
+
 def _play(test, release, nodes, client):
     nodes.use(test)
     cluster = test.cluster(2)
@@ -303,13 +358,15 @@ def _play(test, release, nodes, client):
         _added_in_0_3(session, test)
     if release.has_serve:
         _added_in_0_4(session, test)
+    if release.has_files:
+        _added_in_0_5(session, test)
+        _file_commands(session, test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])
     return session
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize('release', RELEASES, ids=str)
 def test_answers_remain(test, today, release):
     old = release.programs()

@@ -4,7 +4,35 @@ import pytest
 from answers import metric_series, metric_types
 from cluster import Failed, wait_until
 from releases import RELEASES
-from scenario import ask, hold_version, serve, write_definitions
+from scenario import ask, hold_version, serve, wait_for_event, write_definitions
+
+TROUBLED = """
+document: { dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0',
+            metadata: { pawl: { defaults: safe } } }
+do:
+  - room: { call: echo, metadata: { pawl: { compensate: { call: echo } } } }
+  - pay: %s
+"""
+
+
+def _need_attention(test):
+    """Leaves a running step, a postponed one, an unknown outcome and a pending compensation."""
+    serve(test, 'hang', 'while echo; do sleep 1; done')
+    serve(test, 'crash', 'exit 1')
+    serve(test, 'busy', """echo '{"type": "communication", "status": 429, "retryAfterMs": 9000000}'
+                           exit 1""")
+    for name, task in {
+        'running': '{ call: hang }',
+        'postponed': '{ call: busy }',
+        'unknown': '{ call: crash, metadata: { pawl: { atMostOnce: true } } }',
+        'failed': "{ raise: { error: { type: 'https://example.com/bad', status: 400 } } }",
+    }.items():
+        source = TROUBLED % (name, task)
+        test.deploy(source.replace('defaults: safe', '') if name == 'failed' else source)
+        ask(test, f'wf start {name} --id {name}')
+
+    wait_for_event(test, 'unknown', 'incident-raised')
+    ask(test, 'wf terminate unknown')
 
 
 def _busy_nodes(test, programs, release):
@@ -22,6 +50,8 @@ def _busy_nodes(test, programs, release):
     serve(test, 'echo', 'cat')
     ask(test, 'wf start quick --wait')
     assert test.pawl('wf', 'start', 'missing').code == 3
+    if release.has_files:
+        _need_attention(test)
     if not release.has_serve:
         return [leader]
 

@@ -12,8 +12,6 @@ from shop import SERVICES, Shop
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture(params=RELEASES, ids=str)
 def old(request):
@@ -80,6 +78,7 @@ def case_an_older_node_misreads_no_option_of_skip_and_retention(test, old, new):
     assert 'event-dropped' in test.pawl_ok('wf', 'history', 'h', namespace='shop').out
 
 
+@pytest.mark.slow
 def case_node_by_node(test, old, new):
     """As upgrading.md has it: whoever `cluster status` names is next. Orders never stop."""
     cluster, shop = _open_shop(test, old, new)
@@ -110,6 +109,7 @@ def case_node_by_node(test, old, new):
 
 
 @pytest.mark.parametrize('old', RELEASES[-1:], ids=str, indirect=True)
+@pytest.mark.slow
 def case_services_of_both(test, old, new):
     """Services of either release take steps from nodes of either, and are replaced under load."""
     cluster, shop = _open_shop(test, old, new)
@@ -145,6 +145,7 @@ def _go_back(test, cluster, node, old, new):
     node.start()
 
 
+@pytest.mark.slow
 def case_there_and_back(test, old, new):
     """Until the last node is upgraded each can go back; then the earlier release is refused, if it
     is of a lower level."""

@@ -1,4 +1,9 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test, vi } from 'vitest';
+import { parseSource } from './edit/source';
+import { read } from './model/read';
 
 // The local storage of a browser, as each release wrote it. Add entries, but never change one.
 const RELEASED = {
@@ -60,4 +65,32 @@ test('the drafts of every release open whole', async () => {
       ...(JSON.parse(text) as object),
     })),
   );
+});
+
+// tests/compat/stored/record.py wrote these with the designer of each release that has blocks.
+const SAMPLES = fileURLToPath(new URL('../../../tests/compat/stored/samples', import.meta.url));
+
+interface Sample {
+  storage: Record<string, string>;
+  blocks: Record<string, unknown>;
+}
+
+test('the drafts of blocks open as the same blocks', async () => {
+  const { readDraft } = await import('./drafts');
+  const archives = readdirSync(SAMPLES)
+    .map((release) => `${SAMPLES}/${release}/drafts.tar.zst`)
+    .filter(existsSync);
+  expect(archives).not.toEqual([]);
+
+  for (const archive of archives) {
+    const json = execFileSync('tar', ['-xOf', archive], { encoding: 'utf8', maxBuffer: Infinity });
+    const { storage, blocks } = JSON.parse(json) as Sample;
+    Object.assign(entries, storage);
+
+    for (const [id, process] of Object.entries(blocks)) {
+      const draft = readDraft(id);
+      expect(draft).toMatchObject(JSON.parse(storage[`pawl.draft.${id}`] ?? '') as object);
+      expect(read(parseSource(draft?.file ?? '').value)).toEqual(process);
+    }
+  }
 });

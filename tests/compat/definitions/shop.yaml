@@ -1,4 +1,4 @@
-# Definitions for test_answers.py and test_data.py, one document each.
+# Definitions for several tests, one document each. Their timers outlast the stored samples.
 document: { dsl: '1.0.3', namespace: shop, name: hold, version: '1.0.0' }
 do:
   - room: { call: echo, metadata: { pawl: { compensate: { call: echo } } } }
@@ -14,7 +14,7 @@ do:
 ---
 document: { dsl: '1.0.3', namespace: shop, name: sleep, version: '1.0.0' }
 do:
-  - doze: { wait: PT1H }
+  - doze: { wait: P36500D }
 ---
 document: { dsl: '1.0.3', namespace: shop, name: hear, version: '1.0.0' }
 do:
@@ -37,6 +37,6 @@ do:
           - own: { call: later }
 ---
 document: { dsl: '1.0.3', namespace: shop, name: report, version: '1.0.0' }
-schedule: { every: { days: 300 } }
+schedule: { every: { days: 36500 } }
 do:
   - write: { set: { written: true } }

@@ -53,8 +53,7 @@ def _start_orders(test, machine):
     return service
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize('count', [1, 3])
+@pytest.mark.parametrize('count', [1, pytest.param(3, marks=pytest.mark.slow)])
 def test_machines_go_forward_back_and_forward(test, today, release, count):
     """Follows upgrading.md. Callback URLs are signed with a key that comes from the secret."""
     old = release.programs()

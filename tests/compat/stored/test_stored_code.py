@@ -1,0 +1,112 @@
+"""Open runs of workflows as code finish with today's SDKs, and repeat no step. Each sample has the
+program that started its runs."""
+
+import functools
+import itertools
+import json
+import shutil
+from pathlib import Path
+
+from cluster import wait_until
+from code_programs import COMMANDS, DAY_MS, Programs
+from releases import ROOT, WITH_FILES, WITH_SERVE
+from scenario import ask
+from stored.sample import NODE_FILES, Kind, each_sample, stored_node
+
+INTERPRETERS = 'tests/sdk/code'  # they import the SDK by a relative path
+TRIPS = {'python': 'trip.py', 'typescript': 'trip.mjs'}
+
+
+def _worker(programs, tree, language, *words):
+    """Starts a program in the test's directory, with the SDKs of a source tree."""
+    folder = Path(programs.test.directory)
+    (folder / 'sdk').symlink_to(tree / 'sdk')
+    (folder / 'node_modules').mkdir()
+    (folder / 'node_modules/pawl-sdk').symlink_to(tree / 'sdk/typescript')
+    return programs.test.spawn('worker', ['env', '-C', folder, COMMANDS[language][0], *words],
+                               programs.environment | {'PYTHONPATH': f'{tree}/sdk/python/src'})
+
+
+def _record_uses(language, test, release):
+    program = f'{INTERPRETERS}/{COMMANDS[language][1].name}'
+    Path(test.path(INTERPRETERS)).mkdir(parents=True)
+    shutil.copy(release.build() / program, test.path(program))
+    test.cluster(1).form()
+    old, command = Programs(test), [language, program, 'worker', 'ledger', 100]
+    worker = _worker(old, release.build(), *command)
+
+    old.start('saga', ['all', [['book', {'id': 'a'}], ['nested', [['book', {'id': 'b'}]]]]],
+              ['try', ['note', {'id': 'c', 'fails': True}]], ['go'], ['compensate'])
+    old.start('race', ['note', {'id': 'd'}], ['race', [['sleep', 36500 * DAY_MS], ['go']]])
+    old.start('stuck', ['book', {'id': 'e', 'failsUntil': 'fixed'}])
+    for name in ('saga', 'race'):
+        old.wait_event(name, 'listen-started', '/go')
+    old.incident('stuck')
+    worker.terminate()
+    worker.wait()
+    return {'command': command}
+
+
+def _effects(test):
+    return [json.loads(line) for line in Path(test.path('ledger')).read_text().splitlines()]
+
+
+def _record_function(language, test, release):
+    shutil.copy(Path(__file__).with_name('programs') / TRIPS[language], test.directory)
+    test.cluster(1).form()
+    old, command = Programs(test), [language, TRIPS[language], 'ledger']
+    worker = _worker(old, release.build(), *command)
+    wait_until('the functions', lambda: all(
+        'version' in old.get(f'definitions/{name}') for name in ('trip', 'double')))
+
+    old.post('workflows', definition='trip', workflowId='trip')
+    old.post('workflows/trip/signals', type='go', data='first')
+    test.pawl_ok('auth', 'create', 'clerk', '--can', 'default/work', '--out', test.path('clerk'))
+    inbox = f'--connection {test.path("clerk")} task ls'
+    (task,) = wait_until('the human task', lambda: ask(test, inbox, 'default')['tasks'])
+    worker.terminate()
+    worker.wait()
+    return {'command': command, 'task': task['id'], 'seen': dict(_effects(test))['note']}
+
+
+USES = [Kind(f'uses-{language}', WITH_SERVE, functools.partial(_record_uses, language),
+             (*NODE_FILES, 'tests')) for language in COMMANDS]
+FUNCTIONS = [Kind(f'function-{language}', WITH_FILES,
+                  functools.partial(_record_function, language), (*NODE_FILES, 'clerk', program))
+             for language, program in TRIPS.items()]
+KINDS = USES + FUNCTIONS
+
+
+def _resume(test, stored):
+    stored_node(test).start()
+    programs = Programs(test, itertools.count(1000))  # for unused idempotency keys
+    _worker(programs, ROOT, *stored['command'])
+    return programs
+
+
+@each_sample(*USES)
+def test_workflows_with_uses_finish(test, sample):
+    new = _resume(test, sample.unpack(test))
+    test.write('fixed', '')
+    new.post('workflows/stuck/retry')
+    for name in ('saga', 'race'):
+        new.post(f'workflows/{name}/signals', type='go', data=7)
+
+    assert new.output('saga') == [
+        [{'id': 'a'}, [{'id': 'b'}]], ['note', 'validation', 402], 7, None]
+    assert new.output('race') == [{'id': 'd!'}, [1, 7]]
+    assert new.output('stuck') == [{'id': 'e'}]
+    steps = [(name, given.get('output', given)['id']) for name, given in new.effects()]
+    assert sorted(steps) == [('book', 'e'), ('release', 'a'), ('release', 'b')]
+
+
+@each_sample(*FUNCTIONS)
+def test_function_finishes(test, sample):
+    stored = sample.unpack(test)
+    new = _resume(test, stored)
+    new.post('workflows/trip/signals', type='go', data='second')
+    test.pawl_ok('task', 'complete', stored['task'], '--data', 'true', '--connection',
+                 test.path('clerk'), nodes=test.nodes[0].client, namespace='default')
+
+    assert new.output('trip') == [stored['seen'], 'second', True]
+    assert _effects(test) == [['release', 'car'], ['release', 'room']]

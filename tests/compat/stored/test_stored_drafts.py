@@ -1,0 +1,37 @@
+"""Drafts of blocks can still be deployed. The console's drafts.test.ts opens the same samples."""
+
+import json
+import os
+import subprocess
+from pathlib import Path
+
+from releases import ROOT, WITH_FILES
+from stored.sample import Kind, each_sample
+
+MODULES = ROOT / 'console/node_modules'
+BROWSER = b"""
+globalThis.window = new EventTarget();
+globalThis.localStorage = Object.create({
+  getItem(key) { return this[key] ?? null; },
+  setItem(key, text) { this[key] = text; },
+});
+"""
+
+
+def _record(_, release):
+    program = subprocess.check_output(
+        [MODULES / '.bin/esbuild', '--bundle', '--loader=ts'],
+        input=(Path(__file__).with_name('programs') / 'drafts.ts').read_bytes(),
+        cwd=release.build() / 'console/src/designer', env={**os.environ, 'NODE_PATH': MODULES})
+    return json.loads(subprocess.check_output(['node'], input=BROWSER + program))
+
+
+KINDS = (Kind('drafts', WITH_FILES, _record, ()),)
+
+
+@each_sample(*KINDS)
+def test_drafts_pass_the_linter(test, sample):
+    paths = [test.write(f'{key}.yaml', json.loads(draft)['file'])
+             for key, draft in sample.unpack(test)['storage'].items()]
+    assert paths
+    test.pawl_ok('def', 'lint', '--strict', *paths)
