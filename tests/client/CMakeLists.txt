@@ -61,4 +61,5 @@ if(Python3_FOUND AND NOT PAWL_SANITIZE AND NOT PAWL_FUZZ)
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/cmake_users.py
             ${PROJECT_BINARY_DIR})
   set_tests_properties(client_installed_test client_cmake_test PROPERTIES LABELS plain)
+  pawl_heavy(client_cmake_test)
 endif()

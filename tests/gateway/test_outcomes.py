@@ -4,12 +4,16 @@ import shlex
 import uuid
 from typing import Any
 
+import pytest
+
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway
 from http_worker import Worker, serve
 from stats import Stats, current
 from traces import Receiver, Traces, assert_trees, outline
+
+pytestmark = pytest.mark.first
 
 CHARGE = 'charge: {call: charge, metadata: {pawl: {compensate: {call: refund}}}}'
 CHILD = 'child: {run: {workflow: {namespace: shop, name: child, version: 1.0.0}}}'

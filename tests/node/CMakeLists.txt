@@ -16,3 +16,5 @@ foreach(call wire_dial wire_close wire_send peers_reach replica_members replica_
   replica_ancestors replica_supersede replica_defer_campaign)
   target_link_options(node_rivals_test PRIVATE -Wl,--wrap=${call})
 endforeach()
+
+pawl_heavy(node_storage_test node_rescue_test)

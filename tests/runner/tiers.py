@@ -87,7 +87,7 @@ JOBS = {job.name: job for job in (
     Job('console-unit', Lane.COMPUTING,
         f'{_CONSOLE} test -- --reporter=default --reporter=junit --outputFile={REPORT}',
         ('build-sim', 'build-console', 'build-manual')),
-    _ctest('seeds', 'sim', '-L seeds -LE heavy', 'nice '),
+    _ctest('seeds', 'sim', '-L seeds', 'nice '),
 
     _pytest('more-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
     _pytest('more-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),

@@ -23,3 +23,5 @@ pawl_test(wal_disk_posix_test SOURCES disk_posix_test.c buffered.c ROOMS host lo
 target_link_options(wal_disk_posix_test PRIVATE -Wl,--wrap=openat -Wl,--wrap=pwrite)
 pawl_test(wal_golden_test SOURCES golden_test.c ROOMS log proto LIBRARIES support_log)
 pawl_test(wal_index_test SOURCES index_test.c ROOMS log proto LIBRARIES support_disk)
+
+pawl_heavy(wal_crash_test wal_mutant_test)

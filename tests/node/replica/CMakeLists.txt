@@ -40,5 +40,6 @@ if(PAWL_FAILPOINTS)
   target_link_options(node_dispatch_failure_test PRIVATE -Wl,--wrap=stored_value_find)
   pawl_test(node_deletion_test SOURCES deletion_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
+  pawl_heavy(node_deletion_test)
 endif()
 pawl_test(replica_lists_test SOURCES lists_test.c ROOMS replica)

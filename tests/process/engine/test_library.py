@@ -10,6 +10,8 @@ import pytest
 
 from cluster import ROOT, SUPPORT, wait_until
 
+pytestmark = pytest.mark.first
+
 SOURCE = """\
 # Grüße, with a trailing space\x20
 document: { dsl: '1.0.3', namespace: default, name: noted, version: '%s' }   # why

@@ -5,3 +5,5 @@ pawl_test(expression_cases_test SOURCES cases_test.c ROOMS expression proto)
 pawl_test(expression_differential_test SOURCES differential_test.c programs.c ROOMS expression proto
           ARGS 1 400 TIMEOUT 600)
 pawl_test(expression_payloads_test SOURCES payloads_test.c ROOMS expression)
+
+pawl_heavy(expression_payloads_test)
