@@ -98,6 +98,10 @@ IN_0_6 = (
     Change('Calls spent their timeouts beside 16 idle slots. Four now stay reserved.', {
         'burst.plain.60,63': {'begun': '60'},
     }),
+    Change('Retention deleted the only record of an accepted write whose step had failed.', {
+        f'{WRITES}.plain,retry,catch.garbled': KEPT,
+        f'{METHODS}.{ONCE}.garbled': KEPT,
+    }, breaks='A run whose searching POST got invalid JSON is kept until it is settled.'),
 )
 
 # By the release that they were made after, oldest first.
