@@ -9,6 +9,7 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 pawl_test(store_lmdb_encoding_test SOURCES lmdb_encoding_test.c subject.c scratch.c
   ROOMS store_lmdb store proto LIBRARIES support_disk PkgConfig::LMDB)
+pawl_test(store_encoded_row_test SOURCES encoded_row_test.c ROOMS store_lmdb store proto)
 pawl_test(store_lmdb_noise_test SOURCES lmdb_noise_test.c scratch.c ROOMS store_lmdb store proto)
 pawl_test(store_lmdb_power_test SOURCES lmdb_power_test.c scratch.c ROOMS store_lmdb store proto
   LIBRARIES support_disk)
