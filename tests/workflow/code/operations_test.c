@@ -380,6 +380,22 @@ static void a_return_lists_only_an_unused_child_that_has_compensations(void **st
     }
 }
 
+static void a_supplied_result_reaches_the_compensation(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE), "");
+    fail_step("w", 1, (struct msg_fault){.effect = EFFECT_UNKNOWN, .is_final = true});
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED RETURN(1), "");
+
+    const struct msg_control settle = {
+        .act = CONTROL_SETTLE, .effect = EFFECT_DONE, .output = json("7")};
+    assert_int_equal(driver_control("w", settle), PAWL_OK);
+    assert_string_equal(running("w"), "undo");
+    assert_json(driver_show("w", "[.steps[] | select(.type == \"undo\").input]"),
+                "[{'input':1,'output':7}]");
+}
+
 static void a_loser_is_listed_until_it_is_settled(void **state)
 {
     (void)state;
@@ -505,6 +521,7 @@ int main(void)
         FUNCTION_TEST(a_child_is_compensated_with_its_parent),
         FUNCTION_TEST(a_discarded_child_is_listed_until_it_is_compensated),
         FUNCTION_TEST(a_return_lists_only_an_unused_child_that_has_compensations),
+        FUNCTION_TEST(a_supplied_result_reaches_the_compensation),
         FUNCTION_TEST(a_loser_is_listed_until_it_is_settled),
         FUNCTION_TEST(a_loser_must_be_an_operation),
         FUNCTION_TEST(why_offers_only_a_retry_for_a_failed_turn),
