@@ -5,7 +5,7 @@ add_executable(sim
   check/engine/gating.c actors/guest.c check/cluster/handover.c check/engine/hearing.c actors/host.c
   world/host_clock.c check/engine/incidents.c actors/keeper.c world/lanes.c check/cluster/ledger.c
   actors/limits.c main.c check/cluster/membership.c actors/mender.c actors/mover.c mutants.c
-  world/network.c world/node.c actors/operator.c check/cluster/passes.c
+  world/network.c world/node.c actors/operator.c check/cluster/passes.c check/cluster/leases.c
   world/places.c plan.c check/engine/promises.c check/engine/quotas.c world/random.c actors/reader.c
   check/cluster/reads.c world/restoration.c world/rot.c sim.c world/staging.c
   actors/starter.c totals.c check/cluster/trail.c check/engine/versions.c actors/worker.c
@@ -24,6 +24,10 @@ add_executable(sim
   actors/families.c actors/values.c ../workflow/support/shapes.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client support_ledger)
+
+pawl_test(checkers_test SOURCES check/checkers_test.c ../workflow/support/effects.c
+  ../workflow/support/driver.c ../workflow/recovery/steps.c ROOMS replica
+  LIBRARIES support_replica support_workflow support_ledger)
 
 # sim_test(NAME LABEL ARGUMENT...)
 function(sim_test name label)

@@ -158,6 +158,11 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     sandbox_list_system_paths(&arena, &readable);
     sandbox_list_variable_paths(&arena, &readable);
     read_allow(&ruleset, program);
+    if (sandbox->is_trusted) { /* a backup asks it which files it mentions */
+        char pawld[SIBLING_PATH_BYTES];
+        sibling_find("pawld", pawld);
+        read_allow(&ruleset, pawld);
+    }
     rule_add(&ruleset, "/dev/null", all, 0);
     for (size_t i = 0; i < readable.count; i++)
         read_allow(&ruleset, readable.at[i]);

@@ -203,7 +203,7 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     for command in (verify, restore):
         ran = test.pawl(*command)
         assert ran.code != 0
-        assert "2 of the backup's 3 files are missing or truncated" in ran.err
+        assert "2 of the backup's 3 files are missing or damaged" in ran.err
     assert 'repeat with --once' in ran.err
 
     shutil.copytree(intact, folder, dirs_exist_ok=True)
@@ -267,7 +267,7 @@ def test_uploads_stop_before_the_disk_is_full(test):
     for body in (bytes(12 * MIB), iter([bytes(MIB)] * 12)):
         status, text = transfer(machine, token, 'POST', 'files', body)
         assert (status, json.loads(text)['code']) == (507, 'DISK_FULL')
-    assert {path.name for path in machine.data.glob('files/shop/*')} <= {'.key', '.sweep'}
+    assert {path.name for path in machine.data.glob('files/shop/*')} <= {'.key', '.sweep', '.usage'}
     machine.deploy('shop', 'quick', {'set': {'done': True}})
     machine.pawl('-n', 'shop', 'wf', 'start', 'quick', '--wait')
 
@@ -306,10 +306,11 @@ def test_machines_share_one_store_and_notice_another(test):
 
     store.rename(test.path('unmounted'))
     store.mkdir()
-    assert 'is not the file store of this cluster' in third.expect(503, 'monitor', '/readyz/files')
+    wait_until('the restarted part to name the cause', lambda: (
+        'is not the file store of this cluster' in third.expect(503, 'monitor', '/readyz/files')))
     assert file_command(third, 'put', site.file).code == 5
     backup = test.pawl('--connection', third.data / 'pawl.sock', 'backup', 'create', test.path('b'))
-    assert 'would lack its files' in backup.err
+    assert 'but not all stored files' in backup.err
     assert [path for path in store.rglob('*') if path.is_file()] == []
 
     shutil.rmtree(store)
@@ -374,6 +375,7 @@ def test_a_bucket_in_seaweedfs(test):
     # A list has at most 1,000 objects, and a small file counts as 4 KiB.
     assert s3('PUT', f'{url}/pawl/one/shop/{"0" * 60}[0000-1099]', '--data-binary', 'x',
               '--header', 'Content-Type: text/plain').returncode == 0
+    assert s3('DELETE', f'{url}/pawl/one/shop/.usage').returncode == 0
     rest = test.write('rest', 'x' * (11 * MIB - 1050 * 4096))
     assert file_command(machine, '-n', 'shop', 'put', rest).code == 9
 
