@@ -1,6 +1,6 @@
 #include "workflow/assignment.h"
 
-#include "workflow/query/assignment.h"
+#include "workflow/query/scan/assignment.h"
 
 void wf_assignment_describe(const struct msg_handout *step, uint64_t clock_ms, struct buffer *out)
 {

@@ -4,7 +4,6 @@
 #include "client/lib/options.h"
 #include "client/lib/published.h"
 #include "client/lib/question.h"
-#include "client/lib/repair.h"
 #include "proto/text/json.h"
 
 /* What it gives in JSON, as values. */

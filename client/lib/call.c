@@ -2,7 +2,6 @@
 #include "client/lib/options.h"
 #include "client/lib/published.h"
 #include "client/lib/question.h"
-#include "client/lib/repair.h"
 #include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
 

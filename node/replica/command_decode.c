@@ -2,7 +2,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/remote.h"
-#include "proto/messages/repair_options.h"
+#include "proto/repairs/repair_options.h"
 #include "proto/text/callback_token.h"
 
 /* Takes only the names, so that a client cannot supply the result of the scan. */
@@ -93,6 +93,13 @@ static enum pawl_error stored_value_decode(const struct msg_request *request, st
     return codec_decode(&schema_serve, request->body, arena, &out->serve_record, NULL);
 }
 
+static enum pawl_error control_decode(const struct msg_request *request, struct arena *arena,
+                                      struct command *out)
+{
+    out->kind = CMD_CONTROL;
+    return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
+}
+
 static enum pawl_error body_decode(struct replica *replica, const struct msg_request *request,
                                    const struct client_connection *connection, struct command *out)
 {
@@ -126,8 +133,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_CONTROL_AT:
     case REQUEST_CONTROL_RENEW:
     case REQUEST_CONTROL_VERSIONED:
-        out->kind = CMD_CONTROL;
-        return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
+        return control_decode(request, arena, out);
     case REQUEST_CREDENTIAL:
     case REQUEST_CREDENTIAL_EXTEND:
     case REQUEST_ISSUE:

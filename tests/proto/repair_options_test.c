@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/messages/peer_messages.h"
-#include "proto/messages/repair_options.h"
+#include "proto/repairs/repair_options.h"
 #include "proto/text/json.h"
 #include "proto/value/counted.h"
 

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/value/code_step.h"
+#include "proto/value/counted.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/control/control.h"
 
@@ -16,6 +17,34 @@ struct choices {
     uint8_t accepted; /* ACCEPTS_... */
     bool is_turn;     /* the function of a workflow written as code has failed */
 };
+
+static void repair_pack(struct buffer *out, const struct repair *repair)
+{
+    const struct counted whole = counted_map(out);
+    pack_pair_string(out, "operation", bytes_string(repair->operation));
+    pack_pair_string(out, "when", bytes_string(repair->when));
+    pack_optional_string(out, "needs", bytes_string(repair->needs));
+
+    pack_text(out, "request");
+    const struct counted request = counted_map(out);
+    pack_optional_string(out, "effect", bytes_string(step_effect_name(repair->effect)));
+    pack_optional_string(out, "key", repair->key);
+    pack_optional_string(out, "task", repair->task);
+    pack_optional_unsigned(out, "incident", repair->incident);
+    pack_optional_flag(out, "newKey", repair->renews_key);
+    pack_optional_flag(out, "lateReport", repair->uses_late_report);
+    counted_close(request);
+    counted_close(whole);
+}
+
+void repairs_pack(struct buffer *out, const char *name, const struct repair *repairs,
+                  uint32_t count)
+{
+    pack_text(out, name);
+    pack_array(out, count);
+    for (uint32_t i = 0; i < count; i++)
+        repair_pack(out, &repairs[i]);
+}
 
 /* Only the first of several equal operations counts. */
 static void add(struct choices *choices, struct repair repair)

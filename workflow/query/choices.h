@@ -4,8 +4,36 @@
 #ifndef PAWL_WORKFLOW_QUERY_CHOICES_H
 #define PAWL_WORKFLOW_QUERY_CHOICES_H
 
-#include "workflow/query/repair.h"
+#include "workflow/query/advice.h"
 
+enum { REPAIRS_MAX = 3, REPAIR_KEYS_MAX = 16 };
+enum { PROBED_BRANCHES_MAX = 8 }; /* each dry run loads the whole run */
+
+struct repair {
+    const char *operation, *when;
+    const char *needs; /* the member of the request that only the operator knows; may be NULL */
+    enum step_effect effect;
+    struct bytes key, task;
+    uint32_t incident;
+    bool renews_key, uses_late_report;
+};
+
+/* The safe repairs of one wait. */
+struct repair_plan {
+    const struct adviser *adviser;
+    const struct token_row *token;
+    struct wait *wait;
+    struct bytes keys[REPAIR_KEYS_MAX];
+    struct repair repairs[REPAIRS_MAX];
+    uint32_t key_count, repair_count;
+    struct repair
+        reported;      /* settles one of the keys with its late report; may have no operation */
+    bool lacks_result; /* the token waits at a compensation that needs the result of its step */
+};
+
+/* Packs the pair of `name` and the list. */
+void repairs_pack(struct buffer *out, const char *name, const struct repair *repairs,
+                  uint32_t count);
 /* Sets `wait->choices`, unless only the wait's sentence can explain what to do. */
 MUST_USE enum pawl_error choices_find(const struct repair_plan *plan);
 

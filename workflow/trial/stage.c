@@ -3,7 +3,7 @@
 #include "proto/base/array.h"
 #include "proto/messages/fence_text.h"
 #include "proto/messages/peer_messages.h"
-#include "workflow/query/assignment.h"
+#include "workflow/query/scan/assignment.h"
 #include "workflow/rows/state.h"
 
 #define BEGINNING_US ((uint64_t)1767225600 * 1000000) /* 2026-01-01T00:00:00Z */

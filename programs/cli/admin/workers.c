@@ -3,9 +3,9 @@
 
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/code/view.h"
-#include "programs/cli/workflow/incident_view.h"
+#include "programs/cli/repair/incident_view.h"
+#include "programs/cli/repair/outcomes.h"
 #include "programs/cli/workflow/loops.h"
-#include "programs/cli/workflow/outcomes.h"
 #include "programs/cli/workflow/wait.h"
 #include "programs/common/shell/target.h"
 #include "programs/common/vocabulary/hints.h"

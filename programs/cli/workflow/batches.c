@@ -5,10 +5,10 @@
 
 #include "programs/cli/batch/evaluate.h"
 #include "programs/cli/batch/list_file.h"
+#include "programs/cli/repair/repair_flags.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
-#include "programs/cli/workflow/repair_flags.h"
 #include "programs/common/exec/ending.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/rate.h"

@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "programs/cli/code/view.h"
+#include "programs/cli/repair/outcomes.h"
+#include "programs/cli/repair/repair_flags.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
 #include "programs/cli/workflow/loops.h"
-#include "programs/cli/workflow/outcomes.h"
-#include "programs/cli/workflow/repair_flags.h"
 #include "programs/common/shell/target.h"
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"

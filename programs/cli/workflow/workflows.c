@@ -2,9 +2,9 @@
 #include <stdio.h>
 
 #include "programs/cli/code/view.h"
+#include "programs/cli/repair/outcomes.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/loops.h"
-#include "programs/cli/workflow/outcomes.h"
 #include "programs/cli/workflow/wait.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/target.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "programs/gateway/routes/route.h"
-#include "proto/messages/repair_options.h"
+#include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
 #include "workflow/time/timestamp.h"
 

@@ -284,6 +284,22 @@ static void test_a_migration_keeps_the_doubt_about_a_key(void **state)
     assert_int_equal(CONTROL(NEW_KEY), has_happened ? PAWL_E_CONFLICT : PAWL_OK);
 }
 
+#define RETRIED(tasks) GUARD(tasks, "errors: { with: { status: 503 } }, retry: { delay: PT1S }")
+
+static void test_a_key_stays_if_an_earlier_attempt_has_completed(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(RETRIED(SAGA("a") WORK("b"))));
+    step_complete("/a/");
+    step_fail("/b/", 503);
+    driver_advance_ms(5000);
+    fails("/a/", EFFECT_NONE);
+
+    driver_deploy(NEXT DO(RETRIED(TASK("a", "call: work, with: { x: 1 }, " UNDO) WORK("b"))));
+    ACCEPTED(MIGRATE);
+    REJECTED_AS(KEY_MAY_HAVE_EFFECT, NEW_KEY);
+}
+
 /* ---- choices ---- */
 
 static void test_the_choices_follow_the_effect(void **state)
@@ -328,6 +344,7 @@ int main(void)
         AT_EACH_POSITION(test_a_migrated_step_gets_a_new_key),
         AT(test_a_migration_keeps_the_doubt_about_a_key, 0),
         AT(test_a_migration_keeps_the_doubt_about_a_key, 1),
+        CASE(test_a_key_stays_if_an_earlier_attempt_has_completed),
         CASE(test_the_choices_follow_the_effect),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,8 +1,8 @@
 /* Checks that the engine accepts the commands that `why` recommends. */
 #include <assert.h>
 
-#include "proto/messages/repair_options.h"
 #include "proto/reasons/reasons.h"
+#include "proto/repairs/repair_options.h"
 #include "tests/workflow/repair/scenario.h"
 #include "workflow/definition/read/node.h"
 

@@ -12,7 +12,7 @@
 #include "workflow/definition/read/version.h"
 #include "workflow/engine.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/eval/retry.h"
+#include "workflow/run/recovery/retry.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
 

@@ -7,8 +7,8 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
-#include "proto/messages/repair_options.h"
 #include "proto/reasons/reasons.h"
+#include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"

@@ -5,7 +5,6 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
-#include "workflow/run/control/settle.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
@@ -84,15 +83,29 @@ enum pawl_error wf_key_remember(struct decide *decide, const struct run *run, st
     return wf_idempotency_key(decide->arena, run->id, &row->awaited, &row->replaced_key);
 }
 
+/* The visit is the last segment of a key. Rows omit the first one. */
+static bool has_visit(struct bytes key, struct bytes visit)
+{
+    size_t at = key.size;
+    while (at > 0 && key.data[at - 1] != '/')
+        at--;
+    return bytes_equal(bytes_of(key.data + at, key.size - at),
+                       visit.size > 0 ? visit : BYTES_LITERAL("0"));
+}
+
 /* After a migration, the token waits before its task, which would start under the old key. */
 static enum pawl_error replaced_renew(struct decide *decide, struct run *run,
                                       const struct token *token)
 {
     const struct token_row *row = &token->row;
-    struct pending_undo *pending;
-    TRY(wf_settle_undo_find(decide, run, row->replaced_key, &pending));
-    TRY(effect_check(decide, run, row->replaced_key,
-                     row->replaced_may_have_effect || pending != NULL));
+    const struct task *task = run->definition->tasks[row->task];
+    bool is_possible = row->replaced_may_have_effect;
+    for (size_t i = 0; i < run->undo_count && !is_possible; i++) {
+        const struct pending_undo *pending = &run->undos[i];
+        is_possible = pending->task >= task->index && pending->task <= task->last &&
+                      has_visit(row->replaced_key, pending->visit);
+    }
+    TRY(effect_check(decide, run, row->replaced_key, is_possible));
 
     struct task_frame frames[FRAMES_MAX];
     struct token entered = *token;

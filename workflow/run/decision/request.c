@@ -1,8 +1,8 @@
 #include "workflow/run/decision/request.h"
 
 #include "proto/messages/peer_messages.h"
-#include "proto/messages/repair_options.h"
 #include "proto/reasons/reasons.h"
+#include "proto/repairs/repair_options.h"
 #include "proto/value/value_sum.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"

@@ -12,12 +12,12 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
-#include "workflow/run/eval/retry.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
 

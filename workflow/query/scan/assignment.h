@@ -1,6 +1,6 @@
 /* An assigned step, in the shape that the HTTP API returns. */
-#ifndef PAWL_WORKFLOW_QUERY_ASSIGNMENT_H
-#define PAWL_WORKFLOW_QUERY_ASSIGNMENT_H
+#ifndef PAWL_WORKFLOW_QUERY_SCAN_ASSIGNMENT_H
+#define PAWL_WORKFLOW_QUERY_SCAN_ASSIGNMENT_H
 
 #include "proto/messages/client_messages.h"
 

@@ -1,4 +1,4 @@
-#include "programs/cli/workflow/outcomes.h"
+#include "programs/cli/repair/outcomes.h"
 
 #include "programs/common/shell/print.h"
 #include "workflow/definition/read/node.h"

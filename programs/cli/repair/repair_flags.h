@@ -1,9 +1,9 @@
 /* Reads the flags of a repair or a batch, as proto/messages/repair_options.def declares them. */
-#ifndef PAWL_CLI_WORKFLOW_REPAIR_FLAGS_H
-#define PAWL_CLI_WORKFLOW_REPAIR_FLAGS_H
+#ifndef PAWL_CLI_REPAIR_REPAIR_FLAGS_H
+#define PAWL_CLI_REPAIR_REPAIR_FLAGS_H
 
 #include "programs/common/shell/session.h"
-#include "proto/messages/repair_options.h"
+#include "proto/repairs/repair_options.h"
 
 /* Writes `options_json` for the session's command, with a final NUL. `pairs` has further options,
  * packed, and may be empty. Prints the error if it fails. */

@@ -1,6 +1,6 @@
 /* Retries: whether an error is retried, and after how long. */
-#ifndef PAWL_WORKFLOW_RUN_RETRY_H
-#define PAWL_WORKFLOW_RUN_RETRY_H
+#ifndef PAWL_WORKFLOW_RUN_RECOVERY_RETRY_H
+#define PAWL_WORKFLOW_RUN_RECOVERY_RETRY_H
 
 #include "workflow/run/eval/evaluate.h"
 

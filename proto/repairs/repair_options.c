@@ -1,4 +1,4 @@
-#include "proto/messages/repair_options.h"
+#include "proto/repairs/repair_options.h"
 
 #include <assert.h>
 #include <stdio.h>

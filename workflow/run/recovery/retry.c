@@ -3,7 +3,7 @@
  *
  * In the conditions of a policy, as in those of a catch, `.` is the error; in its durations it is
  * the input. */
-#include "workflow/run/eval/retry.h"
+#include "workflow/run/recovery/retry.h"
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/rows/derived/attention.h"

@@ -1,6 +1,6 @@
 /* Reports what a run leaves to its operator: unknown outcomes and open incidents. */
-#ifndef PAWL_CLI_WORKFLOW_OUTCOMES_H
-#define PAWL_CLI_WORKFLOW_OUTCOMES_H
+#ifndef PAWL_CLI_REPAIR_OUTCOMES_H
+#define PAWL_CLI_REPAIR_OUTCOMES_H
 
 #include "programs/common/shell/target.h"
 

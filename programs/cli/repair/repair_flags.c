@@ -1,4 +1,4 @@
-#include "programs/cli/workflow/repair_flags.h"
+#include "programs/cli/repair/repair_flags.h"
 
 #include <assert.h>
 #include <stdio.h>

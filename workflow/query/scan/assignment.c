@@ -1,4 +1,4 @@
-#include "workflow/query/assignment.h"
+#include "workflow/query/scan/assignment.h"
 
 #include "proto/messages/fence_text.h"
 #include "proto/messages/traceparent.h"

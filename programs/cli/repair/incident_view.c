@@ -1,9 +1,9 @@
-#include "programs/cli/workflow/incident_view.h"
+#include "programs/cli/repair/incident_view.h"
 
-#include "programs/cli/workflow/outcomes.h"
+#include "programs/cli/repair/outcomes.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/vocabulary/hints.h"
-#include "proto/messages/repair_options.h"
+#include "proto/repairs/repair_options.h"
 #include "workflow/definition/read/node.h"
 
 struct phrase {

@@ -1,6 +1,6 @@
-/* The table that repair_options.def declares, and what all interfaces derive from it. */
-#ifndef PAWL_PROTO_MESSAGES_REPAIR_OPTIONS_H
-#define PAWL_PROTO_MESSAGES_REPAIR_OPTIONS_H
+/* The table of messages/repair_options.def, and what all interfaces derive from it. */
+#ifndef PAWL_PROTO_REPAIRS_REPAIR_OPTIONS_H
+#define PAWL_PROTO_REPAIRS_REPAIR_OPTIONS_H
 
 #include "proto/messages/client_messages.h"
 

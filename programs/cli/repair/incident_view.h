@@ -1,6 +1,6 @@
 /* Prints a wait of `why` for a person. */
-#ifndef PAWL_CLI_WORKFLOW_INCIDENT_VIEW_H
-#define PAWL_CLI_WORKFLOW_INCIDENT_VIEW_H
+#ifndef PAWL_CLI_REPAIR_INCIDENT_VIEW_H
+#define PAWL_CLI_REPAIR_INCIDENT_VIEW_H
 
 #include "proto/base/bytes.h"
 
