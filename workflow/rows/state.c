@@ -134,6 +134,8 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, request, 24, FIELD_BINARY),
     FIELD(struct token_row, halt, 25, FIELD_MESSAGE, .schema = &schema_halt),
     FIELD(struct token_row, is_postponed, 60, FIELD_BOOL),
+    FIELD(struct token_row, replaced_key, 70, FIELD_STRING),
+    FIELD(struct token_row, replaced_may_have_effect, 71, FIELD_BOOL),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -395,6 +397,9 @@ static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, error, 10, FIELD_STRING),
     FIELD(struct undo_row, items, 20, FIELD_BINARY),
     FIELD(struct undo_row, is_renewed, 50, FIELD_BOOL),
+    FIELD(struct undo_row, lacks_result, 60, FIELD_BOOL),
+    FIELD(struct undo_row, variables, 61, FIELD_BINARY, .is_list = true),
+    FIELD(struct undo_row, supplied_output, 62, FIELD_BINARY),
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 

@@ -233,6 +233,10 @@ struct token_row {
     struct halt halt;
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
     struct bytes request;    /* that `pawl.reply` answers here (run/events/reply.h); empty: none */
+
+    /* The step that a migration has discarded, until the token moves; from LEVEL_EFFECT_FACTS. */
+    struct bytes replaced_key;
+    bool replaced_may_have_effect;
 };
 
 /* The innermost task. */
@@ -415,6 +419,11 @@ struct undo_row {
     struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
     struct bytes items; /* as in struct journal_event */
     bool is_renewed;    /* a migration has replaced its type and arguments */
+
+    /* From LEVEL_EFFECT_FACTS on; see run/eval/undo_result.h. */
+    bool lacks_result;     /* its arguments read a result that no worker has delivered */
+    struct list variables; /* with `lacks_result`: struct bytes, by slot; empty ones are not kept */
+    struct bytes supplied_output; /* its $output, if an operator has supplied the result */
 };
 
 enum timer_kind {

@@ -3,10 +3,14 @@
 #include "workflow/run/commands/batch.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/repairs/repair_options.h"
+#include "proto/value/counted.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -50,7 +54,7 @@ enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch)
                                &schema_batch_progress, &batch->progress, false);
     batch->progress.ended_us = decide->context->now_us;
     batch->row.end = batch->progress;
-    batch->row.asked.list = bytes_of(NULL, 0);
+    batch->row.asked.list = batch->row.asked.control.outputs = bytes_of(NULL, 0);
     TRY(changes_delete(&decide->changes, TABLE_BATCH_OPEN, batch->key));
     return changes_put_row(&decide->changes, TABLE_BATCH, batch->key, &schema_batch_row,
                            &batch->row, false);
@@ -77,9 +81,7 @@ static void refusals_pack(struct buffer *out, const struct list *list)
     pack_text(out, "refusals");
     pack_array(out, (uint32_t)list->count);
     for (size_t i = 0; i < list->count; i++) {
-        const struct reason stable = {refusals[i].reason_name, refusals[i].reason_values};
-        pack_map(out, 3u + (refusals[i].entry.size > 0) + (stable.name.size > 0) +
-                          (stable.values.size > 0));
+        const struct counted rejection = counted_map(out);
         pack_pair_string(out, "reason",
                          refusals[i].reason.size > 0 ? refusals[i].reason
                                                      : BYTES_LITERAL("other reasons"));
@@ -88,16 +90,12 @@ static void refusals_pack(struct buffer *out, const struct list *list)
             pack_pair_string(out, "run", BYTES_LITERAL(""));
         else
             pack_pair_id(out, "run", refusals[i].run);
-        if (refusals[i].entry.size > 0)
-            pack_pair_string(out, "entry", refusals[i].entry);
+        pack_optional_string(out, "entry", refusals[i].entry);
 
         /* The member `reason` was released as the message. */
-        if (stable.name.size > 0)
-            pack_pair_string(out, "stableReason", stable.name);
-        if (stable.values.size > 0) {
-            pack_text(out, "values");
-            pack_value(out, stable.values);
-        }
+        pack_optional_string(out, "stableReason", refusals[i].reason_name);
+        pack_optional_value(out, "values", refusals[i].reason_values);
+        counted_close(rejection);
     }
 }
 
@@ -138,19 +136,12 @@ void wf_batch_pack(struct buffer *out, const struct batch *batch)
     descendants_pack(out, &progress->children);
 }
 
-uint32_t wf_batch_pair_count(const struct batch *batch)
-{
-    const bool has_children = control_needs_descendants(&batch->row.asked.control);
-    const bool has_effect = batch->row.asked.control.act == CONTROL_SETTLE;
-    return BATCH_PAIRS + (has_children ? 1u + DESCENDANTS_PAIRS : 0u) + has_effect +
-           (batch->row.listed_count > 0) + (batch->progress.children.unsettled_count > 0);
-}
-
 static enum pawl_error answer_make(struct decide *decide, const struct batch *batch)
 {
     const size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, wf_batch_pair_count(batch));
+    const struct counted answer = counted_map(decide->scratch);
     wf_batch_pack(decide->scratch, batch);
+    counted_close(answer);
     TRY(wf_scratch_take(decide, begin, &decide->decision->answer));
     return wf_request_answer_keep(decide);
 }
@@ -213,21 +204,19 @@ static enum pawl_error options_check(struct decide *decide, const struct msg_bat
     const struct msg_control *control = &asked->control;
     const bool is_settle = control->act == CONTROL_SETTLE;
     const bool is_for_steps = is_settle || control->act == CONTROL_SKIP;
-    if ((is_for_steps || control->renews_compensations || asked->list.size > 0) &&
-        decide->context->level < LEVEL_BULK_REPAIRS)
-        return version_reject(decide, "this batch needs", LEVEL_BULK_REPAIRS);
+    uint32_t level = repair_options_level(control, REPAIR_OF_BATCH);
+    if ((is_for_steps || asked->list.size > 0) && level < LEVEL_BULK_REPAIRS)
+        level = LEVEL_BULK_REPAIRS;
+    if (decide->context->level < level)
+        return version_reject(decide, "this batch needs", level);
 
     if (is_settle && control->effect != EFFECT_DONE && control->effect != EFFECT_NONE)
         return option_reject(decide, "effect", "settle needs the effect done or none");
-    if (!is_settle && control->effect != EFFECT_UNSTATED)
-        return option_reject(decide, "effect", "an effect applies only to settle");
-    if (!is_for_steps && (control->task.size > 0 || control->output.size > 0))
-        return option_reject(decide, control->task.size > 0 ? "task" : "output",
-                             "a task or a result applies only to skip and settle");
-    if (control->renews_compensations && control->act != CONTROL_MIGRATE)
-        return option_reject(decide, "renewCompensations",
-                             "only a migration can renew compensations");
-    return PAWL_OK;
+
+    struct pawl_diag diag;
+    const struct repair_option *misplaced =
+        repair_option_misplaced(control, REPAIR_OF_BATCH, &diag);
+    return misplaced != NULL ? option_reject(decide, misplaced->name, diag.text) : PAWL_OK;
 }
 
 static enum pawl_error list_check(struct decide *decide, struct bytes list, uint32_t *count_out)
@@ -245,6 +234,42 @@ static enum pawl_error list_check(struct decide *decide, struct bytes list, uint
                             named_number("limit", BATCH_ENTRY_BYTES_MAX)),
                 "entry %u of the list is not a text of 1 to %d bytes; no batch was started",
                 *count_out, BATCH_ENTRY_BYTES_MAX);
+    }
+    return PAWL_OK;
+}
+
+static int by_bytes(const void *left, const void *right)
+{
+    return bytes_compare(*(const struct bytes *)left, *(const struct bytes *)right);
+}
+
+/* A result under a misspelt key would leave its step without one. */
+static enum pawl_error outputs_check(struct decide *decide, const struct batch_row *row)
+{
+    const struct bytes outputs = row->asked.control.outputs;
+    if (outputs.size == 0)
+        return PAWL_OK;
+    TRY(value_check(outputs, NULL, &decide->decision->diag));
+    if (!row->asked.lists_keys || value_kind_of(outputs) != VALUE_MAP)
+        return option_reject(decide, "outputs", "'outputs' must map listed keys to their results");
+    if (row->asked.control.effect == EFFECT_NONE)
+        return option_reject(decide, "outputs", "a step that did not happen has no result");
+
+    struct bytes *keys = arena_array(decide->arena, row->listed_count + 1, sizeof *keys);
+    if (keys == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0, offset = 0; i < row->listed_count; offset += keys[i++].size + 1)
+        keys[i] = batch_entry_at(row->asked.list, offset);
+    qsort(keys, row->listed_count, sizeof *keys, by_bytes);
+
+    struct node_pairs pairs = node_pairs_of(outputs);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
+        struct pawl_diag diag;
+        if (bsearch(&pair.key, keys, row->listed_count, sizeof *keys, by_bytes) != NULL)
+            continue;
+        (void)diag_fail(&diag, PAWL_E_INVALID, "'outputs' has a key that is not listed: %.*s",
+                        (int)pair.key.size, (const char *)pair.key.data);
+        return option_reject(decide, "outputs", diag.text);
     }
     return PAWL_OK;
 }
@@ -341,6 +366,7 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     TRY(asked_check(decide, asked));
     TRY(options_check(decide, asked));
     TRY(list_check(decide, asked->list, &batch.row.listed_count));
+    TRY(outputs_check(decide, &batch.row));
     TRY(event_make(decide, batch.id, asked));
     if (decide->context->evaluated != NULL) { /* the evaluation continues with this row */
         decide->decision->answer = codec_encode_in(decide->arena, &schema_batch_row, &batch.row);
@@ -416,7 +442,8 @@ enum pawl_error wf_batch(struct decide *decide)
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;
-    return asked->act == BATCH_BEGIN || asked->act == BATCH_BEGIN_EXTENDED
+    return asked->act == BATCH_BEGIN || asked->act == BATCH_BEGIN_EXTENDED ||
+                   asked->act == BATCH_BEGIN_VERSIONED
                ? batch_begin(decide, namespace_name)
                : batch_move(decide, namespace_name);
 }

@@ -88,7 +88,7 @@ static enum pawl_error token_key(struct decide *decide, const struct run *run,
                                  const struct token_row *token, struct bytes *key_out)
 {
     struct step_row step = token->awaited;
-    *key_out = bytes_of(NULL, 0);
+    *key_out = token->replaced_key;
     if (token->undoing.undo != 0) {
         struct undo_row undo;
         TRY(wf_undo_get(decide, run, token->undoing.undo, &undo));
@@ -190,6 +190,9 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
     const uint8_t act = asked->control.act;
     if (asked->lists_keys && (act == CONTROL_SETTLE || act == CONTROL_RETRY || act == CONTROL_SKIP))
         command.control.key = step->entry;
+    struct bytes own;
+    if (asked->control.outputs.size > 0 && value_map_get(asked->control.outputs, step->entry, &own))
+        command.control.output = own;
     command.control.settles_all =
         act == CONTROL_SETTLE && !asked->lists_keys && asked->control.output.size == 0;
     command.past.found = act == CONTROL_MIGRATE ? step->recovered : step->descendants;
