@@ -70,7 +70,8 @@ static struct book_entry *compensated_find(const struct book_page *page,
         return NULL;
     const struct book_run *owner = book_run_find(page->books, run);
     for (entry = owner != NULL ? owner->entries : NULL; entry != NULL; entry = entry->next)
-        if (bytes_equal(entry->work, work) && entry->is_doubtful && !entry->is_compensated)
+        if (bytes_equal(entry->work, work) && (entry->is_doubtful || entry->was_accepted) &&
+            !entry->is_compensated)
             break;
     return entry;
 }
