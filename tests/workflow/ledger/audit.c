@@ -87,16 +87,12 @@ static void ancestors_check(struct books *books, const struct view *view,
 }
 
 /* Checks a remaining effect that no operator has seen. */
-static void unnamed_check(struct books *books, const struct book_entry *entry, struct bytes shown)
+static void unnamed_check(struct books *books, const struct book_entry *entry)
 {
     if (entry->was_accepted && !entry->has_result)
         book_violation(books, "hidden: a step has failed after its effect", entry->key);
 
-    /* After any other ending, the branch may have been waiting for a retry or a compensation. */
-    const bool is_abandoned = entry->lost_with != NULL && entry->lost_with->is_dropped &&
-                              entry->run->outcome == EV_WORKFLOW_COMPLETED &&
-                              !book_is_named_interrupted(shown, entry);
-    if ((entry->has_lost || is_abandoned) && !entry->is_waived)
+    if (entry->has_lost && !entry->is_waived)
         book_violation(books, "hidden: a losing branch has kept its effect", entry->key);
 }
 
@@ -116,7 +112,7 @@ static void entry_audit(struct books *books, const struct view *view,
         book_violation(books, "hidden: the effect is not recorded, compensated or named",
                        entry->key);
     if (!entry->is_decided && !book_is_named(shown, entry->key, true))
-        unnamed_check(books, entry, shown);
+        unnamed_check(books, entry);
     if (entry->is_recorded && entry->holder.size > 0)
         debt_check(books, view, entry);
     if (entry->work.size > 0)

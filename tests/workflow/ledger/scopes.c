@@ -55,9 +55,30 @@ void book_drop_follow(const struct book_page *page, struct book_entry *step)
     const struct bytes visit = iteration_of(step->work, branch->pointer);
     step->is_dropped = true;
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next)
-        if (visit.size > 0 && entry->is_recorded && entry->is_current && entry->holder.size > 0 &&
-            book_is_inside(entry->work, visit))
+        if (visit.size > 0 && entry->is_recorded && entry->is_current &&
+            bytes_equal(entry->holder, entry->task) && book_is_inside(entry->work, visit))
             entry->lost_with = step;
+}
+
+/* Once a run continues outside all branches, those that it has ended are abandoned. A later cancel
+ * would compensate their work, so the final audit would not see it. */
+static void abandoned_check(const struct book_page *page, const struct journal_event *event)
+{
+    const bool continues = event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_WAIT_STARTED ||
+                           event->kind == EV_FAULT_CAUGHT;
+    if (!continues || page->run->is_migrated ||
+        book_branch_of(page->definition, event->task) != NULL)
+        return;
+
+    for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
+        const bool is_abandoned = entry->lost_with != NULL && entry->lost_with->is_dropped;
+        entry->lost_with = NULL;
+        if (!is_abandoned || entry->is_compensated || entry->is_waived || entry->is_decided)
+            continue;
+        if (!book_is_named(book_show(page->books, page->view, page->run), entry->key, true))
+            book_violation(page->books, "hidden: an abandoned branch has kept its effect",
+                           entry->key);
+    }
 }
 
 static void start_follow(const struct book_page *page, const struct task *task)
@@ -247,6 +268,8 @@ static void command_follow(const struct book_page *page, const struct journal_ev
 void book_scope_follow(const struct book_page *page, const struct journal_event *event)
 {
     const struct task *task = book_task_find(page->definition, event->task);
+    abandoned_check(page, event);
+
     if (event->kind == EV_WORKFLOW_CANCELLED)
         page->run->owes_all = true;
     else if (event->kind == EV_CONTROLLED)
