@@ -59,7 +59,7 @@ static bool starts_like_number(struct bytes item)
            strchr("0123456789+-. ", text.data[0]) != NULL;
 }
 
-/* Finds out whether the statement also searches the list at `index` for a column with `property`. */
+/* Finds whether the statement also searches the list at `index` for a column with `property`. */
 static bool other_column_match(struct connection *connection, const struct statement *statement,
                                const struct placeholder *found, size_t index, const char *property,
                                bool *is_match_out, struct failure *failure)
