@@ -3,9 +3,11 @@ import functools
 import json
 import re
 import shlex
+import subprocess
+from pathlib import Path
 
 import pytest
-from cluster import wait_until
+from cluster import ROOT, wait_until
 from contract import Api
 from gateway import use_gateway
 from http_worker import Worker
@@ -142,6 +144,26 @@ def test_only_the_bank_knows_which_charges_happened(shop, ending, size):
         assert shop.balances == dict.fromkeys(shop.some, 0)
         assert shop.found('status = cancelled') == set(shop.orders)
     assert shop.run('wf keys') == ''
+
+
+def test_the_recipe_of_the_guide_charges_once_despite_a_mistyped_key(shop):
+    guide = Path(ROOT, 'docs/guides/repairing.md').read_text()
+    ask, repair = re.search(r'^\$ (pawl wf keys .*?)^\$ (.*?)```', guide, re.M | re.S).groups()
+    pawl = f'pawl() {{ "$0" -n {shop.test.shop} "$@"; }}\n'
+
+    def succeeds(commands, *keys):
+        shop.test.write('charged.txt', ''.join(f'{key} {{}}\r\n' for key in keys))
+        return subprocess.call(['bash', '-c', pawl + commands, shop.test.pawl_path],
+                               cwd=shop.test.directory, env=shop.test.environment) == 0
+
+    shop.open(ORDER)
+    shop.serve(shop.lose_answer)
+    assert succeeds(ask)
+    assert not succeeds(repair, shop.keys['o2'], shop.keys['o5'] + '7')
+    assert succeeds(repair, shop.keys['o5'])
+
+    shop.serve(shop.book, set(shop.orders) - shop.some)
+    assert shop.balances == shop.orders and shop.run('wf keys') == ''
 
 
 PARENT = """

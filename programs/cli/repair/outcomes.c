@@ -44,6 +44,9 @@ static void step_print(struct bytes step, struct bytes workflow_id)
     if (value_map_is_true(step, BYTES_LITERAL("compensated")))
         fputs(" (compensated, but possibly before it took effect)", stdout);
     putchar('\n');
+
+    if (value_map_string(step, BYTES_LITERAL("cause")).size > 0)
+        puts("    settling does not reverse this effect; do that in the service, or keep it");
     late_report_print("    ", step);
 }
 

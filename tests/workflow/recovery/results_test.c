@@ -243,6 +243,7 @@ static void test_a_late_report_reaches_the_compensation(void **state)
     reports_late("/a/", "\x05");
     CHOICES("settle:reported settle:happened:output settle:not-happened");
 
+    REJECTED_AS(NOTHING_TO_SETTLE, CONTROL_SETTLE, .effect = EFFECT_NONE, .settles_all = true);
     assert_int_equal(CONTROL(SEVEN, .uses_late_report = true), PAWL_E_INVALID);
     ACCEPTED(REPORTED);
     REFUNDS("5");

@@ -201,11 +201,28 @@ static bool has_key(const struct selection *selection, struct bytes key)
     return false;
 }
 
+static bool denies_all(const struct selection *selection)
+{
+    return selection->control->settles_all && selection->control->effect == EFFECT_NONE;
+}
+
+static bool is_reported_done(const struct selection *selection, struct bytes key)
+{
+    const struct unknown_step *steps = selection->listed.elements;
+    for (size_t i = 0; i < selection->listed.count; i++)
+        if (steps[i].late.effect == EFFECT_DONE && bytes_equal(steps[i].key, key))
+            return true;
+    return false;
+}
+
 /* `all` passes over a step with an obstacle, which stays listed. */
 static enum pawl_error settlement_add(struct selection *selection, struct settlement settlement,
                                       struct obstacle obstacle)
 {
     struct decide *decide = selection->decide;
+    if (denies_all(selection) && is_reported_done(selection, settlement.key))
+        return PAWL_OK; /* only a statement about this very step overrules its worker */
+
     struct evidence evidence = {selection->control->effect, selection->control->output};
     if (selection->control->uses_late_report)
         TRY(wf_evidence_get(decide, selection->run, settlement.key, &evidence));
@@ -244,8 +261,7 @@ static enum pawl_error listed_select(struct selection *selection, const struct u
     struct token *awaiting;
     if (!id128_is_none(step->child) || step->cause != LISTED_OTHERWISE)
         return PAWL_OK;
-    if (step->is_interrupted && selection->control->settles_all &&
-        selection->control->effect == EFFECT_NONE)
+    if (step->is_interrupted && denies_all(selection))
         return PAWL_OK; /* it is known to have happened */
     TRY(wf_settle_token_find(selection->decide, run, step->key, &awaiting));
     TRY(wf_settle_undo_find(selection->decide, run, step->covered_by, &pending));
