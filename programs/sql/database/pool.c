@@ -1,10 +1,14 @@
 #include "programs/sql/database/pool.h"
 
+#include <errno.h>
 #include <poll.h>
+#include <unistd.h>
 
 #include "programs/sql/database/driver.h"
 #include "programs/sql/database/url.h"
+#include "runtime/bounded.h"
 #include "runtime/clock.h"
+#include "runtime/file.h"
 #include "runtime/zones.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/zone.h"
@@ -149,6 +153,34 @@ void pool_close(struct pool *pool)
 
 /* ---- loans ---- */
 
+static bool is_denied(const char *path)
+{
+    if (path == NULL || !path_responds(path, MOUNT_PATIENCE_MS))
+        return false;
+
+    const int fd = file_open_regular(path, &(uint64_t){0}, NULL);
+    if (fd < 0)
+        return errno == EACCES;
+    close(fd);
+    return false;
+}
+
+/* A sandbox cannot read a replaced file, whose URL is for the successor of this process. The steps
+ * of this one then finish with its own URL, but never with one that it has seen replaced. */
+static enum pawl_error url_reread(struct pool *pool, struct arena *arena, const char **url_out,
+                                  struct pawl_diag *diag)
+{
+    const enum pawl_error error = secret_source_read(&pool->source, arena, url_out, diag);
+    const char *first = pool->first_url;
+    if (error == PAWL_OK && first != NULL && strcmp(*url_out, first) != 0)
+        pool->first_url = NULL;
+    if (error == PAWL_OK || first == NULL || !is_denied(pool->source.path))
+        return error;
+
+    *url_out = first;
+    return PAWL_OK;
+}
+
 static struct connection *connect_new(struct pool *pool, struct failure *failure)
 {
     struct arena arena = {0};
@@ -156,11 +188,9 @@ static struct connection *connect_new(struct pool *pool, struct failure *failure
     struct database_url address;
     struct connection *connection = NULL;
     const char *url = pool->url;
-
-    /* A sandbox cannot read a replaced file, whose URL is for the successor of this process. */
-    if (url == NULL && secret_source_read(&pool->source, &arena, &url, &diag) != PAWL_OK)
-        url = pool->first_url;
-    const char *problem = database_url_parse(url, &arena, &address);
+    const char *problem = url == NULL && url_reread(pool, &arena, &url, &diag) != PAWL_OK
+                              ? diag.text
+                              : database_url_parse(url, &arena, &address);
     if (problem == NULL && address.dialect != pool->dialect)
         problem = "the URL now names another kind of database; restart the connector";
     if (problem != NULL) /* the file may be in the middle of a rotation */

@@ -22,7 +22,7 @@ struct pool {
     enum dialect dialect;
     const char *url; /* NULL: each new connection reads `source` */
     struct secret_source source;
-    const char *first_url; /* what `source` had at the start */
+    const char *_Atomic first_url; /* what `source` had at the start; NULL once that has changed */
     uint32_t connections_max, timeout_ms;
     const char *zone; /* of the sessions; NULL: UTC; empty: that of the database */
     bool is_zone_chosen;

@@ -89,6 +89,7 @@ static void test_an_unusable_url_is_a_transient_failure_that_ends_the_loan(void 
 {
     (void)state;
     static const char *const urls[] = {"", "postgre", "mysql://h/d"};
+    pool.first_url = "postgresql://h/earlier"; /* which is no substitute */
     FOR_EACH (url, urls) {
         setenv("URL", *url, 1);
         assert_false(has_room(false));
