@@ -30,10 +30,15 @@ hash=$(grep -o 'hash .*' "$work/out")
 sed -n 's/^FAILED, run again: sim --seed \(.*\) --mutant.*/\1  # why/p' "$work/out" >"$work/seeds"
 expect 1 "$hash" "$sim" --seed-file "$work/seeds" --mutant $mutant
 
-# A stale seed fails without a search, and a renewal keeps its options.
+# A stale seed starts a search with its options, and only a renewal records the result.
 mutant=node.FOUNDING_NAME_UNCHECKED
 cp "$here/../mutants/kill.py" "$work"
 echo "$mutant 2 --formation" >"$work/sim.txt"
-expect 1 'run scripts/hunt --renew-mutants' "$work/kill.py" sim "$sim" $mutant
-PAWL_REWRITE=1 expect 0 'killed by seed' "$work/kill.py" sim "$sim" $mutant
 expect 0 'killed by seed [0-9]+ --formation' "$work/kill.py" sim "$sim" $mutant
+expect 0 "$mutant 2 --formation" cat "$work/sim.txt"
+PAWL_REWRITE=1 expect 0 'killed by seed' "$work/kill.py" sim "$sim" $mutant
+expect 0 "$mutant $(sed 's/.*killed by seed //' "$work/out")" cat "$work/sim.txt"
+
+# A mutant that no seed kills is a failure.
+touch "$work/raft.txt"
+expect 1 'mutant harmless survives' "$work/kill.py" raft true harmless
