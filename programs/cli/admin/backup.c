@@ -137,7 +137,7 @@ static enum pawl_error copy_finish(struct copy *copy, struct file_draft *draft, 
 {
     char incomplete[PATH_BYTES];
     struct pawl_diag why = {0};
-    if (mirror_update(copy->session.arguments, path, copy->index, copy->fd, &why) == PAWL_OK)
+    if (mirror_update(copy->session.arguments, path, copy->index, draft, &why) == PAWL_OK)
         return name_file(copy, draft, path);
 
     snprintf(incomplete, sizeof incomplete, "%s" INCOMPLETE_SUFFIX, path);

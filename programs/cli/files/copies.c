@@ -8,6 +8,7 @@
 
 #include "programs/cli/files/folder.h"
 #include "programs/cli/files/layout.h"
+#include "programs/cli/files/references.h"
 #include "programs/cli/files/setup.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/common/shell/print.h"
@@ -119,6 +120,9 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
     buffer_append(&walk->list, "", 1);
     if (walk->list.is_failed)
         return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
+
+    if (!layout_is_incomplete(backup))
+        references_check(walk, backup, store);
     return listed_check(walk, (char *)walk->list.data, store);
 }
 

@@ -257,6 +257,12 @@ static bool copy_renew(const struct walk *walk, const char *key, const char *tar
     return is_there && utimensat(AT_FDCWD, target, NULL, AT_SYMLINK_NOFOLLOW) == 0;
 }
 
+static void progress_note(struct walk *walk)
+{
+    if (walk->count++ % 1000 == 0 && walk->snapshot_fd >= 0)
+        (void)futimens(walk->snapshot_fd, NULL);
+}
+
 static enum pawl_error file_copy(struct walk *walk, const char *key)
 {
     char source[PATH_MAX], target[PATH_MAX];
@@ -265,8 +271,7 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     if (!is_lasting(key))
         return PAWL_OK;
 
-    if (walk->count++ % 1000 == 0 && walk->snapshot_fd >= 0)
-        (void)futimens(walk->snapshot_fd, NULL);
+    progress_note(walk);
     if (copy_renew(walk, key, folder_join(walk->to, key, target))) {
         list_add(walk, key);
         return PAWL_OK;
@@ -298,6 +303,23 @@ enum pawl_error folder_copy(struct walk *walk)
     walk->visit = file_copy;
     walk->list.limit = FOLDER_LIST_BYTES_MAX;
     return folder_walk(walk);
+}
+
+bool folder_keep_copy(struct walk *walk, const char *key)
+{
+    char target[PATH_MAX];
+    struct stat file;
+    if (lstat(folder_join(walk->to, key, target), &file) != 0)
+        return false;
+
+    progress_note(walk);
+    walk->size = (uint64_t)file.st_size;
+    if (!copy_renew(walk, key, target))
+        return false;
+
+    walk->list.limit = FOLDER_LIST_BYTES_MAX;
+    list_add(walk, key);
+    return true;
 }
 
 enum pawl_error folder_write_list(struct walk *walk, const char *path)

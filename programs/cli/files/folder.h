@@ -35,6 +35,9 @@ MUST_USE enum pawl_error folder_list(struct walk *walk);
 /* Copies the files that `to` lacks, renews the time of the others, and adds all to `list`. A
  * damaged or unreadable file is skipped. Call folder_flush afterwards. */
 MUST_USE enum pawl_error folder_copy(struct walk *walk);
+/* Renews the copy of a file that `from` no longer has, and adds it to `list`. Returns false if
+ * there is none. */
+bool folder_keep_copy(struct walk *walk, const char *key);
 /* Writes `list` to a path in `to`. */
 MUST_USE enum pawl_error folder_write_list(struct walk *walk, const char *path);
 MUST_USE enum pawl_error folder_flush(struct walk *walk);

@@ -14,8 +14,10 @@
 #include "programs/cli/files/folder.h"
 #include "programs/cli/files/layout.h"
 #include "programs/cli/files/local.h"
+#include "programs/cli/files/references.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/cli/process/texts.h"
+#include "programs/common/draft/file_draft.h"
 #include "programs/common/resources/document.h"
 #include "proto/text/file_id.h"
 #include "proto/text/files_credential.h"
@@ -80,11 +82,16 @@ static void pass_run(void *self)
     pass->error = store_read(pass);
 }
 
+static bool has_store(const struct pass *pass)
+{
+    return pass->store.kind != STORE_NONE && pass->store.kind != STORE_UNUSED;
+}
+
 /* Takes the pass if it fails. */
 static enum pawl_error pass_await(struct pass *pass, struct pawl_diag *diag)
 {
     char store[PATH_MAX];
-    if (pass->store.kind == STORE_NONE || pass->store.kind == STORE_UNUSED)
+    if (!has_store(pass))
         return PAWL_OK;
 
     snprintf(store, sizeof store, "%s", pass->walk.from);
@@ -137,10 +144,26 @@ static void mirror_prune(struct walk *walk, const char *backup)
     (void)ignored;
 }
 
-static enum pawl_error mirror_finish(struct walk *walk, const char *backup, int64_t index)
+static bool referenced_copies_keep(struct walk *walk, const struct file_draft *snapshot)
+{
+    if (snapshot->is_at_path)
+        return references_keep(walk, snapshot->path);
+
+    /* pawld reaches a draft without a name through a descriptor that it inherits. */
+    const int fd = fcntl(snapshot->fd, F_DUPFD, STDERR_FILENO + 1);
+    const bool are_kept = references_keep(walk, texts_format(&walk->arena, "/proc/self/fd/%d", fd));
+    if (fd >= 0)
+        close(fd);
+    return are_kept;
+}
+
+static enum pawl_error mirror_finish(struct walk *walk, const char *backup, int64_t index,
+                                     const struct file_draft *snapshot)
 {
     if (walk->skipped.text[0] != '\0')
         return diag_fail(walk->diag, PAWL_E_IO, "%s", walk->skipped.text);
+
+    const bool may_prune = referenced_copies_keep(walk, snapshot);
     if (walk->count == 0)
         return PAWL_OK;
 
@@ -150,22 +173,24 @@ static enum pawl_error mirror_finish(struct walk *walk, const char *backup, int6
     TRY(folder_flush(walk));
 
     walk->diag = NULL;
-    mirror_prune(walk, backup);
+    if (may_prune)
+        mirror_prune(walk, backup);
     return PAWL_OK;
 }
 
 enum pawl_error mirror_update(const struct arguments *arguments, const char *backup, int64_t index,
-                              int snapshot_fd, struct pawl_diag *diag)
+                              const struct file_draft *snapshot, struct pawl_diag *diag)
 {
     struct pass *pass = pass_new(arguments, folder_copy);
     struct walk *walk = &pass->walk;
     walk->to = layout_folder(&walk->arena, backup);
-    walk->snapshot_fd = fcntl(snapshot_fd, F_DUPFD_CLOEXEC, 0);
+    walk->snapshot_fd = fcntl(snapshot->fd, F_DUPFD_CLOEXEC, 0);
     walk->trusts_copies = layout_scheduled_s(backup) != 0; /* or each would read the whole folder */
     TRY(pass_await(pass, diag));
 
     walk->diag = diag;
-    const enum pawl_error error = mirror_finish(walk, backup, index);
+    const enum pawl_error error =
+        has_store(pass) ? mirror_finish(walk, backup, index, snapshot) : PAWL_OK;
     pass_free(pass);
     return error;
 }

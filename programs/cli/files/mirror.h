@@ -7,13 +7,15 @@
 
 #include "programs/common/shell/command.h"
 
+struct file_draft;
 struct pawl;
 
-/* Call this after the snapshot, and before it gets its name `backup`. `snapshot_fd` is touched
+/* Call this after the snapshot, and before it gets its name `backup`. `snapshot` is touched
  * meanwhile, so that other machines see progress. Does nothing without a local directory. Fails if
  * a file was not copied, and does not wait for a store that hangs. */
 MUST_USE enum pawl_error mirror_update(const struct arguments *arguments, const char *backup,
-                                       int64_t index, int snapshot_fd, struct pawl_diag *diag);
+                                       int64_t index, const struct file_draft *snapshot,
+                                       struct pawl_diag *diag);
 /* For an incomplete backup: keeps the earlier copies that it needs, and counts the missing. */
 void mirror_salvage(const char *backup);
 

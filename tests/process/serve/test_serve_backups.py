@@ -1,5 +1,6 @@
 """Backups under pawl serve while the file store or their own storage fails."""
 import json
+import os
 import re
 import shutil
 import time
@@ -129,6 +130,47 @@ def test_a_changed_byte_is_found_and_never_copied(test: Any) -> None:
     stored.write_text('pay900')
     assert shop.restore(shop.manual).code == 0
     assert stored.read_text() == 'pay100'
+
+
+@pytest.mark.parametrize('is_scheduled', [False, True])
+def test_the_copy_of_a_lost_file_is_kept_and_restored(test: Any, is_scheduled: bool) -> None:
+    shop = Shop(test).open()
+    key, backup = shop.hold('scan'), shop.manual
+    if is_scheduled:
+        cluster = shop.machine.pawl('node', 'status')['cluster']
+        backup = shop.backups / f'pawl-{cluster}-20200101T000000Z-1.backup'
+    assert 'in the backup' not in shop.pawl('backup', 'create', backup).err
+    [copy] = shop.backups.glob(f'*.files/{key}')
+    os.utime(copy, (1, 1))
+    (shop.store / 'default').rename(test.path('lost'))
+
+    created = shop.pawl('backup', 'create', backup)
+    assert created.code == 0 and f'only in the backup: {key}' in created.err
+    assert not test.pawl_ok('backup', 'verify', backup).err
+    assert shop.restore(backup).code == 0
+    assert shop.pawl('file', 'get', key, '-').out == 'scan'
+
+    copy.unlink()
+    assert named(test.pawl('backup', 'verify', backup)) == [key]
+
+
+def test_references_without_a_file_are_named_and_fail_nothing(test: Any) -> None:
+    shop = Shop(test).open()
+    shop.hold('kept')
+    lost, typed = shop.hold('lost'), [f'other/{number:064x}' for number in range(11)]
+    (shop.store / lost).unlink()
+    shop.machine.pawl('wf', 'start', 'hold', '-i', json.dumps([{'$file': key} for key in typed]))
+
+    def warned(ran: Any) -> list[str]:
+        assert ran.code == 0 and 'refers to 12 file(s)' in ran.err
+        return re.findall(r'^warning: not in the backup: (.*)', ran.err, re.M)
+    assert warned(shop.pawl('backup', 'create', shop.manual)) == [lost, *typed[:9]]
+    assert warned(test.pawl('backup', 'verify', shop.manual)) == [lost, *typed]
+
+    shop.site.settings['backup'] = {'every': '1d', 'keep': 1, 'to': str(shop.backups)}
+    shop.site.write()
+    assert warned(shop.restore(shop.manual)) == [lost, *typed]
+    shop.machine.wait_log(f'not in the backup: {lost}')
 
 
 def test_a_backup_from_before_the_shared_store_is_restored_into_it(test: Any) -> None:
