@@ -12,6 +12,7 @@
 #include "programs/cli/files/setup.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/common/shell/print.h"
+#include "proto/text/file_id.h"
 #include "runtime/bounded.h"
 #include "runtime/file.h"
 
@@ -92,16 +93,23 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
          line = strtok_r(NULL, "\n", &rest)) {
         const uint64_t size = strtoull(line, &key, 10);
         key += strspn(key, " ");
-        count++;
+
+        struct bytes space, id;
+        const bool is_stored_file = file_path_split(bytes_string(key), &space, &id);
+        count += is_stored_file;
         if (!folder_has_intact(store, key, size)) {
             fprintf(stderr, "missing or damaged: %s\n", key);
-            missing_count++;
-            example = key;
+            missing_count += is_stored_file;
+            if (is_stored_file || example == NULL)
+                example = key;
         }
     }
 
     if (example == NULL)
         return PAWL_OK;
+    if (missing_count == 0)
+        return diag_fail(walk->diag, PAWL_E_CORRUPT,
+                         "hidden files of the backup are missing or damaged, such as %s", example);
     return diag_fail(walk->diag, PAWL_E_CORRUPT,
                      "%" PRIu64 " of the backup's %" PRIu64
                      " files are missing or damaged, such as %s",

@@ -21,6 +21,7 @@
 #include "runtime/file.h"
 
 #define DRAFT_PREFIX ".tmp-"
+#define SUM_SUFFIX   ".sum"
 
 enum { CHUNK_BYTES = 8 << 20 };
 enum { FREE_MIB_MIN = 256 }; /* a node rejects new work below 128 MiB */
@@ -88,13 +89,19 @@ enum pawl_error folder_walk(struct walk *walk)
     return PAWL_OK;
 }
 
+static bool is_space_key(const char *key)
+{
+    const char *name = strchr(key, '/');
+    return name != NULL && strcmp(name, "/.key") == 0;
+}
+
 /* Drafts and the notes of sweeps belong to no backup. */
 static bool is_lasting(const char *key)
 {
     const char *name = strchr(key, '/');
     if (name == NULL)
         return bytes_have_prefix(bytes_string(key), BYTES_LITERAL(".store-"));
-    return strcmp(name + 1, ".key") == 0 || file_id_is_valid(bytes_string(name + 1));
+    return is_space_key(key) || file_id_is_valid(bytes_string(name + 1));
 }
 
 static void list_add(struct walk *walk, const char *key)
@@ -124,14 +131,10 @@ enum pawl_error folder_list(struct walk *walk)
 /* ---- contents ---- */
 
 /* Reads the file from its start, and leaves its position unchanged. */
-static bool content_fits(int fd, const char *key)
+static bool content_hash(int fd, uint8_t hash_out[FILE_HASH_BYTES])
 {
-    struct bytes space, id;
-    if (!file_path_split(bytes_string(key), &space, &id))
-        return true;
-
     crypto_hash_sha256_state state;
-    uint8_t chunk[64 << 10], hash[FILE_HASH_BYTES];
+    uint8_t chunk[64 << 10];
     ssize_t count;
     (void)crypto_hash_sha256_init(&state);
     for (off_t at = 0; (count = pread(fd, chunk, sizeof chunk, at)) > 0; at += count) {
@@ -139,8 +142,39 @@ static bool content_fits(int fd, const char *key)
         bounded_extend();
     }
 
-    (void)crypto_hash_sha256_final(&state, hash);
-    return count == 0 && file_id_fits_content(id, hash);
+    (void)crypto_hash_sha256_final(&state, hash_out);
+    return count == 0;
+}
+
+static char *sum_path(const char *folder, const char *key, char out[PATH_MAX])
+{
+    if (snprintf(out, PATH_MAX, "%s/%s" SUM_SUFFIX, folder, key) >= PATH_MAX)
+        out[0] = '\0';
+    return out;
+}
+
+static bool sum_equals(const char *path, const uint8_t hash[FILE_HASH_BYTES])
+{
+    struct pawl_diag ignored = {0};
+    struct buffer sum = {0};
+    const bool is_equal = file_read_regular(path, "checksum", &sum, &ignored) == PAWL_OK &&
+                          bytes_equal(buffer_bytes(&sum), bytes_of(hash, FILE_HASH_BYTES));
+    buffer_done(&sum);
+    return is_equal;
+}
+
+static bool content_fits(int fd, const char *folder, const char *key)
+{
+    char sum[PATH_MAX];
+    uint8_t hash[FILE_HASH_BYTES];
+    struct bytes space, id;
+    if (file_path_split(bytes_string(key), &space, &id))
+        return content_hash(fd, hash) && file_id_fits_content(id, hash);
+
+    /* Only the name of a store's mark counts. Stores and the backups of 0.5.0 have no checksums. */
+    if (!is_space_key(key) || access(sum_path(folder, key, sum), F_OK) != 0)
+        return true;
+    return content_hash(fd, hash) && sum_equals(sum, hash);
 }
 
 bool folder_has_intact(const char *folder, const char *key, uint64_t size)
@@ -153,9 +187,8 @@ bool folder_has_intact(const char *folder, const char *key, uint64_t size)
     if (fd < 0)
         return false;
 
-    /* The mark of the store and the keys of the namespaces have no hash. */
-    const bool is_intact = file_path_split(bytes_string(key), &space, &id) ? content_fits(fd, key)
-                                                                           : found_size >= size;
+    const bool has_id = file_path_split(bytes_string(key), &space, &id);
+    const bool is_intact = (has_id || found_size >= size) && content_fits(fd, folder, key);
     close(fd);
     return is_intact;
 }
@@ -223,6 +256,17 @@ static enum pawl_error draft_finish(struct walk *walk, struct file_draft *draft,
     return error;
 }
 
+static enum pawl_error content_write(struct walk *walk, struct bytes content, const char *target)
+{
+    char copy[PATH_MAX];
+    struct file_draft draft;
+    TRY(draft_start(walk, dirname(folder_join("", target, copy)), &draft));
+
+    errno = ENOSPC; /* a short write sets none */
+    const bool is_written = write(draft.fd, content.data, content.size) == (ssize_t)content.size;
+    return draft_finish(walk, &draft, is_written, target);
+}
+
 static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size,
                                     const char *target)
 {
@@ -257,6 +301,24 @@ static bool copy_renew(const struct walk *walk, const char *key, const char *tar
     return is_there && utimensat(AT_FDCWD, target, NULL, AT_SYMLINK_NOFOLLOW) == 0;
 }
 
+static enum pawl_error space_key_copy(struct walk *walk, int source, const char *key,
+                                      const char *target)
+{
+    char sum[PATH_MAX];
+    uint8_t hash[FILE_HASH_BYTES];
+    if (!content_hash(source, hash))
+        return fail(walk, "read", key);
+
+    if (sum_equals(sum_path(walk->to, key, sum), hash) && folder_has_intact(walk->to, key, 0) &&
+        copy_renew(walk, key, target) && utimensat(AT_FDCWD, sum, NULL, AT_SYMLINK_NOFOLLOW) == 0)
+        return PAWL_OK;
+
+    /* An interruption must not leave a new key beside the checksum of the old one. */
+    (void)unlink(sum);
+    TRY(content_copy(walk, source, FILE_KEY_BYTES, target));
+    return content_write(walk, bytes_of(hash, sizeof hash), sum);
+}
+
 static void progress_note(struct walk *walk)
 {
     if (walk->count++ % 1000 == 0 && walk->snapshot_fd >= 0)
@@ -271,8 +333,12 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     if (!is_lasting(key))
         return PAWL_OK;
 
+    /* A key of another size is not in use, and must not replace a good copy. */
+    const bool needs_sum =
+        walk->snapshot_fd >= 0 && is_space_key(key) && walk->size == FILE_KEY_BYTES;
+    folder_join(walk->to, key, target);
     progress_note(walk);
-    if (copy_renew(walk, key, folder_join(walk->to, key, target))) {
+    if (!needs_sum && copy_renew(walk, key, target)) {
         list_add(walk, key);
         return PAWL_OK;
     }
@@ -285,7 +351,10 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     }
 
     enum pawl_error error = PAWL_OK;
-    if (content_fits(fd, key)) {
+    if (needs_sum) {
+        error = space_key_copy(walk, fd, key, target);
+        list_add(walk, key);
+    } else if (content_fits(fd, walk->from, key)) {
         error = content_copy(walk, fd, size, target);
         list_add(walk, key);
     } else {
@@ -324,15 +393,9 @@ bool folder_keep_copy(struct walk *walk, const char *key)
 
 enum pawl_error folder_write_list(struct walk *walk, const char *path)
 {
-    struct file_draft draft;
     if (walk->list.is_failed)
         return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
-
-    TRY(draft_start(walk, walk->to, &draft));
-    errno = ENOSPC; /* a short write sets none */
-    const bool is_written =
-        write(draft.fd, walk->list.data, walk->list.size) == (ssize_t)walk->list.size;
-    return draft_finish(walk, &draft, is_written, path);
+    return content_write(walk, buffer_bytes(&walk->list), path);
 }
 
 /* The contents are durable already, but not their names. */

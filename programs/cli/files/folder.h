@@ -1,5 +1,6 @@
 /* Lists, copies and checks a folder that has the layout of a file store. A key is NAME or
- * NAMESPACE/NAME. A file's ID contains a hash of its content, so a check needs only the key. */
+ * NAMESPACE/NAME. A file's ID contains a hash of its content, so a check needs only the key.
+ * NAMESPACE/.key has no ID, so a backup keeps its SHA-256 in NAMESPACE/.key.sum. */
 #ifndef PAWL_CLI_FILES_FOLDER_H
 #define PAWL_CLI_FILES_FOLDER_H
 
@@ -25,7 +26,7 @@ struct walk {
 
 void walk_done(struct walk *walk);
 char *folder_join(const char *folder, const char *key, char out[PATH_MAX]);
-/* Returns whether the file exists, and has the content that its ID stands for. */
+/* Returns whether the file exists, and has the content that its ID or checksum stands for. */
 bool folder_has_intact(const char *folder, const char *key, uint64_t size);
 
 /* Calls `visit` for each file of `from`. */

@@ -173,6 +173,28 @@ def test_references_without_a_file_are_named_and_fail_nothing(test: Any) -> None
     shop.machine.wait_log(f'not in the backup: {lost}')
 
 
+def test_a_changed_namespace_key_is_found_and_never_restored(test: Any) -> None:
+    shop = Shop(test).open()
+    shop.hold('scan')
+    key = 'default/.key'
+    stored, copy = shop.store / key, Path(f'{shop.manual}.files', key)
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    intact = stored.read_bytes()
+    copy.write_bytes(bytes([intact[0] ^ 1]) + intact[1:])
+    stored.unlink()
+
+    for ran in (test.pawl('backup', 'verify', shop.manual), shop.restore(shop.manual)):
+        assert ran.code != 0 and named(ran) == [key]
+    assert not stored.exists()
+
+    # The next backup repairs the copy, and follows a store that has generated a new key.
+    for content in (intact, bytes(32)):
+        stored.write_bytes(content)
+        assert shop.pawl('backup', 'create', shop.manual).code == 0
+        assert copy.read_bytes() == content
+        test.pawl_ok('backup', 'verify', shop.manual)
+
+
 def test_a_backup_from_before_the_shared_store_is_restored_into_it(test: Any) -> None:
     shop = Shop(test)
     files = shop.site.settings.pop('files')
