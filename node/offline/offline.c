@@ -367,7 +367,7 @@ static void put_restored(struct buffer *out, const struct restoring *restoring, 
     if (is_repeated)
         pack_pair_string(
             out, "warning",
-            BYTES_LITERAL("this backup was already restored here; nothing was changed"));
+            BYTES_LITERAL("this backup was already restored here; the existing node is kept"));
     else if (restoring->options->is_copy)
         pack_pair_string(out, "warning",
                          BYTES_LITERAL("once this copy is resumed, its workflows repeat the "

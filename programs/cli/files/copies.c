@@ -175,7 +175,8 @@ static enum pawl_error target_check(struct walk *walk, enum file_place place)
     if (!path_responds(walk->to, MOUNT_PATIENCE_MS))
         return diag_fail(walk->diag, PAWL_E_IO, "%s does not answer", walk->to);
     if (access(walk->to, F_OK) != 0)
-        return diag_fail(walk->diag, PAWL_E_IO, "cannot find %s: %s", walk->to, strerror(errno));
+        return diag_fail(walk->diag, errno == ENOENT ? PAWL_E_NOT_FOUND : PAWL_E_IO,
+                         "cannot find %s: %s", walk->to, strerror(errno));
     return PAWL_OK;
 }
 
@@ -220,11 +221,17 @@ enum pawl_error copies_restore(const struct arguments *arguments, struct bytes s
                           "the node is restored, but %s; repair the folder and repeat with --once, "
                           "or start the node without them",
                           why.text);
-    else if (error != PAWL_OK)
+    else if (error == PAWL_E_UNSUPPORTED)
         error = diag_fail(diag, PAWL_E_IO,
-                          "the node is restored, but not its files: %s; copy the contents of %s "
-                          "into the file store before you start the node",
+                          "the node is restored, but not its files: %s; run pawl backup verify, "
+                          "and copy the contents of %s into the store before you start the node",
                           why.text, walk.from);
+    else if (error != PAWL_OK)
+        error =
+            diag_fail(diag, PAWL_E_IO,
+                      "the node is restored, but not its files: %s; %s, and repeat with --once "
+                      "before you start the node",
+                      why.text, error == PAWL_E_NOT_FOUND ? "mount or create it" : "fix the cause");
     walk_done(&walk);
     return error;
 }

@@ -195,6 +195,24 @@ def test_a_changed_namespace_key_is_found_and_never_restored(test: Any) -> None:
         test.pawl_ok('backup', 'verify', shop.manual)
 
 
+def test_a_restore_without_the_directory_is_repeated(test: Any) -> None:
+    shop = Shop(test).open()
+    key = shop.hold('scan')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    shop.machine.stop()
+    shutil.rmtree(shop.store)
+
+    restore = ('backup', 'restore', shop.manual, '--data', test.path('new'),
+               '--config', shop.site.file)
+    failed = test.pawl(*restore)
+    assert failed.code != 0 and 'mount or create it, and repeat with --once' in failed.err
+
+    shop.store.mkdir()
+    repeated = test.pawl_ok(*restore, '--once').out
+    assert 'files: restored' in repeated and 'nothing was changed' not in repeated
+    assert (shop.store / key).read_text() == 'scan'
+
+
 def test_a_backup_from_before_the_shared_store_is_restored_into_it(test: Any) -> None:
     shop = Shop(test)
     files = shop.site.settings.pop('files')
