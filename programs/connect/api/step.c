@@ -228,10 +228,12 @@ static enum pawl_error repetition_check(struct call *call, const struct api *api
 
     if (assignment_is_in_doubt(call->task)) {
         call->effect.earlier = PAWL_EFFECT_UNKNOWN;
+
+        /* The resource may have had another address then, so the message names none. */
         return call_refuse(call, "outcome-unknown",
-                           "an earlier %s %s may have arrived, and %s names no 'idempotency' "
+                           "an earlier attempt may have arrived, and %s names no 'idempotency' "
                            "header; it is not sent again until you state that it had no effect",
-                           request->method, request_place(call, request), api->type);
+                           api->type);
     }
 
     /* Only a compensation whose type has a limit gets a deadline. Report before that passes. */

@@ -216,6 +216,10 @@ def case_a_post_is_not_repeated_after_its_connector_is_lost(test):
         assert error['type'].endswith('outcome-unknown'), error
         assert len(stub.asked) == count
 
+    # The new connector does not know where the killed one has sent the request.
+    assert 'an earlier attempt may have arrived' in json.dumps(error)
+    assert '/slow' not in json.dumps(error)
+
 
 @pytest.mark.shared
 def case_a_cancel_does_not_repeat_a_refund_that_may_have_arrived(test):
