@@ -8,9 +8,11 @@
 
 #include "programs/cli/files/folder.h"
 #include "programs/cli/files/layout.h"
+#include "programs/cli/files/references.h"
 #include "programs/cli/files/setup.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/common/shell/print.h"
+#include "proto/text/file_id.h"
 #include "runtime/bounded.h"
 #include "runtime/file.h"
 
@@ -91,16 +93,23 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
          line = strtok_r(NULL, "\n", &rest)) {
         const uint64_t size = strtoull(line, &key, 10);
         key += strspn(key, " ");
-        count++;
+
+        struct bytes space, id;
+        const bool is_stored_file = file_path_split(bytes_string(key), &space, &id);
+        count += is_stored_file;
         if (!folder_has_intact(store, key, size)) {
             fprintf(stderr, "missing or damaged: %s\n", key);
-            missing_count++;
-            example = key;
+            missing_count += is_stored_file;
+            if (is_stored_file || example == NULL)
+                example = key;
         }
     }
 
     if (example == NULL)
         return PAWL_OK;
+    if (missing_count == 0)
+        return diag_fail(walk->diag, PAWL_E_CORRUPT,
+                         "hidden files of the backup are missing or damaged, such as %s", example);
     return diag_fail(walk->diag, PAWL_E_CORRUPT,
                      "%" PRIu64 " of the backup's %" PRIu64
                      " files are missing or damaged, such as %s",
@@ -119,6 +128,9 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
     buffer_append(&walk->list, "", 1);
     if (walk->list.is_failed)
         return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
+
+    if (!layout_is_incomplete(backup))
+        references_check(walk, backup, store);
     return listed_check(walk, (char *)walk->list.data, store);
 }
 
@@ -163,7 +175,8 @@ static enum pawl_error target_check(struct walk *walk, enum file_place place)
     if (!path_responds(walk->to, MOUNT_PATIENCE_MS))
         return diag_fail(walk->diag, PAWL_E_IO, "%s does not answer", walk->to);
     if (access(walk->to, F_OK) != 0)
-        return diag_fail(walk->diag, PAWL_E_IO, "cannot find %s: %s", walk->to, strerror(errno));
+        return diag_fail(walk->diag, errno == ENOENT ? PAWL_E_NOT_FOUND : PAWL_E_IO,
+                         "cannot find %s: %s", walk->to, strerror(errno));
     return PAWL_OK;
 }
 
@@ -208,11 +221,17 @@ enum pawl_error copies_restore(const struct arguments *arguments, struct bytes s
                           "the node is restored, but %s; repair the folder and repeat with --once, "
                           "or start the node without them",
                           why.text);
-    else if (error != PAWL_OK)
+    else if (error == PAWL_E_UNSUPPORTED)
         error = diag_fail(diag, PAWL_E_IO,
-                          "the node is restored, but not its files: %s; copy the contents of %s "
-                          "into the file store before you start the node",
+                          "the node is restored, but not its files: %s; run pawl backup verify, "
+                          "and copy the contents of %s into the store before you start the node",
                           why.text, walk.from);
+    else if (error != PAWL_OK)
+        error =
+            diag_fail(diag, PAWL_E_IO,
+                      "the node is restored, but not its files: %s; %s, and repeat with --once "
+                      "before you start the node",
+                      why.text, error == PAWL_E_NOT_FOUND ? "mount or create it" : "fix the cause");
     walk_done(&walk);
     return error;
 }
