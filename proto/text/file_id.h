@@ -11,6 +11,9 @@
 
 #include "proto/base/bytes.h"
 
+/* The empty file NAMESPACE/.erased-ID tells backups that a missing file was deleted, not lost. */
+#define FILE_ERASED_PREFIX ".erased-"
+
 #define FILE_MEMBER "$file" /* of a reference; its value is NAMESPACE/ID */
 
 enum { FILE_ID_DIGITS = 64, FILE_KEY_BYTES = 32, FILE_HASH_BYTES = 32 };

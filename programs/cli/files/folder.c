@@ -41,6 +41,7 @@ char *folder_join(const char *folder, const char *key, char out[PATH_MAX])
 void walk_done(struct walk *walk)
 {
     buffer_done(&walk->list);
+    buffer_done(&walk->erased);
     arena_done(&walk->arena);
 }
 
@@ -325,11 +326,24 @@ static void progress_note(struct walk *walk)
         (void)futimens(walk->snapshot_fd, NULL);
 }
 
+static void erasure_note(struct walk *walk, const char *key)
+{
+    const char *note = strstr(key, "/" FILE_ERASED_PREFIX);
+    if (note == NULL)
+        return;
+
+    const char *id = note + strlen("/" FILE_ERASED_PREFIX);
+    walk->erased.limit = FOLDER_LIST_BYTES_MAX;
+    buffer_append(&walk->erased, key, (size_t)(note + 1 - key));
+    buffer_append(&walk->erased, id, strlen(id) + 1);
+}
+
 static enum pawl_error file_copy(struct walk *walk, const char *key)
 {
     char source[PATH_MAX], target[PATH_MAX];
     struct pawl_diag reason = {0};
     uint64_t size;
+    erasure_note(walk, key);
     if (!is_lasting(key))
         return PAWL_OK;
 

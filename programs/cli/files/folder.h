@@ -19,6 +19,7 @@ struct walk {
     bool trusts_copies; /* a file that `to` has in its full size is not read again */
     uint64_t count, oldest_s;
     uint64_t size;            /* of the file that is being visited */
+    struct buffer erased;     /* the keys that were deleted on purpose, each with its NUL */
     struct buffer list;       /* a line "SIZE KEY" for each file */
     struct pawl_diag skipped; /* why a file was not copied; empty if all were */
     struct pawl_diag *diag;

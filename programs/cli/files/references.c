@@ -88,6 +88,14 @@ bool references_keep(struct walk *walk, const char *backup)
     if (!unlisted_init(&unlisted, backup, buffer_bytes(&walk->list)))
         return false;
 
+    /* A file that was deleted on purpose must expire with the earlier backups. */
+    memory_require(!walk->erased.is_failed);
+    for (size_t at = 0; at < walk->erased.size;) {
+        const struct bytes erased = bytes_string((const char *)walk->erased.data + at);
+        listed_add(&unlisted, erased);
+        at += erased.size + 1;
+    }
+
     EACH_ELEMENT (reference, unlisted.references) {
         if (!is_unlisted(&unlisted, reference, key))
             continue;

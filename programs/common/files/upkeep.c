@@ -151,7 +151,17 @@ enum pawl_error file_store_erase(struct file_store *store, const struct file_ref
     TRY(file_store_check(store, diag));
 
     const enum pawl_error error = file_store_remove(store, key, UINT64_MAX, diag);
-    return error == PAWL_E_NOT_FOUND ? file_missing(key, diag) : error;
+    if (error == PAWL_E_NOT_FOUND)
+        return file_missing(key, diag);
+    if (error != PAWL_OK || store->backend == &bucket_backend) /* no backup copies a bucket */
+        return error;
+
+    /* Without this note the file is still deleted, and each backup warns that it keeps a copy. */
+    snprintf(key, sizeof key, FILE_ERASED_PREFIX "%s", reference->id);
+    const enum pawl_error ignored =
+        file_note_write(store, reference->space, key, BYTES_LITERAL(""), NULL);
+    (void)ignored;
+    return PAWL_OK;
 }
 
 /* Whole blocks, so that the limit also bounds the number of small files. */

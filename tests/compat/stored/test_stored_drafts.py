@@ -21,7 +21,7 @@ globalThis.localStorage = Object.create({
 def _record(_, release):
     program = subprocess.check_output(
         [MODULES / '.bin/esbuild', '--bundle', '--loader=ts'],
-        input=(Path(__file__).with_name('programs') / 'drafts.ts').read_bytes(),
+        input=(Path(__file__).with_name('programs') / 'drafts.mjs').read_bytes(),
         cwd=release.build() / 'console/src/designer', env={**os.environ, 'NODE_PATH': MODULES})
     return json.loads(subprocess.check_output(['node'], input=BROWSER + program))
 

@@ -154,6 +154,20 @@ def test_the_copy_of_a_lost_file_is_kept_and_restored(test: Any, is_scheduled: b
     assert named(test.pawl('backup', 'verify', backup)) == [key]
 
 
+def test_the_copy_of_a_deleted_file_expires(test: Any) -> None:
+    shop = Shop(test).open()
+    key, cluster = shop.hold('scan'), shop.machine.pawl('node', 'status')['cluster']
+    backup = shop.backups / f'pawl-{cluster}-20200101T000000Z-1.backup'
+    assert shop.pawl('backup', 'create', backup).code == 0
+    [copy] = shop.backups.glob(f'*.files/{key}')
+    os.utime(copy, (1, 1))
+
+    assert shop.pawl('file', 'rm', key).code == 0
+    created = shop.pawl('backup', 'create', backup)
+    assert created.code == 0 and 'in the backup' not in created.err
+    assert not copy.exists()
+
+
 def test_references_without_a_file_are_named_and_fail_nothing(test: Any) -> None:
     shop = Shop(test).open()
     shop.hold('kept')

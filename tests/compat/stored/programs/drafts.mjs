@@ -1,12 +1,13 @@
 // Saves the designer's example processes as drafts, and prints the browser's storage with the
 // blocks of each draft. It is bundled inside console/src/designer of a release.
+/* global console, localStorage */
 import { draftOf, writeDraft } from './drafts';
 import { BUSINESS } from './model/models/business';
 import { OFFICE } from './model/models/office';
 import { render } from './model/text';
 import { write } from './model/write';
 
-const blocks: Record<string, unknown> = {};
+const blocks = {};
 for (const [number, { process }] of Object.values({ ...OFFICE, ...BUSINESS }).entries()) {
   const document = { dsl: '1.0.3', namespace: 'office', name: `draft-${number}`, version: '1.0.0' };
   const draft = draftOf('office', render(write(process, { document })));
