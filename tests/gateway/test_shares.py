@@ -218,6 +218,7 @@ def test_responses(test):
 
 @pytest.mark.unsanitized
 @pytest.mark.parametrize('credential_count', [1, 100])
+@pytest.mark.slow
 def test_300_slow_readers_take_less_than_200_mib(test, credential_count):
     gateway = open_with_a_large_history(test)
     test.pawl_ok('def', 'deploy', '-', stdin=(

@@ -4,6 +4,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from cluster import ROOT
 
 
@@ -58,6 +60,7 @@ def test_it_knows_other_words_for_a_subject() -> None:
                    'tenancy': ['operating/quotas.html']}) == {}
 
 
+@pytest.mark.slow
 def test_it_finds_every_name_that_pawl_prints() -> None:
     # Other tests compare the generated pages with the programs' tables.
     codes = [f'PAWL_{code}' for code in find_all(r'^\| `([A-Z_]+)`', 'docs/reference/errors.md')]

@@ -127,7 +127,8 @@ def case_why_and_pause_summarise_many_children(test):
     why = test.pawl_ok('wf', 'why', 'w').out
     assert why.count('no worker serves') == 4 and why.count('must resolve incident') == 6, why
     assert why.count('its child workflow') == 3, why
-    assert '/child: 7 more items wait for the same reason' in why and len(why.splitlines()) == 15
+    assert '/child: 7 more items wait for the same reason' in why
+    assert sum(not line.startswith(' ') for line in why.splitlines()) == 15, why
     paused = test.pawl_ok('wf', 'pause', 'w').out
     assert paused.count('to pause it') == 3 and '7 more child workflows' in paused, paused
     assert len(test.pawl_ok('-o', 'json', 'wf', 'pause', 'w').json['awaitedChildren']) == 10
