@@ -361,5 +361,9 @@ int main(int argc, char **argv)
     qsort(audit.acks, audit.ack_count, sizeof *audit.acks, compare_times);
     print_table(&audit, seconds);
     pawl_close(audit.pawl);
+    json_decref(audit.keys);
+    json_decref(audit.fences);
+    json_decref(audit.histories);
+    free(audit.acks);
     return audit.lost + audit.rerun + audit.differing == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
