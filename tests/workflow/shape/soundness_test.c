@@ -239,7 +239,11 @@ enum pawl_error __wrap_wf_frame_push(struct decide *decide, struct run *run, str
     if (tasks_left == 0)
         return PAWL_E_NO_MEMORY;
     tasks_left--;
-    if (bytes_equal(run->definition->name, observed->definition->name) &&
+
+    /* At an incident, `why` tries out repairs such as a skip, which no definition foresees. */
+    const bool is_repair =
+        decide->command->kind == CMD_CONTROL && decide->command->control.act != CONTROL_CANCEL;
+    if (!is_repair && bytes_equal(run->definition->name, observed->definition->name) &&
         !run->definition->tasks[task]->is_part) {
         const uint32_t number = *wf_token_context(run, token, NULL);
         const size_t before = misfits;
