@@ -17,4 +17,4 @@ foreach(call wire_dial wire_close wire_send peers_reach replica_members replica_
   target_link_options(node_rivals_test PRIVATE -Wl,--wrap=${call})
 endforeach()
 
-pawl_heavy(node_storage_test node_rescue_test)
+pawl_heavy(node_compaction_test node_storage_test node_rescue_test)

@@ -21,6 +21,7 @@ CLIENT = '\n## Start a workflow, signal it and wait for its result\n'
 
 
 @pytest.mark.parametrize('language', ['Python', 'TypeScript', 'Go', 'Java', 'C'])
+@pytest.mark.slow
 def test_the_examples(test, language):
     reader = Reader(test, language)
     (reader.folder / 'go.mod').write_text(GO_MODULE)

@@ -280,6 +280,7 @@ def deploy_echoes(test, project):
 
 
 @pytest.mark.parametrize('language', PROGRAMS)
+@pytest.mark.slow
 def test_handlers_and_callers_get_no_invented_value(test, project, language):
     test.cluster(1).form()
     gateway = Gateway(test).start()
@@ -318,6 +319,7 @@ def test_the_types_of_the_shop_are_current(test):
 
 
 @pytest.mark.parametrize('language', SERVICES)
+@pytest.mark.slow
 def test_a_renamed_field_breaks_the_shop(project, language):
     sources, options, build = SERVICES[language]
     for path in ('order.yaml', *sources):

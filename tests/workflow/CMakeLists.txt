@@ -275,4 +275,4 @@ foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
 endforeach()
 
 pawl_heavy(workflow_batch_renewal_test workflow_greed_test workflow_heavy_test
-  workflow_human_random_test workflow_soundness_test)
+  workflow_human_random_test workflow_renewal_test workflow_soundness_test)

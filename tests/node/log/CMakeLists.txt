@@ -24,4 +24,4 @@ target_link_options(wal_disk_posix_test PRIVATE -Wl,--wrap=openat -Wl,--wrap=pwr
 pawl_test(wal_golden_test SOURCES golden_test.c ROOMS log proto LIBRARIES support_log)
 pawl_test(wal_index_test SOURCES index_test.c ROOMS log proto LIBRARIES support_disk)
 
-pawl_heavy(wal_crash_test wal_mutant_test)
+pawl_heavy(wal_crash_test wal_damage_test wal_mutant_test wal_recycling_test)
