@@ -103,7 +103,7 @@ enum {
     LEVEL_HANDLED_FAILURES = 14, /* of repeatable steps; they do not hold back retention */
     LEVEL_EFFECT_FACTS = 14,     /* accepted and abandoned work is listed; late reports are kept */
     LEVEL_FUNCTION_RULES = 14,   /* a run of a function records the rules that it began under */
-    LEVEL_SCHEDULES = 14,        /* schedules that a program creates */
+    LEVEL_NAMED_SCHEDULES = 14,  /* schedules that a program creates */
     RELEASE_LEVEL = 14,
 };
 
