@@ -39,7 +39,7 @@
 #define QUEUED_RUNS_MAX              1024                /* that wait for one workflow ID */
 #define CHILD_LINKS_QUICK            32                  /* that begin each other, at once */
 #define CHILD_LINK_US                ((uint64_t)1000000) /* from one to the next behind those */
-#define DEFINITIONS_CACHED_BYTES_MAX ((size_t)64 << 20)  /* compiled ones that an engine keeps */
+#define DEFINITIONS_CACHED_BYTES_MAX ((size_t)256 << 20) /* compiled ones that an engine keeps */
 #define UNDOS_PENDING_MAX            1024 /* compensations that one run keeps ready */
 
 /* Expressions: counts, so that they mean the same on every machine */
