@@ -49,6 +49,21 @@ def test_a_revoked_step_is_held_only_while_its_handler_runs():
     assert held.next_poll() == (2, [])
 
 
+def test_a_lost_lease_is_logged_once_and_a_late_result_is_reported(caplog):
+    held = HeldSteps(lambda: None)
+    timed_out, lost = poll(held, "a", "b")
+    assert held.begin(timed_out) and held.begin(lost)
+    for revoked, count in ((["a"], 0), (["a", "b"], 1), (["a", "b"], 1)):
+        poll(held, revoked=revoked, age=601)
+        assert caplog.text.count("lost the lease on the step t of the workflow w") == count
+
+    held.finish(timed_out, timed_out.encode_report("failed"))
+    lost.has_succeeded = True
+    held.finish(lost, lost.encode_report("completed"))
+    assert held.next_poll() == (1, ["b"])
+    assert outcomes(held) == ["completed"]
+
+
 def test_leaving_names_every_step_that_may_have_had_an_effect():
     held = HeldSteps(lambda: None)
     running, unacknowledged, queued = poll(held, "a", "b", "c")

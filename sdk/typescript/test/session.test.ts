@@ -23,7 +23,9 @@ function start() {
     return new Promise((resolve, reject) => requests.push({ route, body, resolve, reject }));
   });
 
-  const port = Object.assign(new EventEmitter(), { postMessage: () => undefined });
+  const warnings: string[] = [];
+  const postMessage = ({ message }: { message?: string }) => message && warnings.push(message);
+  const port = Object.assign(new EventEmitter(), { postMessage });
   const options = { urls: [], namespace: 'shop', token: 'token', types: ['a'], slots: 4 };
   void serve(options as never, port as never);
   onTestFinished(() => {
@@ -34,6 +36,7 @@ function start() {
 
   return {
     requests,
+    warnings,
     routes: () => requests.map(({ route }) => route),
     async assign(...fences: string[]) {
       const steps = fences.map((fence) => ({ fence, run: 'run', step: 1 }));
@@ -65,6 +68,18 @@ test('only the first of several slow steps holds back a poll', async () => {
   await assign('b');
   await assign('c');
   expect(requests).toHaveLength(5);
+});
+
+test('only a revocation after the end of the lease is logged, and once', async () => {
+  const { requests, warnings } = start();
+  const answer = async (fences: string[], revoked: string[], leaseMs: number) => {
+    const steps = fences.map((fence) => ({ fence, type: 't', workflowId: fence }));
+    requests.at(-1)?.resolve({ steps, revoked, leaseMs });
+    await vi.advanceTimersByTimeAsync(5);
+  };
+  await answer(['a', 'b'], [], 600_000);
+  for (const revoked of [['a'], ['a', 'b'], ['a', 'b']]) await answer([], revoked, 0);
+  expect(warnings).toEqual([expect.stringContaining('lease on the step t of the workflow b')]);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 """The steps that a worker holds, from the poll that brings one to the acknowledgement of its
-report. All threads of a worker meet here; this module does no I/O."""
+report. All threads of a worker meet here; this module sends no requests."""
 
 import collections
 import datetime
@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from pawl._logs import log
 from pawl._step import Step
 from pawl._values import encode
 
@@ -119,8 +120,10 @@ class HeldSteps:
     def polled(self, answer: dict[str, Any], sent_at: float) -> list[Job]:
         """Apply the answer to the current poll. Returns the steps to run."""
         received = [Job(self, step) for step in answer["steps"]]
+        lease, interrupted = answer["leaseMs"] / 1000, []
         with self._lock:
-            self._lease_end = sent_at + answer["leaseMs"] / 1000
+            overdue = time.monotonic() - self._lease_end
+            self._lease_end = sent_at + lease
             for job in received:
                 if job.step.fence in self._released:
                     job.is_revoked = True
@@ -133,9 +136,15 @@ class HeldSteps:
                     held.is_revoked = True
                     if held.state is State.RUNNING:
                         held.cancel()
+                        interrupted.append(held.step)
                     elif held.state in (State.QUEUED, State.ABANDONED):
                         self._release(held)
-            return [job for job in received if job.state is State.QUEUED and not job.is_revoked]
+            ready = [job for job in received if job.state is State.QUEUED and not job.is_revoked]
+
+        for step in interrupted if overdue >= 0 else ():
+            log.warning("lost the lease on the step %s of the workflow %s after %.0f s without "
+                        "contact with the leader", step.type, step.workflow_id, lease + overdue)
+        return ready
 
     def begin(self, job: Job) -> bool:
         """Return whether the handler may start."""
@@ -159,9 +168,11 @@ class HeldSteps:
         """Record that the handler has returned. `report` is None if it was cancelled."""
         with self._lock:
             job.interrupt = None
+            # The cluster rejects a late result, but keeps it as evidence.
+            has_result = report is not None and job.has_succeeded and not job.step.detached
             if self.is_closed:
                 self._notify_release(job)
-            elif job.is_revoked:
+            elif job.is_revoked and not has_result:
                 self._release(job)
             elif report is None:
                 job.state = State.ABANDONED

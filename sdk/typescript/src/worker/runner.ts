@@ -110,6 +110,12 @@ function cancel(running: Running, reason: 'revoked' | 'handed-over'): void {
   (running.controller ??= new AbortController()).abort(new DOMException(message, 'AbortError'));
 }
 
+/** The cluster rejects a late result, but keeps it as evidence. A turn step has no result. */
+function afterRevocation({ outcome, members }: Ending): Ending {
+  const hasResult = outcome === 'completed' && members !== '';
+  return hasResult ? { outcome, members } : { outcome: 'revoked', members: '' };
+}
+
 function received({ message, cause, ...details }: SentError): PawlError {
   const inner = cause && Object.assign(new Error(cause.message), { code: cause.code });
   return new PawlError(message, { ...details, cause: inner });
@@ -387,7 +393,7 @@ export class Runner {
     const isRevoked = running.cancelled === 'revoked';
     if (isRevoked) this.#served.functions.settle(fence, false);
     this.#running.delete(fence);
-    this.#end(fence, isRevoked ? { outcome: 'revoked', members: '' } : ending);
+    this.#end(fence, isRevoked ? afterRevocation(ending) : ending);
     this.#advance();
   }
 

@@ -55,6 +55,8 @@ interface Held {
   fence: string;
   run: string;
   step: number;
+  type: string;
+  workflowId: string;
   /** Set once the step has ended and awaits the acknowledgement of its report. */
   ending?: Ending;
   awaitsVerdict?: boolean;
@@ -110,6 +112,7 @@ export class Session {
   #progressWarning: string | undefined;
   #leaving: Promise<void> | undefined;
   #leaseMs = LEASE_MS_DEFAULT;
+  #leaseUntil = 0;
   #sequence = 0;
 
   constructor(
@@ -175,11 +178,29 @@ export class Session {
     const steps = response.steps.filter(
       ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
     );
-    for (const { fence, run, step } of steps) this.#held.set(fence, { fence, run, step });
+    for (const { fence, run, step, type, workflowId } of steps) {
+      this.#held.set(fence, { fence, run, step, type, workflowId });
+    }
+
     const { revoked, leaseMs } = response;
-    for (const fence of revoked) Object.assign(this.#held.get(fence) ?? {}, { revoked: true });
+    for (const fence of revoked) this.#revoke(fence);
     this.#leaseMs = leaseMs;
-    return { steps, revoked, leaseUntil: sentAt + leaseMs };
+    this.#leaseUntil = sentAt + leaseMs;
+    return { steps, revoked, leaseUntil: this.#leaseUntil };
+  }
+
+  #revoke(fence: string): void {
+    const held = this.#held.get(fence);
+    if (!held || held.revoked) return;
+    held.revoked = true;
+
+    // A step that has ended is also revoked if only the answer to its report was lost.
+    if (held.ending || now() < this.#leaseUntil) return;
+    const seconds = Math.round((now() - this.#leaseUntil + this.#leaseMs) / 1000);
+    this.#listener.warn(
+      `lost the lease on the step ${held.type} of the workflow ${held.workflowId} ` +
+        `after ${seconds} s without contact with the leader`,
+    );
   }
 
   /**
