@@ -257,7 +257,7 @@ def main():
     parser.add_argument('--baseline', action='store_true',
                         help='build only the optimised programs that scripts/bench compares with')
     parser.add_argument('--serve-baseline', action='store_true',
-                        help='do the same for the benchmarks of pawl serve')
+                        help='do the same for the last release, and also print its source tree')
     options = parser.parse_args()
 
     try:
@@ -265,7 +265,7 @@ def main():
             print(WITH_GATEWAY[0].optimised())
             return
         if options.serve_baseline:
-            print(WITH_SERVE[0].optimised())
+            print(LAST.optimised(), LAST.build(), sep='\n')
             return
         for release in itertools.chain(*options.groups):
             print(f'{release}: {release.build()}', flush=True)

@@ -1,6 +1,7 @@
 """Measure workflows as code against Restate and DBOS, and the cost of long and sleeping runs.
 
-Only the function's three steps count. A rival that is not installed is omitted."""
+Only the function's three steps count. A rival that is not installed is omitted. The latency of
+one function is also compared with the last release, which uses its own SDKs."""
 
 import argparse
 import contextlib
@@ -14,9 +15,10 @@ from functools import partial
 import bench_dbos
 import bench_restate
 import peers
-from figures import Figures, alternate, median, table
+from figures import Figures, alternate, median, table, warm_until_steady
 from gateway_load import measure_load
 from harness import (
+    CURRENT,
     HTTP_LOAD,
     NAMESPACE,
     PAWL,
@@ -24,11 +26,13 @@ from harness import (
     ROOT,
     BenchError,
     GatewayCluster,
+    Version,
     background,
     build,
     cpu_seconds,
     documents,
     gateway_cluster,
+    last_release,
     run,
     status_number,
 )
@@ -39,7 +43,8 @@ WORKERS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
 }
-RIVALS = {'typescript': ('restate', 4), 'python': ('dbos', 10)}
+RIVALS = {'typescript': ('restate', 3), 'python': ('dbos', 10)}
+PARTS = ('rate', 'latency', 'costs')
 GROWTH_MAX = 12
 MEMORY_MB_MAX = 200
 READS_PERCENT_MAX = 2
@@ -51,15 +56,19 @@ RESUMPTIONS_PER_RUN = 4
 
 @contextlib.contextmanager
 def served(
-    language: str, sleepers: int = 0, workers: int = 1, is_race: bool = False
+    language: str,
+    sleepers: int = 0,
+    workers: int = 1,
+    is_race: bool = False,
+    version: Version = CURRENT,
 ) -> Iterator[tuple[GatewayCluster, subprocess.Popen[str]]]:
     """Starts three nodes, a gateway and workers, which deploy a newer version of `steps`."""
-    added = {'PAWL_NAMESPACE': NAMESPACE, 'PYTHONPATH': str(ROOT / 'sdk' / 'python' / 'src')}
+    added = {'PAWL_NAMESPACE': NAMESPACE, **version.sdk_variables}
     words = [*WORKERS[language], sleepers]
     if is_race and language == 'typescript' and bench_restate.is_installed():
         words[0] = bench_restate.node()  # the rival's Node.js, because releases differ in speed
 
-    with gateway_cluster() as setup, contextlib.ExitStack() as stack:
+    with gateway_cluster(programs=version.programs) as setup, contextlib.ExitStack() as stack:
         environment = setup.environment | added
         started = [stack.enter_context(background(words, environment)) for _ in range(workers)]
         while setup.run(PAWL, 'worker', 'ls').count('code_worker') < workers:
@@ -74,22 +83,30 @@ def execute(setup: GatewayCluster, options: argparse.Namespace, name: str, count
     setup.run(PAWL, '-n', NAMESPACE, 'wf', 'start', name, '-i', text, '--wait')
 
 
-def measure_rate(options: argparse.Namespace, language: str, concurrency: int) -> Figures:
-    load = [HTTP_LOAD, 'steps', concurrency, 0]
-    with served(language, is_race=True) as (setup, worker):
-        setup.run(*load, 1, options.payload)  # three seconds of warm-up in all, as for the rivals
-        words = [*load, options.seconds, options.payload]
-        return measure_load(setup, words, options.payload, worker=worker.pid)
+def measure_rate(
+    options: argparse.Namespace, language: str, concurrency: int, version: Version = CURRENT
+) -> Figures:
+    with served(language, is_race=True, version=version) as (setup, worker):
+
+        def load(seconds: int) -> Figures:
+            words = [HTTP_LOAD, 'steps', concurrency, 0, seconds, options.payload]
+            return measure_load(setup, words, options.payload, worker=worker.pid)
+
+        warm_until_steady(load)
+        return load(options.seconds)
 
 
 def race(options: argparse.Namespace, languages: list[str], concurrency: int) -> Figures:
     systems: dict[str, Callable[[], Figures]] = {
         language: partial(measure_rate, options, language, concurrency) for language in languages
     }
+    for language in languages if concurrency == 1 and options.runs else ():
+        systems[f'released {language}'] = partial(measure_rate, options, language, 1, last_release())
     if 'typescript' in languages and bench_restate.is_installed():
         build('restate_steps')
         words = ('--concurrency', concurrency, '--payload', options.payload)
-        systems['restate'] = partial(bench_restate.measure, options.seconds, *words)
+        measure = partial(bench_restate.measure, options.partitions)
+        systems['restate'] = partial(measure, options.seconds, *words)
     if 'python' in languages and bench_dbos.is_installed():
         systems['dbos'] = partial(bench_dbos.measure, concurrency, options.seconds, options.payload)
     results, errors = alternate(f'{concurrency} open, ', options.runs, systems)
@@ -161,6 +178,11 @@ def describe(options: argparse.Namespace, figures: Figures) -> str:
     for name, each in figures['single'].items():
         rows.append((name, f'{each["p50_ms"]:.1f} ms for a workflow, 1 open', ''))
 
+    for name, each in figures['single'].items():
+        if released := figures['single'].get(f'released {name}'):
+            ratio = each['p50_ms'] / released['p50_ms']
+            rows.append((name, f'{ratio:.2f} x the latency of the last release', ''))
+
     def add_goal(name: str, text: str, goal: str, is_met: bool) -> None:
         rows.append((name, text, f'goal: {goal}, {"met" if is_met else "MISSED"}'))
 
@@ -194,6 +216,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_number(parser, 'runs', 3, 'runs that measure rates and latencies', zero=True)
     add_number(parser, 'length', 5000, 'steps of the long run, and failed branches', zero=True)
     add_number(parser, 'sleepers', 100_000, 'sleeping runs', zero=True)
+    parser.add_argument('--only', choices=PARTS, help='measure only this part')
+    bench_restate.add_partitions(parser)
     add_json(parser)
 
 
@@ -202,16 +226,16 @@ def main(options: argparse.Namespace) -> None:
     languages = options.languages or list(WORKERS)
     if 'typescript' in languages:
         run('node', ROOT / 'sdk' / 'typescript' / 'build.js')
-    growing = languages if options.length else []
+
+    loaded, single, costed = (languages if options.only in (None, part) else [] for part in PARTS)
+    growing = costed if options.length else []
     figures = {
-        'loaded': race(options, languages, options.concurrency),
-        'single': race(options, languages, 1),
-        'entries': {each: count_entries(options, each) for each in languages},
-        'reads_percent': {each: measure_reads(options, each) for each in languages if options.runs},
+        'loaded': race(options, loaded, options.concurrency),
+        'single': race(options, single, 1),
+        'entries': {each: count_entries(options, each) for each in costed},
+        'reads_percent': {each: measure_reads(options, each) for each in costed if options.runs},
         'cpu_growth': {each: measure_growth(options, each, 'long') for each in growing},
         'failure_growth': {each: measure_growth(options, each, 'failing') for each in growing},
-        'memory_mb': {
-            each: measure_memory(options, each) for each in languages if options.sleepers
-        },
+        'memory_mb': {each: measure_memory(options, each) for each in costed if options.sleepers},
     }
     print(json.dumps(figures) if options.json else describe(options, figures))

@@ -60,9 +60,11 @@ def installed_systems(options: argparse.Namespace, concurrency: int) -> Systems:
     }
     load = (concurrency, options.seconds, payload, options.workers)
     systems['steps'] = partial(bench_steps.measure, *load)
-    for name, peer in (('etcd', bench_etcd), ('restate', bench_restate)):
-        if peer.is_installed():
-            systems[name] = partial(peer.measure, options.seconds, *words)
+    if bench_etcd.is_installed():
+        systems['etcd'] = partial(bench_etcd.measure, options.seconds, *words)
+    if bench_restate.is_installed():
+        measure = partial(bench_restate.measure, options.partitions)
+        systems['restate'] = partial(measure, options.seconds, *words)
     if bench_dbos.is_installed():
         systems['dbos'] = partial(bench_dbos.measure, concurrency, options.seconds, payload)
     return {name: systems[name] for name in systems if name not in options.without}
@@ -125,6 +127,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help='leave out a floor or another system; may be repeated',
     )
     parser.add_argument('--chart', type=Path, metavar='FILE', help='also draw the rates, as SVG')
+    bench_restate.add_partitions(parser)
     add_json(parser)
 
 

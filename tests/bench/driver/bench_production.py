@@ -1,4 +1,4 @@
-"""Measure pawl as installed, against release 0.4.0 and, if installed, Restate and Temporal.
+"""Measure pawl as installed, against the last release and, if installed, Restate.
 
 Three `pawl serve` with default settings run orders of 2 kB through the TypeScript SDK, with random
 IDs, five attributes and 20 namespaces. The exit status is 1 only if pawl failed."""
@@ -6,7 +6,6 @@ IDs, five attributes and 20 namespaces. The exit status is 1 only if pawl failed
 import argparse
 import json
 import os
-import sys
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -14,56 +13,50 @@ from pathlib import Path
 import bench_restate
 import production_pawl
 import production_rivals
-from figures import Figures, alternate, median, table
-from harness import BUILD, ROOT, BenchError, build, cluster, run
+from figures import Figures, alternate, median, table, warm_until_steady
+from harness import BUILD, CURRENT, ROOT, BenchError, build, cluster, last_release, run
 from options import add_json, add_number, add_shared
 from production_job import node
 
-OPTIONAL = ('release', 'statistics', 'restate', 'temporal', 'growth', 'versions', 'steps')
-RIVALS = ('restate', 'temporal')
+PARTS = ('pawl', 'statistics', 'release', 'restate', 'steps', 'idle', 'growth', 'versions')
 NAMES = {
     'pawl': 'pawl',
     'statistics': 'pawl without statistics',
-    'release': 'pawl 0.4.0',
+    'release': 'the last release',
     'restate': 'Restate',
-    'temporal': 'Temporal',
 }
 
 Systems = dict[str, Callable[[], Figures]]
 Results = dict[str, list[Figures]]
 
 
-def release_programs(options: argparse.Namespace) -> Path:
-    if options.release_build is not None:
-        return Path(options.release_build).resolve()
-    return Path(run(sys.executable, ROOT / 'tests/compat/releases.py', '--serve-baseline').strip())
+def is_chosen(options: argparse.Namespace, part: str) -> bool:
+    return part in (options.only or PARTS) and part not in options.without
 
 
 def measure_steps(options: argparse.Namespace, programs: Path) -> Figures:
     with cluster(programs=programs) as nodes:
-        nodes.native_steps(options.concurrency, options.warm_up, 200)
+        warm_until_steady(lambda seconds: nodes.native_steps(options.concurrency, seconds, 200))
         figures = nodes.native_steps(options.concurrency, options.seconds, 200)
     return {'steps_per_s': figures['steps_per_s']}
 
 
 def choose_systems(options: argparse.Namespace) -> Systems:
     load = partial(production_pawl.measure_load, options)
-    systems: Systems = {
-        'pawl': partial(load, BUILD, True),
-        'statistics': partial(load, BUILD, False),
+    loads: Systems = {
+        'pawl': partial(load, CURRENT, True),
+        'statistics': partial(load, CURRENT, False),
+        'release': lambda: load(last_release(), True),
     }
-    if 'release' not in options.without:
-        release = release_programs(options)
-        systems['release'] = partial(load, release, True)
-    if 'release' not in options.without and 'steps' not in options.without:
+    if bench_restate.is_installed():
+        loads['restate'] = partial(production_rivals.measure_restate, options)
+    systems = {name: each for name, each in loads.items() if is_chosen(options, name)}
+
+    if is_chosen(options, 'steps'):
         build('steps')
         systems['steps'] = partial(measure_steps, options, BUILD)
-        systems['release steps'] = partial(measure_steps, options, release)
-    if bench_restate.is_installed():
-        systems['restate'] = partial(production_rivals.measure_restate, options)
-    if production_rivals.has_temporal():
-        systems['temporal'] = partial(production_rivals.measure_temporal, options)
-    return {name: systems[name] for name in systems if name not in options.without}
+        systems['release steps'] = partial(measure_steps, options, last_release().programs)
+    return systems
 
 
 def ratio(own: float, base: float) -> Figures:
@@ -73,21 +66,23 @@ def ratio(own: float, base: float) -> Figures:
 def compare(results: Results) -> Figures:
     """Returns the ratios between the medians of the systems that were measured."""
     rows: list[tuple[str, str, str, Callable[[Figures], float]]] = [
-        (
-            'CPU us per step of all servers, against 0.4.0',
-            'pawl',
-            'release',
-            lambda figures: figures['cpu_us_per_step']['servers'],
+        *(
+            (f'{label}, against {NAMES[base]}', 'pawl', base, figure)
+            for base in ('release', 'restate')
+            for label, figure in (
+                ('steps/s', rate),
+                ('CPU us per step of all processes', partial(cpu_us, 'all')),
+                ('CPU us per step of all servers', partial(cpu_us, 'servers')),
+            )
         ),
         ('steps/s with statistics, against without', 'pawl', 'statistics', rate),
         (
-            'store bytes per finished run, against 0.4.0',
+            'store bytes per finished run, against the last release',
             'pawl',
             'release',
             lambda figures: figures['store_bytes_per_run'],
         ),
-        ('steps/s of `steps` with 200 bytes, against 0.4.0', 'steps', 'release steps', rate),
-        *((f'steps/s, against {NAMES[rival]}', 'pawl', rival, rate) for rival in RIVALS),
+        ('steps/s of `steps`, against the last release', 'steps', 'release steps', rate),
     ]
     return {
         label: ratio(figure(median(results[own])), figure(median(results[base])))
@@ -100,13 +95,21 @@ def rate(figures: Figures) -> float:
     return float(figures['steps_per_s'])
 
 
+def cpu_us(part: str, figures: Figures) -> float:
+    return float(figures['cpu_us_per_step'][part])
+
+
 def measure_scale(options: argparse.Namespace) -> Figures:
     ratios = {}
-    if 'growth' not in options.without:
+    if is_chosen(options, 'idle'):
+        size = partial(production_pawl.measure_idle_mb, options)
+        label = f'MB of {production_pawl.IDLE_WORKERS} idle workers, against the last release'
+        ratios[label] = ratio(size(CURRENT), size(last_release()))
+    if is_chosen(options, 'growth'):
         for name, cost in production_pawl.measure_growth(options).items():
             label = f'ms among {10 * options.unrelated} unrelated runs, against a tenth: {name}'
             ratios[label] = ratio(cost['after'], cost['before'])
-    if 'versions' not in options.without:
+    if is_chosen(options, 'versions'):
         cost = production_pawl.measure_versions(options)
         label = 'CPU us per step of the nodes among 800 active versions, against 20'
         ratios[label] = ratio(cost['after'], cost['before'])
@@ -116,13 +119,13 @@ def measure_scale(options: argparse.Namespace) -> Figures:
 def describe_setting(options: argparse.Namespace, results: Results) -> list[str]:
     lines = [
         f'all processes on {len(os.sched_getaffinity(0))} cores; {options.concurrency} open '
-        f'workflows; SDKs on Node.js {run(node(), "--version").strip()}',
+        f'workflows in {options.namespaces} namespaces; '
+        f'SDKs on Node.js {run(node(), "--version").strip()}',
         f'pawl ran on three pawl serve, after {options.age} earlier runs',
     ]
     if 'restate' in results:
-        lines.append(f'Restate ran on an empty store: {production_rivals.describe_restate()}')
-    if 'temporal' in results:
-        lines.append(f'Temporal ran on an empty store: {production_rivals.describe_temporal()}')
+        restate = production_rivals.describe_restate(options)
+        lines.append(f'Restate ran on an empty store: {restate}')
     return lines
 
 
@@ -148,21 +151,15 @@ def describe(report: Figures) -> str:
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    add_shared(parser, concurrency=256, seconds=20, runs=3)
+    add_shared(parser, concurrency=256, seconds=10, runs=3)
+    add_number(parser, 'namespaces', 20, 'namespaces, each with a worker and a client')
     add_number(parser, 'age', 0, "finished runs in pawl's store before the load", zero=True)
     add_number(parser, 'light', 500, 'workflows of the light load that each system starts with')
-    add_number(parser, 'warm-up', 10, 'seconds of the full load that are not counted')
+    add_number(parser, 'warm-up', 20, 'least seconds of the full load that are not counted')
     add_number(parser, 'unrelated', 10_000, 'runs next to a quiet namespace, which grow tenfold')
-    parser.add_argument(
-        '--without',
-        choices=OPTIONAL,
-        action='append',
-        default=[],
-        help='leave out a comparison; may be repeated',
-    )
-    parser.add_argument(
-        '--release-build', metavar='DIR', help='use DIR/bin instead of building release 0.4.0'
-    )
+    for name, text in (('--only', 'measure only these parts'), ('--without', 'omit these parts')):
+        parser.add_argument(name, choices=PARTS, nargs='+', action='extend', default=[], help=text)
+    bench_restate.add_partitions(parser)
     add_json(parser)
 
 
@@ -183,5 +180,5 @@ def main(options: argparse.Namespace) -> None:
         'failed': errors,
     }
     print(json.dumps(report, indent=2) if options.json else describe(report))
-    if errors.keys() - set(RIVALS):
+    if errors.keys() - {'restate'}:
         raise BenchError('a run of pawl failed')

@@ -1,18 +1,19 @@
-"""Measure three durable steps on one Restate server with its default settings.
+"""Measure three durable steps on one Restate server.
 
 The handler is a process with Restate's JavaScript SDK."""
 
 import argparse
 import contextlib
+import os
 import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 import peers
-from figures import Figures, median, report
+from figures import Figures, median, report, warm_until_steady
 from harness import ROOT, BenchError, build, free_ports, server, work_directory
-from options import add_json, add_shared, given
+from options import add_json, add_number, add_shared, given
 
 INSTALLED = ROOT / 'build' / 'restate'
 MODULES = INSTALLED / 'node_modules'
@@ -52,7 +53,7 @@ class Restate:
 
 
 @contextlib.contextmanager
-def started() -> Iterator[Restate]:
+def started(partitions: int) -> Iterator[Restate]:
     ingress, admin, cluster, handler = free_ports(4)
     program = next(MODULES.glob('@restatedev/restate-server-linux-*/bin/restate-server'))
     with (
@@ -63,6 +64,7 @@ def started() -> Iterator[Restate]:
             RESTATE_INGRESS__BIND_ADDRESS=f'127.0.0.1:{ingress}',
             RESTATE_ADMIN__BIND_ADDRESS=f'127.0.0.1:{admin}',
             RESTATE_BIND_ADDRESS=f'127.0.0.1:{cluster}',
+            RESTATE_DEFAULT_NUM_PARTITIONS=str(partitions),
             RESTATE_LISTEN_MODE='tcp',
             RESTATE_DISABLE_TELEMETRY='true',
         ) as pid,
@@ -70,19 +72,30 @@ def started() -> Iterator[Restate]:
         yield Restate(pid, directory, ingress, admin, handler)
 
 
-def measure(seconds: int, *words: object) -> Figures:
+def measure(partitions: int, seconds: int, *words: object) -> Figures:
     # The handler must be next to the modules that it imports.
     script = shutil.copy(ROOT / 'tests' / 'bench' / 'rivals' / 'restate' / 'worker.mjs', INSTALLED)
-    with started() as restate:
+    with started(partitions) as restate:
         handler: list[object] = [node(), script, restate.handler_port]
         with server(handler, restate.directory / 'worker.log', RESTATE_LOGGING='ERROR') as pid:
             restate.register()
             pids = [restate.pid, pid]
-            return peers.load('restate_steps', restate.ingress_port, pids, seconds, *words)
+
+            def load(length: int) -> Figures:
+                return peers.load('restate_steps', restate.ingress_port, pids, length, *words)
+
+            warm_until_steady(load)
+            return load(seconds)
+
+
+def add_partitions(parser: argparse.ArgumentParser) -> None:
+    """Restate's own default of 24 costs it much CPU time on a small machine."""
+    add_number(parser, 'partitions', len(os.sched_getaffinity(0)), 'partitions of Restate')
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=64, seconds=4, payload=None, runs=5)
+    add_partitions(parser)
     add_json(parser)
 
 
@@ -91,4 +104,5 @@ def main(options: argparse.Namespace) -> None:
         raise BenchError('Restate is not installed; run scripts/install --restate')
     build('restate_steps')
     words = given(options, 'concurrency', 'payload')
-    report(options, median([measure(options.seconds, *words) for _ in range(options.runs)]), REPORT)
+    runs = [measure(options.partitions, options.seconds, *words) for _ in range(options.runs)]
+    report(options, median(runs), REPORT)

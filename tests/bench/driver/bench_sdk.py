@@ -35,7 +35,7 @@ PROGRAMS: dict[str, list[object]] = {
     'java': ['java', '-Xmx64m', '-XX:+ExitOnOutOfMemoryError', '-jar', JAVA_BENCH],
     'python': ['/usr/bin/python3', HERE / 'python_worker.py'],  # scripts/install gives it httpx
 }
-WARM_UP_SECONDS = 3  # as for Restate; JavaScript needs it
+WARM_UP_SECONDS = 15  # JavaScript needs it
 JAVA_WARM_UP_SECONDS = 60  # two JIT compilers share the cores with the cluster
 RESTATE_SECONDS_MIN = 10  # Restate needs several seconds to reach its rate
 
@@ -77,7 +77,7 @@ def measure_rates(options: argparse.Namespace, languages: list[str]) -> Figures:
         build('restate_steps')
         seconds = max(options.seconds, RESTATE_SECONDS_MIN)
         words = given(options, 'concurrency', 'payload')
-        systems['restate'] = partial(bench_restate.measure, seconds, *words)
+        systems['restate'] = partial(bench_restate.measure, options.partitions, seconds, *words)
     results, errors = alternate('', options.runs, systems)
     if errors.keys() - {'restate'}:
         raise BenchError('a run of pawl failed')
@@ -113,6 +113,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=256, seconds=4, payload=200)
     add_number(parser, 'runs', 3, 'runs that measure rates', zero=True)
     add_number(parser, 'memory', 1_000_000, "steps before a worker's size is read", zero=True)
+    bench_restate.add_partitions(parser)
     add_json(parser)
 
 

@@ -11,6 +11,10 @@ from harness import BenchError
 
 Figures = dict[str, Any]
 
+# A rate is steady once it exceeds that of the previous period by no more than this factor.
+STEADY_GROWTH_MAX = 1.03
+WARM_UP_PERIOD_SECONDS = 5
+
 
 def progress(text: str) -> None:
     """Prints to standard error, so that standard output holds only the result."""
@@ -45,6 +49,13 @@ def report(options: argparse.Namespace, figures: Figures, template: str) -> None
     print(json.dumps(figures) if options.json else template.format(**figures))
     if figures.get('lost'):
         raise BenchError(f'{figures["lost"]} workflows were lost')
+
+
+def warm_until_steady(load: Callable[[int], Figures]) -> None:
+    """Repeats a load, which takes its length in seconds, until its rate stops rising."""
+    previous = 0.0
+    while (rate := load(WARM_UP_PERIOD_SECONDS)['steps_per_s']) > STEADY_GROWTH_MAX * previous:
+        previous = rate
 
 
 def alternate(

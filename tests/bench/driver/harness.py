@@ -1,6 +1,7 @@
 """Building and running programs, and temporary clusters with or without a gateway."""
 
 import contextlib
+import functools
 import json
 import os
 import random
@@ -79,6 +80,32 @@ def build(*targets: str) -> None:
 def baseline_build() -> Path:
     """Returns a directory with the optimised programs of release 0.2.0 in bin/."""
     return Path(run(sys.executable, ROOT / 'tests/compat/releases.py', '--baseline').strip())
+
+
+@dataclass(frozen=True)
+class Version:
+    """Optimised programs in `programs`/bin, and the source tree that has their own SDKs."""
+
+    programs: Path
+    source: Path
+
+    @property
+    def sdk_variables(self) -> dict[str, str]:
+        """Makes the scripts of the benchmarks import these SDKs."""
+        return {
+            'BENCH_TYPESCRIPT_SDK': (self.source / 'sdk' / 'typescript' / 'dist').as_uri(),
+            'PYTHONPATH': str(self.source / 'sdk' / 'python' / 'src'),
+        }
+
+
+CURRENT = Version(BUILD, ROOT)
+
+
+@functools.cache
+def last_release() -> Version:
+    """Builds that release on its first use."""
+    lines = run(sys.executable, ROOT / 'tests/compat/releases.py', '--serve-baseline').splitlines()
+    return Version(*map(Path, lines))
 
 
 def documents(size: int) -> str:
@@ -193,13 +220,14 @@ def cluster(node_count: int = 3, programs: Path = BUILD) -> Iterator[Cluster]:
 
 
 @contextlib.contextmanager
-def gateway_cluster(node_count: int = 3) -> Iterator[GatewayCluster]:
+def gateway_cluster(node_count: int = 3, programs: Path = BUILD) -> Iterator[GatewayCluster]:
     """Starts new nodes and a gateway, and deploys DEFINITIONS."""
-    with cluster(node_count) as nodes, tempfile.TemporaryFile('w+') as log:
+    with cluster(node_count, programs) as nodes, tempfile.TemporaryFile('w+') as log:
         for name, tasks in DEFINITIONS.items():
             nodes.deploy(name, tasks)
         token = nodes.run(PAWL, 'auth', 'token').strip()
-        words: list[object] = [PAWL, 'gateway', '--listen', '127.0.0.1:0', '-o', 'json']
+        pawl = programs / 'bin' / 'pawl'
+        words: list[object] = [pawl, 'gateway', '--listen', '127.0.0.1:0', '-o', 'json']
         with background(words, nodes.environment, log) as gateway:
             if gateway.stdout is None or not (line := gateway.stdout.readline()):
                 log.seek(0)

@@ -13,21 +13,14 @@ from pathlib import Path
 from typing import Any
 
 import bench_restate
-from figures import Figures
+from figures import STEADY_GROWTH_MAX, WARM_UP_PERIOD_SECONDS, Figures
 from gateway_load import process_cpu_seconds
 from harness import ROOT, BenchError, server
 
 HERE = ROOT / 'tests' / 'bench' / 'production'
-NAMESPACES = [f'team{number:02}' for number in range(20)]
-ATTRIBUTES = {  # with the types that Temporal needs
-    'orderId': 'Keyword',
-    'customer': 'Keyword',
-    'country': 'Keyword',
-    'channel': 'Keyword',
-    'total': 'Double',
-}
+ATTRIBUTES = ('orderId', 'customer', 'country', 'channel', 'total')
 STEPS = ('enrich', 'quote', 'receipt')
-SLACK_SECONDS = 600  # for the light load and the last open workflows
+SLACK_SECONDS = 600  # for the light load, the warm-up and the last open workflows
 RUNS_PER_SECOND_MIN = 20
 
 
@@ -56,7 +49,8 @@ def summarize(begin: Sample, end: Sample) -> Figures:
         'steps_per_s': steps / (end.seconds - begin.seconds),
         'p50_ms': end.line['p50_ms'],
         'p99_ms': end.line['p99_ms'],
-        'cpu_us_per_step': {'servers': servers, **cpu},
+        'cpu_us_per_step': {'all': sum(cpu.values()), 'servers': servers, **cpu},
+        'warm_up_workflows': begin.line['completed'],
     }
 
 
@@ -70,8 +64,12 @@ class Job:
     settings: Figures
     variables: dict[str, str]
 
+    @property
+    def namespaces(self) -> list[str]:
+        return [f'team{number:02}' for number in range(self.options.namespaces)]
+
     def words(self, role: str, **more: Any) -> list[object]:
-        shared = {'namespaces': NAMESPACES, 'concurrency': self.options.concurrency}
+        shared = {'namespaces': self.namespaces, 'concurrency': self.options.concurrency}
         return [node(), self.script, role, json.dumps(shared | self.settings | more)]
 
     @contextlib.contextmanager
@@ -92,6 +90,8 @@ class Job:
             lightRuns=self.options.light,
             runs=0,
             warmUpSeconds=self.options.warm_up,
+            periodSeconds=WARM_UP_PERIOD_SECONDS,
+            steadyGrowthMax=STEADY_GROWTH_MAX,
             seconds=self.options.seconds,
             **more,
         )

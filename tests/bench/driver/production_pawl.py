@@ -10,19 +10,20 @@ import urllib.parse
 import urllib.request
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from bench_sizes import used_bytes
 from figures import Figures, progress
-from harness import BUILD, BenchError, status_number
-from production_job import ATTRIBUTES, HERE, NAMESPACES, STEPS, Job
+from harness import CURRENT, PAWL, BenchError, Version, status_number
+from production_job import ATTRIBUTES, HERE, STEPS, Job
 from served import ServedCluster, served_cluster
 
 QUIET_RUNS = 20
 REQUEST_REPEATS = 21
 RETENTION_SECONDS = 10  # the shortest
 WAIT_SECONDS_MAX = 1800
+IDLE_WORKERS = 35
+IDLE_SECONDS = 5
 TASKS_PER_VERSION = 40
 VERSION_COUNTS = (20, 800)  # in all namespaces together
 
@@ -98,7 +99,8 @@ class Site:
         """Waits until the statistics of every machine have exactly that many completed runs."""
 
         def counted(machine: int) -> int:
-            reports = (self.call(f'{name}/statistics', machine=machine) for name in NAMESPACES)
+            names = self.job.namespaces
+            reports = (self.call(f'{name}/statistics', machine=machine) for name in names)
             return sum(report['runs']['completed'] for report in reports)
 
         return wait_until(
@@ -109,21 +111,21 @@ class Site:
 
 @contextlib.contextmanager
 def opened(
-    options: argparse.Namespace, programs: Path = BUILD, has_statistics: bool = True
+    options: argparse.Namespace, version: Version = CURRENT, has_statistics: bool = True
 ) -> Iterator[Site]:
     """Starts new machines, on which each namespace has the definition `order`."""
-    with served_cluster(has_statistics=has_statistics, programs=programs) as cluster:
+    with served_cluster(has_statistics=has_statistics, programs=version.programs) as cluster:
         settings = {'urls': cluster.urls, 'definition': 'order'}
-        variables = {'PAWL_TOKEN': cluster.environment['PAWL_TOKEN']}
+        variables = {'PAWL_TOKEN': cluster.environment['PAWL_TOKEN'], **version.sdk_variables}
         job = Job(HERE / 'pawl.mjs', cluster.directory, options, settings, variables)
         site = Site(cluster, job)
-        for namespace in NAMESPACES:
+        for namespace in job.namespaces:
             site.deploy(namespace, 'order', TASKS)
         yield site
 
 
-def measure_load(options: argparse.Namespace, programs: Path, has_statistics: bool) -> Figures:
-    with opened(options, programs, has_statistics) as site, site.job.worker() as worker:
+def measure_load(options: argparse.Namespace, version: Version, has_statistics: bool) -> Figures:
+    with opened(options, version, has_statistics) as site, site.job.worker() as worker:
         empty_bytes = used_bytes(site.cluster)
         if options.age:
             site.job.fill(options.age)
@@ -139,6 +141,18 @@ def measure_load(options: argparse.Namespace, programs: Path, has_statistics: bo
             'store_bytes_per_run': (used_bytes(site.cluster) - empty_bytes) / workflows,
             'node_memory_mb': memory_kb * 1024 / 1e6,
         }
+
+
+def measure_idle_mb(options: argparse.Namespace, version: Version) -> float:
+    """Returns the resident size of a process whose workers have nothing to do."""
+    names = [f'idle{number}' for number in range(IDLE_WORKERS)]
+    with opened(options, version) as site, site.job.worker(namespaces=names) as worker:
+        wait_until(
+            'the workers to poll',
+            lambda: site.cluster.run(PAWL, 'worker', 'ls').count('pawl.mjs') == len(names),
+        )
+        time.sleep(IDLE_SECONDS)
+        return status_number(worker, 'VmRSS') * 1024 / 1e6
 
 
 def request_ms(site: Site, namespace: str, path: str, query: dict[str, object]) -> float:
@@ -177,12 +191,12 @@ def retention_ms(site: Site, namespace: str) -> float:
 def measure_growth(options: argparse.Namespace) -> Figures:
     """Returns each cost of a quiet namespace among the unrelated runs, and among ten times more."""
     stages = {'before': options.unrelated, 'after': 9 * options.unrelated}
-    served = [*NAMESPACES, *(f'quiet-{stage}' for stage in stages)]
     figures: Figures = {name: {} for name in (*REQUESTS, 'retention rule')}
     with opened(options) as site:
         for stage in stages:
             site.deploy(f'quiet-{stage}', 'order', TASKS)
 
+        served = [*site.job.namespaces, *(f'quiet-{stage}' for stage in stages)]
         with site.job.worker(namespaces=served):
             total = 0
             for stage, added in stages.items():
@@ -197,7 +211,7 @@ def measure_growth(options: argparse.Namespace) -> Figures:
     return figures
 
 
-def long_tasks(version: int) -> list[Any]:
+def long_tasks(version: int, count: int = TASKS_PER_VERSION) -> list[Any]:
     """Returns the three steps, and then a branch that no order takes."""
     choice = [{'refund': {'when': '.refund == true', 'then': 'extra0'}}, {'usual': {'then': 'end'}}]
     extra = [
@@ -208,18 +222,18 @@ def long_tasks(version: int) -> list[Any]:
                 'with': {'sum': '${ [.lines[] | .unitPrice * .quantity] | add }'},
             }
         }
-        for number in range(TASKS_PER_VERSION - len(TASKS) - 1)
+        for number in range(count - len(TASKS) - 1)
     ]
     return [*TASKS, {'choose': {'switch': choice}}, *extra]
 
 
 def measure_versions(options: argparse.Namespace) -> Figures:
     """Returns the nodes' CPU time per step with few and with many versions in use."""
-    few, many = (count // len(NAMESPACES) for count in VERSION_COUNTS)
+    few, many = (max(count // options.namespaces, 1) for count in VERSION_COUNTS)
     with opened(options) as site, site.job.worker() as worker:
         progress(f'deploying {VERSION_COUNTS[1]} versions')
         for version in range(many):
-            for namespace in NAMESPACES:
+            for namespace in site.job.namespaces:
                 site.deploy(namespace, 'long', long_tasks(version), version)
 
         def node_us(versions: int) -> float:

@@ -48,8 +48,6 @@ def ready_pids(address: str) -> dict[str, int]:
 def served_cluster(*, has_statistics: bool, programs: Path = BUILD) -> Iterator[ServedCluster]:
     """Deploys DEFINITIONS. The load goes to the first machine's gateway."""
     ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
-    if programs != BUILD:
-        del ports['stats']  # release 0.4.0 rejects it
     pawl, supervisors = programs / 'bin' / 'pawl', []
     nodes = [{'name': name, 'host': host} for name, host in HOSTS.items()]
     settings = {'nodes': nodes, 'ports': ports, 'stats': {} if has_statistics else False}

@@ -75,6 +75,18 @@ export async function load(execute) {
     await Promise.all(Array.from({ length: concurrency }, repeat));
   }
 
+  /** Returns once the shortest warm-up has passed and the rate has stopped rising. */
+  async function warmUp() {
+    const { warmUpSeconds, periodSeconds, steadyGrowthMax } = settings;
+    for (let [seconds, previous] = [periodSeconds, 0]; ; seconds += periodSeconds) {
+      const before = completed;
+      await sleep(periodSeconds * 1000);
+      const count = completed - before;
+      if (seconds >= warmUpSeconds && count <= steadyGrowthMax * previous) return;
+      previous = count;
+    }
+  }
+
   // Every workflow of the light load finishes first, so no part of a server is still starting.
   await keepOpen(LIGHT_CONCURRENCY, () => started < settings.lightRuns);
   await keepOpen(settings.concurrency, () => started < settings.lightRuns + settings.runs);
@@ -82,7 +94,7 @@ export async function load(execute) {
   let isMeasuring = settings.seconds > 0;
   const full = keepOpen(settings.concurrency, () => isMeasuring);
   if (isMeasuring) {
-    await sleep(settings.warmUpSeconds * 1000);
+    await warmUp();
     latencies = [];
     print({ completed });
     await sleep(settings.seconds * 1000);

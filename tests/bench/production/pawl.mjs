@@ -1,6 +1,9 @@
 // The job on pawl. The namespaces are spread over the gateways, as a balancer would spread them.
-import { Client, Worker } from '../../../sdk/typescript/dist/index.js';
+import process from 'node:process';
+
 import { below, load, role, settings, steps } from './job.mjs';
+
+const { Client, Worker } = await import(`${process.env.BENCH_TYPESCRIPT_SDK}/index.js`);
 
 const connections = settings.namespaces.map((namespace, index) => ({
   namespace,

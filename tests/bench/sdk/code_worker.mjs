@@ -2,7 +2,8 @@
 import assert from 'node:assert';
 import process from 'node:process';
 
-import { step, StepError, Worker, workflow } from '../../../sdk/typescript/dist/functions.js';
+const sdk = process.env.BENCH_TYPESCRIPT_SDK;
+const { step, StepError, Worker, workflow } = await import(`${sdk}/functions.js`);
 
 const advance = ({ input: { data } }) => ({ data: { ...data, stage: data.stage + 1 } });
 const [a, b, c] = ['a', 'b', 'c'].map((name) => step(`bench.${name}`, advance));

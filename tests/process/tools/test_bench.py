@@ -9,7 +9,7 @@ import bench_budget
 import bench_compare
 import bench_production
 import pytest
-from figures import median, median_ratios
+from figures import median, median_ratios, warm_until_steady
 from harness import ROOT, BenchError
 from production_job import Sample, summarize
 
@@ -70,6 +70,12 @@ def test_ratios_are_taken_within_each_pair():
     assert median_ratios(pairs) == {'a': 2}
 
 
+def test_a_warm_up_lasts_while_the_rate_rises():
+    rates = [100, 200, 210, 212, 999]
+    warm_until_steady(lambda seconds: steps(rates.pop(0)))
+    assert rates == [999]
+
+
 def production(workflows, node_seconds, store_bytes):
     begin = Sample({'completed': 500}, 3, {'node': 1, 'stats': 1, 'worker': 1, 'client': 1})
     end = Sample({'completed': 500 + workflows, 'p50_ms': 2, 'p99_ms': 9}, 13,
@@ -77,20 +83,24 @@ def production(workflows, node_seconds, store_bytes):
     return summarize(begin, end) | {'store_bytes_per_run': store_bytes}
 
 
-def test_production_compares_only_servers_and_only_what_was_measured():
+def test_production_counts_all_processes_and_compares_only_what_was_measured():
     own = production(1000, 2, 6000)
     assert (own['steps_per_s'], own['cpu_us_per_step']['servers']) == (300, 1000)
 
     ratios = bench_production.compare({
-        'pawl': [own], 'release': [production(500, 2, 8000)], 'temporal': [production(50, 9, 0)]})
-    assert {label: row['ratio'] for label, row in ratios.items()} == {
-        'CPU us per step of all servers, against 0.4.0': 0.5,
-        'store bytes per finished run, against 0.4.0': 0.75,
-        'steps/s, against Temporal': 20}
+        'pawl': [own], 'release': [production(500, 2, 8000)], 'restate': [production(50, 9, 0)]})
+    assert {label: row['ratio'] for label, row in ratios.items()} == pytest.approx({
+        'steps/s, against the last release': 2,
+        'CPU us per step of all processes, against the last release': 0.5,
+        'CPU us per step of all servers, against the last release': 0.5,
+        'store bytes per finished run, against the last release': 0.75,
+        'steps/s, against Restate': 20,
+        'CPU us per step of all processes, against Restate': 14 / 21 / 20,
+        'CPU us per step of all servers, against Restate': 3 / 10 / 20})
     own |= {'runs': 3, 'node_memory_mb': 50, 'statistics_catch_up_s': 0.25}
     lines = bench_production.describe({'setting': ['two cores'], 'systems': {'pawl': own},
                                        'ratios': ratios, 'failed': {'restate': ['down']}})
-    assert lines.splitlines()[3].split()[:6] == ['pawl', '3', '300', '2/9', 'servers', '1000,']
+    assert lines.splitlines()[3].split()[:6] == ['pawl', '3', '300', '2/9', 'all', '4667,']
     assert '0.75   (6000.0 / 8000.0)' in lines and lines.endswith('restate failed: down')
 
     with pytest.raises(BenchError, match='no workflow completed'):
