@@ -1,5 +1,6 @@
-"""What a reverse proxy in front of the gateway can do, against both clients."""
+"""What a reverse proxy in front of the gateway can do, against both clients and the worker."""
 import asyncio
+import gzip
 import http.server
 import ssl
 import subprocess
@@ -9,7 +10,9 @@ import httpx
 import pytest
 
 from pawl import AsyncClient, Client, PawlError, Worker, WorkflowFailed
+from pawl._gateways import Attempt, Gateways, Request, Settings
 from pawl._proxies import proxy_for
+from pawl._worker_transport import WorkerTransport
 
 OK = b"HTTP/1.1 200 OK\r\nPawl-Api: 1\r\nConnection: close\r\n"
 LATER = b"Retry-After: 3600\r\n\r\n"  # ends the call after one attempt
@@ -34,9 +37,17 @@ def server():
         server.shutdown()
 
 
-@pytest.fixture(params=[Client, AsyncClient])
+def worker_sender(url, tls=None, timeout=60):
+    gateways = Gateways(Settings(url, "t", None, tls, None, None))
+    transport, attempt = WorkerTransport(gateways), Attempt(gateways.current, "t", timeout, 0, 0)
+    return lambda body=None: transport.send(Request("POST", "/v1/x", body), attempt)
+
+
+@pytest.fixture(params=[Client, AsyncClient, Worker])
 def post(request):
     def post(url, **settings):
+        if request.param is Worker:
+            return worker_sender(url, **settings)()
         answer = request.param(url, token="t", **settings).request("POST", "/v1/x")
         return asyncio.run(answer) if request.param is AsyncClient else answer
     return post
@@ -47,7 +58,9 @@ def post(request):
     b"HTTP/1.1 100 Continue\r\n\r\n" + OK + b'content-length: 9\r\n\r\n{"a":"B"}',
     b'HTTP/1.0 200 OK\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n\r\n'
     b'{"a":"B"}',
-], ids=["chunked", "continue", "until-close"])
+    b"HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" * 2 + OK + b'\r\n{"a":"B"}',
+    OK + b"content-encoding: gzip\r\n\r\n" + gzip.compress(b'{"a":"B"}'),
+], ids=["chunked", "continue", "until-close", "hints", "gzip"])
 def test_response_framing_and_a_path_prefix(server, post, response):
     server.response = response
     server.start()
@@ -66,6 +79,26 @@ def test_a_server_that_is_no_gateway(server, post, response):
         post(server.url)
     error = failure.value
     assert (error.outcome, error.retryable, error.retry_after) == ("unknown", True, 3600)
+
+
+def test_a_worker_replaces_a_connection_that_the_server_has_closed(server):
+    closed = threading.Event()
+    server.close_request = lambda connection: (connection.close(), closed.set())
+    server.response = b"HTTP/1.1 204 No Content\r\nPawl-Api: 1\r\n\r\n"
+    server.start()
+    send = worker_sender(server.url)
+    send()
+    closed.wait()
+    send()
+    assert len(server.paths) == 2
+
+
+def test_a_worker_reads_a_rejection_that_precedes_the_end_of_its_request(server):
+    server.response = b"HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n"
+    server.start()
+    with pytest.raises(PawlError) as failure:
+        worker_sender(server.url)(b" " * (16 << 20))
+    assert failure.value.status == 413
 
 
 def test_an_answer_that_is_not_json_is_not_retried(server, post):

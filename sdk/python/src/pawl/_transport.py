@@ -6,7 +6,7 @@ import functools
 import os
 import socket
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from typing import Any, Generic, TypeVar
 
 import httpx
@@ -15,20 +15,21 @@ from pawl._errors import PawlError
 from pawl._gateways import Attempt, Gateway, Gateways, Request
 from pawl._responses import EXCERPT_BYTES, STREAM_TYPE, decode, is_untrusted
 
-_IDLE_CONNECTIONS_MAX = 256
-_CONNECT_TIMEOUT = 5.0
-_ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=30)
+IDLE_CONNECTIONS_MAX = 256
+CONNECT_TIMEOUT = 5.0
+IDLE_SECONDS_MAX = 30.0
+_ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=IDLE_SECONDS_MAX)
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 _Connection = TypeVar("_Connection", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
 _Reader = Callable[[bytes], bool]  # takes a chunk of a stream, and returns whether it wants more
 _parse_url = functools.lru_cache(maxsize=64)(httpx.URL)
 
 
-def _failure(gateway: Gateway, cause: Exception) -> PawlError:
-    is_timeout = isinstance(cause, httpx.TimeoutException)
+def failure(gateway: Gateway, cause: Exception, *, may_be_sent: bool) -> PawlError:
+    is_timeout = isinstance(cause, httpx.TimeoutException | TimeoutError)
     reason = "timed out" if is_timeout else str(cause) or type(cause).__name__
     where = f"{gateway.url} through the proxy of the environment" if gateway.proxy else gateway.url
-    if isinstance(cause, _NOT_SENT) or is_untrusted(cause):
+    if not may_be_sent or is_untrusted(cause):
         return PawlError(f"cannot connect to {where}: {reason}", code="NETWORK",
                          retryable=not is_untrusted(cause))
     return PawlError(f"no response from {where}: {reason}",
@@ -46,12 +47,14 @@ def _is_stream(response: httpx.Response) -> bool:
     return response.status_code == 200 and STREAM_TYPE in response.headers.get("Content-Type", "")
 
 
-class _Body(bytearray):
+class Body(bytearray):
     """The body of a response. One that never ends, or is not JSON, is not read to its end."""
 
-    def __init__(self, request: Request, attempt: Attempt, response: httpx.Response) -> None:
+    def __init__(
+        self, request: Request, attempt: Attempt, status: int, headers: Container[str]
+    ) -> None:
         self._deadline = time.monotonic() + attempt.timeout + request.transfer
-        is_answer = response.status_code == 200 and "Pawl-Api" in response.headers
+        is_answer = status == 200 and "Pawl-Api" in headers
         self.is_file = request.wants_file and is_answer
 
     def wants_more_after(self, chunk: bytes) -> bool:
@@ -81,7 +84,7 @@ class _Transport(Generic[_Connection]):
 
     def _build(self, request: Request, attempt: Attempt) -> httpx.Request:
         client, seconds = self.gateways.http_client, attempt.timeout + request.transfer
-        connect = min(seconds, _CONNECT_TIMEOUT)
+        connect = min(seconds, CONNECT_TIMEOUT)
         return (client.build_request if client else httpx.Request)(
             request.method,
             _parse_url(attempt.gateway.url.rstrip("/") + request.path),
@@ -106,7 +109,7 @@ class _Transport(Generic[_Connection]):
         return self._kind(verify=self.gateways.tls, limits=_ONE_CONNECTION, proxy=proxy)
 
     def _keep(self, gateway: Gateway, owner: object, connection: _Connection) -> bool:
-        has_space = len(self._idle[gateway]) < _IDLE_CONNECTIONS_MAX
+        has_space = len(self._idle[gateway]) < IDLE_CONNECTIONS_MAX
         if has_space:
             self._idle[gateway].append((owner, connection))
         return has_space
@@ -128,7 +131,7 @@ class Transport(_Transport[httpx.HTTPTransport]):
                 connection = self._take(gateway, owner) or self._new(gateway)
                 response = connection.handle_request(built)
             with contextlib.closing(response):
-                body = _Body(request, attempt, response)
+                body = Body(request, attempt, response.status_code, response.headers)
                 reader = reader if reader and _is_stream(response) else None
                 for chunk in response.iter_bytes():
                     if not (reader or body.wants_more_after)(chunk):
@@ -136,7 +139,7 @@ class Transport(_Transport[httpx.HTTPTransport]):
             is_kept = connection is not None and self._keep(gateway, owner, connection)
         except self._failures as error:
             self._close_idle(gateway)  # Whatever broke this connection may have broken those too.
-            raise _failure(gateway, error) from error
+            raise failure(gateway, error, may_be_sent=not isinstance(error, _NOT_SENT)) from error
         finally:
             if connection and not is_kept:
                 connection.close()
@@ -171,7 +174,7 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
                 connection = self._take(gateway, owner) or self._new(gateway)
                 response = await connection.handle_async_request(built)
             async with contextlib.aclosing(response):
-                body = _Body(request, attempt, response)
+                body = Body(request, attempt, response.status_code, response.headers)
                 reader = reader if reader and _is_stream(response) else None
                 async for chunk in response.aiter_bytes():
                     if not (reader or body.wants_more_after)(chunk):
@@ -179,7 +182,7 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
             is_kept = connection is not None and self._keep(gateway, owner, connection)
         except self._failures as error:
             await self._close_idle(gateway)
-            raise _failure(gateway, error) from error
+            raise failure(gateway, error, may_be_sent=not isinstance(error, _NOT_SENT)) from error
         finally:
             if connection and not is_kept:
                 await connection.aclose()
