@@ -11,6 +11,7 @@ import pytest
 from cluster import Failed
 from gateway import Gateway
 from releases import GO_DRIVER, JAVA_DRIVER, JVM_QUICK_START, ROOT, SDKS, WITH_GATEWAY, WITH_SDK
+from tenants import Tenants
 
 DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
 
@@ -132,6 +133,16 @@ def test_check_detects_a_removed_route(test, monkeypatch, language, folder, rele
     client.call('deploy', source=(released / 'tests/sdk/definitions/listen.yaml').read_text())
     with pytest.raises(Failed, match=r'^why .*NOT_FOUND'):
         _use_client(client)
+
+
+@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+def test_several_namespaces_in_one_process_work_with_a_released_gateway(test, release):
+    release.programs().use(test)
+    test.cluster(1).form()
+    gateway = Gateway(test).start()
+    tenants = Tenants(test, gateway.url, gateway.token)
+    tenants.wait_progress()
+    tenants.stop_and_check()
 
 
 @pytest.mark.parametrize('language', WITH_SDK)

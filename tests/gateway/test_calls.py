@@ -1,13 +1,15 @@
 """Calls that share a request behave like requests of their own."""
 import json
 import time
+import uuid
 from typing import Any
 
 from cluster import STALL_S, wait_until
-from gateway import token_of
+from gateway import Gateway, token_of
 from serving import SHOP, check_problem, open_shop, start
 
 CALLS = f'{SHOP}/calls'
+ALL_CALLS = '/v1/namespaces/-/calls'
 
 
 def starting(definition: str, name: str, **members: Any) -> dict[str, Any]:
@@ -24,8 +26,8 @@ def waiting(name: str) -> dict[str, Any]:
     return {'method': 'GET', 'path': f'workflows/{name}/result', 'waitMs': 300_000}
 
 
-def send(gateway: Any, *calls: Any, **named: Any) -> list[Any]:
-    response = gateway.post(CALLS, {'calls': calls}, **named)
+def send(gateway: Any, *calls: Any, path: str = CALLS, **named: Any) -> list[Any]:
+    response = gateway.post(path, {'calls': calls}, **named)
     assert response.status == 200, response
     assert response.headers['Pawl-Api'] == '1'
     assert response.headers['Content-Type'] == 'application/x-ndjson'
@@ -100,6 +102,51 @@ def check_each_call_has_its_own_trace_and_wait(test: Any, gateway: Any) -> None:
     before = time.monotonic()
     assert statuses(gateway, waiting('t') | {'waitMs': 1}) == [202]
     assert time.monotonic() - before > 0.9  # rounded up to a second
+
+
+def test_one_request_serves_the_workers_of_several_namespaces(test: Any) -> None:
+    test.cluster(1, worker_lease='10m').form()
+    gateway, worker = Gateway(test).start(), f'workers/{uuid.uuid4()}'
+    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'job', 'version': '1.0.0'}
+    gateway.post(f'{SHOP}/definitions', {'document': document, 'do': [{'a': {'call': 'work'}}]})
+
+    def polling(namespace: str, sequence: int, **members: Any) -> dict[str, Any]:
+        body = {'sequence': sequence, 'types': ['work'], 'slots': 4, **members}
+        return {'method': 'POST', 'path': f'{namespace}/{worker}/poll', 'body': body}
+
+    def reporting(step: Any, **members: Any) -> dict[str, Any]:
+        report = {name: step[name] for name in ('fence', 'run', 'step')} | members
+        return {'method': 'POST', 'path': f'shop/{worker}/reports', 'body': {'reports': [report]}}
+
+    # A start has the same key on both routes, and an idle poll does not hold back a step.
+    started = starting('job', 'a', idempotencyKey='k')
+    pending = gateway.send('POST', ALL_CALLS, {'calls': [
+        polling('idle', 1), polling('shop', 1), started | {'path': 'shop/workflows'}]})
+    stream = pending.connection.getresponse()
+    lines = [stream.readline() for _ in range(3)][1:]
+    bodies = {line['index']: line['body'] for line in map(json.loads, lines)}
+    assert send(gateway, started)[0]['body'] == bodies[2]
+    pending.hang_up()
+
+    [step] = bodies[1]['steps']
+    assert statuses(gateway, reporting(step, outcome='done'), polling('shop', 1), polling('-', 2),
+                    polling('a%2Fb', 2), started, reporting(step, outcome='completed', output=[7]),
+                    path=ALL_CALLS) == [400, 409, 400, 400, 400, 200]
+    assert send(gateway, waiting('a'))[0]['body']['output'] == [7]
+
+    # A revocation also ends a poll that is already waiting.
+    token = token_of(test, 'worker', 'serve:work', 'shop')
+    pending = gateway.send('POST', ALL_CALLS, token=token, json={'calls': [
+        polling('shop', 1), polling('idle', 1), polling('shop', 2, types=['other'])]})
+    stream = pending.connection.getresponse()
+    assert stream.readline() == b'\n'
+    assert [json.loads(stream.readline())['status'] for _ in range(2)] == [403, 403]
+    test.pawl_ok('auth', 'delete', 'worker')
+    send(gateway, starting('job', 'b'))
+    assert json.loads(stream.read())['body']['code'] in ('CANCELLED', 'UNAUTHENTICATED')
+    pending.hang_up()
+    again = gateway.post(ALL_CALLS, {'calls': [polling('shop', 3)]}, token=token)
+    assert json.loads(again.body)['status'] == 401
 
 
 def test_each_call_is_logged_and_counted_under_its_operation(test: Any) -> None:

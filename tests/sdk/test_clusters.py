@@ -9,21 +9,34 @@ from cluster import ROOT
 from drivers import LANGUAGES, Sdk
 from gateway import Gateway, token_of
 from ingress import start_proxy
+from tenants import Tenants
 
 # nginx decodes and normalises this ID into a path of the other cluster's namespace.
 WORKFLOW = '../../shop/workflows/é 1'
 
 
-def router(test, gateways):
+def router(test, gateways, routed='billing'):
     """Starts nginx with the page's addresses replaced, and without TLS. Returns its URL."""
     page = pathlib.Path(ROOT, 'docs/operating/production.md').read_text()
     [text] = re.findall(r'```nginx\n(.*?)```', page, re.DOTALL)
     address = test.unused_address()
     text = re.sub(r'\b([ab])\d\.example:4780', lambda found: gateways[found[1]].address, text)
     text = re.sub(r' *ssl_.*\n', '', text).replace('443 ssl', address)
+    text = text.replace('/billing/', f'/{routed}/')
     assert '.example' not in text
     assert f'listen {address};' in text
     return start_proxy(test, 'nginx', address, text)
+
+
+def test_shared_requests_that_reach_another_cluster_are_sent_again_by_namespace(test):
+    gateways = {}
+    for name in 'ab':
+        test.cluster(1).form()
+        gateways[name] = Gateway(test, '--proxies', '1').start()
+    tenants = Tenants(test, router(test, gateways, '(a|b|c|d|idle)'), gateways['b'].token)
+    tenants.wait_progress()
+    tenants.stop_and_check()
+    assert gateways['a'].metric('requests_total{operation="sendCalls",status="401"') > 0
 
 
 @pytest.mark.parametrize('language', LANGUAGES)

@@ -3,13 +3,18 @@ paths:
     post:
       operationId: sendCalls
       tags: [workflows]
-      summary: Start, signal or wait for many workflows
+      summary: Send many starts, signals, waits, polls or reports
       description: >-
         Runs the calls concurrently, each as if it were a request of its own: with the permission,
         the idempotency key, the limits and the errors of its operation. If the response is a
         problem, no call has run.
       parameters:
-        - $ref: '#/components/parameters/Namespace'
+        - name: namespace
+          in: path
+          required: true
+          description: The namespace, or `-` if the path of each call starts with its own.
+          schema: {type: string, pattern: '^(-|[A-Za-z0-9][A-Za-z0-9-]{0,62})$'}
+          example: shop
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/CallsRequest'}}}
@@ -49,7 +54,8 @@ components:
           maxLength: 2048
           description: >-
             The percent-encoded path and query, relative to the namespace, of `startWorkflow`,
-            `signalWorkflow`, `signalRun`, `signalWithStart`, `getWorkflowResult` or `getRunResult`.
+            `signalWorkflow`, `signalRun`, `signalWithStart`, `getWorkflowResult`, `getRunResult`,
+            `pollSteps` or `reportSteps`.
         idempotencyKey: {type: string, maxLength: 2048, description: Its `Idempotency-Key` header.}
         traceparent: {type: string, maxLength: 2048, description: Its `traceparent` header.}
         waitMs:

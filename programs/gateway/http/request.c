@@ -155,6 +155,11 @@ struct bytes request_keep(struct request *request, struct bytes bytes)
     return bytes_of(copy, copy != NULL ? bytes.size : 0);
 }
 
+struct bytes request_parsed_body(struct request *request)
+{
+    return exchange_of(request)->input.parsed;
+}
+
 void request_on_end(struct request *request, request_handler on_end)
 {
     exchange_of(request)->on_end = on_end;

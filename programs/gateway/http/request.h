@@ -66,6 +66,10 @@ void *request_alloc(struct request *request, size_t size);
 /* Returns a copy in the arena. */
 struct bytes request_keep(struct request *request, struct bytes bytes);
 
+/* For an x-raw body: returns its value if it has been parsed already, or else no bytes. The value
+ * is valid until the handler returns. */
+struct bytes request_parsed_body(struct request *request);
+
 /* Frees request->body and request->raw_body, before a long wait. */
 void request_body_release(struct request *request);
 

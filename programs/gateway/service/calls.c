@@ -1,4 +1,4 @@
-/* Many starts, signals and waits in one request.
+/* Many starts, signals, waits, polls and reports in one request.
  *
  * 1. Each call is an exchange of its own, which the handler of its operation answers. Validation,
  *    request IDs, draining, metrics and the access log therefore apply as to any request.
@@ -18,7 +18,8 @@
 #include "programs/gateway/service/handlers.def"
 
 static const char combinable[] =
-    "startWorkflow,signalWorkflow,signalRun,signalWithStart,getWorkflowResult,getRunResult";
+    "startWorkflow,signalWorkflow,signalRun,signalWithStart,getWorkflowResult,getRunResult,"
+    "pollSteps,reportSteps";
 
 struct calls {
     uint32_t count, answered_count;
@@ -93,8 +94,9 @@ static struct exchange *call_new(struct exchange *parent, struct bytes item, uin
     const struct bytes path = value_map_string(item, BYTES_LITERAL("path"));
     const struct bytes method = value_map_string(item, BYTES_LITERAL("method"));
     char target[2 * HEAD_BYTES_MAX]; /* the schema bounds both parts */
-    snprintf(target, sizeof target, "/v1/namespaces/%s/%.*s", parent->request.namespace_name,
-             (int)path.size, (const char *)path.data);
+    const char *shared = parent->request.namespace_name; /* NULL if each path names its own */
+    snprintf(target, sizeof target, "/v1/namespaces/%s%s%.*s", shared != NULL ? shared : "",
+             shared != NULL ? "/" : "", (int)path.size, (const char *)path.data);
     struct exchange *call = exchange_new(parent->connection, target);
     if (call == NULL)
         return NULL;
@@ -117,8 +119,11 @@ static enum pawl_error call_route(struct exchange *call, struct route *route_out
     if (route_out->operation == NULL ||
         !list_has(combinable, bytes_string(route_out->operation->id)))
         return diag_fail(&request->diag, PAWL_E_INVALID,
-                         "the method and the path are not those of a start, a signal or a result; "
-                         "the path is relative to the namespace, such as 'workflows'");
+                         "the method and the path are not those of a start, a signal, a result, a "
+                         "poll or a report; the path %s",
+                         call->part.parent->request.namespace_name != NULL
+                             ? "is relative to the namespace, such as 'workflows'"
+                             : "starts with a namespace, such as 'shop/workflows'");
     request->operation = route_out->operation;
     return PAWL_OK;
 }

@@ -219,6 +219,12 @@ static enum pawl_error reports_parse(struct request *request, struct report_repa
         .bytes_max = 3 * BODY_BYTES_MAX, .depth_max = BODY_DEPTH_MAX, .nodes_max = BODY_NODES_MAX};
     const struct bytes body = request->raw_body;
     const bool may_have_nul = strstr((const char *)body.data, "\\u0000") != NULL;
+    const struct bytes parsed = request_parsed_body(request);
+    if (!may_have_nul && parsed.size > 0) {
+        pack_value(value, parsed);
+        return value->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    }
+
     struct pawl_diag why = {0};
     if (!may_have_nul && json_read(body, &limits, value, NULL) == PAWL_OK)
         return PAWL_OK;

@@ -79,9 +79,9 @@ function retryAfterMs({ header }: HttpResponse): number | undefined {
   return Math.max(Date.parse(text.replace(/( GMT)?$/, ' GMT')) - now, 0) || undefined;
 }
 
-function objectOf(text: string): Members | undefined {
+function objectOf(text: string, read: typeof parse): Members | undefined {
   try {
-    const value = parse(text);
+    const value = read(text);
     return typeof value === 'object' && value && !Array.isArray(value)
       ? (value as Members)
       : undefined;
@@ -103,10 +103,15 @@ function isProblem(body: Members | undefined): body is Problem & { code: string 
 }
 
 /** Returns the answer of a gateway, or throws. Without `isAnswer`, the headers identify it. */
-export function answerOf(url: string, response: HttpResponse, isAnswer?: Recogniser): unknown {
+export function answerOf(
+  url: string,
+  response: HttpResponse,
+  isAnswer?: Recogniser,
+  parseAnswer = parse,
+): unknown {
   const { status } = response;
   if (response.file) return response.file;
-  const body = objectOf(response.text);
+  const body = objectOf(response.text, status < 300 ? parseAnswer : parse);
   if (status >= 200 && status < 300) {
     if (isAnswer ? body && isAnswer(body) : (body || status === 204) && isFromGateway(response)) {
       return body;

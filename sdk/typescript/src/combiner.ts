@@ -1,52 +1,31 @@
-/** Sends concurrent attempts of starts, signals and waits in one request to the route `calls`. */
-import { answerOf } from './answers.js';
-import { PawlError } from './errors.js';
+/** Decides which concurrent attempts of a process share a request, across its namespaces. */
+import { type Call, Group, NAMESPACES } from './group.js';
 import { Lane } from './lane.js';
-import {
-  type HeaderMap,
-  type HttpRequest,
-  type HttpResponse,
-  noResponse,
-  STREAM_TYPE,
-  type Transport,
-  watch,
-} from './platform.js';
+import { type HeaderMap, type HttpResponse, noResponse, type Transport } from './platform.js';
+import { maySpanClusters } from './token.js';
 
 /** In flight, before further ones are combined. */
 const SINGLE_CALLS_MAX = 8;
 const BODY_BYTES_MAX = 32 << 10;
-const GROUP_CALLS_MAX = 128;
-const GROUP_LENGTH_MAX = 512 << 10;
 const GROUP_DELAY_MS = 1;
-const FIRST_LINE_MS = 2000;
-const PAUSE_MS = 60_000;
-const CONNECTIONS_MAX = { writes: 64, polls: 16, waits: 256 };
+const CONNECTIONS_MAX = { writes: 64, polls: 16, waits: 256, steps: Infinity };
 
-const BASE = /^\/v1\/namespaces\/[^/]+\//;
+/** A name that is not valid must get the error of its own request. */
+const NAMESPACE = /^\/v1\/namespaces\/([A-Za-z0-9][A-Za-z0-9-]{0,62})\//;
 const START = /^workflows(\?|$)/;
 const WRITE = /^(workflows|(workflows|runs)\/[^/]+\/(signals|signal-with-start))(\?|$)/;
 const READ = /^(workflows|runs)\/[^/]+\/result(\?|$)/;
+const WORK = /^workers\/[^/]+\/(poll|reports)$/;
 const PER_CALL = ['idempotency-key', 'traceparent', 'prefer', 'content-type', 'accept'];
-const BODY_MEMBER = ',"body":';
 
-type Call = HttpRequest & { waitMs: number };
-
-interface Member {
-  item: string;
-  timeoutMs: number;
-  /** Without a result, the attempt was not made. */
-  settle: (result?: HttpResponse | PawlError) => void;
+/** The calls of all clients or workers that reach one gateway in the same way. */
+interface Traffic {
+  inFlight: number;
+  open: Map<string, Group>;
 }
 
-interface Group {
-  lane: Lane;
-  base: string;
-  headers: HeaderMap;
-  length: number;
-  waiting: Set<Member>;
-  /** Set once the group is sent. Ends its request unless that is about to end. */
-  release?: () => void;
-}
+/** By the identity of the transport. An entry exists only while it has calls in flight. */
+const traffics = new Map<string | Transport, Traffic>();
 
 /** A UTF-16 code unit takes one to three bytes. */
 function isSmall(body = ''): boolean {
@@ -55,7 +34,8 @@ function isSmall(body = ''): boolean {
 }
 
 /** A poll asks for a result or a reply without waiting for it. */
-function kindOf({ method, path, waitMs }: Call): keyof typeof CONNECTIONS_MAX {
+function kindOf({ method, path, waitMs, hasPeers }: Call): keyof typeof CONNECTIONS_MAX {
+  if (hasPeers) return 'steps';
   if (waitMs > 0) return 'waits';
   return method === 'GET' || path.includes('?reply=true') ? 'polls' : 'writes';
 }
@@ -67,40 +47,26 @@ function withoutWait(call: Call): Call {
   return { ...call, headers, waitMs: 0 };
 }
 
-/** Returns the call as JSON, and the headers that its group must share. */
-function split({ method, headers, body, waitMs }: Call, path: string): [string, HeaderMap] {
+/** Returns the headers that a group must share, and those of the call alone. */
+function split(headers: HeaderMap): [HeaderMap, HeaderMap] {
   const [shared, own]: [HeaderMap, HeaderMap] = [{}, {}];
   for (const [name, value] of Object.entries(headers)) {
     const lower = name.toLowerCase();
     (PER_CALL.includes(lower) ? own : shared)[lower] = value;
   }
-  const { 'idempotency-key': idempotencyKey, traceparent } = own;
-  const head = JSON.stringify({ method, path, idempotencyKey, traceparent, waitMs });
-  return [body ? `${head.slice(0, -1)}${BODY_MEMBER}${body}}` : head, shared];
+  return [shared, own];
 }
 
-/** The body is the last member of a line. It stays text, so that it is parsed like any other. */
-function responseOf(line: string): [number, HttpResponse] {
-  const at = line.indexOf(BODY_MEMBER);
-  const head = JSON.parse(`${line.slice(0, at)}}`) as Record<string, number>;
-  const { index = -1, status = 0, retryAfterMs = 0 } = head;
-  const header = (name: string): string | undefined =>
-    name === 'retry-after' ? String(Math.ceil(retryAfterMs / 1000)) : undefined;
-  const text = line.slice(at + BODY_MEMBER.length, -1);
-  return [index, { status, text, header, mayBeResent: false }];
-}
-
-/** The attempts on one gateway. Each keeps its own response, timeout and signal. */
+/** The attempts of one client or worker on one gateway. */
 export class Combiner {
   readonly #url: string;
   readonly #transport: Transport;
-  readonly #open = new Map<string, Group>();
   readonly #lanes = {
     writes: new Lane(CONNECTIONS_MAX.writes),
     polls: new Lane(CONNECTIONS_MAX.polls),
     waits: new Lane(CONNECTIONS_MAX.waits),
+    steps: new Lane(CONNECTIONS_MAX.steps),
   };
-  #inFlight = 0;
 
   constructor(url: string, transport: Transport) {
     this.#url = url;
@@ -109,23 +75,35 @@ export class Combiner {
 
   async send(call: Call): Promise<HttpResponse> {
     const transport = this.#transport;
-    const base = BASE.exec(call.path)?.[0] ?? '';
-    const path = call.path.slice(base.length);
-    const isCombinable = (call.method === 'GET' ? READ : WRITE).test(path);
-    if (!isCombinable || !transport.ownsConnections) return transport.send(call);
+    const namespace = NAMESPACE.exec(call.path)?.[1];
+    if (!namespace || !transport.ownsConnections) return transport.send(call);
+    const path = call.path.slice(NAMESPACES.length + namespace.length + 1);
+    const combinable = call.hasPeers ? WORK : call.method === 'GET' ? READ : WRITE;
+    if (!combinable.test(path)) return transport.send(call);
+
     const lane = this.#lanes[kindOf(call)];
     if (!transport.canCombine || !isSmall(call.body)) return this.#alone(lane, call);
+
+    const identity = transport.identity ?? transport;
+    const traffic = traffics.get(identity) ?? { inFlight: 0, open: new Map<string, Group>() };
+    if (traffic.inFlight++ === 0) traffics.set(identity, traffic);
     const now = performance.now();
     try {
-      if (++this.#inFlight <= SINGLE_CALLS_MAX || now < lane.pausedUntil) {
-        return await this.#alone(lane, call);
-      }
+      const isBusy = call.hasPeers || traffic.inFlight > SINGLE_CALLS_MAX;
+      if (!isBusy || now < lane.pausedUntil) return await this.#alone(lane, call);
       if (lane.extraDelayMs > 0 && call.waitMs > 0 && START.test(path)) {
         return await this.send(withoutWait(call));
       }
-      return (await this.#join(call, base)) ?? (await this.#alone(lane, this.#resume(call, now)));
+
+      const [shared, own] = split(call.headers);
+      const isConfined = now < lane.confinedUntil || maySpanClusters(shared.authorization ?? '');
+      if (isConfined && call.hasPeers) return await this.#alone(lane, call);
+
+      const group = this.#groupFor(traffic, call, shared, isConfined ? namespace : '');
+      const response = await group.join({ call, lane, namespace, own });
+      return response ?? (await this.#alone(lane, this.#resume(call, now)));
     } finally {
-      this.#inFlight--;
+      if (--traffic.inFlight === 0) traffics.delete(identity);
     }
   }
 
@@ -154,87 +132,24 @@ export class Combiner {
     }
   }
 
-  #groupFor(call: Call, base: string, headers: HeaderMap): Group {
+  /** `namespace` is empty if the group may have the calls of any. */
+  #groupFor({ open }: Traffic, call: Call, headers: HeaderMap, namespace: string): Group {
     const kind = kindOf(call);
-    const lane = this.#lanes[kind];
-    const key = JSON.stringify([kind, lane.extraDelayMs > 0, base, headers]);
-    const open = this.#open.get(key);
-    if (open && open.waiting.size < GROUP_CALLS_MAX && open.length < GROUP_LENGTH_MAX) return open;
-    const group: Group = { lane, base, headers, length: 0, waiting: new Set() };
-    this.#open.set(key, group);
-    setTimeout(() => {
-      if (this.#open.get(key) === group) this.#open.delete(key);
-      if (group.waiting.size > 1) void this.#send(group);
-      else for (const member of group.waiting) member.settle();
-    }, GROUP_DELAY_MS + lane.extraDelayMs);
+    const { extraDelayMs } = this.#lanes[kind];
+    const key = JSON.stringify([kind, extraDelayMs > 0, namespace, headers]);
+    const existing = open.get(key);
+    if (existing?.hasSpace) return existing;
+
+    const group = new Group(this.#url, this.#transport, headers, call);
+    const send = (): void => {
+      if (open.get(key) === group) open.delete(key);
+      void group.send();
+    };
+    open.set(key, group);
+
+    // Idle workers have polls in flight too, so a delay would add to the latency of every step.
+    if (call.hasPeers) setImmediate(send);
+    else setTimeout(send, GROUP_DELAY_MS + extraDelayMs);
     return group;
-  }
-
-  #join(call: Call, base: string): Promise<HttpResponse | undefined> {
-    const [item, headers] = split(call, call.path.slice(base.length));
-    const group = this.#groupFor(call, base, headers);
-    return new Promise((resolve, reject) => {
-      const settle: Member['settle'] = (result) => {
-        if (!group.waiting.delete(member)) return;
-        unwatch();
-        if (group.waiting.size === 0) group.release?.();
-        if (result instanceof PawlError) reject(result);
-        else resolve(result);
-      };
-      const member = { item, timeoutMs: call.timeoutMs, settle };
-      const unwatch = watch(call, (reason, cause) => {
-        settle(noResponse(this.#url, reason, cause, group.release !== undefined));
-      });
-      group.waiting.add(member);
-      group.length += item.length;
-    });
-  }
-
-  async #send(group: Group): Promise<void> {
-    const members = [...group.waiting];
-    const controller = new AbortController();
-    let lineCount = 0;
-    group.release = () => {
-      if (lineCount <= members.length) controller.abort();
-    };
-    const fail = (error: PawlError): void => {
-      if (group.waiting.size === 0) return;
-      const isUnsent = error.outcome === 'none' && error.response === undefined;
-      if (lineCount === 0 && !isUnsent) group.lane.pausedUntil = performance.now() + PAUSE_MS;
-      // After a gateway's problem no call has run, for example because the gateway is older.
-      const isRejected = error.outcome === 'none' && error.response !== undefined;
-      const message = error.message.slice(`${error.code}: `.length);
-      for (const member of group.waiting) {
-        member.settle(isRejected ? undefined : new PawlError(message, error));
-      }
-    };
-    // Behind a proxy that buffers the response, a slow workflow would hold back the other results.
-    const unstreamed = setTimeout(() => {
-      this.#transport.close();
-      fail(noResponse(this.#url, 'TIMEOUT', new Error('the response did not start in time'), true));
-    }, FIRST_LINE_MS);
-    group.lane.requests++;
-    try {
-      const response = await this.#transport.send({
-        method: 'POST',
-        path: `${group.base}calls`,
-        headers: { ...group.headers, 'Content-Type': 'application/json', Accept: STREAM_TYPE },
-        body: `{"calls":[${members.map(({ item }) => item).join()}]}`,
-        timeoutMs: Math.max(...members.map(({ timeoutMs }) => timeoutMs)),
-        signal: controller.signal,
-        onLine: (line) => {
-          if (lineCount++ === 0) return clearTimeout(unstreamed);
-          const [index, answer] = responseOf(line);
-          members[index]?.settle(answer);
-        },
-      });
-      if (lineCount === 0) answerOf(this.#url, response, () => false);
-      if (group.waiting.size > 0) throw new Error('the response ended early');
-    } catch (error) {
-      fail(error instanceof PawlError ? error : noResponse(this.#url, 'NETWORK', error, true));
-    } finally {
-      group.lane.requests--;
-      clearTimeout(unstreamed);
-    }
   }
 }

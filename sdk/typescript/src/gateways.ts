@@ -2,7 +2,8 @@
 import { answerOf, type Recogniser } from './answers.js';
 import { Combiner } from './combiner.js';
 import { PawlError } from './errors.js';
-import { type HttpRequest, isUntrusted, type Platform, type Transport } from './platform.js';
+import type { Call } from './group.js';
+import { isUntrusted, type Platform, type Transport } from './platform.js';
 
 const RETRY_AFTER_MS_MAX = 60_000;
 /** A proxy's limit on the response time is remembered for this long. */
@@ -10,10 +11,10 @@ const WAIT_LIMIT_LIFETIME_MS = 300_000;
 /** An earlier failure is not taken for such a limit. The limit of one second may be met early. */
 const WAIT_LIMIT_MS_MIN = 900;
 
-export interface Attempt extends HttpRequest {
-  /** How long the gateway may hold the request. */
-  waitMs: number;
+export interface Attempt extends Call {
   isAnswer: Recogniser | undefined;
+  /** Replaces the JSON parser for a successful response. */
+  parse?: (text: string) => unknown;
 }
 
 /** Counts consecutive failures. A round is one attempt on each gateway. */
@@ -80,7 +81,7 @@ export class Gateways {
     try {
       // A combined call has no headers of its own that could identify its answer.
       const sender = attempt.isAnswer ? combiner : transport;
-      return answerOf(url, await sender.send(attempt), attempt.isAnswer);
+      return answerOf(url, await sender.send(attempt), attempt.isAnswer, attempt.parse);
     } catch (error) {
       if (!(error instanceof PawlError) || !error.retryable || error.code === 'CANCELLED') {
         throw error;

@@ -5,13 +5,16 @@ const DELAY_MS_PER_REQUEST = 4;
 const EXTRA_DELAY_MS_MAX = 250;
 
 /**
- * The requests of one kind to one gateway. Lanes share neither a request nor a limit, so that waits
- * cannot hold back starts.
+ * The requests of one kind from one client to one gateway. Lanes share no limit, so that waits
+ * hold back neither starts nor the calls of another namespace.
  */
 export class Lane {
   /** Single and combined, including those that wait for a slot. */
   requests = 0;
+  /** Until then, its calls are sent alone. */
   pausedUntil = 0;
+  /** Until then, its calls are combined only with those of the same namespace. */
+  confinedUntil = 0;
   readonly #queue = new Set<() => void>();
   #free: number;
 

@@ -53,6 +53,8 @@ export interface Transport {
   readonly ownsConnections?: boolean;
   /** It supports `onLine`, and nothing below it depends on the context of a call. */
   readonly canCombine?: boolean;
+  /** Equal for transports that can carry each other's requests. */
+  readonly identity?: string;
   /** Rejects with the result of `noResponse`. */
   send(request: HttpRequest): Promise<HttpResponse>;
   /** Closes the idle connections. */

@@ -14,6 +14,14 @@ function checked(text: string, origin: string): string {
   return token;
 }
 
+/**
+ * Whether several clusters may accept the token, which is then a JWT. A proxy can choose the cluster
+ * by the namespace in the URL, so its calls must never go to the route for all namespaces.
+ */
+export function maySpanClusters(token: string): boolean {
+  return token.includes('.');
+}
+
 function unreadable(origin: string, error: unknown): Error {
   return invalid(`cannot read ${origin}: ${messageOf(error)}`, error);
 }

@@ -17,7 +17,7 @@ const LIMITS = { timeoutMs: 9000, waitMs: 0, signal: undefined };
 const RESULT = { method: 'GET', path: '/v1/namespaces/n/runs/r/result', body: '', waitMs: 7000 };
 const TRANSPORT = { ownsConnections: true, canCombine: true, close: () => undefined };
 
-type Own = Partial<HttpRequest & { waitMs: number }>;
+type Own = Partial<HttpRequest & { waitMs: number; hasPeers: boolean }>;
 type Sent = HttpRequest & { respond: (status: number, text: string) => void };
 
 afterEach(() => void vi.useRealTimers());
@@ -119,7 +119,7 @@ test('a raw request is sent alone, because only headers identify its answer', ()
 const callsOf = ({ body = '' }: HttpRequest): unknown[] | undefined =>
   (JSON.parse(body) as { calls?: unknown[] }).calls;
 
-test('a group has one namespace and token, and each call its key and wait', async () => {
+test('a group has one token, and each call its namespace, key and wait', async () => {
   const [requests, send] = busyCombiner();
   const headers = { Authorization: 'a' };
   void send({ headers: { ...headers, 'Idempotency-KEY': 'k', Prefer: 'wait=7' }, waitMs: 7000 });
@@ -128,11 +128,71 @@ test('a group has one namespace and token, and each call its key and wait', asyn
   void send({ headers, waitMs: 1000, path: '/v1/namespaces/other/workflows' });
   await vi.advanceTimersByTimeAsync(1);
   expect(requests.map(callsOf)).toMatchObject([
-    [{ idempotencyKey: 'k', waitMs: 7000 }, { path: 'workflows?a=b' }],
-    undefined,
+    [
+      { idempotencyKey: 'k', waitMs: 7000 },
+      { path: 'n/workflows?a=b' },
+      { path: 'other/workflows' },
+    ],
     undefined,
   ]);
   expect(requests[0]).toMatchObject({ timeoutMs: 20_000, headers: { authorization: 'a' } });
+});
+
+test('clients share requests only if they connect in the same way', () => {
+  const identity = (port: number, key?: unknown) =>
+    nodePlatform({ tls: { key: key as string } }).transport(`https://127.0.0.1:${port}`).identity;
+  expect(identity(1, 'a')).toBe(identity(1, 'a'));
+  const others = [identity(1), identity(2), identity(1, 'a'), identity(1, {}), identity(1, {})];
+  expect(new Set(others).size).toBe(others.length);
+});
+
+test('with a JWT, the URL of each request names the namespace of its calls', async () => {
+  const [requests, send] = busyCombiner();
+  const headers = { Authorization: 'Bearer a.b.c' };
+  for (const name of 'aabb') {
+    void send({ headers, path: `/v1/namespaces/${name}/workflows` });
+    void send({ headers, path: `/v1/namespaces/${name}/workers/w/poll`, hasPeers: true });
+  }
+  await vi.advanceTimersByTimeAsync(1);
+  expect(requests.map(({ path }) => path.split('/')[3]).join('')).toBe('aabbab');
+});
+
+test('an older gateway still gets the calls of each namespace together', async () => {
+  const [requests, send] = busyCombiner();
+  const burst = async (): Promise<string[]> => {
+    requests.length = 0;
+    for (const name of 'aabb') void send({ path: `/v1/namespaces/${name}/workflows` });
+    await vi.advanceTimersByTimeAsync(1);
+    return requests.map(({ path }) => path.slice('/v1/namespaces/'.length));
+  };
+  expect(await burst()).toEqual(['-/calls']);
+  requests.pop()?.respond(400, '{"code":"INVALID","outcome":"none","retryable":false}');
+  await vi.advanceTimersByTimeAsync(0);
+  expect(requests).toHaveLength(4);
+  expect(await burst()).toEqual(['a/calls', 'b/calls']);
+});
+
+test("one client's waits do not crowd the lane of another", async () => {
+  vi.useFakeTimers();
+  const requests: HttpRequest[] = [];
+  const send = (request: HttpRequest) => new Promise<never>(() => requests.push(request));
+  const [slow, quick] = [1, 2].map(
+    () => new Combiner('url', { ...TRANSPORT, identity: 'x', send }),
+  );
+  const wait = { ...START, ...LIMITS, ...RESULT };
+  for (let i = 0; i < 300; i++) {
+    void Promise.all([
+      quick.send({ ...wait, path: '/v1/namespaces/quick/runs/r/result' }),
+      slow.send(wait),
+    ]);
+    await vi.advanceTimersByTimeAsync(1);
+    const sent = requests.splice(0).find(({ path, body }) => `${path}${body}`.includes('quick'));
+    expect(sent).toBeDefined();
+    // Once the slow lane is crowded, it has groups of its own.
+    if (i >= 4 && !sent?.onLine) return expect(i).toBeGreaterThan(100);
+    for (const line of ['', '{"index":0,"status":200,"body":{}}']) sent?.onLine?.(line);
+  }
+  expect.unreachable();
 });
 
 test.for<[number, number]>([

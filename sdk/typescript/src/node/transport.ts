@@ -1,5 +1,5 @@
 /** Requests through `node:http`. */
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
@@ -65,7 +65,17 @@ function takeLines(chunks: Buffer[], onLine: (line: string) => void): void {
   for (const line of all.toString('utf8', 0, end).split('\n')) onLine(line);
 }
 
+/** TLS options other than texts cannot be compared, so they make a transport unique. */
+function identityOf(url: string, proxy: URL | undefined, tls: Options['tls']): string {
+  const options = Object.entries(tls ?? {}).filter(([, value]) => value !== undefined);
+  if (options.some(([, value]) => typeof value !== 'string')) return randomUUID();
+
+  const text = JSON.stringify([url, proxy?.href, options]);
+  return createHash('sha256').update(text).digest('base64');
+}
+
 class NodeTransport implements Transport {
+  readonly identity: string;
   readonly #url: string;
   /** Its `request` is looked up for each request, because tracers and test doubles replace it. */
   readonly #module: Pick<typeof https, 'request'>;
@@ -78,6 +88,7 @@ class NodeTransport implements Transport {
     const gateway = new URL(url);
     const isSecure = gateway.protocol === 'https:';
     const proxy = agent ? undefined : proxyFor(gateway);
+    this.identity = identityOf(url, proxy, tls);
     this.#url = url;
     this.#headers = { Host: gateway.host, 'Accept-Encoding': 'identity' };
     this.#module = isSecure ? https : http;

@@ -1,11 +1,6 @@
-/** One run of a worker: starts the session thread and calls the handlers. */
+/** One run of a worker: attaches to the session thread and calls the handlers. */
 import { AsyncResource } from 'node:async_hooks';
-import {
-  MessageChannel,
-  type MessagePort,
-  receiveMessageOnPort,
-  Worker as Thread,
-} from 'node:worker_threads';
+import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 
 import type { Logger } from '../caller.js';
 import { messageOf, PawlError, StepError } from '../errors.js';
@@ -14,6 +9,7 @@ import type { TurnPage } from '../functions/protocol.js';
 import type { Token } from '../token.js';
 import type { Schemas } from '../types.js';
 import { withLogFields } from './context.js';
+import { type PolledStep, withInput } from './inputs.js';
 import { appendLine, checkpointText, type Progress, progressText } from './progress.js';
 import {
   type FromService,
@@ -22,8 +18,8 @@ import {
   type ServiceOptions,
   type ToService,
 } from './service.js';
-import { SESSION_SOURCE } from './session-source.js';
 import { now } from './session.js';
+import { serveOnThread } from './shared-thread.js';
 import {
   completed,
   type Ending,
@@ -148,7 +144,7 @@ export class Runner {
   #state: 'serving' | 'draining' | 'cancelling' | 'leaving' = 'serving';
   #timer: NodeJS.Timeout | undefined;
   #finish: (error?: Error) => void = () => undefined;
-  #thread: Thread | undefined;
+  #releaseThread: (() => Promise<void>) | undefined;
   /** Undefined until the first token has been read and the service has started. */
   #token: string | undefined;
   #isReadingToken = false;
@@ -178,7 +174,7 @@ export class Runner {
       for (const settle of this.#requests.values()) settle(stopped());
       served.functions.close();
       port1.close();
-      await this.#thread?.terminate();
+      await this.#releaseThread?.();
     });
     port1.on('message', (message: FromService) => {
       this.#receive(message);
@@ -224,13 +220,7 @@ export class Runner {
     this.#token = token;
     const options = { ...given, token, canRotate: typeof source !== 'string' };
     if (options.agent) return serve(options, port); // an agent cannot pass to another thread
-    this.#thread = new Thread(SESSION_SOURCE, {
-      eval: true,
-      workerData: { options, port },
-      transferList: [port],
-      execArgv: [],
-      resourceLimits: { maxYoungGenerationSizeMb: 6 },
-    }).on('error', this.#finish);
+    this.#releaseThread = serveOnThread(options, port, this.#finish);
   }
 
   /** The source belongs to this thread, so the service polls on with its token in the meantime. */
@@ -259,9 +249,7 @@ export class Runner {
     switch (message.kind) {
       case 'polled':
         this.#leaseUntil = message.leaseUntil;
-        for (const assigned of message.steps) {
-          this.#waiting.set(assigned.fence, { assigned, receivedAt: now() });
-        }
+        for (const step of message.steps) this.#accept(step);
         this.#revoke(message.revoked);
         return this.#notePoll(undefined);
       case 'unanswered':
@@ -282,10 +270,21 @@ export class Runner {
         return this.#warn(message.message);
       case 'rejected':
         return this.#finish(received(message.error));
+      case 'crashed':
+        return this.#finish(message.error);
       case 'delivered':
         return this.#leave();
       case 'left':
         return this.#finish();
+    }
+  }
+
+  #accept(step: PolledStep): void {
+    try {
+      this.#waiting.set(step.fence, { assigned: withInput(step), receivedAt: now() });
+    } catch {
+      this.#warn(`returning a step of the workflow ${step.workflowId}: its input arrived corrupt`);
+      this.#end(step.fence, { outcome: 'returned', members: '' });
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * A worker's traffic with the cluster. It runs on a thread of its own, so that a handler that blocks
+ * A worker's traffic with the cluster. It runs on the session thread, so that a handler that blocks
  * the event loop does not lose the lease.
  *
  * The cluster identifies a worker by its credential, so each token has a session. One session takes
@@ -49,6 +49,7 @@ export type FromService =
   | { kind: 'rotated' | 'delivered' | 'left' }
   | { kind: 'answered'; sequence: number; answer?: unknown; error?: SentError }
   | { kind: 'settled'; verdicts: Verdict[] }
+  | { kind: 'crashed'; error: Error }
   | { kind: 'warning'; message: string }
   | { kind: 'unanswered' | 'rejected'; error: SentError };
 
@@ -74,6 +75,9 @@ function identityOf(token: string): string {
     return token;
   }
 }
+
+/** The workers that this thread serves. */
+const services = new Set<Service>();
 
 class Service {
   readonly #options: ServiceOptions;
@@ -195,6 +199,7 @@ class Service {
     return new Session(this.#options, this.#token, this.#gateways, {
       warn: (message) => this.#post({ kind: 'warning', message }),
       settle: (fence, isAccepted) => this.#settle(fence, isAccepted),
+      hasPeers: () => services.size > 1,
     });
   }
 
@@ -233,6 +238,10 @@ class Service {
 export async function serve(options: ServiceOptions, port: MessagePort): Promise<void> {
   const service = new Service(options, (message) => port.postMessage(message));
   port.on('message', (message: ToService) => service.receive(message));
-  port.on('close', () => service.close());
+  port.on('close', () => {
+    services.delete(service);
+    service.close();
+  });
+  services.add(service);
   await service.run();
 }

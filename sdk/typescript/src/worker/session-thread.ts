@@ -1,7 +1,11 @@
-/** The entry point of a worker's session thread. */
-import { type MessagePort, workerData } from 'node:worker_threads';
+/** The entry point of the session thread, which serves all workers of a process. */
+import { type MessagePort, parentPort } from 'node:worker_threads';
 
-import { serve, type ServiceOptions } from './service.js';
+import { type FromService, serve, type ServiceOptions } from './service.js';
 
-const { options, port } = workerData as { options: ServiceOptions; port: MessagePort };
-void serve(options, port); // an unhandled rejection reaches the runner as the thread's error
+parentPort?.on('message', ({ options, port }: { options: ServiceOptions; port: MessagePort }) => {
+  // An unhandled rejection would end the thread, and with it the other workers.
+  serve(options, port).catch((error: unknown) => {
+    port.postMessage({ kind: 'crashed', error: error as Error } satisfies FromService);
+  });
+});

@@ -8,6 +8,7 @@ import { PawlError } from '../errors.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
+import { parsePoll, type PolledStep } from './inputs.js';
 import type { Progress } from './progress.js';
 import {
   type Ending,
@@ -40,7 +41,7 @@ export interface SessionOptions {
 
 export interface Polled {
   /** Only those that are new. */
-  steps: Schemas['AssignedStep'][];
+  steps: PolledStep[];
   revoked: string[];
   leaseUntil: number;
 }
@@ -88,6 +89,8 @@ export interface SessionListener {
   warn(message: string): void;
   /** Called once for each report with a turn. */
   settle(fence: string, isAccepted: boolean): void;
+  /** Whether the process has other workers, with which polls and reports can share a request. */
+  hasPeers(): boolean;
 }
 
 export class Session {
@@ -162,6 +165,17 @@ export class Session {
   }
 
   async poll(slots: number, waits: boolean, signal: AbortSignal): Promise<Polled> {
+    try {
+      return await this.#poll(slots, waits, signal);
+    } catch (error) {
+      // The leader has seen the poll twice, as after a combined request that a proxy held back.
+      const wasRepeated = error instanceof PawlError && error.code === 'STALE';
+      if (!wasRepeated || !this.isOpen || signal.aborted) throw error;
+      return this.#poll(slots, false, signal);
+    }
+  }
+
+  async #poll(slots: number, waits: boolean, signal: AbortSignal): Promise<Polled> {
     const { types, identity } = this.#options;
     this.#released.clear();
     const sentAt = now();
@@ -174,6 +188,7 @@ export class Session {
       ...attempt,
       waitMs,
       signal,
+      parse: parsePoll,
     })) as Schemas['PollResponse'];
     const steps = response.steps.filter(
       ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
@@ -312,7 +327,18 @@ export class Session {
 
   #post(route: string, body: string, timeoutMs: number, isAnswer?: Recogniser): Attempt {
     const [path, headers, signal] = [`${this.#path}/${route}`, this.#headers, this.closed];
-    return { method: 'POST', path, headers, body, timeoutMs, signal, waitMs: 0, isAnswer };
+    const hasPeers = this.#listener.hasPeers();
+    return {
+      method: 'POST',
+      path,
+      headers,
+      body,
+      timeoutMs,
+      signal,
+      waitMs: 0,
+      isAnswer,
+      hasPeers,
+    };
   }
 
   #settle(held: Held | undefined, isAccepted: boolean): void {

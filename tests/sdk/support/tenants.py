@@ -1,0 +1,52 @@
+"""One TypeScript process that starts and serves workflows in several namespaces."""
+import json
+import pathlib
+
+import ledger
+from cluster import ROOT, wait_until
+
+# Only the calls beyond the eighth are combined, so the first group has those of `c` and `d`.
+TENANTS = {'a': {}, 'b': {}, 'c': {}, 'd': {}, 'idle': {'open': 0}}
+
+
+class Tenants:
+    """`changes` has further options of some tenants, such as their own token."""
+
+    def __init__(self, test, url, token, **changes):
+        self.test = test
+        source = pathlib.Path(ROOT, 'tests/sdk/definitions/chain.yaml').read_text()
+        for name in 'abcd':
+            moved = source.replace('namespace: default', f'namespace: {name}')
+            test.pawl_ok('def', 'deploy', '-', stdin=moved)
+
+        options = [{'url': url, 'token': token, 'namespace': name, 'open': 4}
+                   | own | changes.get(name, {}) for name, own in TENANTS.items()]
+        self.process = test.spawn('tenants', [
+            'node', f'{ROOT}/tests/sdk/drivers/typescript/tenants.mjs', test.path('ledger'),
+            test.path('stop'), json.dumps(options)])
+
+    def lines(self, event, namespace=None):
+        return [line for line in ledger.read(self.test.path('ledger'))
+                if line['event'] == event and namespace in (None, line.get('namespace'))]
+
+    def failures(self):
+        return {(line['namespace'], line['role'], line['code']) for line in self.lines('failed')}
+
+    def wait_progress(self, namespaces='abcd'):
+        """Wait for more results in each namespace than it can have had in flight."""
+        wanted = {name: len(self.lines('result', name)) + 5 for name in namespaces}
+        wait_until(f'results in the namespaces {namespaces}', lambda: all(
+            len(self.lines('result', name)) >= count for name, count in wanted.items()))
+
+    def stop(self):
+        self.test.write('stop', '')
+        assert self.process.wait() == 0
+
+    def stop_and_check(self):
+        self.stop()
+        assert self.failures() == set()
+        results = {line['workflowId']: line['output'] for line in self.lines('result')}
+        assert ledger.violations(results, results, results, self.lines('begin'), set()) == []
+        for name in 'abcd':
+            created = int(self.test.pawl_ok('wf', 'count', namespace=name).out)
+            assert created == len(self.lines('result', name))

@@ -1,0 +1,74 @@
+"""The clients and workers of a TypeScript process share requests, and stay independent."""
+import json
+
+import pytest
+
+from cluster import SHIPPED, wait_until
+from gateway import Gateway, token_of
+from ingress import behind
+from proxy import Canned, Deck, Proxy, script
+from tenants import Tenants
+
+
+def shared_routes(proxy):
+    """Return the routes of the calls that were sent for all namespaces."""
+    return {call['path'].partition('?')[0].rpartition('/')[2]
+            for request in proxy.seen('calls') if request.path == '/v1/namespaces/-/calls'
+            for call in json.loads(request.body)['calls']}
+
+
+@pytest.mark.parametrize('fault', ['pass', 'delay-response', Canned(403, 'unknown path')],
+                         ids=['streaming', 'buffering', 'rejecting'])
+def test_an_idle_namespace_holds_up_no_other(test, route, fault):
+    test.cluster(1, worker_lease='10m').form()  # An idle poll then waits for two minutes.
+    gateway = Gateway(test).start()
+    proxy = Proxy(test, [gateway.url], script('calls', then=fault))
+    tenants = Tenants(test, behind(test, route, proxy.url), gateway.token)
+
+    wait_until('shared requests', lambda: shared_routes(proxy) >= {'workflows', 'poll'})
+    tenants.wait_progress()
+    tenants.stop_and_check()
+    assert {line['attempt'] for line in tenants.lines('begin')} == {1}
+    assert 'pawl:' not in tenants.process.log()
+
+
+def test_a_missing_permission_and_a_revocation_stop_only_their_own_tenant(test):
+    test.cluster(1, worker_lease='5s').form()
+    gateway = Gateway(test).start()
+    only_c = {'token': token_of(test, 'only-c', 'start,read,serve:*', 'c')}
+    tenants = Tenants(test, gateway.url, gateway.token, c=only_c, d=only_c)
+
+    failures = {('d', role, 'FORBIDDEN') for role in ('worker', 'client')}
+    wait_until('d to be rejected', lambda: tenants.failures() == failures)
+    tenants.wait_progress('abc')
+
+    test.pawl_ok('auth', 'delete', 'only-c')
+    failures |= {('c', role, 'UNAUTHENTICATED') for role in ('worker', 'client')}
+    wait_until('c to be rejected', lambda: tenants.failures() == failures)
+    tenants.wait_progress('ab')
+    tenants.stop()
+
+
+@pytest.mark.slow
+@pytest.mark.random
+@pytest.mark.parametrize('victim', ['gateway', 'leader', 'requests'])
+def test_the_promises_hold_under_faults(test, victim):
+    """Each fault gets a new process, because one that has met a fault may stop combining."""
+    cluster = test.cluster(3, worker_lease='5s', **SHIPPED).form()
+    gateways = [Gateway(test).start() for _ in range(2)]
+    urls = [gateway.url for gateway in gateways]
+    proxy = Proxy(test, urls)
+    tenants = Tenants(test, proxy.url if victim == 'requests' else urls, gateways[0].token)
+    tenants.wait_progress()
+    assert sum(each.metric('requests_total{operation="sendCalls"') for each in gateways) > 0
+
+    for gateway in gateways:
+        if victim == 'requests':
+            proxy.plan = Deck(test.random.random())
+            tenants.wait_progress()
+        else:
+            program = gateway if victim == 'gateway' else cluster.leader()
+            program.kill()
+            tenants.wait_progress()
+            program.start()
+    tenants.stop_and_check()
