@@ -93,7 +93,7 @@ static struct exchange *call_new(struct exchange *parent, struct bytes item, uin
 {
     const struct bytes path = value_map_string(item, BYTES_LITERAL("path"));
     const struct bytes method = value_map_string(item, BYTES_LITERAL("method"));
-    char target[2 * HEAD_BYTES_MAX]; /* the schema bounds both parts */
+    char target[2 * HEAD_BYTES_MAX];                     /* the schema bounds both parts */
     const char *shared = parent->request.namespace_name; /* NULL if each path names its own */
     snprintf(target, sizeof target, "/v1/namespaces/%s%s%.*s", shared != NULL ? shared : "",
              shared != NULL ? "/" : "", (int)path.size, (const char *)path.data);

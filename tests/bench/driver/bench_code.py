@@ -100,8 +100,8 @@ def race(options: argparse.Namespace, languages: list[str], concurrency: int) ->
     systems: dict[str, Callable[[], Figures]] = {
         language: partial(measure_rate, options, language, concurrency) for language in languages
     }
-    for language in languages if concurrency == 1 and options.runs else ():
-        systems[f'released {language}'] = partial(measure_rate, options, language, 1, last_release())
+    for each in languages if concurrency == 1 and options.runs else ():
+        systems[f'released {each}'] = partial(measure_rate, options, each, 1, last_release())
     if 'typescript' in languages and bench_restate.is_installed():
         build('restate_steps')
         words = ('--concurrency', concurrency, '--payload', options.payload)
