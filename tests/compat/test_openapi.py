@@ -27,6 +27,7 @@ def _parts(root):
         'start': start,
         'search': search,
         'q': search['parameters'][1],
+        'namespace': root['components']['parameters']['Namespace']['schema'],
         'failure': root['components']['responses']['Problem'],
     }
 
@@ -50,6 +51,8 @@ CHANGES = [
     ('q', lambda it: it['schema'].update(maxLength=4097), None),
     ('q', lambda it: it['schema'].update(minLength=1), 'minLength is stricter'),
     ('q', lambda it: it['schema'].update(pattern='a'), 'pattern is changed'),
+    ('namespace', lambda it: it.update(pattern=f'^(-|{it["pattern"][1:-1]})$'), None),
+    ('namespace', lambda it: it.update(pattern='^(-|[a-z]+)$'), 'pattern is changed'),
     ('q', lambda it: it['schema'].update(enum=['a']), 'enum is stricter'),
     ('q', lambda it: it['schema'].update(type='integer'), 'type is no longer string'),
     ('failure', lambda it: it.pop('headers'), 'header Retry-After is removed'),

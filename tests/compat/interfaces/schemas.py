@@ -1,5 +1,7 @@
 """Lists the incompatible changes between two JSON Schemas."""
 
+import re
+
 MINIMA = ('minimum', 'minLength', 'minItems', 'minProperties')
 MAXIMA = ('maximum', 'maxLength', 'maxItems', 'maxProperties')
 # A generated client has these in its types.
@@ -17,6 +19,12 @@ def resolve(root, node):
         for key in reference.split('/')[1:]:
             node = node[key]
     return node
+
+
+def _adds_a_word(old, new):
+    """Returns whether the pattern ^X$ has become ^(WORD|X)$, which accepts all that it did."""
+    found = re.fullmatch(r'\^\([\w-]+\|([^|()]*)\)\$', new)
+    return found is not None and old == f'^{found[1]}$'
 
 
 def _removed(old, new):
@@ -45,6 +53,8 @@ def _stricter(old, new):
     if new.get('additionalProperties') is False and old.get('additionalProperties') is not False:
         yield 'other members are no longer accepted'
     for key in new.keys() - UNDERSTOOD:  # such as a pattern, of which any change may be stricter
+        if key == 'pattern' and _adds_a_word(old.get(key), new[key]):
+            continue
         if not key.startswith('x-') and old.get(key) != new[key]:
             yield f'{key} is changed'
 
