@@ -96,6 +96,8 @@ export interface AnyWorkflow {
 /** A workflow that is written as code. Pass it to `Worker`, `client.start` or `child`. */
 export interface WorkflowFunction<Input, Output> extends AnyWorkflow, Definition<Input, Output> {}
 
+const OTHER_API = "or import workflow and its declarations from 'pawl-sdk/functions'";
+
 const same = (value: unknown): unknown => value;
 const timeout = (ms?: number): number | undefined => (ms === undefined ? ms : milliseconds(ms, 1));
 
@@ -115,7 +117,10 @@ function declare<Parameters extends unknown[]>(
   return Object.assign(call, { '~use': details.use });
 }
 
-/** Declares a step. Any worker can serve one that has no handler. */
+/**
+ * Declares a step. Any worker can serve one that has no handler.
+ * @deprecated Import `step` from 'pawl-sdk/functions' for new workflows.
+ */
 export function step<Input = unknown, Output = unknown>(
   stepType: string | StepType<Input, Output>,
   options: StepOptions = {},
@@ -123,7 +128,7 @@ export function step<Input = unknown, Output = unknown>(
 ): DeclaredStep<Input, Output> {
   const handle = typeof stepType === 'string' ? { type: stepType } : stepType;
   if (typeof options !== 'object')
-    throw invalid(`pass options before the handler of ${handle.type}`);
+    throw invalid(`pass options before the handler of ${handle.type}, ${OTHER_API}`);
   const { name = handle.type, retries, compensate: given } = options;
   const other = typeof given === 'string' ? step(given) : given;
   const compensate = other?.['~use'];
@@ -150,7 +155,10 @@ export function step<Input = unknown, Output = unknown>(
   return Object.assign(declare(use, same, same), { handler, '~handlers': handlers });
 }
 
-/** Declares a signal. Its data is not checked. */
+/**
+ * Declares a signal. Its data is not checked.
+ * @deprecated Import `signal` from 'pawl-sdk/functions' for new workflows.
+ */
 export function signal<Data = unknown>(
   type: string,
   { name = type }: { name?: string } = {},
@@ -165,7 +173,10 @@ export function signal<Data = unknown>(
   });
 }
 
-/** Declares a human task. `form` is the JSON Schema of its decision. */
+/**
+ * Declares a human task. `form` is the JSON Schema of its decision.
+ * @deprecated Import `human` from 'pawl-sdk/functions' for new workflows.
+ */
 export function human<Value = unknown>(
   name: string,
   { form, exceptStarter }: { form?: Json; exceptStarter?: boolean } = {},
@@ -178,12 +189,18 @@ export function human<Value = unknown>(
   return declare(use, inputOf, (value) => value ?? undefined);
 }
 
-/** Declares a child workflow. */
+/**
+ * Declares a child workflow.
+ * @deprecated Import `child` from 'pawl-sdk/functions' for new workflows.
+ */
 export function child<Input = unknown, Output = unknown>(
   target: string | Definition<Input, Output>,
   options?: { name?: string; version?: string; wait?: true },
 ): DeclaredChild<Input, Output>;
-/** Declares an independent workflow, which the function only starts. */
+/**
+ * Declares an independent workflow, which the function only starts.
+ * @deprecated Import `child` from 'pawl-sdk/functions' for new workflows.
+ */
 export function child<Input = unknown>(
   target: string | Definition<Input, unknown>,
   options: { name?: string; version?: string; wait: false },
@@ -200,7 +217,10 @@ export function child(
   return Object.assign(declare(use, same, read), '~code' in handle && { '~child': handle });
 }
 
-/** Declares an async function as a workflow. */
+/**
+ * Declares an async function as a workflow.
+ * @deprecated Import `workflow` from 'pawl-sdk/functions' for new workflows.
+ */
 export function workflow<Input, Output>(
   name: string,
   version: string,
@@ -208,10 +228,14 @@ export function workflow<Input, Output>(
   body: (ctx: Context, input: Input) => PromiseLike<Output>,
 ): WorkflowFunction<Input, Output> {
   if (typeof body !== 'function')
-    throw invalid(`the workflow ${name} needs options and a function`);
+    throw invalid(`the workflow ${name} needs options and a function; pass both, ${OTHER_API}`);
   const uses = new Map<string, Declaration>();
   for (const use of given) {
-    if (!use?.['~use']) throw invalid('uses has an item that is no step, signal, human or child');
+    if (!use?.['~use']) {
+      throw invalid(
+        `uses has an item that is no step, signal, human or child; remove it, ${OTHER_API}`,
+      );
+    }
     if ((uses.get(use.name) ?? use) !== use) {
       throw invalid(`uses has two items named "${use.name}"; pass another name to one`);
     }

@@ -199,6 +199,7 @@ class Driver {
  * retries, by throwing a `StepError`. A signal or a decision does not arrive if its mock is missing
  * or returns undefined. Rejects with the error that would stop or fail the run. Warns on the
  * console where a value changes on its way, or a cluster would behave differently.
+ * @deprecated For workflows with `uses`. Test a function with `Sandbox`.
  */
 export async function run<Input, Output>(
   workflow: WorkflowFunction<Input, Output>,
@@ -220,6 +221,7 @@ export async function run<Input, Output>(
 /**
  * Rejects with a `WorkflowCodeError` unless the function repeats the operations in a run's history.
  * `ctx.version` is that of the run. Pass `version` to check a migration instead.
+ * @deprecated For workflows with `uses`. `replayOpenRuns` checks both kinds.
  */
 export async function replay(
   workflow: AnyWorkflow,

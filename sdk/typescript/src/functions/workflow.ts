@@ -135,7 +135,10 @@ export function workflow<Input, Output>(
   options: WorkflowOptions<Fixed<Input>> = {},
 ): WorkflowFunction<Input, Output> {
   if (typeof body !== 'function') {
-    throw invalid(`the workflow ${name} needs a version and a function, and then its options`);
+    throw invalid(
+      `the workflow ${name} needs a version and a function, and then its options; ` +
+        "only the deprecated workflow of 'pawl-sdk' takes uses",
+    );
   }
   const { also = [], failOn = [], calls = [] } = options;
   const names = new Set(calls.map((each) => each?.['~step']?.name));
