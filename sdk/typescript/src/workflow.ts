@@ -180,6 +180,12 @@ export class WorkflowHandle<Output = unknown> {
     return this.#awaitReply<Reply>('update-with-start', path, body, call).catch(throwRefusal);
   }
 
+  /** Like `signal`, but first starts a workflow with this ID if none is open. */
+  signalWithStart<Data, Input>(
+    signal: string | Message<Data, void>,
+    data: Fixed<Data>,
+    options: Omit<SignalWithStartOptions, 'definition' | 'input'> & UpdateWithStartOptions<Input>,
+  ): Promise<Schemas['EventReceipt']>;
   /**
    * Sends an event to the open run of this ID, or starts `definition` with it. A run that completes
    * or fails before it consumes the event passes it to a new run.
@@ -188,8 +194,17 @@ export class WorkflowHandle<Output = unknown> {
     type: string,
     data: unknown,
     options: SignalWithStartOptions,
+  ): Promise<Schemas['EventReceipt']>;
+  async signalWithStart(
+    message: string | Message<unknown, void>,
+    data: unknown,
+    options: Omit<SignalWithStartOptions, 'definition'> & UpdateWithStartOptions<unknown>,
   ): Promise<Schemas['EventReceipt']> {
-    const { signal, idempotencyKey, id, source, ...start } = options;
+    const { signal, idempotencyKey, id, source, definition, ...rest } = options;
+    const name = typeof definition === 'object' ? definition.name : definition;
+    if (isFunction(definition)) requireUnchanged(`the input of ${name}`, rest.input);
+
+    const [type, start] = [typeOf(message, data), { definition: name, ...rest }];
     return this.#caller.call(
       { ...SIGNAL, operation: 'signal-with-start' },
       `workflows/${segment(this.id)}/signal-with-start`,
