@@ -14,7 +14,13 @@ export type {
   HumanOptions,
   MessageOptions,
 } from './functions/declarations.js';
-export { CancelledError, StepFailedError, WorkflowCodeError } from './functions/errors.js';
+export {
+  CancelledError,
+  ContinuedError,
+  StepFailedError,
+  WorkflowCodeError,
+} from './functions/errors.js';
+export type { FunctionLogger } from './functions/logger.js';
 export { step } from './functions/steps.js';
 export type {
   AnyStep,

@@ -1,4 +1,4 @@
-// A return names the loser of a race, but no work that the function waits for.
+// A return names the work that a function has cancelled, left running or never read.
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import { child, type Context, signal, step, workflow } from '../dist/functions.js';
@@ -12,7 +12,6 @@ const go = signal('go');
 const shared = (): void => undefined;
 const uses = {
   race: (promises) => Promise.race(promises),
-  any: (promises) => Promise.any(promises),
   all: (promises) => Promise.all(promises),
   allSettled: (promises) => Promise.allSettled(promises),
   callbacks: (promises) => promises.map((each) => each.then(shared)),
@@ -44,13 +43,13 @@ async function listed(body: (ctx: Context) => Promise<unknown>): Promise<number[
 }
 
 test.each([
-  ['race', 'ignore', [1, 3]],
-  ['any', 'ignore', [1, 3]],
+  ['race', 'ignore', []],
   ['race', 'await', []],
   ['race', 'all', []],
   ['all', 'ignore', []],
   ['allSettled', 'ignore', []],
-  ['callbacks', 'ignore', [1, 2, 3]],
+  ['callbacks', 'ignore', []],
+  ['ignore', 'ignore', [1, 2, 3]],
   ['ignore', 'await', []],
 ] as const)('%s and then %s lists %j', async (before, after, expected) => {
   const ids = await listed(async (ctx) => {
@@ -62,30 +61,8 @@ test.each([
   expect(ids).toEqual(expected);
 });
 
-test('a step that loses against a timer is listed, unless it wins a later race', async () => {
-  const ids = await listed(async (ctx) => {
-    const [forgotten, repeated] = [hold(2000), hold(3000)];
-    await Promise.race([forgotten, repeated, ctx.sleep(1000)]);
-    await Promise.race([repeated, ctx.sleep(60_000)]);
-  });
-  expect(ids).toEqual([1]);
-});
-
-test.each([
-  ['race', [1, 2]],
-  ['any', [2]],
-  ['allSettled', []],
-] as const)('%s whose first promise fails lists %j', async (use, expected) => {
-  const ids = await listed(async (ctx) => {
-    const promises = [hold(2000), hold(3000)];
-    const failing = ctx.scope(async () => {
-      await ctx.sleep(1000);
-      throw new Error('declined');
-    });
-    await uses[use]([failing, ...promises]).catch(() => undefined);
-    await ctx.sleep(60_000);
-  });
-  expect(ids).toEqual(expected);
+test('the loser of a race is listed if it still runs at the return', async () => {
+  expect(await listed(() => Promise.race([hold(2000), hold(1000)]))).toEqual([1]);
 });
 
 /** Starts a second step after `firstMs`, which takes `secondMs`. */
@@ -95,27 +72,11 @@ async function holdTwice(firstMs: number, secondMs: number): Promise<unknown> {
 }
 
 test.each([
-  ['race', 'ignore', [1, 3, 4, 6]],
-  ['any', 'ignore', [1, 3, 4, 6]],
-  ['race', 'await', []],
-  ['any', 'allSettled', []],
-  ['all', 'ignore', []],
-] as const)('%s of plain async functions and then %s lists %j', async (before, after, expected) => {
-  const ids = await listed(async (ctx) => {
-    const promises = [holdTwice(1000, 9000), holdTwice(2000, 500), holdTwice(2200, 9000)];
-    await uses[before](promises);
-    await ctx.sleep(60_000);
-    await uses[after](promises);
-  });
-  expect(ids.sort()).toEqual(expected);
-});
-
-test.each([
   { before: 'race', catches: false, after: 'ignore', ids: [2, 3] },
   { before: 'race', catches: false, after: 'allSettled', ids: [2, 3] },
   { before: 'race', catches: true, after: 'allSettled', ids: [] },
-  { before: 'race', catches: true, after: 'ignore', ids: [2, 3] },
-  { before: 'ignore', catches: false, after: 'allSettled', ids: [] },
+  { before: 'race', catches: true, after: 'ignore', ids: [] },
+  { before: 'ignore', catches: false, after: 'allSettled', ids: [2, 3] },
 ] as const)('a cancelled scope: %j', async ({ before, catches, after, ids }) => {
   const found = await listed(async (ctx) => {
     async function slow() {
@@ -140,43 +101,27 @@ const expire = (ctx: Context) => ctx.sleep(1500).then(() => Promise.reject(new E
 
 test.each<[string, number[], (ctx: Context) => unknown]>([
   [
-    'a timeout that rejects',
-    [1, 3],
-    (ctx) => Promise.race([holdTwice(1000, 1000), expire(ctx)]).catch(shared),
-  ],
-  ['a timeout that is met', [], (ctx) => Promise.race([holdTwice(100, 100), expire(ctx)])],
-  [
-    'a race without a combinator',
-    [1, 3],
+    'a scope that is left running',
+    [1],
     (ctx) =>
-      new Promise((resolve) => {
-        void holdTwice(1000, 1000).then(resolve);
-        void ctx.sleep(1500).then(resolve);
+      Promise.race([ctx.scope(() => hold(100).then(() => ctx.until(() => false))), ctx.sleep(500)]),
+  ],
+  [
+    'a pool that counts its results',
+    [],
+    () =>
+      new Promise<void>((resolve) => {
+        let left = 3;
+        for (const ms of [300, 100, 200]) void holdTwice(ms, ms).then(() => --left || resolve());
       }),
   ],
   [
-    'a loser that never finishes',
-    [1, 2],
-    (ctx) => {
-      const endless = Promise.all([hold(1000), hold(2000), ctx.until(() => false)]);
-      return Promise.race([endless, ctx.sleep(1500)]);
-    },
-  ],
-  [
-    'a chain that loses against Promise.all',
-    [1, 4],
-    () => {
-      const first = hold(100);
-      return Promise.race([Promise.all([hold(200), hold(300)]), first.then(() => hold(900))]);
-    },
-  ],
-  [
-    'a race that starts after both results',
-    [2],
+    'a cancelled consumer of an empty queue',
+    [],
     async (ctx) => {
-      const promises = [hold(200), hold(100)];
-      await ctx.sleep(1000);
-      await Promise.race(promises);
+      const consumer = ctx.scope(() => hold(100).then(() => new Promise(shared)));
+      await ctx.sleep(500);
+      consumer.cancel();
     },
   ],
   ['Promise.all with values', [], () => Promise.all([hold(100), null, hold(300), 1, hold(200)])],
@@ -239,8 +184,8 @@ test.each([
   onTestFinished(() => warn.mockRestore());
 
   const found = await listed(async (ctx) => {
-    const promises = [2000, 1000, 3000].map(async (durationMs) => await hold(durationMs));
-    await Promise.race(promises);
+    const promises = [2000, 1000, 3000].map(hold);
+    await promises[1];
     await ctx.sleep(pauseMs);
     ctx.commit();
     await ctx.sleep(60_000);

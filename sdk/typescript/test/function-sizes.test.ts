@@ -107,7 +107,7 @@ test.each([0, 1])('with a cache of %d, full turns lose no command', async (cache
   expect(sent).toEqual(bursts.flat());
 });
 
-test('a cancel discards the rest of a half-sent fan-out, also in a replay', async () => {
+test('under rules 1, a cancel discards the rest of a half-sent fan-out, also in a replay', async () => {
   const host = hostOf(() => Promise.all(range(600).map(work)).finally(() => work('clean')), 0);
   const run = new Run();
   await run.take(host, [START]);
@@ -308,7 +308,7 @@ test.each([false, true])('the last of many compensations decides (late: %s)', as
     let late;
     for (const round of range(4)) {
       await hold();
-      if (isLate && round === 3) late = branch();
+      if (isLate && round === 3) late = ctx.scope(branch);
       await ctx.compensate();
     }
     return late ?? branch();

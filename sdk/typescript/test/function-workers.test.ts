@@ -1,4 +1,7 @@
 // Workers and clients of pawl-sdk/functions, on a cluster.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import {
@@ -199,6 +202,94 @@ test('the replay check covers the runs of a converted workflow', async () => {
 
   const both = workflow('greet', '2.0.0', () => go(), { also: ['1.0.0'] });
   await expect(replayOpenRuns(client, both)).rejects.toThrow('other kind');
+});
+
+test('a declared signal starts its function', async () => {
+  const space = await testNamespace();
+  const add = signal<number>('add');
+  const sum = workflow('sum', '1.0.0', async (ctx, n: number) => n + (await add()) + (await add()));
+  await serve(space, { workflows: [sum] });
+
+  const handle = space.client.workflow('sum');
+  for (const n of [1, 2]) await handle.signalWithStart(add, n, { definition: sum, input: 10 });
+  expect(await handle.result()).toBe(13);
+});
+
+test('a step resumes from its checkpoint, and the clean-up waits until it has stopped', async () => {
+  const space = await testNamespace();
+  const seen: unknown[] = [];
+  const copy = step(
+    'copy',
+    async (own) => {
+      seen.push(own.checkpoint ?? 'start');
+      if (own.attempt === 1) await own.save('half').then(() => Promise.reject(new Error('lost')));
+
+      await once(own.signal, 'abort');
+      await space.client.execute(other, {}); // An early clean-up would overtake this run.
+      seen.push('stopped');
+      own.signal.throwIfAborted();
+    },
+    { waitForStopMs: 200_000, retry: { delayMs: 1 } },
+  );
+  const other = workflow('other', '1.0.0', () => double(1));
+  const flow = workflow('flow', '1.0.0', (ctx) =>
+    copy().finally(() =>
+      ctx.shield(() => ctx.step('tidy', ({ input }) => seen.push(input), { input: 'tidy' })),
+    ),
+  );
+  await serve(space, { workflows: [flow, other], steps: [copy, double] });
+
+  const handle = await space.client.start(flow, {});
+  await vi.waitFor(() => expect(seen).toContain('half'), LONG);
+  await handle.cancel();
+  await expect(handle.result()).rejects.toMatchObject({ code: 'WORKFLOW_FAILED' });
+  expect(seen).toEqual(['start', 'half', 'stopped', 'tidy']);
+  expect((await handle.show()).unknownOutcomes ?? 0).toBe(0);
+});
+
+/** Serves the function `flow` in a process that exits on an unhandled rejection, and starts it. */
+async function startHosted(body: string, turnTimeoutMs: number, ...flags: string[]) {
+  const { url, token, namespace, client } = await testNamespace();
+  const program = `
+    import { StepError, Worker, workflow } from '${new URL('../dist/functions.js', import.meta.url)}';
+    process.on('unhandledRejection', () => process.exit(9));
+    const workflows = [workflow('flow', '1.0.0', async (ctx) => { ${body} })];
+    await new Worker({ workflows, turnTimeoutMs: ${turnTimeoutMs} }).run();`;
+  const env = { PAWL_URL: url, PAWL_TOKEN: token, PAWL_NAMESPACE: namespace };
+  const host = spawn(process.execPath, [...flags, '--input-type=module', '-e', program], { env });
+  onTestFinished(() => void host.kill('SIGKILL'));
+
+  let log = '';
+  host.stderr.on('data', (chunk) => (log += chunk));
+  return { host, log: () => log, handle: await vi.waitFor(() => client.start('flow'), LONG) };
+}
+
+test.each(['throw', 'strict'])('only its own rejections end a host in mode %s', async (mode) => {
+  const body = `
+    const early = ctx.step('fail', () => { throw new StepError('no', { status: 422 }); });
+    const helper = (async () => await early)();
+    await early.catch(() => ctx.sleep(1));
+    await helper.catch(() => ctx.logger.warn('caught'));
+    await ctx.step('leak', () => void Promise.reject(new Error('of the application')));`;
+  const { host, log } = await startHosted(body, 100_000, `--unhandled-rejections=${mode}`);
+  await vi.waitFor(() => expect(log()).toContain('caught'), LONG);
+  await vi.waitFor(() => expect(host.exitCode).toBeGreaterThan(0), LONG);
+});
+
+test('an endless loop is logged, and opens an incident', async () => {
+  const { handle, log } = await startHosted('for (;;);', 20);
+  await expect(handle.result()).rejects.toThrow('flow 1.0.0 has blocked the event loop');
+  await vi.waitFor(() => expect(log()).toMatch(`run ${handle.run}: the function flow`), LONG);
+});
+
+test('a function that blocks after a step does not lose the result', async () => {
+  const block = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
+  const { handle, log } = await startHosted(`await ctx.step('pay', () => 'paid'); ${block};`, 1000);
+  await vi.waitFor(() => expect(log()).toContain('gives up its steps'), LONG);
+  await vi.waitFor(
+    async () => expect(JSON.stringify(await handle.history())).toMatch('paid'),
+    LONG,
+  );
 });
 
 test('a schedule starts a function', async () => {

@@ -206,9 +206,10 @@ describe('a branch that outlives the compensation', () => {
     condition: (ctx, isCompensated) => ctx.until(isCompensated),
   } satisfies Record<string, Pause>;
 
-  async function outlive(ctx: Context, pause: Pause): Promise<void> {
+  async function outlive(ctx: Context, pause: Pause, hasScope = true): Promise<void> {
     let isCompensated = false;
-    const branch = pause(ctx, () => isCompensated).then(() => hold(1));
+    const work = () => pause(ctx, () => isCompensated).then(() => hold(1));
+    const branch = hasScope ? ctx.scope(work) : work();
     await Promise.all([branch, refuse()]).catch(() => ctx.compensate());
     isCompensated = true;
     await ctx.sleep(DAY);
@@ -222,6 +223,16 @@ describe('a branch that outlives the compensation', () => {
     await run.cancel();
     expect(names().slice(-2)).toEqual(['hold', 'undo']);
   });
+
+  test.each(Object.entries(pauses))(
+    'is reported after its %s, without a scope',
+    async (_, pause) => {
+      const { run } = await start((ctx) => outlive(ctx, pause, false));
+      await run.signal(go);
+      await run.result();
+      expect(warnings).toEqual([expect.stringMatching(/outlived.*may have started hold/)]);
+    },
+  );
 
   test.each([
     ['compensate', 'undo'],
@@ -554,6 +565,27 @@ describe('mistakes', () => {
       return branch.catch((error: StepFailedError) => error.status);
     });
     expect(await run.result()).toBe(402);
+  });
+
+  test('a branch can throw its own error before it is awaited', async () => {
+    const listener = vi.fn();
+    process.on('unhandledRejection', listener);
+    onTestFinished(() => void process.off('unhandledRejection', listener));
+
+    const { run } = await start(async (ctx) => {
+      const branch = refuse().catch(() => Promise.reject(new Error('declined')));
+      await ctx.sleep(DAY);
+      return branch.catch((error: Error) => error.message);
+    });
+    expect([await run.result(), listener.mock.calls]).toEqual(['declined', []]);
+  });
+
+  test('a mix of the two APIs names the right import', () => {
+    const hint = "from 'pawl-sdk/functions'";
+    const body = async () => null;
+    expect(() => released.workflow('a', '1.0.0', body as never, {} as never)).toThrow(hint);
+    expect(() => released.workflow('a', '1.0.0', { uses: [echo as never] }, body)).toThrow(hint);
+    expect(() => released.step('a', body as never)).toThrow(hint);
   });
 
   test('corrected code continues the run, and repeats no step', async () => {

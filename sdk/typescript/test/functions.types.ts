@@ -31,6 +31,10 @@ const rename = update<string, { old: string }>('rename');
 const flow = workflow('flow', '1.0.0', async (ctx, tree: Tree) => {
   void ((await Promise.all([count('a'), grow(tree), ping()])) satisfies [number, Tree, string]);
   void ((await ctx.step('key', ({ idempotencyKey }) => idempotencyKey)) satisfies string);
+  void ((await ctx.step('name', ({ input }) => input.name, { input: tree })) satisfies string);
+  void ((await ctx.shield(() => ctx.step<number>('one', () => 1))) satisfies number);
+  // @ts-expect-error a Date arrives as a string
+  await ctx.step('since', () => 1, { input: new Date() });
   void ((await amount()) satisfies number);
   ctx.on(rename, async (name) => ({ old: name }));
   ctx.on(amount, (n) => n.toFixed());
@@ -77,6 +81,12 @@ void ((await handle.update(rename, 'oak')).old satisfies string);
 void ((await handle.updateWithStart(rename, 'oak', { definition: flow, input: tree }))
   .old satisfies string);
 await handle.signal(go);
+await handle.signalWithStart(amount, 1, { definition: flow, input: tree });
+await handle.signalWithStart('amount', 1, { definition: 'flow' });
+// @ts-expect-error the data is a number
+await handle.signalWithStart(amount, 'one', { definition: flow, input: tree });
+// @ts-expect-error the workflow needs an input
+await handle.signalWithStart(amount, 1, { definition: flow });
 // @ts-expect-error the data is a number
 await handle.signal(amount, 'one');
 // @ts-expect-error the workflow needs an input

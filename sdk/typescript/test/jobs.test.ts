@@ -1,4 +1,6 @@
 // Typical first programs, written as a user of another engine would write them.
+import { randomUUID } from 'node:crypto';
+
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 
@@ -157,9 +159,9 @@ test('branches of several steps run side by side', async () => {
     const words = await ctx.step('split', () => text.split(' '));
     const lengths = await Promise.all(
       words.map(async (word) => {
-        const loud = await ctx.step('shout', () => `${word}!`);
+        const loud = await ctx.step('shout', ({ input }) => `${input}!`, { input: word });
         await ctx.sleep(word.length * MINUTE);
-        return await ctx.step('measure', () => loud.length);
+        return await ctx.step('measure', ({ input }) => input.length, { input: loud });
       }),
     );
     return lengths;
@@ -168,6 +170,10 @@ test('branches of several steps run side by side', async () => {
   const box = sandbox({ workflows: [report] });
   expect(await (await box.start(report, 'three a to')).result()).toEqual([6, 2, 3]);
   expect([box.calls.length, box.elapsedMs]).toEqual([7, 5 * MINUTE]);
+
+  const cached = sandbox({ workflows: [report], cacheSize: 1 });
+  const book = await cached.start(report, Array(500).fill('word').join(' '));
+  expect([await book.result(), cached.elapsedMs]).toEqual([Array(500).fill(5), 4 * MINUTE]);
 });
 
 test('a counter answers each call, across its continuations', async () => {
@@ -194,12 +200,29 @@ test('a counter answers each call, across its continuations', async () => {
   expect((await a.state<{ run: string }>())?.run).not.toBe(first?.run);
 });
 
+test('a chat outgrows its exposed transcript, and keeps answering', async () => {
+  const [say, clear] = [update<string, number>('say'), signal('clear')];
+  const chat = workflow('chat', '1.0.0', async (ctx) => {
+    const transcript: string[] = [];
+    ctx.expose(() => transcript);
+    ctx.on(say, (text) => transcript.push(text));
+    await clear();
+    transcript.length = 0;
+  });
+
+  const run = await sandbox({ workflows: [chat], cacheSize: 1 }).start(chat);
+  for (let i = 1; i <= 50; i++) expect(await run.update(say, 'x'.repeat(1000))).toBe(i);
+  await expect(run.state()).rejects.toMatchObject({ code: 'LIMIT' });
+  await run.signal(clear);
+  expect(await run.state()).toEqual([]);
+});
+
 test('a sign-up is confirmed with the mailed token', async () => {
   const click = signal<string>('click');
   const mail = step<{ to: string; token: string }, void>('mail');
   const signUp = workflow('sign-up', '1.0.0', async (ctx, to: string) => {
     await ctx.step('create user', () => undefined);
-    const token = ctx.uuid();
+    const token = await ctx.step('create token', (): string => randomUUID());
     await mail({ to, token });
     return (await click()) === token;
   });
@@ -223,7 +246,7 @@ test('workflows take turns at a lock, which each releases with a signal of its o
     for (let grants = 0; grants < 66; grants++) {
       await ctx.until(() => queue.length > 0);
       holder = queue.shift() as string;
-      const ticket = ctx.uuid();
+      const ticket = `release-${ctx.run}-${grants}`;
       await ctx.signal(holder, granted, ticket);
 
       const removeHandler = ctx.on(signal(ticket), () => (holder = undefined));

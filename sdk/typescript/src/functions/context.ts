@@ -5,10 +5,13 @@ import type { DataOf, Message } from '../typed.js';
 import type { WorkerHandler, WorkerStep } from '../worker/step.js';
 import { type DeclaredSignal, type DeclaredUpdate, lineOf, timerOf } from './declarations.js';
 import type { Execution } from './execution.js';
+import { storage } from './idle.js';
+import { type FunctionLogger, functionLogger } from './logger.js';
 import { Scope } from './scope.js';
 import {
   checkOptions,
   checkServed,
+  handlingOf,
   type InlineStepOptions,
   membersOf,
   sourceOf,
@@ -24,10 +27,10 @@ export interface CancellableScope<Result> extends Promise<Result> {
 
 const noResult = (): void => undefined;
 
-function step<Output>(
-  name: string & Reject<Unsupported<Output>>,
-  closure: (step: WorkerStep<null>) => Output | Promise<Output>,
-  options: InlineStepOptions = {},
+function step<Output, Input = null>(
+  name: string & Reject<Unsupported<Output> | Unsupported<Input>>,
+  closure: (step: WorkerStep<Input>) => Output | Promise<Output>,
+  options: InlineStepOptions & { input?: Input } = {},
 ): Promise<Output> {
   const scope = Scope.current('ctx.step');
   const { execution } = scope;
@@ -36,10 +39,18 @@ function step<Output>(
   checkServed(execution, options.compensate);
 
   const source = sourceOf(execution, name, step);
-  const command = { command: 'step', name, source, ...membersOf(name, options) };
-  const handler = withCheckedResult(name, closure as WorkerHandler);
-  const isReversible = options.compensate !== undefined;
-  return execution.operate(scope, command, { closure: handler, isReversible }) as Promise<Output>;
+  const input =
+    options.input === undefined ? undefined : checked(`the input of ${name}`, options.input);
+  const recorded = execution.rules > 1 ? input : undefined;
+  const command = {
+    command: 'step',
+    name,
+    source,
+    arguments: recorded,
+    ...membersOf(name, options),
+  };
+  const inline = { closure: withCheckedResult(name, closure as WorkerHandler), input };
+  return execution.operate(scope, command, { inline, ...handlingOf(options) }) as Promise<Output>;
 }
 
 function sleep(duration: number | Date): Promise<void> {
@@ -65,6 +76,14 @@ function scope<Result>(
   const parent = Scope.current('ctx.scope');
   const timer = timerOf(parent.execution, options, scope);
   return parent.execution.branch(parent, action, timer);
+}
+
+function shield<Result>(action: () => Promise<Result>): Promise<Result> {
+  const parent = Scope.current('ctx.shield');
+  if (typeof action !== 'function') {
+    throw new TypeError('ctx.shield takes a function, as in ctx.shield(() => release(id))');
+  }
+  return parent.execution.shield(parent, action);
 }
 
 function on<Data>(signal: DeclaredSignal<Data>, handler: (data: Data) => unknown): () => void;
@@ -130,8 +149,7 @@ function continueWith(input: unknown): Promise<never> {
         'pass a function, as in ctx.continueWith(() => state)',
     );
   }
-  execution.end({ kind: 'continue', value: isLate ? (input as () => unknown) : () => input });
-  return new Promise(() => undefined);
+  return execution.continueWith(isLate ? (input as () => unknown) : () => input);
 }
 
 /** Gives a function its operations, and values that are the same in every replay. */
@@ -140,7 +158,10 @@ export class Context {
   readonly run: string;
   /** The version of the run, which differs from the function's if that has `also`. */
   readonly version: string;
-  /** Runs a closure as a step. A replay skips it, so it must return whatever it changes. */
+  /**
+   * Runs a closure as a step. A replay skips it, so it must return whatever it changes. The option
+   * `input` is recorded, compared in replays, and passed to the closure.
+   */
   readonly step = step;
   /** Waits for a number of milliseconds from `now`, or until a time. */
   readonly sleep = sleep;
@@ -148,6 +169,8 @@ export class Context {
   readonly until = until;
   /** Starts an async function whose waits can be cancelled together, or after a timeout. */
   readonly scope = scope;
+  /** Runs an async function to its end. A cancellation in the meantime is thrown afterwards. */
+  readonly shield = shield;
   /**
    * Handles every signal or update of a type. Throw a `RejectedError` to refuse one. Returns a
    * function that removes the handler; further messages then wait.
@@ -164,8 +187,9 @@ export class Context {
   /** Discards the pending compensations. */
   readonly commit = commit;
   /**
-   * Ends the run once its handlers have finished, and starts the latest version with the same ID
-   * and the waiting signals. A function is called at that point, and returns the input.
+   * Ends the run once its `finally` blocks and handlers have finished, and starts the next with the
+   * same ID and the waiting signals. A function is called at that point, and returns the input.
+   * Return the result, which rejects with a `ContinuedError`.
    */
   readonly continueWith = continueWith;
   readonly #execution: Execution;
@@ -181,6 +205,16 @@ export class Context {
   /** When the last result or signal arrived, or the run started, by the cluster clock. */
   get now(): Date {
     return new Date(this.#execution.now);
+  }
+
+  /** Whether the running code repeats recorded turns. Never let it decide about an operation. */
+  get isReplaying(): boolean {
+    return this.#execution.isReplaying && storage().getStore() !== undefined; // Not in a closure.
+  }
+
+  /** Writes to the worker's logger, with the workflow's ID. It is silent in replays. */
+  get logger(): FunctionLogger {
+    return functionLogger(this.#execution.logger, this);
   }
 
   /** Returns a number from 0 to less than 1. It is not secret. */

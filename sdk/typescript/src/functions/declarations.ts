@@ -1,4 +1,5 @@
 /** Declarations of the signals, events, human tasks and children that a function can await. */
+import { invalid } from '../errors.js';
 import { checkedOutput } from '../shapes.js';
 import type { Definition, Message } from '../typed.js';
 import type { Schema } from '../worker/step.js';
@@ -67,6 +68,8 @@ export interface ChildOptions {
   name?: string;
   /** Default: the latest. */
   version?: string;
+  /** The child's workflow ID. If an open run has it, the call fails with the status 409. */
+  id?: string;
   timeoutMs?: number;
 }
 
@@ -178,16 +181,32 @@ export function child(
   options: ChildOptions & { wait?: boolean } = {},
 ): (input: unknown) => Promise<unknown> {
   const handle = typeof target === 'string' ? { name: target } : target;
-  const { name = handle.name, version, wait = true } = options;
+  const { name = handle.name, version, id, wait = true } = options;
   checkName('child', name);
+  if (id !== undefined && (typeof id !== 'string' || id === '')) {
+    throw invalid(`the id of the child ${name} must be a string that is not empty`);
+  }
   const timeoutMs =
     options.timeoutMs === undefined ? undefined : milliseconds(options.timeoutMs, 1);
-  const members = { workflow: handle.name, version, detach: !wait || undefined, timeoutMs };
+  const members = {
+    workflow: handle.name,
+    version,
+    workflowId: id,
+    detach: !wait || undefined,
+    timeoutMs,
+  };
   const read = (output: unknown): unknown =>
     wait ? checkedOutput(output, handle['~check'], 'none') : output;
 
   const call = (input: unknown): Promise<unknown> => {
     const scope = Scope.current(name);
+    if (id !== undefined && scope.execution.rules === 1) {
+      throw new TypeError(
+        `a run that started under the rules of 0.5.0 cannot choose the id of ${name}; ` +
+          'upgrade the cluster, and pass id only in a new version',
+      );
+    }
+
     const source = sourceOf(scope.execution, name, call);
     const given = checked(`the input of ${name}`, input);
     const command = { command: 'child', name, source, arguments: given, ...members };

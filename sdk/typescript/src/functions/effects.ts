@@ -1,92 +1,97 @@
 /**
  * Finds the reversible work that the end of a function would keep in silence. The cluster cannot,
- * because it does not tell the branches of a function apart.
+ * because it does not know the function's scopes.
  *
- * - A *loser* is work that neither the function nor a handler has waited for, or whose scope is
- *   forfeited.
+ * - A *loser* is completed work whose result is unread, or whose scope is abandoned.
  * - *Late work* is started after a `ctx.compensate()` by a branch that has not waited for it.
  */
-import { ancestryOf, type Cause, currentCause, joined, NO_CAUSE } from './causes.js';
 import { WorkflowCodeError } from './errors.js';
 import type { Command } from './protocol.js';
 import type { Scope } from './scope.js';
+import { listOf, type Site } from './source.js';
+import { isUnread } from './wait.js';
 
 /** A run holds no more compensations. */
 const LOSERS_MAX = 1024;
+const LATE_REMEDY =
+  'before the return, wait for all branches and call ctx.compensate() to reverse that work, or ' +
+  'ctx.commit() to keep it';
 
-/** A step with a compensation, or a child. It is a cause of the code that waits for its result. */
-interface Work extends Cause {
+/** A step with a compensation, or a child. */
+interface Work extends Site {
   readonly id: number;
-  readonly name: string | undefined;
-  readonly source: string | undefined;
   readonly scope: Scope;
+  /** Dropped if it is read when the work completes, because it holds the result. */
+  promise: Promise<unknown> | undefined;
   isCompleted: boolean;
   /** It was running or completed at a `ctx.commit()`. */
   isCommitted: boolean;
 }
 
 export class Effects {
+  /** The number of calls of `ctx.compensate()`. Waits and scopes note it when they start. */
+  epoch = 0;
   /** By ID, unless the work has failed or was cancelled. */
   readonly #works = new Map<number, Work>();
   /** The work since the last compensation or commit. */
   #recent: Work[] = [];
   #firstLate: Work | undefined;
-  /** What the ends of the function and of its handlers follow. */
-  #awaited = NO_CAUSE;
-  /** The numbers of the compensations that have not finished, by ID. */
-  readonly #unfinished = new Map<number, number>();
-  #compensations = 0;
-  #lastOutsideHandlers = 0;
+  #firstSuspect: Work | undefined;
+  /** The IDs of the compensations that have not finished. */
+  readonly #unfinished = new Set<number>();
+  #compensator: Scope | undefined;
+  #hasOlderWaitResumed = false;
 
-  /** A handler follows all compensations before its message. */
-  causeOfHandler(): Cause {
-    return this.#compensations > 0 ? { compensation: this.#compensations, earlier: [] } : NO_CAUSE;
-  }
-
-  noteWork(id: number, { name, source }: Command, scope: Scope): void {
-    const work = { id, name, source, scope, isCompleted: false, isCommitted: false, ...NO_CAUSE };
+  noteWork(id: number, command: Command, scope: Scope, promise: Promise<unknown>): void {
+    const { name = command.command, source } = command;
+    const work = { id, name, source, scope, promise, isCompleted: false, isCommitted: false };
     this.#works.set(id, work);
     this.#recent.push(work);
+    if (!this.#compensator) return;
 
-    // The function cannot await its handlers, so their compensations only have to be finished.
-    const ignoresHandlers = !scope.isHandler && this.#unfinished.size === 0;
-    const required = ignoresHandlers ? this.#lastOutsideHandlers : this.#compensations;
-    if (currentCause().compensation < required) this.#firstLate ??= work;
+    // A message that has arrived since the compensation started is a new request.
+    const hasOutlived = scope.hasOutlived(this.#compensator, this.epoch);
+    if (scope.isHandler && !hasOutlived && scope.handler !== this.#compensator.handler) return;
+
+    // A function and its handlers cannot await each other, so their scopes prove nothing.
+    const areBranches = !scope.isHandler && !this.#compensator.isHandler;
+    const isLateScope = areBranches && hasOutlived && this.#hasOlderWaitResumed;
+    if (this.#unfinished.size > 0 || isLateScope) this.#firstLate ??= work;
+    else if (hasOutlived || this.#hasOlderWaitResumed) this.#firstSuspect ??= work;
   }
 
-  noteCompensation(id: number, isInHandler: boolean): void {
-    this.#unfinished.set(id, ++this.#compensations);
-    if (!isInHandler) this.#lastOutsideHandlers = this.#compensations;
+  noteCompensation(id: number, scope: Scope): void {
+    this.epoch++;
+    this.#unfinished.add(id);
+    this.#compensator = scope;
+    this.#hasOlderWaitResumed = false;
     this.#recent = [];
-    this.#firstLate = undefined;
+    this.#firstLate = this.#firstSuspect = undefined;
   }
 
   noteCommit(): void {
     for (const work of this.#recent.splice(0)) work.isCommitted = true;
-    this.#firstLate = undefined;
+    this.#firstLate = this.#firstSuspect = undefined;
   }
 
-  /** Returns the cause that the result of an operation passes on to the code that awaits it. */
-  noteResult(id: number): Cause {
-    const compensation = this.#unfinished.get(id);
-    if (compensation !== undefined) {
-      this.#unfinished.delete(id);
-      return { compensation, earlier: [] };
-    }
+  /** Notes that a wait that started in `epoch` has ended, other than by a cancellation. */
+  noteResumed(epoch: number): void {
+    this.#hasOlderWaitResumed ||= epoch < this.epoch;
+  }
 
+  noteResult(id: number): void {
+    this.#unfinished.delete(id);
     const work = this.#works.get(id);
-    if (work) work.isCompleted = true;
-    return work ?? NO_CAUSE;
+    if (!work) return;
+
+    work.isCompleted = true;
+    if (!isUnread(work.promise)) work.promise = undefined;
   }
 
   /** The cluster accounts for work that has failed or was cancelled. */
   noteNoResult(id: number): void {
+    this.#unfinished.delete(id);
     this.#works.delete(id);
-  }
-
-  /** Notes that the running code ends the function or a handler. */
-  noteEnd(): void {
-    this.#awaited = joined(this.#awaited, currentCause());
   }
 
   /**
@@ -94,8 +99,7 @@ export class Effects {
    * itself. It cannot list those whose compensation a commit has discarded, so they get a warning.
    */
   losers(): { ids: number[]; warning: string | undefined } {
-    const awaited = ancestryOf(this.#awaited);
-    const hasLost = (work: Work): boolean => !awaited.has(work) || work.scope.isForfeited;
+    const hasLost = ({ promise, scope }: Work): boolean => isUnread(promise) || scope.isAbandoned;
     const losers = [...this.#works.values()].filter(hasLost);
     const completed = losers.filter(({ isCompleted }) => isCompleted);
     const ids = completed.slice(-LOSERS_MAX).map(({ id }) => id);
@@ -103,22 +107,23 @@ export class Effects {
     const committed = losers.filter(({ isCommitted }) => isCommitted);
     if (committed.length === 0) return { ids, warning: undefined };
 
-    const names = new Set(committed.map(({ name, source }) => `${name} (${source})`));
     const warning =
-      `ctx.commit() may have kept the effect of ${[...names].join(', ')}, which the function ` +
+      `ctx.commit() may have kept the effect of ${listOf(committed)}, which the function ` +
       "has not waited for; await the loser's result, or race children and cancel the loser";
     return { ids, warning };
   }
 
-  /** Throws if a return would keep late work. */
-  checkReturn(): void {
-    if (!this.#firstLate) return;
+  /** Throws if a return would keep late work. Returns a warning if the order cannot tell. */
+  checkReturn(): string | undefined {
+    if (this.#firstLate) {
+      const { name, source } = this.#firstLate;
+      throw new WorkflowCodeError(
+        `${source}: a branch that outlived ctx.compensate() has started ${name}; ${LATE_REMEDY}`,
+      );
+    }
 
-    const { name, source } = this.#firstLate;
-    throw new WorkflowCodeError(
-      `${source}: a branch that outlived ctx.compensate() has started ${name}; before the ` +
-        'return, wait for all branches and call ctx.compensate() to reverse that work, or ' +
-        'ctx.commit() to keep it',
-    );
+    if (!this.#firstSuspect) return undefined;
+    const work = listOf([this.#firstSuspect]);
+    return `a branch that outlived ctx.compensate() may have started ${work}; ${LATE_REMEDY}`;
   }
 }

@@ -58,9 +58,31 @@ export class CancelledError extends Error {
   }
 }
 
+/** Unwinds a function that has awaited `ctx.continueWith`. A `catch` block must rethrow it. */
+export class ContinuedError extends Error {
+  override name = 'ContinuedError';
+
+  constructor() {
+    super('the function continues in a new run');
+    this.stack = `${this.name}: ${this.message}`;
+  }
+}
+
+brand(ContinuedError, 'ContinuedError');
 brand(CancelledError, 'CancelledError');
 brand(StepFailedError, 'StepFailedError');
 brand(WorkflowCodeError, 'WorkflowCodeError');
+
+/** `Promise.any` wraps the cancellations of its branches. */
+export function isCancellation(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.some(isCancellation);
+  return error instanceof CancelledError;
+}
+
+/** Whether the error shows a mistake in the code, which no later `catch` is meant for. */
+export function isMistake(error: unknown): boolean {
+  return [TypeError, ReferenceError].some((type) => error instanceof type);
+}
 
 export function problemOf(error: StepError | StepFailedError): Problem {
   const { type, title, status = STATUSES.get(type) ?? 500 } = error;

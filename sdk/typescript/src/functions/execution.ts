@@ -1,43 +1,52 @@
 /** Delivers one input at a time to a function, and collects its commands. It does no I/O. */
 import { types } from 'node:util';
 
+import type { Logger } from '../caller.js';
 import { messageOf, nameOf, type Problem, RejectedError, StepError } from '../errors.js';
 import type { Warnings } from '../values.js';
 import type { Schema, WorkerHandler } from '../worker/step.js';
-import {
-  type Cause,
-  causeOf,
-  isAwaited,
-  NO_CAUSE,
-  startTracing,
-  stopTracing,
-  withCause,
-} from './causes.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
-import { CancelledError, problemOf, StepFailedError, WorkflowCodeError } from './errors.js';
-import { isUnhandled, whenDrained, whenIdle } from './idle.js';
+import {
+  CancelledError,
+  ContinuedError,
+  isCancellation,
+  isMistake,
+  problemOf,
+  StepFailedError,
+  WorkflowCodeError,
+} from './errors.js';
+import { runAlone, whenDrained } from './idle.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
-import { Scope, Wait } from './scope.js';
-import { framesOf, sourcesOf } from './source.js';
+import { Scope } from './scope.js';
+import { framesOf, listOf, type Site, sourcesOf } from './source.js';
 import { checked, parsed } from './values.js';
+import { Future, ignore, isUnread, Wait } from './wait.js';
 import type { AnyFunction } from './workflow.js';
 
 const FOREIGN =
   'the function awaits something that is not recorded; use ctx.sleep, and do I/O in a step';
+/** The commands that do work. The others only wait. */
+const WORK = new Set(['step', 'child', 'signal', 'compensate']);
+
+/** The handler of an inline step, and its input. That is undefined if the step has none. */
+export interface Inline {
+  readonly closure: WorkerHandler;
+  readonly input: unknown;
+}
 
 /** A command whose result has not arrived. */
-export interface Operation {
-  readonly name: string;
-  readonly source: string | undefined;
+export interface Operation extends Site {
+  readonly kind: string;
   readonly wait: Wait;
-  /** False for timers, which a function may leave behind. */
-  readonly hasEffect: boolean;
-  /** The handler of an inline step. */
-  readonly closure?: WorkerHandler | undefined;
-  /** Converts the result into that of the wait. */
-  readonly read: ((value: unknown) => unknown) | undefined;
+  readonly options: OperationOptions;
+}
+
+/** Is told when the function's own code starts and stops running. */
+export interface Watch {
+  enter(): void;
+  leave(): void;
 }
 
 /** The timeout of a wait, and the line that has set it. */
@@ -51,7 +60,9 @@ export interface OperationOptions {
   read?: (value: unknown) => unknown;
   /** When it fires, the operation is cancelled and its result is undefined. */
   timer?: Timer | undefined;
-  closure?: WorkerHandler;
+  inline?: Inline;
+  waitForStopMs?: number | undefined;
+  pauseOnError?: boolean | undefined;
   /** Whether `ctx.compensate` reverses its work. */
   isReversible?: boolean;
 }
@@ -78,6 +89,8 @@ export class Execution {
   readonly warnings: Warnings;
   readonly mailbox = new Mailbox();
   readonly operations = new Map<number, Operation>();
+  /** Set before the first input. Under rules 1, all commands are those that 0.5.0 would issue. */
+  rules = 1;
   now = 0;
   startedBy = '';
   isReplaying = false;
@@ -86,7 +99,9 @@ export class Execution {
   exposed: (() => unknown) | undefined;
   /** The step types of the worker, if there is one. */
   served: { has(type: string): boolean } | undefined;
-  readonly #root = new Scope(this);
+  logger: Logger = console;
+  watch: Watch | undefined;
+  readonly #root = new Scope(this, 'function');
   #runId = '';
   #effects: Effects | undefined;
   #conditions: Map<Wait, () => unknown> | undefined;
@@ -96,15 +111,23 @@ export class Execution {
   #uncompensated: WeakSet<Error> | undefined;
   /** Errors that nothing had handled when they occurred. */
   #overlooked: { error: unknown; isLost: () => boolean }[] = [];
+  /** The number of open inline steps without an input, by name. */
+  #anonymous: Map<string, number> | undefined;
   #lastId = 0;
   #inputs = 0;
   #handlers = 0;
+  /** The open shields and stops. Like handlers, they delay the end of the run. */
+  #obligations = 0;
+  /** `ctx.continueWith` has been called, and the function's `finally` blocks are running. */
+  #isUnwinding = false;
   #hasAsyncHandler = false;
   #isActive = false;
   #isCancelled = false;
   /** The type of the current input, if that is a signal without a schema. */
   #unchecked: string | undefined;
   #ending: Ending | undefined;
+  /** The first error in a clean-up that the function may never have seen. */
+  #cleanUpError: Problem | undefined;
   #defect: WorkflowCodeError | undefined;
 
   constructor(workflow: AnyFunction, version: string, warnings: Warnings) {
@@ -113,10 +136,16 @@ export class Execution {
     this.warnings = warnings;
   }
 
+  /** The number of calls of `ctx.compensate()`. */
+  get epoch(): number {
+    return this.#effects?.epoch ?? 0;
+  }
+
   /** Whether anything in the function is waiting for this input. */
   wants(input: Input): boolean {
     if (input.input === 'start') return this.#inputs === 0;
-    if (input.input === 'cancel') return !this.#isCancelled;
+    if (input.input === 'cancel')
+      return !this.#isCancelled && (this.rules === 1 || !this.isFinished);
     if (this.isFinished) return false;
     return input.input === 'signal'
       ? this.mailbox.wants(input.type)
@@ -133,10 +162,10 @@ export class Execution {
     const issued = (this.#issued = new Map<number | Command, Command>());
     this.#inputs++;
     this.#unchecked = undefined;
-    const resumed = 'id' in input ? this.operations.get(input.id)?.wait : undefined;
 
     let error: StepFailedError | undefined;
-    await this.#run(() => (error = this.#apply(input)), resumed);
+    await this.#run(() => (error = this.#apply(input)));
+    if (this.#isUnwinding && this.operations.size === 0) this.#stopUnwinding();
     if (this.#isStuck() && this.#ending) {
       // No signal is delivered any more, so the conditions of the handlers cannot come true.
       await this.#run(() => this.#root.interrupt(new CancelledError('scope')));
@@ -151,25 +180,32 @@ export class Execution {
 
   /** Returns what `ctx.expose` currently gives, or undefined. */
   state(): unknown {
+    if (!this.exposed) return undefined;
+
+    this.watch?.enter();
     try {
-      return this.exposed && checked('the exposed state', this.exposed());
+      return checked('the exposed state', this.exposed());
     } catch (error) {
       throw this.#describe(error);
+    } finally {
+      this.watch?.leave();
     }
   }
 
   /** Issues a command that has a result. */
   operate(scope: Scope, command: Command, options: OperationOptions = {}): Promise<unknown> {
-    const { read, timer, closure, isReversible } = options;
+    const { timer, inline, isReversible, waitForStopMs } = options;
     return this.#wait(scope, timer, undefined, (wait) => {
-      const { name = command.command, source } = command;
-      const hasEffect = command.command !== 'sleep';
-      const id = this.#open(command, { name, source, wait, hasEffect, closure, read });
+      const id = this.#open(command, wait, options);
+      if (inline && inline.input === undefined) this.#noteAnonymous(command, wait);
+      if (waitForStopMs !== undefined && this.#supports('waitForStopMs')) {
+        wait.onCancel = (error) => this.#stop(id, waitForStopMs, error);
+      }
 
       if (isReversible) {
-        (this.#effects ??= new Effects()).noteWork(id, command, scope);
+        (this.#effects ??= new Effects()).noteWork(id, command, scope, wait.promise);
       } else if (command.command === 'compensate') {
-        (this.#effects ??= new Effects()).noteCompensation(id, scope.isHandler);
+        (this.#effects ??= new Effects()).noteCompensation(id, scope);
       }
     });
   }
@@ -187,8 +223,8 @@ export class Execution {
   ): Promise<unknown> {
     return this.#wait(scope, timer, undefined, (wait) => {
       if (this.mailbox.hasWaiterBefore(type, this.#inputs)) {
-        this.warnings.add(
-          `the signal ${type} of ${this.workflow.name}`,
+        this.#warnOnce(
+          `the signal ${type}`,
           'an earlier wait is still open and receives the next signal, also if it has lost a ' +
             'Promise.race; pass timeoutMs, or use ctx.on',
         );
@@ -222,7 +258,7 @@ export class Execution {
     this.#hasAsyncHandler ||= types.isAsyncFunction(handler);
 
     const answer = async (data: unknown, signal: string): Promise<void> => {
-      const scope = new Scope(this, this.#root, true);
+      const scope = new Scope(this, 'handler', this.#root);
       this.#handlers++;
       try {
         const result = await scope.run(() => handler(data));
@@ -231,14 +267,12 @@ export class Execution {
       } catch (error) {
         this.issue({ command: 'reject', signal, message: messageOf(error) });
         const isRefusal = error instanceof RejectedError || error instanceof CancelledError;
-        if (!isRefusal) this.end({ kind: 'throw', error });
+        if (!isRefusal) this.#endWith(error);
       }
       this.#handlers--;
-      this.#effects?.noteEnd();
       scope.close();
     };
-    const take = (data: unknown, signal: string): void =>
-      void withCause(this.#effects?.causeOfHandler() ?? NO_CAUSE, () => answer(data, signal));
+    const take = (data: unknown, signal: string): void => void answer(data, signal);
     const remove = this.mailbox.setHandler(type, { schema, take });
     return () => {
       if (this.#checkActive()) remove();
@@ -260,19 +294,45 @@ export class Execution {
       this.#startTimer(timing, timer, () => cancel('timeout'));
     }
 
-    const scope = new Scope(this, parent);
+    const scope = new Scope(this, 'branch', parent);
     const body = scope.run(action);
-    const result = body.finally(() => {
+    const closed = body.finally(() => {
       timing?.resolve(undefined);
       scope.close();
     });
+    body.then(
+      () => (scope.isForfeited = false),
+      (error: unknown) => this.#noteFailedScope(scope, error),
+    );
 
     const cancelOnRequest = (): void => {
-      // A scope that nothing has awaited, such as a background loop, has been in no race.
-      if (isAwaited(result)) scope.forfeitOnFailure(body);
+      scope.isForfeited ||= scope.isWaiting;
       cancel('scope');
     };
+    const result = (scope.promise = this.rules === 1 ? closed : Future.resolve(closed));
     return Object.assign(result, { cancel: cancelOnRequest });
+  }
+
+  /** Calls `action` in a scope that no cancellation enters. One that arrives is thrown afterwards. */
+  shield<Result>(parent: Scope, action: () => Result | PromiseLike<Result>): Promise<Result> {
+    if (!this.#checkActive() || !this.#supports('ctx.shield')) return parent.run(action);
+
+    const scope = new Scope(this, 'shield', parent);
+    const protect = async (): Promise<Result> => {
+      this.#obligations++;
+      try {
+        const result = await scope.run(action);
+        if (scope.cancellation) throw scope.cancellation;
+        return result;
+      } catch (error) {
+        this.#noteFailedScope(scope, error);
+        throw error;
+      } finally {
+        this.#obligations--;
+        scope.close();
+      }
+    };
+    return Future.resolve(protect());
   }
 
   /** Does not depend on the timing of signals alone, so that a test sees what production would. */
@@ -280,13 +340,22 @@ export class Execution {
     return this.#hasAsyncHandler || this.#handlers > 0;
   }
 
-  /** Notes how the function ends. It finishes when its running handlers have. */
-  end(ending: Ending): void {
-    if (!this.#checkActive()) return;
-    const isFirstError = ending.kind === 'throw' && this.#ending?.kind !== 'throw';
-    if (!this.#ending || isFirstError) this.#ending = ending;
-    this.#effects?.noteEnd();
-    this.mailbox.clearHandlers(); // Further signals wait for the next run.
+  /** Ends the run with a continuation, once the function has unwound. */
+  continueWith(value: () => unknown): Promise<never> {
+    const isFirst = !this.#ending;
+    if (this.#isUnwinding) {
+      // The function has ignored the first call, so that call's input is outdated.
+      this.#stopUnwinding();
+      this.#ending = undefined;
+    }
+    this.#end({ kind: 'continue', value });
+    if (this.rules === 1 || !isFirst || !this.#isActive) return new Promise(ignore);
+
+    // A `throw` would also enter the `catch` block around `return ctx.continueWith()`.
+    this.#isUnwinding = true;
+    const unwinding = new Future<never>((_, reject) => reject(new ContinuedError()));
+    unwinding.silence();
+    return unwinding;
   }
 
   noteCompensated(): void {
@@ -298,40 +367,124 @@ export class Execution {
     this.issue({ command: 'commit' });
   }
 
-  noteUnhandled(error: unknown, promise: Promise<unknown>): void {
-    if (error instanceof CancelledError) return;
-    // A branch that has started earlier may be awaited later. Any other exception is a bug.
-    if (error instanceof StepFailedError) this.#overlook(error, () => isUnhandled(promise));
-    else this.#defect ??= this.#describe(error, 'an async function that is not awaited has failed');
+  noteUnhandled(error: unknown, isLost: () => boolean): void {
+    if (isCancellation(error)) return;
+
+    if (error instanceof ContinuedError) {
+      this.#isUnwinding = false; // A background branch has continued the run.
+    } else if (isMistake(error)) {
+      this.#defect ??= this.#describe(error, 'an async function that is not awaited has failed');
+    } else {
+      this.#overlook(error, isLost);
+      if (error instanceof StepFailedError) return; // The history shows it.
+      const subject = `the ${nameOf(error)} at ${sourcesOf(error)[0] ?? 'an unknown line'}`;
+      this.#warnOnce(subject, `nothing in run ${this.#runId} has awaited this error yet`);
+    }
   }
 
-  /** `resumed` is the wait that `action` ends. A condition that comes true follows its work. */
-  async #run(action: () => void, resumed?: Wait): Promise<void> {
-    const idle = whenIdle();
-    this.#isActive = true;
-    startTracing();
-    try {
-      withCause(NO_CAUSE, action);
-      do await whenDrained();
-      while (this.#wakeCondition(resumed ? causeOf(resumed.promise) : NO_CAUSE));
-    } catch (error) {
-      this.#defect ??= this.#describe(error);
-    }
-    stopTracing();
-    this.#isActive = false;
+  #warnOnce(subject: string, message: string): void {
+    if (!this.isReplaying) this.warnings.add(`${subject} of ${this.workflow.name}`, message);
+  }
 
-    await idle;
+  #warn(message: string | undefined): void {
+    if (message && !this.isReplaying) this.warnings.addAlways(`run ${this.#runId}`, message);
+  }
+
+  #supports(feature: string): boolean {
+    if (this.rules > 1) return true;
+    this.#warnOnce(feature, 'it has no effect in a run that started under the rules of 0.5.0');
+    return false;
+  }
+
+  /** Notes how the function ends. The run finishes when its handlers and obligations have. */
+  #end(ending: Ending): void {
+    if (!this.#checkActive()) return;
+    const isFirstError = ending.kind === 'throw' && this.#ending?.kind !== 'throw';
+    if (!this.#ending || isFirstError) this.#ending = ending;
+    if (ending.kind !== 'continue') this.#isUnwinding = false;
+    this.mailbox.clearHandlers(); // Further signals wait for the next run.
+  }
+
+  /** An expected exception counts as a return, so that a later error can still replace it. */
+  #endWith(error: unknown): void {
+    const isCancelled = this.rules > 1 && this.#isCancelled && isCancellation(error);
+    const isExpected = isCancelled || error instanceof ContinuedError;
+    this.#end(isExpected ? { kind: 'return', value: () => null } : { kind: 'throw', error });
+  }
+
+  #stopUnwinding(): void {
+    this.#isUnwinding = false;
+    this.#warn(
+      'the run continues although the function has not ended after ctx.continueWith; return ' +
+        'its result, and rethrow a ContinuedError',
+    );
+  }
+
+  /**
+   * At a cancellation, `Promise.all` rejects with one branch, and swallows the later errors of the
+   * others. The function has then ended, or waits for something else.
+   */
+  #noteCleanUpError(error: StepError | StepFailedError): void {
+    if (this.#isCancelled && (this.#hasEnded() || this.operations.size > 0)) {
+      this.#cleanUpError ??= problemOf(error);
+    }
+  }
+
+  /** A race swallows the error of its loser in the same way. */
+  #noteFailedScope(scope: Scope, error: unknown): void {
+    if (this.rules === 1 || isCancellation(error) || error instanceof ContinuedError) return;
+
+    if (this.#isCancelled) {
+      this.#noteCleanUpError(new StepError(messageOf(error), { title: nameOf(error) }));
+    } else if (scope.isForfeited && !scope.isHandler && this.#hasEnded()) {
+      this.#end({ kind: 'throw', error });
+    } else if (scope.cancellation) {
+      const what = error instanceof StepFailedError ? error.step : nameOf(error);
+      this.#warn(`the clean-up of a cancelled scope has failed: ${what}`);
+    }
+  }
+
+  /** A replay matches steps by position, and cannot notice that two such closures have swapped. */
+  #noteAnonymous({ name = '', source }: Command, wait: Wait): void {
+    const counts = (this.#anonymous ??= new Map<string, number>());
+    if (counts.has(name)) {
+      this.#warnOnce(
+        `the step ${name}`,
+        `${source}: concurrent inline steps have this name and no input, so a replay cannot tell ` +
+          'them apart; pass { input }',
+      );
+    }
+
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+    wait.onEnd.push(() => {
+      const count = (counts.get(name) as number) - 1;
+      if (count > 0) counts.set(name, count);
+      else counts.delete(name);
+    });
+  }
+
+  async #run(action: () => void): Promise<void> {
+    await runAlone(async () => {
+      this.watch?.enter();
+      this.#isActive = true;
+      try {
+        action();
+        do await whenDrained();
+        while (this.#wakeCondition());
+      } catch (error) {
+        this.#defect ??= this.#describe(error);
+      }
+      this.#isActive = false;
+      this.watch?.leave();
+    });
     if (this.#defect) throw this.#defect;
   }
 
   /** Wakes one at a time, because the code after a condition can make the others false again. */
-  #wakeCondition(cause: Cause): boolean {
+  #wakeCondition(): boolean {
     for (const [wait, predicate] of this.#conditions ?? []) {
       if (!predicate()) continue;
-
-      // A branch that merely notices a compensation has still outlived it.
-      const work = cause.compensation > 0 ? { compensation: 0, earlier: [cause] } : cause;
-      withCause(work, () => wait.resolve(true));
+      wait.resolve(true);
       return true;
     }
     return false;
@@ -360,8 +513,8 @@ export class Execution {
     this.#root
       .run(() => this.workflow['~function'].body(context, input as never))
       .then(
-        (output) => this.end({ kind: 'return', value: () => output }),
-        (error: unknown) => this.end({ kind: 'throw', error }),
+        (output) => this.#end({ kind: 'return', value: () => output }),
+        (error: unknown) => this.#endWith(error),
       );
   }
 
@@ -372,14 +525,15 @@ export class Execution {
     if ('value' in result) return receiver.take(result.value, signal);
 
     this.issue({ command: 'reject', signal, message: result.problem });
-    if (this.isReplaying) return;
-    const subject = `the signal ${type} of ${this.workflow.name}`;
-    this.warnings.add(subject, 'malformed data was dropped; the history of its run shows why');
+    this.#warnOnce(
+      `the signal ${type}`,
+      'malformed data was dropped; the history of its run shows why',
+    );
   }
 
   #cancel(): void {
     this.#isCancelled = true;
-    this.operations.clear(); // The cluster has ended these, so they need no command.
+    if (this.rules === 1) this.operations.clear(); // The cluster has ended these.
     this.mailbox.clearHandlers();
     this.#root.interrupt(new CancelledError('run'));
   }
@@ -391,9 +545,9 @@ export class Execution {
   }
 
   #finish(id: number, value: unknown): void {
-    const { wait, read } = this.#take(id);
-    const cause = this.#effects?.noteResult(id) ?? NO_CAUSE;
-    withCause(cause, () => wait.resolve(read ? read(value) : value));
+    const { wait, options } = this.#take(id);
+    this.#effects?.noteResult(id);
+    wait.resolve(options.read ? options.read(value) : value);
   }
 
   #fail(id: number, problem: Problem): StepFailedError {
@@ -402,7 +556,8 @@ export class Execution {
 
     const error = new StepFailedError(name, problem);
     (this.#uncompensated ??= new WeakSet()).add(error);
-    if (!isAwaited(wait.promise)) this.#overlook(error, () => !isAwaited(wait.promise));
+    if (isUnread(wait.promise)) this.#overlook(error, () => isUnread(wait.promise));
+    this.#noteCleanUpError(error);
     wait.reject(error);
     return error;
   }
@@ -433,6 +588,11 @@ export class Execution {
     } else {
       register(wait);
       if (timer) this.#startTimer(wait, timer, () => expired);
+
+      const { epoch } = this;
+      wait.onEnd.push(() => {
+        if (!wait.isCancelled) this.#effects?.noteResumed(epoch);
+      });
     }
     return wait.promise;
   }
@@ -440,15 +600,16 @@ export class Execution {
   /** When the timer fires, the wait ends with the result of `expire`. */
   #startTimer(wait: Wait, { durationMs, source }: Timer, expire: () => unknown): void {
     const command = { command: 'sleep', name: 'timeout', source, until: this.now + durationMs };
-    this.#open(command, { name: command.name, source, wait, hasEffect: false, read: expire });
+    this.#open(command, wait, { read: expire });
   }
 
   /** Returns the operation's ID. It is cancelled if its wait ends before its result arrives. */
-  #open(command: Command, operation: Operation): number {
+  #open(command: Command, wait: Wait, options: OperationOptions): number {
+    const { command: kind, name = kind, source } = command;
     const id = (command.id = ++this.#lastId);
-    this.operations.set(id, operation);
+    this.operations.set(id, { kind, name, source, wait, options });
     this.#issued?.set(id, command);
-    operation.wait.onEnd.push(() => this.#withdraw(id));
+    wait.onEnd.push(() => this.#withdraw(id));
     return id;
   }
 
@@ -460,33 +621,80 @@ export class Execution {
     if (!this.#issued?.delete(id)) this.issue({ command: 'cancel', id });
   }
 
+  /** Cancels a step, and throws `error` in its wait when the step's handler has stopped. */
+  #stop(id: number, timeoutMs: number, error: CancelledError): void {
+    const { wait, source } = this.operations.get(id) as Operation;
+    if (this.#issued?.has(id)) return wait.reject(error); // The cluster never learns of it.
+
+    this.operations.delete(id);
+    this.#effects?.noteNoResult(id);
+    this.#obligations++;
+    wait.onEnd.push(() => this.#obligations--);
+
+    const command = { command: 'stop', source, operation: id, timeoutMs };
+    this.#open(command, wait, { read: () => wait.reject(error) });
+  }
+
+  #canResume(): boolean {
+    return this.operations.size > 0 || this.mailbox.types().length > 0;
+  }
+
   #isStuck(): boolean {
-    return this.#handlers > 0 && this.operations.size === 0 && this.mailbox.types().length === 0;
+    return this.#handlers > 0 && !this.#canResume();
+  }
+
+  #hasEnded(): boolean {
+    return this.#ending !== undefined && !this.#isUnwinding;
   }
 
   /** Returns the command that ends the run, if the function has got that far. */
   #lastCommand(thrown: StepFailedError | undefined, input: Input): Command | undefined {
     const ending = this.#ending;
     const failure = ending?.kind === 'throw' && this.#failureOf(ending.error, thrown, input);
-    const canResume = this.operations.size > 0 || this.mailbox.types().length > 0;
-    if (!ending || this.#handlers > 0) {
-      if (canResume) return undefined;
-      if (this.#isCancelled) return { command: 'return', value: null };
-      if (this.#conditions?.size && !ending) return undefined; // It waits for a cancellation.
-      throw new WorkflowCodeError(`${this.workflow['~function'].source}: ${FOREIGN}`);
+    if (!ending || this.#isUnwinding || this.#handlers + this.#obligations > 0) {
+      return this.#canResume() ? undefined : this.#commandWhenBlocked();
     }
 
-    if (this.#isCancelled) {
-      // Promise.all rejects with its first branch, while the others may still be cleaning up.
-      return this.operations.size > 0 ? undefined : { command: 'return', value: null };
-    }
+    // Promise.all rejects with its first branch, while the others may still be cleaning up.
+    if (this.#isCancelled && this.operations.size > 0) return undefined;
+    if (this.#isCancelled && this.rules === 1) return { command: 'return', value: null };
     if (ending.kind === 'throw') return { command: 'fail', error: failure };
-    this.#checkAwaited();
-    if (ending.kind === 'return') this.#effects?.checkReturn();
+    if (this.#cleanUpError) return { command: 'fail', error: this.#cleanUpError };
+
+    this.#checkErrors();
+    return this.#isCancelled ? { command: 'return', value: null } : this.#completion(ending);
+  }
+
+  /** Decides about a function that has not finished, and that only a cancellation can resume. */
+  #commandWhenBlocked(): Command | undefined {
+    if (this.#isCancelled && this.rules === 1) return { command: 'return', value: null };
+    this.#checkErrors(); // The branch that it waits for may have failed.
+
+    const { source } = this.workflow['~function'];
+    if (this.#conditions?.size) {
+      if (!this.#ending && !this.#isCancelled) return undefined;
+      throw new WorkflowCodeError(`${source}: a clean-up waits for a condition that cannot change`);
+    }
+    if (!this.#isCancelled || this.#obligations > 0) {
+      throw new WorkflowCodeError(`${source}: ${FOREIGN}`);
+    }
+
+    this.#warn(
+      'the function awaits a promise that the cancellation does not reach, so any finally block ' +
+        'around it is skipped; wait with ctx.until',
+    );
+    return { command: 'return', value: null };
+  }
+
+  #completion(ending: Exclude<Ending, { kind: 'throw' }>): Command {
+    if (!this.isReplaying) {
+      this.#checkOpenOperations();
+      if (ending.kind === 'return') this.#warn(this.#effects?.checkReturn());
+    }
 
     const { ids = [], warning } = this.#effects?.losers() ?? {};
     const losers = ending.kind === 'return' && ids.length > 0 ? ids : undefined;
-    if (warning && !this.isReplaying) this.warnings.addAlways(`run ${this.#runId}`, warning);
+    this.#warn(warning);
 
     try {
       const subject = `the ${ending.kind === 'return' ? 'output' : 'next input'}`;
@@ -500,7 +708,7 @@ export class Execution {
   #failureOf(error: unknown, thrown: StepFailedError | undefined, input: Input): Problem {
     const isListed = this.workflow['~function'].failOn.some((type) => error instanceof type);
     if (error instanceof StepError) return problemOf(error);
-    if (error instanceof CancelledError && this.#isCancelled) return {};
+    if (isCancellation(error) && this.#isCancelled) return {};
     if (!(error instanceof StepFailedError)) {
       if (isListed) return problemOf(new StepError(messageOf(error), { title: nameOf(error) }));
       const advice = `if the data of ${this.#unchecked} is malformed, declare its schema and retry`;
@@ -512,17 +720,27 @@ export class Execution {
     throw this.#describe(
       error,
       `retry does not repeat ${error.step}, because the function went on after its error; ` +
-        'fork or cancel the run, or add StepFailedError to failOn and retry',
+        'cancel the run, or add StepFailedError to failOn and retry; with pauseOnError, later ' +
+        'runs pause at the step itself',
     );
   }
 
-  /** A return would silently interrupt a step that lacks its `await`, or hide its error. */
-  #checkAwaited(): void {
-    for (const { name, source, wait, hasEffect } of this.operations.values()) {
-      if (isAwaited(wait.promise) || !hasEffect) continue;
-      const line = source ?? this.workflow['~function'].source;
-      throw new WorkflowCodeError(`${line}: ${name} is not awaited; add await`);
+  /** The end of the run interrupts the operations that are open, or never starts them. */
+  #checkOpenOperations(): void {
+    const open = [...this.operations.values()];
+    const unread = open.find(({ kind, wait }) => kind !== 'sleep' && isUnread(wait.promise));
+    if (unread) {
+      const line = unread.source ?? this.workflow['~function'].source;
+      throw new WorkflowCodeError(`${line}: ${unread.name} is not awaited; add await`);
     }
+
+    const dropped = open.filter(({ kind }) => WORK.has(kind));
+    if (dropped.length === 0) return;
+    this.#warn(`the end of the function drops ${listOf(dropped)}; await or cancel every branch`);
+  }
+
+  #checkErrors(): void {
+    if (this.isReplaying) return;
     const lost = this.#overlooked.find(({ isLost }) => isLost());
     if (lost) throw this.#describe(lost.error, 'nothing awaits or catches this error');
   }

@@ -2,14 +2,16 @@
 import type { Logger } from '../caller.js';
 import { invalid, StepError } from '../errors.js';
 import { Warnings } from '../values.js';
-import { type Ending, failed, unexpected, type WorkerHandler } from '../worker/step.js';
+import { type Ending, failed, unexpected } from '../worker/step.js';
+import type { TurnMarker } from '../worker/watchdog.js';
 import { WorkflowCodeError } from './errors.js';
-import { Execution } from './execution.js';
+import { Execution, type Inline } from './execution.js';
 import { Journal, type TurnText } from './journal.js';
 import {
   type Assignment,
   CODE_ERROR,
   type InlineRequest,
+  RULES,
   type TurnPage,
   type TurnRequest,
 } from './protocol.js';
@@ -38,6 +40,8 @@ function stepErrorOf(cause: unknown, type?: string): StepError {
 }
 
 export class FunctionHost {
+  /** Tells the worker's watchdog which function is running. */
+  marker: TurnMarker | undefined;
   readonly #functions = new Map<string, [AnyFunction, version: string]>();
   readonly #cacheSize: number;
   readonly #logger: Logger;
@@ -103,28 +107,32 @@ export class FunctionHost {
   }
 
   /** Returns the closure of an inline step. Rejects with the `StepError` that fails the step. */
-  async inline(
-    assigned: Assignment,
-    read: TurnReader,
-  ): Promise<{ name: string; closure: WorkerHandler }> {
+  async inline(assigned: Assignment, read: TurnReader): Promise<Inline & { name: string }> {
     const { run } = assigned;
     const { inline, name, turn } = assigned.input as InlineRequest;
+    // Each attempt gets a copy, because a closure can change its input.
+    const attemptOf = ({ closure, input }: Inline): Inline & { name: string } => ({
+      name,
+      closure,
+      input: copied(input ?? null),
+    });
+
     const known = this.#entryOf(run)?.journal;
     const cached = known && known.lastId >= inline && known.execution.operations.get(inline);
-    if (cached && cached.closure) return { name, closure: cached.closure };
+    if (cached && cached.options.inline) return attemptOf(cached.options.inline);
 
     const entry = await this.#acquire(run);
-    let closure;
+    let found;
     try {
       const journal = await this.#catchUp(entry, assigned, read, turn);
-      closure = journal.execution.operations.get(inline)?.closure;
+      found = journal.execution.operations.get(inline)?.options.inline;
     } catch (error) {
       entry.journal = undefined;
       throw stepErrorOf(error, CODE_ERROR);
     } finally {
       this.#release(run, entry);
     }
-    if (closure) return { name, closure };
+    if (found) return attemptOf(found);
     throw new StepError(`the function has cancelled ${name}`, { retryable: false, effect: 'none' });
   }
 
@@ -146,6 +154,7 @@ export class FunctionHost {
     const journal = entry?.journal;
     if (!entry || !journal?.execution.operations.has(id) || journal.hasUnsent) return report;
     this.#take(run, entry);
+    this.#watch(journal.execution, assigned, report.members);
     try {
       const next = await journal.next([{ input: 'result', id, value, at }], true);
       if (next) return this.#withTurn(assigned, entry, next, report);
@@ -185,6 +194,19 @@ export class FunctionHost {
     return { outcome: report.outcome, members: report.members, turn: turn.text };
   }
 
+  #watch(execution: Execution, { fence, run }: Assignment, members = ''): void {
+    const { marker } = this;
+    if (!marker) return;
+
+    const occasion = {
+      fence,
+      run,
+      members,
+      type: `${execution.workflow.name} ${execution.version}`,
+    };
+    execution.watch = { enter: () => marker.enter(occasion), leave: () => marker.leave() };
+  }
+
   #entryOf(run: string): Entry | undefined {
     return this.#busy.get(run) ?? this.#cache.get(run);
   }
@@ -217,6 +239,7 @@ export class FunctionHost {
   }
 
   #release(run: string, entry: Entry): void {
+    if (entry.journal) entry.journal.execution.watch = undefined; // It holds a step's result.
     entry.isBusy = false;
     this.#busy.delete(run);
     if (entry.journal) this.#cache.set(run, entry);
@@ -241,7 +264,10 @@ export class FunctionHost {
       const [workflow, version] = this.#functions.get(assigned.type) as [AnyFunction, string];
       journal = new Journal(new Execution(workflow, version, this.#warnings));
       journal.execution.served = this.#served;
+      journal.execution.logger = this.#logger;
+      journal.execution.rules = Math.min(assigned.rules ?? 1, RULES); // A recorded turn overrides.
     }
+    this.#watch(journal.execution, assigned);
 
     // The cache holds only accepted turns, so the recorded ones continue it.
     entry.journal = journal;

@@ -10,57 +10,91 @@ const nextTick = process.nextTick.bind(process);
 
 /** The part of a function that the running code belongs to. */
 export interface Observer {
-  noteUnhandled(error: unknown, promise: Promise<unknown>): void;
+  /** `isLost` tells whether the promise still has no handler. */
+  noteUnhandled(error: unknown, isLost: () => boolean): void;
 }
 
+type Storage = AsyncLocalStorage<Observer | undefined>;
+type Emit = (event: string, ...details: unknown[]) => boolean;
+
 /** The promises of functions that had no handler when they were rejected, and have none yet. */
-const unhandled = new WeakSet<Promise<unknown>>();
+const unhandled = new WeakSet<object>();
+let watchers = 0;
+let restoreEmit: (() => void) | undefined;
 let idle: Promise<void> | undefined;
 let drained: Promise<void> | undefined;
 
 /** One for the process, which may have loaded both the ES module and the CommonJS build. */
-export function storage(): AsyncLocalStorage<Observer> {
-  return ((globalThis as { [KEY]?: AsyncLocalStorage<Observer> })[KEY] ??= new AsyncLocalStorage());
+export function storage(): Storage {
+  return ((globalThis as { [KEY]?: Storage })[KEY] ??= new AsyncLocalStorage());
 }
 
-export function isUnhandled(promise: Promise<unknown>): boolean {
-  return unhandled.has(promise);
+/** Handles an event of the process if it concerns a function's promise, and then returns true. */
+function intercept(event: string, [first, second]: unknown[]): boolean {
+  if (event === 'rejectionHandled') return unhandled.delete(first as object);
+  const observer = storage().getStore();
+  if (!observer) return false;
+
+  if (event === 'unhandledRejection') {
+    unhandled.add(second as object);
+    observer.noteUnhandled(first, () => unhandled.has(second as object));
+    return true;
+  }
+  // With --unhandled-rejections=strict, these two come first.
+  const isException = event === 'uncaughtException' || event === 'uncaughtExceptionMonitor';
+  return isException && second === 'unhandledRejection';
 }
 
 /**
- * Gives the unhandled rejections of functions to their observers, until the returned function is
- * called. One run would otherwise crash each worker that receives it.
+ * Gives the unhandled rejections of functions to their observers, until `stopWatching`. A listener
+ * would not do: the application's own listeners would run too, and many of them exit.
  */
-function watchRejections(): () => void {
-  const others: unknown[] = [];
-  const record = (error: unknown, promise: Promise<unknown>): void => {
-    const observer = storage().getStore();
-    if (observer) {
-      unhandled.add(promise);
-      observer.noteUnhandled(error, promise);
-    } else if (process.listenerCount('unhandledRejection') === 1) {
-      others.push(error);
-    }
-  };
-  const forget = (promise: Promise<unknown>): void => void unhandled.delete(promise);
+function watchRejections(): void {
+  if (watchers++ > 0 || restoreEmit) return;
 
-  process.on('unhandledRejection', record).on('rejectionHandled', forget);
-  return () => {
-    process.off('unhandledRejection', record).off('rejectionHandled', forget);
-    for (const error of others) void Promise.reject(error as Error); // Node.js decides, as usual.
+  const emitter = process as unknown as { emit: Emit };
+  const { emit } = emitter;
+  const filter: Emit = (event, ...details) =>
+    (watchers > 0 && intercept(event, details)) || emit.call(process, event, ...details);
+  emitter.emit = filter;
+  restoreEmit = () => {
+    if (emitter.emit !== filter) return; // Another library has wrapped the filter, so it stays.
+    emitter.emit = emit;
+    restoreEmit = undefined;
   };
+}
+
+function stopWatching(): void {
+  if (--watchers === 0) restoreEmit?.();
 }
 
 /** Resolves when no promise callback is left, and Node.js has reported unhandled rejections. */
 export function whenIdle(): Promise<void> {
   return (idle ??= new Promise((resolve) => {
-    const stopWatching = watchRejections();
+    watchRejections();
     setImmediate(() => {
       stopWatching();
       idle = undefined;
       resolve();
     });
   }));
+}
+
+/**
+ * Like `whenIdle`, but first calls `action`, which must not reject. Only the callbacks that it
+ * causes run in between, because nothing separates two consecutive immediates.
+ */
+export function runAlone(action: () => Promise<void>): Promise<void> {
+  return new Promise((resolve) => {
+    setImmediate(() => {
+      watchRejections();
+      void action();
+    });
+    setImmediate(() => {
+      stopWatching();
+      resolve();
+    });
+  });
 }
 
 /** Resolves when no promise callback is left, before any timer or I/O can run. */

@@ -3,19 +3,32 @@ import { stringify } from '../json.js';
 import { isCompatible } from '../values.js';
 import { WorkflowCodeError } from './errors.js';
 import { type Execution, Uncaught } from './execution.js';
-import { CODE_ERROR, type Command, type Input, isInput, type Turn } from './protocol.js';
+import { CODE_ERROR, type Command, type Input, isInput, RULES, type Turn } from './protocol.js';
 
 const COMMANDS_MAX = 512;
 const SIGNAL_TYPES_MAX = 64;
+const STATE_BYTES_MAX = 16_384;
 const TURN_BYTES_MAX = 900_000;
 const SHOWN_CHARACTERS_MAX = 200;
 
 /** What a replay must repeat. Durations, options, replies and outputs can change freely. */
 function essenceOf(given: Command): Command {
-  const { command, id, name, type, call, workflow, workflowId, correlate, signal } = given;
+  const { command, id, name, type, call, workflow, workflowId, correlate, signal, operation } =
+    given;
   if (command === 'reply' || command === 'reject') return { command: 'answer', signal };
   const input = command === 'human' ? undefined : given.arguments;
-  return { command, id, name, type, call, workflow, workflowId, correlate, input } as Command;
+  return {
+    command,
+    id,
+    name,
+    type,
+    call,
+    workflow,
+    workflowId,
+    correlate,
+    operation,
+    input,
+  } as Command;
 }
 
 function isRepeated(now: Command, recorded: Command): boolean {
@@ -85,10 +98,15 @@ export class Journal {
   /** Rejects with a `WorkflowCodeError` unless the function repeats the recorded commands. */
   async replay(turns: readonly Turn[]): Promise<void> {
     this.execution.isReplaying = true;
-    for (const { number, fence, events, more } of turns) {
+    for (const { number, fence, events, more, rules = 1 } of turns) {
       if (number !== this.turn + 1) {
         throw new WorkflowCodeError(`the history is missing turn ${this.turn + 1}`);
       }
+      if (rules > RULES) {
+        throw new WorkflowCodeError(`the run has the rules ${rules}; upgrade the SDK, and retry`);
+      }
+      if (number === 1) this.execution.rules = rules;
+
       for (const event of events) {
         if (isInput(event)) await this.#replayInput(event);
         else this.#match(event);
@@ -109,7 +127,7 @@ export class Journal {
     const { execution } = this;
     const events: string[] = [];
     const room = { commands: COMMANDS_MAX, bytes: TURN_BYTES_MAX };
-    const cancel = inputs.find((each) => each.input === 'cancel' && execution.wants(each));
+    const cancel = inputs.find((each) => this.#overtakes(each) && execution.wants(each));
     if (cancel) this.#queue([]);
     this.#send(events, room);
 
@@ -119,8 +137,7 @@ export class Journal {
       if (!execution.wants(input)) continue;
       const wanted = execution.mailbox.types();
       try {
-        if (input.input === 'error' && input.error.type === CODE_ERROR)
-          throw new Uncaught(input.id);
+        if (input.input === 'error' && this.#pausesAt(input)) throw new Uncaught(input.id);
         const commands = await execution.deliver(input);
         visible = this.#visible();
         this.#queue(commands);
@@ -137,6 +154,16 @@ export class Journal {
       if (execution.mailbox.types().some((type) => !wanted.includes(type))) break;
     }
     return events.length > 0 ? { text: this.#text(events, visible), isReusable: true } : undefined;
+  }
+
+  /** Under rules 1, a cancellation discards the other inputs and the unsent commands. */
+  #overtakes(input: Input): boolean {
+    return input.input === 'cancel' && this.execution.rules === 1;
+  }
+
+  /** Whether an error goes to an operator instead of the function. */
+  #pausesAt({ id, error }: Input & { input: 'error' }): boolean {
+    return error.type === CODE_ERROR || !!this.execution.operations.get(id)?.options.pauseOnError;
   }
 
   #queue(commands: Command[]): void {
@@ -177,8 +204,15 @@ export class Journal {
 
     return {
       signals: JSON.stringify(signals),
-      state: state === undefined ? undefined : stringify(state),
+      state: state === undefined ? undefined : this.#stateMember(stringify(state)),
     };
+  }
+
+  /** An oversized state fails its reader, and not the run. */
+  #stateMember(json: string): string {
+    const size = Buffer.byteLength(json);
+    const isWithheld = size > STATE_BYTES_MAX && this.execution.rules > 1;
+    return isWithheld ? `"oversizedState":${size}` : `"state":${json}`;
   }
 
   #text(
@@ -189,7 +223,8 @@ export class Journal {
     const { signals = this.#signals, state = this.#state } = visible ?? {};
     let text = `{"number":${this.turn + 1},"previous":"${this.fence}","events":[${events.join()}]`;
     if (signals !== this.#signals) text += `,"signals":${signals}`;
-    if (state !== this.#state) text += `,"state":${state}`;
+    if (state !== this.#state) text += `,${state}`;
+    if (this.turn === 0 && this.execution.rules > 1) text += `,"rules":${this.execution.rules}`;
     if (this.hasUnsent) text += ',"more":true';
     if (uncaught !== undefined) text += `,"uncaught":${uncaught}`;
 
@@ -198,8 +233,7 @@ export class Journal {
   }
 
   async #replayInput(input: Input): Promise<void> {
-    // A cancellation discards the commands that were still unsent.
-    if (this.hasUnsent && input.input !== 'cancel') {
+    if (this.hasUnsent && !this.#overtakes(input)) {
       throw this.#mismatch(this.#commands[this.#sent], undefined);
     }
     if (!this.execution.wants(input)) {

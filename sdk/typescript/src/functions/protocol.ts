@@ -1,6 +1,9 @@
 /** What a worker and the task `pawl.code` exchange. Times are milliseconds by the cluster clock. */
 import type { Problem } from '../errors.js';
 
+/** The newest rules that this SDK implements. A run keeps those of its first turn. */
+export const RULES = 2;
+
 export type Json = Record<string, unknown>;
 
 export type Input =
@@ -31,6 +34,8 @@ export interface Turn {
   events: (Input | Command)[];
   /** More commands follow in the next turn. */
   more?: boolean;
+  /** Only in the first turn. Default: 1. */
+  rules?: number;
 }
 
 export interface TurnPage {
@@ -61,6 +66,8 @@ export interface Assignment {
   /** The ID of the operation that the step performs for a function. */
   operation?: number;
   now?: number;
+  /** The run's rules, or before its first turn the newest that the cluster offers. Default: 1. */
+  rules?: number;
 }
 
 /** The type of the error of an inline step whose function could not be replayed. */

@@ -8,12 +8,13 @@ import {
   type Ending,
   failed,
   reportText,
+  stoppedReport,
   type WorkerHandler,
   type WorkerStep,
 } from '../worker/step.js';
 import { FunctionHost, type TurnReader } from './host.js';
 import { whenIdle } from './idle.js';
-import type { Json } from './protocol.js';
+import { type Json, RULES } from './protocol.js';
 import { type News, type OpenedTask, Simulator } from './simulator.js';
 import { type AnyStep, withCheckedResult, withHandlers } from './steps.js';
 import { checked, copied, milliseconds } from './values.js';
@@ -73,8 +74,8 @@ export class Sandbox {
   readonly #handlers = new Map<string, WorkerHandler>();
   readonly #running = new Map<string, AbortController>();
   readonly #sleepers = new Set<{ until: number; wake: () => void }>();
-  readonly #readTurns: TurnReader = ({ fence, run, step }, after) =>
-    this.#send({ request: 'turns', fence, run, step, after });
+  readonly #readTurns: TurnReader = ({ fence, run, step, rules }, after) =>
+    this.#send({ request: 'turns', fence, run, step, after, rules: rules && RULES });
   #undeployed: (AnyFunction | string)[];
   #deployed: Promise<void> | undefined;
   #onChange: (() => void)[] = [];
@@ -138,8 +139,7 @@ export class Sandbox {
       signal: async (signal, ...[data]) => void (await send(typeOf(signal), data)),
       update: async (update, ...[data]) =>
         (await this.#reply(id, await send(typeOf(update), data, true))) as never,
-      state: async () =>
-        (await this.#act<Json>({ request: 'show', workflowId: id })).state as never,
+      state: () => this.#state(id) as Promise<never>,
       cancel: () => control('cancel'),
       retry: () => control('retry'),
       skip: (output) => control('skip', output),
@@ -251,6 +251,15 @@ export class Sandbox {
     }
   }
 
+  async #state(id: string): Promise<unknown> {
+    type Shown = { state?: unknown; oversizedState?: number };
+    const { state, oversizedState } = await this.#act<Shown>({ request: 'show', workflowId: id });
+    if (!oversizedState) return state;
+
+    const message = `the state of ${id} has ${oversizedState} bytes, and the limit is 16 KiB`;
+    throw new PawlError(`${message}; expose less`, { code: 'LIMIT' });
+  }
+
   async #result(id: string): Promise<unknown> {
     type Result = { status: string; output?: unknown; fault?: Problem };
     const { status, output, fault } = await this.#await(id, async () => {
@@ -303,8 +312,7 @@ export class Sandbox {
       : await this.#execute(assigned, signal);
     let answer: { turn?: string } | undefined;
     try {
-      if (signal.aborted) return;
-      const report = reportText(assigned, ending);
+      const report = reportText(assigned, signal.aborted ? stoppedReport() : ending);
       answer = (await this.#simulator.send(`{"request":"report","report":${report}}`)) as Json;
     } catch (error) {
       if (!(error instanceof PawlError) || error.code === 'INVALID') throw error;
@@ -319,8 +327,11 @@ export class Sandbox {
     let handler = this.#handlers.get(type);
     try {
       if (this.#host.serves(type)) {
-        ({ name: type, closure: handler } = await this.#host.inline(assigned, this.#readTurns));
-        input = null;
+        ({
+          name: type,
+          closure: handler,
+          input,
+        } = await this.#host.inline(assigned, this.#readTurns));
       }
     } catch (error) {
       return failed(error);

@@ -1,65 +1,38 @@
-/** The waits of a function, and the scopes that cancel them together. */
-import { withCause } from './causes.js';
+/** The scopes of a function, which cancel their waits together. */
 import type { CancelledError } from './errors.js';
 import type { Execution } from './execution.js';
 import { type Observer, storage } from './idle.js';
+import { isUnread, type Wait } from './wait.js';
 
-const ignore = (): void => undefined;
+/** The whole function, one call of a handler, or what `ctx.scope` or `ctx.shield` has started. */
+type Kind = 'function' | 'handler' | 'branch' | 'shield';
 
-/** Something that a function can await: an operation, a signal or a condition. */
-export class Wait {
-  readonly promise: Promise<unknown>;
-  /** The scope whose cancellation ends the wait. */
-  scope: Scope | undefined;
-  /** Called once when the wait ends, for any reason. */
-  readonly onEnd: (() => void)[] = [];
-  #resolve: (result: unknown) => void = ignore;
-  #reject: (error: unknown) => void = ignore;
-
-  constructor(scope?: Scope) {
-    this.scope = scope;
-    this.promise = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
-    scope?.waits.add(this);
-  }
-
-  resolve(result: unknown): void {
-    this.#end();
-    this.#resolve(result);
-  }
-
-  reject(error: unknown): void {
-    this.#end();
-    // The function may await the promise later, so Node.js must not report it.
-    withCause(undefined, () => void this.promise.catch(ignore));
-    this.#reject(error);
-  }
-
-  #end(): void {
-    this.scope?.waits.delete(this);
-    for (const action of this.onEnd.splice(0)) action();
-  }
-}
-
-/** The whole function, one call of a handler, or a part that `ctx.scope` has started. */
 export class Scope implements Observer {
   readonly execution: Execution;
-  readonly isHandler: boolean;
+  /** The call of a handler that the scope belongs to. */
+  readonly handler: Scope | undefined;
   readonly waits = new Set<Wait>();
+  /** What `ctx.scope` has returned. */
+  promise: Promise<unknown> | undefined;
+  /** The function has cancelled the scope, which has not returned a result since. */
+  isForfeited = false;
+  readonly #kind: Kind;
   readonly #parent: Scope | undefined;
+  readonly #epoch: number;
   #children: Set<Scope> | undefined;
   /** A cancellation that found no wait, and fails the next one. */
   #undelivered: CancelledError | undefined;
   #cancellation: CancelledError | undefined;
+  #isInterrupted = false;
   #isClosed = false;
-  #isForfeited = false;
 
-  constructor(execution: Execution, parent?: Scope, isHandler = parent?.isHandler ?? false) {
+  constructor(execution: Execution, kind: Kind, parent?: Scope) {
     this.execution = execution;
-    this.isHandler = isHandler;
+    this.handler = kind === 'handler' ? this : parent?.handler;
+    this.#kind = kind;
     this.#parent = parent;
+    this.#epoch = parent ? execution.epoch : 0;
+    if (kind === 'shield') this.#cancellation = parent?.takeCancellation();
     if (parent) parent.owner().#adopt(this);
   }
 
@@ -69,13 +42,42 @@ export class Scope implements Observer {
     if (observer && 'execution' in observer) return observer as Scope;
     throw new TypeError(
       observer
-        ? `${name} is from 'pawl-sdk/functions', but the workflow is declared with 'pawl-sdk'`
+        ? `${name} is from 'pawl-sdk/functions', but the workflow is declared with 'pawl-sdk'; ` +
+            "import workflow from 'pawl-sdk/functions'"
         : `${name} can be called only by a workflow function, and not inside a step`,
     );
   }
 
-  noteUnhandled(error: unknown, promise: Promise<unknown>): void {
-    this.execution.noteUnhandled(error, promise);
+  get isHandler(): boolean {
+    return this.handler !== undefined;
+  }
+
+  /** The scope's own cancellation, or the one that a shield holds back. */
+  get cancellation(): CancelledError | undefined {
+    return this.#cancellation;
+  }
+
+  /** Whether the scope, or one in it, has an open wait. An idle consumer of a queue has none. */
+  get isWaiting(): boolean {
+    if (this.#isClosed) return false;
+    return this.waits.size > 0 || [...(this.#children ?? [])].some((child) => child.isWaiting);
+  }
+
+  /** Whether the scope, or one around it, is cancelled, left running or unread. */
+  get isAbandoned(): boolean {
+    const isLeft = this.#isClosed ? isUnread(this.promise) : this.isWaiting;
+    if (this.#kind === 'branch' && (this.isForfeited || isLeft)) return true;
+    return this.#parent?.isAbandoned ?? false;
+  }
+
+  /** Whether the scope, or one around it, started before `epoch` and does not enclose `other`. */
+  hasOutlived(other: Scope, epoch: number): boolean {
+    if (!this.#parent || this.#encloses(other)) return false;
+    return this.#epoch < epoch || this.#parent.hasOutlived(other, epoch);
+  }
+
+  noteUnhandled(error: unknown, isLost: () => boolean): void {
+    this.execution.noteUnhandled(error, isLost);
   }
 
   /** Calls `action` in this scope. */
@@ -91,37 +93,37 @@ export class Scope implements Observer {
   /** Fails the open waits. Later ones work, so that `catch` and `finally` can clean up. */
   cancel(error: CancelledError): void {
     if (this.#cancellation || this.#isClosed) return;
+    // A race cancels its branches also when it is cancelled itself. They are cleaning up by then.
+    if (this.#isInterrupted && this.execution.rules > 1) return;
+
     this.#cancellation = error;
     if (!this.interrupt(error)) this.#undelivered = error;
   }
 
-  /** Whether the work of this scope is that of a loser, even if the function awaits the scope. */
-  get isForfeited(): boolean {
-    return this.#isForfeited || (this.#parent?.isForfeited ?? false);
-  }
-
-  /** Forfeits an open scope, unless its function still returns a result. */
-  forfeitOnFailure(body: Promise<unknown>): void {
-    if (this.#isClosed) return;
-    withCause(undefined, () => void body.catch(() => (this.#isForfeited = true)));
-  }
-
   /** Fails the open waits of this scope and of those in it. Returns whether there were any. */
   interrupt(error: CancelledError): boolean {
+    if (this.#isShielding) {
+      this.#cancellation ??= error;
+      return true;
+    }
+
     let hasWaits = this.waits.size > 0;
-    for (const wait of [...this.waits]) wait.reject(error);
+    for (const wait of [...this.waits]) wait.cancel(error);
     for (const child of [...(this.#children ?? [])]) hasWaits = child.interrupt(error) || hasWaits;
+    this.#isInterrupted ||= hasWaits;
     return hasWaits;
   }
 
   /** Returns the error with which a new wait must fail. */
   takeCancellation(): CancelledError | undefined {
+    if (this.#isShielding) return undefined;
+
     const error = this.#isClosed ? this.#cancellation : this.#undelivered;
     this.#undelivered = undefined;
     return error ?? this.#parent?.takeCancellation();
   }
 
-  /** Notes that the scope's function has finished. After a cancellation, nothing outlives it. */
+  /** Notes that the scope's function has finished. Only shields outlive a cancelled scope. */
   close(): void {
     this.#isClosed = true;
     if (this.#cancellation) this.interrupt(this.#cancellation);
@@ -140,6 +142,14 @@ export class Scope implements Observer {
   /** Returns the innermost scope that is still open, which owns a new wait. */
   owner(): Scope {
     return this.#isClosed && this.#parent ? this.#parent.owner() : this;
+  }
+
+  get #isShielding(): boolean {
+    return this.#kind === 'shield' && !this.#isClosed;
+  }
+
+  #encloses(other: Scope | undefined): boolean {
+    return other !== undefined && (other === this || this.#encloses(other.#parent));
   }
 
   #adopt(child: Scope): void {

@@ -2,6 +2,20 @@
 import { isError } from '../errors.js';
 
 const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?((frozen|functions)[\\/]\w+|json)\.js/;
+const LISTED_MAX = 10;
+
+/** An operation, and the line that has started it. */
+export interface Site {
+  readonly name: string;
+  readonly source: string | undefined;
+}
+
+/** Returns the first distinct sites, for a message. */
+export function listOf(sites: readonly Site[]): string {
+  const texts = new Set(sites.map(({ name, source }) => (source ? `${name} (${source})` : name)));
+  const rest = texts.size > LISTED_MAX ? ` and ${texts.size - LISTED_MAX} more` : '';
+  return [...texts].slice(0, LISTED_MAX).join(', ') + rest;
+}
 
 /** Returns `FILE:LINE` for one frame of a stack trace. */
 function sourceLine(frame: string): string | undefined {

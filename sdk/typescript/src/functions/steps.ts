@@ -2,7 +2,7 @@
 import { invalid, messageOf } from '../errors.js';
 import type { StepType } from '../typed.js';
 import { undeliverable, type WorkerHandler } from '../worker/step.js';
-import type { Execution } from './execution.js';
+import type { Execution, OperationOptions } from './execution.js';
 import type { Json } from './protocol.js';
 import { Scope } from './scope.js';
 import { callerOf } from './source.js';
@@ -38,6 +38,10 @@ export interface InlineStepOptions {
   compensate?: AnyStep;
   /** Also compensates a step that may have taken effect. Its `output` is then null. */
   compensateUnknown?: boolean;
+  /** Delays the step's `CancelledError` until its handler has stopped, for at most this long. */
+  waitForStopMs?: number;
+  /** Pauses the run at the step when it fails, before any `catch` or `finally` block runs. */
+  pauseOnError?: boolean;
 }
 
 export interface StepOptions extends InlineStepOptions {
@@ -94,6 +98,16 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
     atMostOnce: options.atMostOnce || undefined,
     compensate: options.compensate?.type,
     compensateUnknown: options.compensateUnknown || undefined,
+  };
+}
+
+/** Returns the options that the SDK implements itself. */
+export function handlingOf(options: InlineStepOptions): OperationOptions {
+  const { compensate, waitForStopMs, pauseOnError } = options;
+  return {
+    isReversible: compensate !== undefined,
+    waitForStopMs: waitForStopMs === undefined ? undefined : milliseconds(waitForStopMs, 1),
+    pauseOnError,
   };
 }
 
@@ -181,6 +195,7 @@ export function step(
     typeof second === 'function' ? [second, third] : [undefined, second];
   const { name = type } = options;
   checkOptions(name, options);
+  const handling = handlingOf(options);
 
   const call = (input: unknown): Promise<unknown> => {
     const scope = Scope.current(name);
@@ -196,7 +211,7 @@ export function step(
       type: isListed ? undefined : type,
     };
     Object.assign(command, isListed ? limitsOf(options) : membersOf(name, options));
-    return execution.operate(scope, command, { isReversible: options.compensate !== undefined });
+    return execution.operate(scope, command, handling);
   };
   const wrapped = handler && withCheckedResult(name, handler);
   const declared: DeclaredStep<unknown, unknown> = Object.assign(call, {

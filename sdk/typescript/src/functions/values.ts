@@ -1,11 +1,14 @@
 /** The values that pass between a function, its steps and its callers. */
 import { parse, stringify } from '../json.js';
-import { changeOf } from '../values.js';
+import { changeOf, Warnings } from '../values.js';
 import { type Schema, validated } from '../worker/step.js';
 import type { Json } from './protocol.js';
 
 const SURROGATE = /[\ud800-\udfff]/;
 const PLAIN_DEPTH_MAX = 32;
+
+/** A handler is declared before its worker, whose logger is therefore not known here. */
+const warnings = new Warnings(console);
 
 type Scalar = string | number | boolean | null | undefined | void;
 type Opaque =
@@ -48,6 +51,18 @@ export type Unsupported<Type> = Lost<Type> | Changed<Type>;
 /** Makes a declaration fail to compile, and names the types in the compiler's message. */
 export type Reject<Types> = [Types] extends [never] ? unknown : { 'JSON cannot carry': Types };
 
+/** Whether an array has more than its items, as the rows of some database drivers do. */
+function hasExtras(items: unknown[]): boolean {
+  // Only `Array.prototype` is an array itself, in any realm.
+  return !Array.isArray(Object.getPrototypeOf(items)) || Object.keys(items).length > items.length;
+}
+
+/** The value must have no cycle. */
+function containsExtras(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return (Array.isArray(value) && hasExtras(value)) || Object.values(value).some(containsExtras);
+}
+
 /** Returns a copy, or undefined if JSON could change or reject any part of the value. */
 function plainCopy(value: unknown, depth: number): unknown {
   if (value === null || typeof value === 'boolean') return value;
@@ -57,7 +72,7 @@ function plainCopy(value: unknown, depth: number): unknown {
   }
   if (typeof value !== 'object' || depth === PLAIN_DEPTH_MAX || 'toJSON' in value) return undefined;
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Array.prototype) {
+  if (prototype === Array.prototype && !hasExtras(value as unknown[])) {
     const items = (value as unknown[]).map((item) => plainCopy(item, depth + 1));
     return items.includes(undefined) ? undefined : items;
   }
@@ -88,7 +103,12 @@ export function checked(subject: string, value: unknown): unknown {
 
   const change = changeOf(value);
   if (change) throw new TypeError(`${subject}: ${change}; send JSON data`);
-  return parse(stringify(value));
+
+  const copy = parse(stringify(value));
+  if (containsExtras(value)) {
+    warnings.add(subject, 'an array arrives without its class and its named members; send [...it]');
+  }
+  return copy;
 }
 
 /** Returns the data of a message, or the reasons why its schema rejects it. */

@@ -367,7 +367,7 @@ export class Runner {
         const inline = await functions.inline(assigned, this.#readTurns);
         if (running.cancelled) throw stopped();
         handler = withMiddleware(inline.closure, middleware);
-        assigned = { ...assigned, type: inline.name, input: null };
+        assigned = { ...assigned, type: inline.name, input: inline.input };
       }
       const step = stepOf(assigned, running, this.#reporting(assigned.fence, running));
       const output = await this.#call(handler, step);

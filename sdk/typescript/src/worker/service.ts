@@ -15,14 +15,18 @@ import { codesOf, sleep } from '../platform.js';
 import type { Progress } from './progress.js';
 import { type Polled, Session, type SessionOptions } from './session.js';
 import type { Ending } from './step.js';
+import { Watchdog, type WatchdogOptions } from './watchdog.js';
 
 const DELIVERY_CHECK_MS = 10;
+const RECOVERY_CHECK_MS = 100;
 
 export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 'tls' | 'agent'> {
   urls: string[];
   token: string;
   canRotate: boolean;
   slots: number;
+  /** Only a worker with functions has one. */
+  watchdog?: WatchdogOptions | undefined;
 }
 
 export type ToService =
@@ -81,6 +85,7 @@ class Service {
   readonly #gateways: Gateways;
   readonly #retired = new Set<Session>();
   readonly #verdicts: Verdict[] = [];
+  readonly #watchdog: Watchdog | undefined;
   #current: Session;
   #token: string;
   #interrupt = new AbortController();
@@ -92,6 +97,9 @@ class Service {
     this.#gateways = new Gateways(options.urls, nodePlatform(options));
     this.#token = options.token;
     this.#current = this.#newSession();
+    this.#watchdog =
+      options.watchdog &&
+      new Watchdog(options.watchdog, (fence, ending) => this.#holder(fence).end(fence, ending));
   }
 
   receive(message: ToService): void {
@@ -144,6 +152,7 @@ class Service {
   close(): void {
     for (const session of [this.#current, ...this.#retired]) session.close();
     this.#interrupt.abort();
+    this.#watchdog?.close();
     this.#gateways.close();
   }
 
@@ -152,6 +161,10 @@ class Service {
     let retries = new Retries(this.#gateways);
     let [hasServed, isServing] = [false, false];
     while (this.#current.isOpen) {
+      if (this.#watchdog?.state === 'abandoned') {
+        await sleep(RECOVERY_CHECK_MS, this.#current.closed);
+        continue;
+      }
       if (this.#token !== this.#current.token && !this.#isDraining) this.#rotate();
       if (this.#interrupt.signal.aborted) this.#interrupt = new AbortController();
       const { signal } = this.#interrupt;
@@ -186,6 +199,7 @@ class Service {
   }
 
   #slots(): number {
+    if (this.#watchdog?.state === 'stalled') return 0;
     let slots = this.#isDraining ? 0 : this.#options.slots;
     for (const session of this.#retired) slots -= session.unfinished().length;
     return Math.max(slots, 0);

@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { ForeignResponse, isPoll, isResultOf, type Recogniser } from '../answers.js';
 import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
+import { type Assignment, RULES } from '../functions/protocol.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
@@ -15,6 +16,7 @@ import {
   finalError,
   REPORT_BYTES_MAX,
   reportText,
+  stoppedReport,
   undeliverable,
 } from './step.js';
 
@@ -55,6 +57,8 @@ interface Held {
   fence: string;
   run: string;
   step: number;
+  /** The rules of the function that the step belongs to, if they are newer than the first. */
+  rules: number | undefined;
   /** Set once the step has ended and awaits the acknowledgement of its report. */
   ending?: Ending;
   awaitsVerdict?: boolean;
@@ -175,7 +179,9 @@ export class Session {
     const steps = response.steps.filter(
       ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
     );
-    for (const { fence, run, step } of steps) this.#held.set(fence, { fence, run, step });
+    for (const { fence, run, step, rules } of steps as Assignment[]) {
+      this.#held.set(fence, { fence, run, step, rules });
+    }
     const { revoked, leaseMs } = response;
     for (const fence of revoked) Object.assign(this.#held.get(fence) ?? {}, { revoked: true });
     this.#leaseMs = leaseMs;
@@ -204,9 +210,10 @@ export class Session {
   end(fence: string, ending: Ending): void {
     const held = this.#held.get(fence);
     if (!held) return;
+    if (held.ending) return this.#listener.settle(fence, false); // The watchdog has reported it.
     if (ending.outcome === 'revoked') {
-      this.#release(fence);
-      return;
+      if (!held.rules) return this.#release(fence);
+      ending = stoppedReport();
     }
     held.ending = ending;
     held.awaitsVerdict = ending.turn !== undefined;
@@ -238,7 +245,11 @@ export class Session {
   async readTurns(fence: string, after: number): Promise<unknown> {
     const held = this.#held.get(fence);
     if (!held) return new PawlError('this worker no longer holds the step', { code: 'STALE' });
-    return this.#persist('turns', JSON.stringify({ fence, run: held.run, step: held.step, after }));
+    const { run, step, rules } = held;
+    return this.#persist(
+      'turns',
+      JSON.stringify({ fence, run, step, after, rules: rules && RULES }),
+    );
   }
 
   /** Like `#try`, but repeats a request that may succeed later. */

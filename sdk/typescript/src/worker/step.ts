@@ -208,6 +208,11 @@ export function finalError(detail: string): StepError {
   return new StepError(detail, { retryable: false, effect: 'unknown' });
 }
 
+/** Tells the cluster that the handler of a revoked step has exited. A function can wait for that. */
+export function stoppedReport(): Ending {
+  return failed(new StepError('the step was revoked', { status: 500, effect: 'unknown' }));
+}
+
 /** Fails a step whose handler has succeeded. An older cluster recognises the title. */
 export function undeliverable(detail: string): StepError {
   return new StepError(detail, { title: 'Undeliverable result', retryable: false, effect: 'done' });

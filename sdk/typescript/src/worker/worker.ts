@@ -27,6 +27,7 @@ import {
   withMiddleware,
   type WorkerHandler,
 } from './step.js';
+import { TurnMarker } from './watchdog.js';
 
 const CONCURRENCY_MAX = 4096;
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -49,6 +50,11 @@ export interface WorkerOptions extends ConnectionOptions {
   steps?: readonly AnyStep[];
   /** The number of suspended functions that it keeps. Default: 2,000. */
   cacheSize?: number;
+  /**
+   * How long a function may block the event loop before the worker reports it and takes no new
+   * steps. After six times as long, its turn fails. Default: 10,000.
+   */
+  turnTimeoutMs?: number;
 }
 
 /** Only `serving` means ready. */
@@ -78,11 +84,12 @@ export class Worker {
 
   /** The environment is read by `run`, so a test can import a module that creates a worker. */
   constructor(options: WorkerOptions = {}) {
-    const { concurrency = 1, drainTimeoutMs = 0 } = options;
+    const { concurrency = 1, drainTimeoutMs = 0, turnTimeoutMs = 10 } = options;
     if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX) {
       throw invalid(`concurrency must be an integer from 1 to ${CONCURRENCY_MAX}`);
     }
     if (!(drainTimeoutMs >= 0)) throw invalid('drainTimeoutMs must not be negative');
+    if (!(turnTimeoutMs >= 10)) throw invalid('turnTimeoutMs must be at least 10');
     const { workflows = [], steps = [], cacheSize = 2000, logger = console } = options;
     if (!(cacheSize >= 0)) throw invalid('cacheSize must not be negative');
     this.#options = options;
@@ -90,6 +97,7 @@ export class Worker {
     this.#host = new Host(frozen, cacheSize, () => new Client(options), logger);
     this.#functions = workflows.filter(isFunction) as AnyFunction[];
     this.#functionHost = new FunctionHost(this.#functions, cacheSize, logger, this.#handlers);
+    if (this.#functions.length > 0) this.#functionHost.marker = new TurnMarker();
 
     for (const [type, handler] of this.#host.handlers()) this.step(type, handler);
     const calls = this.#functions.flatMap((each) => each['~function'].calls);
@@ -263,6 +271,9 @@ export class Worker {
     for (const url of connection.urls) platform.transport(url); // checks the proxy variables
     const program = name ?? basename(process.argv[1] ?? 'node');
     const identity = { program, version, host: hostname(), pid: process.pid };
-    return { ...connection, tls, ...(agent && { agent }), types, slots, identity };
+    const { marker } = this.#functionHost;
+    const timeoutMs = Math.min(this.#options.turnTimeoutMs ?? 10_000, TIMER_MS_MAX);
+    const watchdog = marker && { memory: marker.memory, timeoutMs };
+    return { ...connection, tls, ...(agent && { agent }), types, slots, identity, watchdog };
   }
 }

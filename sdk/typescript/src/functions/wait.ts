@@ -1,0 +1,79 @@
+/** The promises that the SDK gives to a function. */
+import type { CancelledError } from './errors.js';
+import type { Scope } from './scope.js';
+
+export const ignore = (): void => undefined;
+
+/**
+ * A promise that knows whether the function has awaited it, combined it or added a callback.
+ *
+ * `await` takes more callbacks for a subclass, which can change the order of two branches. Runs
+ * under rules 1 therefore get native promises, and all of those count as read.
+ */
+export class Future<Result> extends Promise<Result> {
+  isRead = false;
+
+  override then<Fulfilled = Result, Rejected = never>(
+    onResult?: ((result: Result) => Fulfilled | PromiseLike<Fulfilled>) | null,
+    onError?: ((error: unknown) => Rejected | PromiseLike<Rejected>) | null,
+  ): Promise<Fulfilled | Rejected> {
+    this.isRead = true;
+    return super.then(onResult, onError);
+  }
+
+  /** Keeps Node.js from reporting a rejection, without reading it. */
+  silence(): void {
+    void super.then(undefined, ignore);
+  }
+}
+
+export function isUnread(promise: Promise<unknown> | undefined): boolean {
+  return (promise as Partial<Future<unknown>> | undefined)?.isRead === false;
+}
+
+/** Something that a function can await: an operation, a signal or a condition. */
+export class Wait {
+  readonly promise: Promise<unknown>;
+  /** The scope whose cancellation ends the wait. */
+  scope: Scope | undefined;
+  /** Called once when the wait ends, for any reason. */
+  readonly onEnd: (() => void)[] = [];
+  /** Replaces the immediate rejection at a cancellation. */
+  onCancel: ((error: CancelledError) => void) | undefined;
+  isCancelled = false;
+  #resolve: (result: unknown) => void = ignore;
+  #reject: (error: unknown) => void = ignore;
+
+  constructor(scope?: Scope) {
+    const Type = scope?.execution.rules === 1 ? Promise : Future;
+    this.scope = scope;
+    this.promise = new Type<unknown>((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    scope?.waits.add(this);
+  }
+
+  resolve(result: unknown): void {
+    this.#end();
+    this.#resolve(result);
+  }
+
+  reject(error: unknown): void {
+    this.#end();
+    if (this.promise instanceof Future) this.promise.silence(); // It may be awaited later.
+    this.#reject(error);
+  }
+
+  cancel(error: CancelledError): void {
+    if (this.isCancelled) return;
+    this.isCancelled = true;
+    if (this.onCancel) this.onCancel(error);
+    else this.reject(error);
+  }
+
+  #end(): void {
+    this.scope?.waits.delete(this);
+    for (const action of this.onEnd.splice(0)) action();
+  }
+}
