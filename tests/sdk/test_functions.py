@@ -26,6 +26,13 @@ def test_basket():
         assert box.start(basket, ["a", "b"]).result() == "expired"
     assert box.calls[4] == ("payment.charge", 10)
 
+def test_fastest_and_video():
+    mocks = {ask: str.upper, create: print, render: print, delete: print}
+    with Sandbox(fastest, video, mocks=mocks) as box:
+        assert box.start(fastest, ["air", "ship"]).result() == "AIR"
+        box.start(video, "m").result()
+    assert box.calls[-1] == ("machine.delete", "m")
+
 def test_invoice():
     with Sandbox(invoice) as box:
         first, second = box.start(invoice, "1"), box.start(invoice, "2")
@@ -99,7 +106,7 @@ def test_the_guide(test, programs):
     programs.post('workflows', definition='order', workflowId='open', input=6, onConflict='queue')
     text = '\n'.join([*blocks(GUIDE, 'python'), GUIDE_TESTS])
     test.write('guide.py', text)
-    assert '9 passed' in finished(test, programs.environment, *PYTEST, test.path('guide.py'))
+    assert '10 passed' in finished(test, programs.environment, *PYTEST, test.path('guide.py'))
 
     test.write('changed.py', text.replace('(total)', '(total + 1)'))
     check = test.spawn('check', [*PYTEST, test.path('changed.py'), '-k', 'open_runs'],

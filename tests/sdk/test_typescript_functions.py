@@ -14,6 +14,22 @@ from gateway import token_of
 SDK = f'{ROOT}/sdk/typescript'
 # What the guide says about its examples, beyond the tests that it shows.
 GUIDE_TESTS = '''
+test('a race and a clean-up', async (t) => {
+  const slow = () => box.sleep(1000);
+  const mocks = {
+    'carrier.ask': (name: string) => box.sleep(name.length).then(() => name),
+    'machine.create': () => null, 'machine.render': slow, 'machine.delete': slow,
+  };
+  const box: Sandbox = new Sandbox({ workflows: [fastest, video], mocks });
+  t.after(() => box.close());
+  assert.equal(await (await box.start(fastest, ['ship', 'air'])).result(), 'air');
+
+  const run = await box.start(video, 'm');
+  await run.cancel();
+  await assert.rejects(run.result(), /is cancelled/);
+  assert.deepEqual([box.calls.at(-1), box.elapsedMs], [['machine.delete', 'm'], 2003]);
+});
+
 test('the other examples', async (t) => {
   const names = ['stock.reserve', 'stock.pack', 'room.book', 'room.cancel', 'guest.notify'];
   const mocks = Object.fromEntries(names.map((name) => [name, () => null]));
@@ -77,7 +93,7 @@ def test_the_guide(test):
 
     programs.post('workflows', definition='order', workflowId='open', input=5)
     wait_until('the timer', lambda: 'wait-started' in str(programs.history('open')))
-    assert re.search(r'pass 4\n.*fail 0', run('node', test.path('guide.mjs')))
+    assert re.search(r'pass 5\n.*fail 0', run('node', test.path('guide.mjs')))
     checked = run('node', '--test-name-pattern=open runs', test.path('changed.mjs'), code=1)
     assert 'now does payment.charge(6)' in checked
 
