@@ -243,17 +243,21 @@ enum pawl_schedule_act {
     PAWL_SCHEDULE_TRIGGER_RESPECT_OVERLAP,
     PAWL_SCHEDULE_BACKFILL_DRY_RUN, /* answers like BACKFILL, and starts nothing */
     PAWL_SCHEDULE_BACKFILL_STOP,    /* with a range: only if the backfill has that range */
+    PAWL_SCHEDULE_SET,              /* create or change a schedule with a key; also needs `start` */
+    PAWL_SCHEDULE_DELETE,           /* delete such a schedule */
 };
 struct pawl_schedule {
     size_t size;
-    const char *definition;
+    const char *definition; /* the name of the schedule: DEFINITION or DEFINITION:KEY */
     enum pawl_schedule_act act;
     uint64_t from_us, until_us; /* BACKFILL: microseconds since 1970; until_us is excluded */
     const char *request_id;     /* a UUID; NULL: generated */
+    /* SET: an object with cron or everyMs, and optionally timeZone, overlap, catchUpMs, input. */
+    const char *settings_json;
 };
 
-/* Pauses, resumes, triggers or backfills the schedule of a definition. Returns PAWL_E_NOT_FOUND
- * if the latest release has no schedule.
+/* Sets, deletes, pauses, resumes, triggers or backfills a schedule. Returns PAWL_E_NOT_FOUND if
+ * there is no such schedule or, for SET, if the definition has no release.
  *
  * Answer: the schedule, as from pawl_schedules. A trigger adds workflowId and run of the new
  * workflow, and overlaps: the open runs that it was started alongside despite `overlap: skip`. */
@@ -264,9 +268,16 @@ enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *sch
  * Answer (ScheduleList): schedules, each with namespace, definition, version; kind (every, cron,
  * after, on), when, timeZone; isPaused; nextAt, null if it depends on a run or an event;
  * lastRun; the numbers started and missed; backfilledTo, null without a backfill; backfill,
- * while one runs: from, until, total, done. areMore is true if the list is truncated. */
+ * while one runs: from, until, total, done. A schedule with a key also has key and settings.
+ * areMore is true if the list is truncated, and next is then the cursor of the next page. */
 enum pawl_error pawl_schedules(struct pawl *pawl, struct pawl_answer **answer_out,
                                struct pawl_diag *diag);
+
+struct pawl_list;
+/* Like pawl_schedules, with the options `after`, `limit` (default: 1,000) and `definition`. That
+ * selects all schedules of a definition or, as DEFINITION:KEY, a single one. */
+enum pawl_error pawl_schedule_list(struct pawl *pawl, const struct pawl_list *list,
+                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* ---- Limits and quotas ---- */
 

@@ -327,6 +327,8 @@ struct pawl_publish {
     const char *definition;
     const char *version, *input_json; /* as in struct pawl_start */
     bool reply;                       /* the signal asks for a reply, which pawl_reply reads */
+    /* Of a signal with start: an enum pawl_on_reuse. Its width keeps it out of the padding. */
+    uint64_t on_reuse;
 };
 
 /* Publishes an event or sends a signal. Every workflow receives events once, in the order of

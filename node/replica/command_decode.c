@@ -160,6 +160,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_PUBLISH:
     case REQUEST_PUBLISH_AT:
     case REQUEST_SIGNAL:
+    case REQUEST_SIGNAL_REUSE:
         out->kind = CMD_PUBLISH;
         return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
         REQUESTS_READ(REQUEST_CASE)

@@ -314,6 +314,7 @@ static const struct field publish_fields[] = {
           .meaning = "to start"),
     FIELD(struct msg_publish, input, 12, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "to start"),
+    FIELD(struct msg_publish, on_reuse, 13, FIELD_U8, .meaning = "to start"),
 };
 const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
 
@@ -332,12 +333,13 @@ static const struct field schedule_fields[] = {
     FIELD(struct msg_schedule, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default"),
     FIELD(struct msg_schedule, definition, 2, FIELD_STRING, .max = NAME_BYTES_MAX,
-          .meaning = "whose schedule it is"),
+          .meaning = "the name of the schedule: DEFINITION or DEFINITION:KEY"),
     FIELD(struct msg_schedule, act, 3, FIELD_U8,
           .meaning = "1 pause, 2 resume, 3 trigger, 4 backfill, 5 trigger that respects overlap, "
-                     "6 dry run of a backfill, 7 stop the backfill"),
+                     "6 dry run of a backfill, 7 stop the backfill, 8 set, 9 delete"),
     FIELD(struct msg_schedule, from_us, 4, FIELD_U64, .meaning = "backfill: microseconds of 1970"),
     FIELD(struct msg_schedule, until_us, 5, FIELD_U64, .meaning = "likewise, not included"),
+    FIELD(struct msg_schedule, settings, 6, FIELD_VALUE, .max = VALUE_BYTES_MAX, .meaning = "set"),
 };
 const struct schema schema_schedule = SCHEMA("schedule", struct msg_schedule, schedule_fields);
 

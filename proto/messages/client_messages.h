@@ -340,7 +340,8 @@ struct msg_publish {
     struct bytes visit; /* as in struct msg_control */
     bool wants_reply;   /* the run keeps what `pawl.reply` answers, for REPLY */
     struct bytes definition, version,
-        input; /* to start if no run is open, as in struct msg_start */
+        input;        /* to start if no run is open, as in struct msg_start */
+    uint8_t on_reuse; /* likewise */
 };
 
 /* How long runs are kept that have ended. */
@@ -361,11 +362,14 @@ enum schedule_act {
     SCHEDULE_TRIGGER_RESPECT_OVERLAP = 5, /* like TRIGGER, unless `overlap: skip` forbids it */
     SCHEDULE_BACKFILL_DRY_RUN = 6,        /* not a flag, which an older node would skip */
     SCHEDULE_BACKFILL_STOP = 7,           /* with a range: only the backfill of that range */
+    SCHEDULE_SET = 8,                     /* creates or changes a schedule that has a key */
+    SCHEDULE_DELETE = 9,
 };
 struct msg_schedule {
     struct bytes namespace_name, definition;
     uint8_t act;
     uint64_t from_us, until_us; /* BACKFILL; the second is not included */
+    struct bytes settings;      /* SET: a map, as in the HTTP API */
 };
 
 /* What limits the steps of a type. */

@@ -51,6 +51,8 @@
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
     /* CONTROL with `renews_compensations`, likewise. */                                           \
     X(DECIDED, CONTROL_RENEW, 230, &schema_control, TIMED, CONTROL)                                \
+    /* SIGNAL with `on_reuse`, likewise. */                                                        \
+    X(DECIDED, SIGNAL_REUSE, 142, &schema_publish, TIMED, SIGNAL)                                  \
     /* CONTROL with `required_level`, which covers all later options. */                           \
     X(DECIDED, CONTROL_VERSIONED, 234, &schema_control, TIMED, CONTROL)                            \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \

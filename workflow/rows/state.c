@@ -526,6 +526,7 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, fill_from_us, 19, FIELD_U64),
     FIELD(struct schedule_row, fill_total, 20, FIELD_U64),
     FIELD(struct schedule_row, fill_done, 21, FIELD_U64),
+    FIELD(struct schedule_row, settings, 22, FIELD_VALUE),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);

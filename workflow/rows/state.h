@@ -545,6 +545,7 @@ struct schedule_row {
     uint64_t served_sum;    /* of the timetable that `served` refers to */
     /* Of the running backfill; `fill_from_us` is 0 if an earlier release has written the row. */
     uint64_t fill_from_us, fill_total, fill_done;
+    struct bytes settings; /* of a schedule with a key, as they were set; otherwise empty */
 };
 
 struct handout_row {
