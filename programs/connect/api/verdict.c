@@ -1,8 +1,7 @@
 #include "programs/connect/api/verdict.h"
 
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/kept.h"
-#include "runtime/log.h"
+#include "programs/connect/call/warning.h"
 #include "workflow/expression/expression.h"
 
 enum { CONDITION_FUEL = 1000000 };
@@ -15,16 +14,11 @@ static bool is_false(struct bytes value)
 
 static void suspicion_warn(struct call *call, const struct request *request, struct bytes result)
 {
-    const char *type = request->service->type;
-    if (!is_false(value_map_part(result, KEY("ok"))) ||
-        !kept_warning_is_due(call, "verdict", bytes_string(type)))
-        return;
-
-    log_plain("warn",
-              "in the run %s, %s answered with 'ok: false', and the step has succeeded; if that is "
-              "a failure, set 'errorIf: .ok == false' in the resource, and otherwise "
-              "'errorIf: false'",
-              pawl_task_run(call->task), type);
+    if (is_false(value_map_part(result, KEY("ok"))))
+        call_warn(call,
+                  "%s answered with 'ok: false', and the step has succeeded; if that is a failure, "
+                  "set 'errorIf: .ok == false' in the resource, and otherwise 'errorIf: false'",
+                  request->service->type);
 }
 
 /* Any output can make the condition hold, as in `.items[].error`. */

@@ -32,7 +32,7 @@ void login_reject(struct login *login, struct call *call, const char *secret)
         login->is_usable = false;
         (void)diag_fail(&login->problem, PAWL_E_NOT_READY, "%s takes no steps: %s", login->type,
                         call->detail);
-        log_plain("warn", "%s; the next login is in %u s, or when the secret's file changes",
+        log_print("warn", "%s; the next login is in %u s, or when the secret's file changes",
                   login->problem.text, (unsigned)delay_s);
     }
     pthread_mutex_unlock(&call->connector->mutex);
@@ -78,7 +78,7 @@ static void probe_run(struct login *login, struct call *call)
         return;
     pthread_mutex_lock(&login->connector->mutex);
     if (error != PAWL_OK)
-        log_plain("warn", "cannot check the login of %s: %s", login->type, call->detail);
+        log_print("warn", "cannot check the login of %s: %s", login->type, call->detail);
     else if (login->rejection_count > 0)
         log_plain("info", "%s has logged in, and takes steps again", login->type);
     if (error == PAWL_OK)

@@ -1,14 +1,13 @@
 #include "programs/connect/http/http.h"
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
-#include "programs/connect/http/kept.h"
 #include "programs/connect/http/result.h"
 #include "programs/connect/stream/download.h"
-#include "runtime/log.h"
 
 /* ---- what comes of an answer ---- */
 
@@ -45,14 +44,12 @@ static void request_pack(const struct call *call, const struct request *request,
 static void loss_warn(struct call *call, const struct request *request, const struct answer *answer)
 {
     const char *loss = content_loss(answer->body, answer->type);
-    const char *place = loss != NULL ? request_place(call, request) : NULL;
-    if (loss == NULL || !kept_warning_is_due(call, "loss", bytes_string(place)))
-        return;
 
-    log_plain("warn",
-              "in the run %s, the response of %s %s %s; call it as a named service, or set "
-              "'exact: true' in 'call: http'",
-              pawl_task_run(call->task), request->method, place, loss);
+    if (loss != NULL)
+        call_warn(call,
+                  "the response of %s %s %s; call it as a named service, or set 'exact: true' in "
+                  "'call: http'",
+                  request->method, request_place(call, request), loss);
 }
 
 static enum pawl_error content_pack(struct call *call, const struct request *request,

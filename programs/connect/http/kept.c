@@ -80,20 +80,6 @@ void kept_put(struct connector *connector, struct bytes question, struct bytes a
     pthread_mutex_unlock(&connector->mutex);
 }
 
-bool kept_warning_is_due(struct call *call, const char *kind, struct bytes subject)
-{
-    enum { QUIET_MS = 10 * 60 * 1000 };
-    struct buffer joined = {0};
-    buffer_append(&joined, kind, strlen(kind) + 1);
-    buffer_append(&joined, subject.data, subject.size);
-
-    const struct bytes question = arena_take(&call->arena, &joined);
-    if (question.data == NULL || kept_get(call, question).data != NULL)
-        return false;
-    kept_put(call->connector, question, bytes_string(kind), QUIET_MS);
-    return true;
-}
-
 void kept_drop(struct connector *connector, struct bytes answer)
 {
     pthread_mutex_lock(&connector->mutex);

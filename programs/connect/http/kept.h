@@ -19,8 +19,6 @@ struct bytes kept_get(struct call *call, struct bytes question);
  * KEPT_PERMANENTLY is not evicted for entries that expire. */
 void kept_put(struct connector *connector, struct bytes question, struct bytes answer,
               uint64_t life_ms);
-/* Returns true once in a while for each subject, because every run would repeat a warning. */
-bool kept_warning_is_due(struct call *call, const char *kind, struct bytes subject);
 /* Removes every entry with this answer. */
 void kept_drop(struct connector *connector, struct bytes answer);
 void kept_free(struct connector *connector);

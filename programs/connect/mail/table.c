@@ -1,8 +1,7 @@
 #include "programs/connect/mail/table.h"
 
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/kept.h"
-#include "runtime/log.h"
+#include "programs/connect/call/warning.h"
 
 enum { COLUMNS_MAX = 20, ROWS_MAX = 1000, BODY_BYTES_MAX = 4 << 20 };
 
@@ -68,11 +67,11 @@ static enum pawl_error fields_check(struct call *call, const struct table *table
 
     for (uint32_t i = 0; i < table->count; i++) {
         const struct table_column *column = &table->columns[i];
-        if (!column->is_in_a_row && kept_warning_is_due(call, "column", column->field))
-            log_plain("warn",
-                      "in the run %s, no row of a mail's 'table' has the field '%s', so its column "
-                      "is empty; correct the column, or set the field to null in the rows",
-                      pawl_task_run(call->task), call_quote(call, column->field));
+        if (!column->is_in_a_row)
+            call_warn(call,
+                      "no row of a mail's 'table' has the field '%s', so its column is empty; "
+                      "correct the column, or set the field to null in the rows",
+                      call_quote(call, column->field));
     }
     return PAWL_OK;
 }

@@ -1,0 +1,11 @@
+/* Warnings of a connector's step. */
+#ifndef PAWL_CONNECT_WARNING_H
+#define PAWL_CONNECT_WARNING_H
+
+#include "programs/connect/call/call.h"
+
+/* Masks the call's secrets in the text, and passes it to step_warn. Without a step, it only logs
+ * the text. */
+void call_warn(struct call *call, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+#endif
