@@ -558,6 +558,8 @@ static const struct field handout_fields[] = {
           .meaning = "an earlier attempt may have had an effect"),
     FIELD(struct msg_handout, is_compensation, 23, FIELD_BOOL,
           .meaning = "it compensates another step"),
+    FIELD(struct msg_handout, output_filter, 24, FIELD_STRING, .max = EXPRESSION_BYTES_MAX,
+          .meaning = "the jq program that reduces a result that is too large"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

@@ -556,6 +556,7 @@ struct msg_handout {
     bool has_callback;       /* not sent: the node then sets callback_token */
     struct bytes checkpoint; /* value that an earlier attempt saved; empty: none */
     struct bytes callback_token;
+    struct bytes output_filter; /* see workflow/run/eval/output_filter.h; empty: none */
 };
 
 struct msg_handouts {

@@ -95,6 +95,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, has_compensation, 43, FIELD_BOOL),
     FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
+    FIELD(struct step_row, output_filter, 55, FIELD_STRING),
     FIELD(struct step_row, assigned_s, 60, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)

@@ -178,6 +178,7 @@ struct step_row {
     struct bytes human;       /* struct human_task, encoded, while it has rows in the inbox */
     struct bytes items;       /* as in struct journal_event; gone once the step has ended */
     struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
+    struct bytes output_filter; /* for its assignments; gone once the step has ended */
 };
 
 static inline bool step_was_out(const struct step_row *step)
