@@ -356,12 +356,17 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .definition = bytes_string(publish->definition),
         .version = bytes_string(publish->version),
         .input = input,
+        .on_reuse = (uint8_t)publish->on_reuse,
     };
+    if (publish->on_reuse > PAWL_REUSE_REJECT)
+        return diag_fail(diag, PAWL_E_INVALID, "unknown reuse policy");
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          publish->run);
     const bool has_options = publish->reply || publish->definition != NULL;
-    const struct question question = {.kind = has_options              ? REQUEST_SIGNAL
+    const struct question question = {.kind = publish->on_reuse != PAWL_REUSE_ALLOW
+                                                  ? REQUEST_SIGNAL_REUSE
+                                              : has_options            ? REQUEST_SIGNAL
                                               : publish->visit != NULL ? REQUEST_PUBLISH_AT
                                                                        : REQUEST_PUBLISH,
                                       .message = &message,

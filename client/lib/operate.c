@@ -17,16 +17,32 @@ enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *giv
         *answer_out = NULL;
     TRY(options_take(&schedule, sizeof schedule, given, diag));
     TRY(text_given_check(schedule.definition, "the definition name", diag));
+
+    struct buffer settings = {0};
+    enum pawl_error error = PAWL_OK;
+    if (schedule.settings_json != NULL)
+        error = json_read(bytes_string(schedule.settings_json), NULL, &settings, diag);
+
     const struct msg_schedule message = {.namespace_name = question_namespace(pawl),
                                          .definition = bytes_string(schedule.definition),
                                          .act = (uint8_t)schedule.act,
                                          .from_us = schedule.from_us,
-                                         .until_us = schedule.until_us};
+                                         .until_us = schedule.until_us,
+                                         .settings = buffer_bytes(&settings)};
     const struct question question = {.kind = REQUEST_SCHEDULE,
                                       .message = &message,
                                       .request_id = schedule.request_id,
                                       .timeout_ms = pawl->timeout_ms};
-    return question_wait(pawl, &question, answer_out, diag);
+    if (error == PAWL_OK)
+        error = question_wait(pawl, &question, answer_out, diag);
+    buffer_done(&settings);
+    return error;
+}
+
+enum pawl_error pawl_schedule_list(struct pawl *pawl, const struct pawl_list *list,
+                                   struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return question_list(pawl, REQUEST_SCHEDULE_LIST, list, waiting_way(answer_out), diag);
 }
 
 enum pawl_error pawl_schedules(struct pawl *pawl, struct pawl_answer **answer_out,

@@ -121,6 +121,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
                                       .init = {.self = daemon, .take = init_take},
                                       .defects = crash_notes_log,
                                       .lease_expired = notices_lease_expired,
+                                      .queue_unserved = notices_queue_unserved,
                                       .serves_metrics = daemon->options.http_address[0] != '\0',
                                       .client_count_max = daemon->client_count_max,
                                       .log_bytes_max = daemon->log_bytes_max,

@@ -165,3 +165,11 @@ void notices_lease_expired(const struct worker_seen *worker, uint32_t step_count
         (int)program.size, (const char *)program.data, (int)host.size, (const char *)host.data,
         worker->pid, step_count, lease_ms);
 }
+
+void notices_queue_unserved(struct bytes namespace_name, struct bytes type, int64_t age_s)
+{
+    say(SAY_WARNING, "steps are waiting, and no worker serves their type",
+        "namespace=%.*s type=\"%.*s\" age_s=%lld", (int)namespace_name.size,
+        (const char *)namespace_name.data, (int)type.size, (const char *)type.data,
+        (long long)age_s);
+}

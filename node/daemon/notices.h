@@ -23,5 +23,6 @@ void notices_say(struct notices *notices, const struct notify *notify,
 /* For struct replica_options. */
 void notices_lease_expired(const struct worker_seen *worker, uint32_t step_count,
                            uint32_t lease_ms);
+void notices_queue_unserved(struct bytes namespace_name, struct bytes type, int64_t age_s);
 
 #endif

@@ -205,12 +205,14 @@ uint32_t command_level(const struct command *command)
     if (command->kind == CMD_UNDEPLOY ||
         (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))
         return LEVEL_DELETIONS;
+    if (command->kind == CMD_PUBLISH && command->publish.on_reuse != ON_REUSE_ALLOW)
+        return LEVEL_FUNCTION_RULES;
     if (command->kind == CMD_PUBLISH)
         return command->publish.wants_reply || command->publish.definition.size > 0
                    ? LEVEL_SIGNAL_OPTIONS
                    : LEVEL_LISTEN;
     if (command->kind == CMD_SCHEDULE)
-        return LEVEL_SCHEDULES;
+        return command->schedule.act >= SCHEDULE_SET ? LEVEL_NAMED_SCHEDULES : LEVEL_SCHEDULES;
     if (command->kind == CMD_LIMIT)
         return LEVEL_LIMITS;
     if (command->kind == CMD_BATCH)

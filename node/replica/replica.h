@@ -73,6 +73,8 @@ struct replica_options {
     struct defects_port defects;
     /* Logs that a silent worker has lost its steps. Never blocks; may be NULL. */
     void (*lease_expired)(const struct worker_seen *worker, uint32_t step_count, uint32_t lease_ms);
+    /* Logs a queue of steps that no worker serves. Never blocks; may be NULL. */
+    void (*queue_unserved)(struct bytes namespace_name, struct bytes type, int64_t age_s);
     /* Returns the status's `parts`, or no bytes. Never blocks; may be NULL. */
     struct bytes (*parts_read)(void);
     bool serves_metrics;      /* so it lists the deployed names, whose counters start at zero */

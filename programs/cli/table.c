@@ -46,7 +46,7 @@ const struct noun nouns[] = {
     {"wf", "Start, inspect, repair", "workflows"},
     {"batch", "Change many workflows", "workflows"},
     {"incident", "List, resolve incidents", "workflows"},
-    {"schedule", "Pause, trigger, backfill", "workflows"},
+    {"schedule", "Set, pause, backfill", "workflows"},
     {"task", "Complete human tasks", "workflows"},
     {"request", "Submit and follow requests", "workflows"},
     {"step", "Finish a detached step", "workflows"},

@@ -122,6 +122,10 @@ pawl_test(workflow_search_test SOURCES query/search_test.c support/driver.c ROOM
   LIBRARIES support_workflow)
 pawl_test(workflow_signal_options_test SOURCES run/signal_options_test.c ROOMS workflow
   LIBRARIES support_workflow)
+foreach(part releases schedules)
+  pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
+    ROOMS workflow LIBRARIES support_workflow)
+endforeach()
 pawl_test(workflow_forget_test SOURCES run/forget_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_quota_test SOURCES run/quota_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_tokens_test SOURCES run/tokens_test.c ROOMS workflow LIBRARIES support_workflow)

@@ -306,7 +306,7 @@ static enum pawl_error list_query(struct query *query, enum request_kind kind, s
     if (kind == REQUEST_QUOTAS)
         return query_quotas(query, list.namespace_name, answer_out);
     if (kind == REQUEST_SCHEDULE_LIST)
-        return query_schedules(query, list.namespace_name, answer_out);
+        return query_schedules(query, &list, answer_out);
     if (kind == REQUEST_CREDENTIAL_LIST)
         return query_credentials(query, &list, answer_out);
     if (kind == REQUEST_AUDIT)

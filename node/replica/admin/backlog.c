@@ -48,10 +48,43 @@ void backlog_done(struct partition *partition)
     job_replace(&partition->backlog.attention, NULL);
 }
 
+static void unserved_log(struct partition *partition, struct bytes queues)
+{
+    enum { AGE_S_MIN = 30, LINES_MAX = 16, REPEAT_US = 60 * 1000 * 1000 };
+    const struct replica *replica = partition->replica;
+    struct value_cursor cursor = value_cursor_of(value_map_part(queues, BYTES_LITERAL("steps")));
+    struct value_head head;
+    struct bytes queue;
+    if (replica->options.queue_unserved == NULL ||
+        replica->now_us < partition->backlog.unserved_due_us ||
+        value_next(&cursor, &head) != PAWL_OK)
+        return;
+
+    for (int lines = 0; lines < LINES_MAX && value_take(&cursor, &queue) == PAWL_OK;) {
+        const struct bytes space = value_map_string(queue, BYTES_LITERAL("namespace"));
+        const struct bytes type = value_map_string(queue, BYTES_LITERAL("type"));
+        uint8_t name[STEP_TYPE_NAME_BYTES_MAX];
+        int64_t age_s = 0;
+        (void)value_integer(value_map_part(queue, BYTES_LITERAL("seconds")), &age_s);
+        if (age_s < AGE_S_MIN ||
+            dispatch_serves(partition->dispatch, step_type_name(space, type, name)))
+            continue;
+
+        replica->options.queue_unserved(space, type, age_s);
+        partition->backlog.unserved_due_us = replica->now_us + REPEAT_US;
+        lines++;
+    }
+}
+
 void backlog_seen(struct partition *partition, struct job *job)
 {
     struct backlog *backlog = &partition->backlog;
     backlog->is_under_way = false;
+
+    /* Not after the first scan, when the workers of a new leader may still be reconnecting. */
+    if (job->backlog.steps.size > 0 && backlog->seen != NULL && is_watched(partition))
+        unserved_log(partition, job->backlog.steps);
+
     if (!job->backlog.wants_names) {
         job_replace(job->backlog.wants_attention ? &backlog->attention : &backlog->seen, job);
         return;

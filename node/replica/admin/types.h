@@ -66,14 +66,15 @@ struct new_rules {
 };
 
 struct backlog {
-    bool is_under_way;     /* the reader looks */
-    struct job *seen;      /* by it, last; NULL: nothing */
-    uint64_t due_us;       /* when it looks again */
-    struct job *names;     /* the last scan of the deployed names; NULL: none */
-    uint64_t names_sum;    /* flush.latest_sum when the last scan was submitted */
-    bool are_names_valid;  /* that scan has not failed */
-    uint64_t names_due_us; /* no scan is submitted before this time */
-    struct job *attention; /* the last scan of the runs that need it; NULL: none */
+    uint64_t unserved_due_us; /* when queues without a worker may be logged again */
+    bool is_under_way;        /* the reader looks */
+    struct job *seen;         /* by it, last; NULL: nothing */
+    uint64_t due_us;          /* when it looks again */
+    struct job *names;        /* the last scan of the deployed names; NULL: none */
+    uint64_t names_sum;       /* flush.latest_sum when the last scan was submitted */
+    bool are_names_valid;     /* that scan has not failed */
+    uint64_t names_due_us;    /* no scan is submitted before this time */
+    struct job *attention;    /* the last scan of the runs that need it; NULL: none */
     uint64_t attention_due_us;
 };
 

@@ -28,6 +28,8 @@ enum exit_code retention_set(const struct arguments *arguments);
 enum exit_code retention_unset(const struct arguments *arguments);
 enum exit_code retention_ls(const struct arguments *arguments);
 enum exit_code schedule_ls(const struct arguments *arguments);
+enum exit_code schedule_set(const struct arguments *arguments);
+enum exit_code schedule_rm(const struct arguments *arguments);
 enum exit_code schedule_pause(const struct arguments *arguments);
 enum exit_code schedule_resume(const struct arguments *arguments);
 enum exit_code schedule_trigger(const struct arguments *arguments);

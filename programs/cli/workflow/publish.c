@@ -162,6 +162,7 @@ static enum exit_code signal_with_start(const struct arguments *arguments)
                                  .definition = arguments->values[OPTION_START],
                                  .version = arguments->values[OPTION_VERSION],
                                  .input_json = (const char *)input.data,
+                                 .on_reuse = option_choice(arguments, OPTION_ON_REUSE),
                                  .reply = arguments->values[OPTION_REPLY] != NULL};
     code = error == PAWL_OK ? event_send(&session, arguments->words[1], &event)
                             : session_fail(&session, error, NULL);
@@ -178,5 +179,8 @@ enum exit_code workflow_signal(const struct arguments *arguments)
         return error_print_outcome(arguments, PAWL_E_INVALID, NO_REASON,
                                    "--input and --version need --start",
                                    "pass the event's data with --data", "none");
+    if (arguments->values[OPTION_ON_REUSE] != NULL)
+        return error_print_outcome(arguments, PAWL_E_INVALID, NO_REASON, "--on-reuse needs --start",
+                                   NULL, "none");
     return with_target(arguments, signal_send);
 }

@@ -3,9 +3,20 @@
 #include <string.h>
 
 #include "programs/cli/workflow/commands.h"
+#include "programs/common/resources/document.h"
+#include "programs/common/shell/json_given.h"
 #include "programs/common/shell/session.h"
-#include "proto/value/value.h"
+#include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "workflow/time/timestamp.h"
+
+static void name_print(struct bytes schedule)
+{
+    const struct bytes key = value_map_string(schedule, BYTES_LITERAL("key"));
+    text_print(stdout, value_map_string(schedule, BYTES_LITERAL("definition")));
+    fputs(key.size > 0 ? ":" : "", stdout);
+    text_print(stdout, key);
+}
 
 static int64_t backfill_number(struct bytes schedule, const char *key)
 {
@@ -22,7 +33,7 @@ static void backfill_print(struct bytes schedule)
     struct bytes backfill;
     if (!value_map_get(schedule, BYTES_LITERAL("backfill"), &backfill))
         return;
-    text_print(stdout, value_map_string(schedule, BYTES_LITERAL("definition")));
+    name_print(schedule);
     fputs(": backfill from ", stdout);
     field_print(stdout, backfill, "from");
     fputs(" until ", stdout);
@@ -40,22 +51,34 @@ static void dry_run_print(struct bytes answer)
 
 static void schedules_print(struct bytes answer)
 {
-    static const struct column columns[] = {
-        {"NAMESPACE", "namespace"}, {"DEFINITION", "definition"},
-        {"KIND", "kind"},           {"EXPRESSION", "when"},
-        {"TIME ZONE", "timeZone"},  {"NEXT", "nextAt"},
-        {"PAUSED", "isPaused"},     {"STARTED", "started"},
-        {"MISSED", "missed"},       {0}};
+    struct column columns[] = {{"NAMESPACE", "namespace"},
+                               {"DEFINITION", "definition"},
+                               {"KEY", "key"},
+                               {"KIND", "kind"},
+                               {"EXPRESSION", "when"},
+                               {"TIME ZONE", "timeZone"},
+                               {"NEXT", "nextAt"},
+                               {"PAUSED", "isPaused"},
+                               {"STARTED", "started"},
+                               {"MISSED", "missed"},
+                               {0}};
+    enum { KEY_COLUMN = 2 };
     struct bytes schedules, schedule;
-    struct value_head head;
+    bool has_keys = false;
     if (!value_map_get(answer, BYTES_LITERAL("schedules"), &schedules))
         return;
+
+    EACH_ELEMENT (schedule, schedules)
+        has_keys |= value_map_string(schedule, BYTES_LITERAL("key")).size > 0;
+    if (!has_keys)
+        memmove(&columns[KEY_COLUMN], &columns[KEY_COLUMN + 1],
+                sizeof columns - (KEY_COLUMN + 1) * sizeof *columns);
+
     table_print(schedules, columns);
-    struct value_cursor cursor = value_cursor_of(schedules);
-    if (value_next(&cursor, &head) == PAWL_OK)
-        while (value_take(&cursor, &schedule) == PAWL_OK)
-            backfill_print(schedule);
-    if (value_map_is_true(answer, BYTES_LITERAL("areMore")))
+    EACH_ELEMENT (schedule, schedules)
+        backfill_print(schedule);
+    if (value_map_is_true(answer, BYTES_LITERAL("areMore")) &&
+        value_map_string(answer, BYTES_LITERAL("next")).size == 0) /* an older leader */
         puts("(more results: select a namespace with -n)");
 }
 
@@ -83,7 +106,7 @@ static void told(struct bytes answer)
     trigger_print(answer);
     backfill_print(answer);
     const struct bytes next = value_map_string(answer, BYTES_LITERAL("nextAt"));
-    text_print(stdout, value_map_string(answer, BYTES_LITERAL("definition")));
+    name_print(answer);
     if (value_map_is_true(answer, BYTES_LITERAL("isPaused")))
         fputs(" is paused; its schedule starts nothing until it is resumed", stdout);
     else if (next.size > 0)
@@ -95,16 +118,16 @@ static void told(struct bytes answer)
     putchar('\n');
 }
 
+static void deleted_print(struct bytes answer)
+{
+    fputs("deleted the schedule ", stdout);
+    name_print(answer);
+    putchar('\n');
+}
+
 enum exit_code schedule_ls(const struct arguments *arguments)
 {
-    struct session session;
-    enum exit_code code = session_open(&session, arguments);
-    if (code != EXIT_OK)
-        return code;
-    const enum pawl_error error = pawl_schedules(session.pawl, &session.answer, &session.diag);
-    code = session_answered(&session, error, schedules_print);
-    session_close(&session);
-    return code;
+    return session_list(arguments, pawl_schedule_list, schedules_print);
 }
 
 static enum exit_code ask(const struct arguments *arguments, struct pawl_schedule schedule)
@@ -119,9 +142,56 @@ static enum exit_code ask(const struct arguments *arguments, struct pawl_schedul
     const enum pawl_error error =
         pawl_schedule(session.pawl, &schedule, &session.answer, &session.diag);
     code = session_answered(&session, error,
-                            schedule.act == PAWL_SCHEDULE_BACKFILL_DRY_RUN ? dry_run_print : told);
+                            schedule.act == PAWL_SCHEDULE_BACKFILL_DRY_RUN ? dry_run_print
+                            : schedule.act == PAWL_SCHEDULE_DELETE         ? deleted_print
+                                                                           : told);
     session_close(&session);
     return code;
+}
+
+static void settings_pack(const struct arguments *arguments, struct bytes input, struct buffer *out)
+{
+    const struct counted settings = counted_map(out);
+    pack_optional_string(out, "cron", bytes_string(arguments->values[OPTION_CRON]));
+    pack_optional_string(out, "timeZone", bytes_string(arguments->values[OPTION_TIME_ZONE]));
+    pack_optional_string(out, "overlap", bytes_string(arguments->values[OPTION_OVERLAP]));
+    if (arguments->values[OPTION_EVERY] != NULL)
+        pack_pair_unsigned(out, "everyMs", option_duration_ms(arguments, OPTION_EVERY));
+    if (arguments->values[OPTION_CATCH_UP] != NULL)
+        pack_pair_unsigned(out, "catchUpMs", option_duration_ms(arguments, OPTION_CATCH_UP));
+    pack_optional_value(out, "input", input);
+    counted_close(settings);
+}
+
+enum exit_code schedule_set(const struct arguments *arguments)
+{
+    struct buffer input = {0}, settings = {0}, json = {0};
+    struct pawl_diag diag = {0};
+    enum pawl_error error = PAWL_OK;
+    if (arguments->values[OPTION_INPUT] != NULL)
+        error = json_given_read("--input", arguments->values[OPTION_INPUT], &input, &diag);
+
+    if (error == PAWL_OK) {
+        settings_pack(arguments, buffer_bytes(&input), &settings);
+        if (!settings.is_failed)
+            json_write(buffer_bytes(&settings), JSON_COMPACT, &json);
+        buffer_append(&json, "", 1);
+        error = settings.is_failed || json.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    }
+
+    const struct pawl_schedule schedule = {.act = PAWL_SCHEDULE_SET,
+                                           .settings_json = (const char *)json.data};
+    const enum exit_code code = error == PAWL_OK ? ask(arguments, schedule)
+                                                 : error_print(arguments, error, diag.text, NULL);
+    buffer_done(&json);
+    buffer_done(&settings);
+    buffer_done(&input);
+    return code;
+}
+
+enum exit_code schedule_rm(const struct arguments *arguments)
+{
+    return ask(arguments, (struct pawl_schedule){.act = PAWL_SCHEDULE_DELETE});
 }
 
 enum exit_code schedule_pause(const struct arguments *arguments)

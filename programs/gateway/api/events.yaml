@@ -161,6 +161,10 @@ components:
           maxLength: 128
         input: {description: The input of a new run.}
         event: {$ref: '#/components/schemas/CloudEvent'}
+        onReuse:
+          type: string
+          enum: [allow, allow-if-failed, reject]
+          description: 'The policy if a workflow with this ID has finished (default: `allow`).'
       example: {definition: account, event: {type: deposited, data: {amount: 10}}}
     EventReceipt:
       type: object

@@ -7,26 +7,58 @@ paths:
       x-permission: read
       parameters:
         - $ref: '#/components/parameters/NamespaceOrAll'
+        - name: definition
+          in: query
+          description: List only the schedules of this definition.
+          schema: {type: string, minLength: 1, maxLength: 128}
+        - name: limit
+          in: query
+          description: 'The maximum number of items in the page (default: 1,000).'
+          schema: {type: integer, minimum: 1, maximum: 1000}
+        - $ref: '#/components/parameters/After'
       responses:
         '200':
-          description: Up to 1,000 schedules.
+          description: A page of schedules. In a namespace, those without a key come first.
           content: {application/json: {schema: {$ref: '#/components/schemas/ScheduleList'}}}
         default: &problem {$ref: '#/components/responses/Problem'}
   /v1/namespaces/{namespace}/schedules/{name}/pause:
     post: &change
       operationId: pauseSchedule
       tags: [schedules]
-      summary: Pause the schedule of a definition
+      summary: Pause a schedule
       x-permission: control
       parameters:
         - $ref: '#/components/parameters/Namespace'
-        - $ref: '#/components/parameters/DefinitionName'
+        - $ref: '#/components/parameters/ScheduleName'
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         '200':
           description: The schedule.
           content: {application/json: {schema: {$ref: '#/components/schemas/Schedule'}}}
         default: *problem
+  /v1/namespaces/{namespace}/schedules/{name}:
+    get:
+      <<: *change
+      operationId: getSchedule
+      summary: Get a schedule
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/ScheduleName'
+    put:
+      <<: *change
+      operationId: setSchedule
+      summary: Create or change a schedule with a key
+      description: >-
+        The name is `DEFINITION:KEY`, and the caller also needs `start`. The body replaces all
+        settings. A paused schedule stays paused, and unchanged timing keeps the next start.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ScheduleSettings'}}}
+    delete:
+      <<: *change
+      operationId: deleteSchedule
+      summary: Delete a schedule with a key; its open runs continue
   /v1/namespaces/{namespace}/schedules/{name}/resume:
     post:
       <<: *change
@@ -56,7 +88,34 @@ paths:
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/StopBackfillRequest'}}}
 components:
+  parameters:
+    ScheduleName:
+      name: name
+      in: path
+      required: true
+      description: The name of a definition for its own schedule, or `DEFINITION:KEY`.
+      schema: {type: string, minLength: 1, maxLength: 128}
+      example: report:acme
   schemas:
+    ScheduleSettings:
+      type: object
+      description: The settings of a schedule with a key. It needs either `cron` or `everyMs`.
+      additionalProperties: false
+      properties:
+        cron: {type: string, description: A cron expression with five fields.}
+        everyMs: {type: integer, format: int64, minimum: 1000, description: A fixed interval.}
+        timeZone: {type: string, description: 'The time zone of `cron` (default: UTC).'}
+        overlap:
+          type: string
+          enum: [allow, skip]
+          description: '`skip` omits a start while the previous run is open (default: `allow`).'
+        catchUpMs:
+          type: integer
+          format: int64
+          minimum: 1000
+          description: 'A start that is later than this is omitted (default: 60,000).'
+        input: {description: 'The input of each run (default: `{}`).'}
+      example: {cron: 0 6 * * *, timeZone: Europe/Berlin, input: {customer: acme}}
     TriggerRequest:
       type: object
       additionalProperties: false
@@ -128,6 +187,8 @@ components:
           description: 'The open runs that a trigger overlaps despite `overlap: skip`.'
           items: {type: string}
           x-from: overlaps
+        key: {type: string, description: Absent if the schedule is part of its definition.}
+        settings: {$ref: '#/components/schemas/ScheduleSettings'}
       example: &example
         namespace: shop
         definition: report
@@ -147,4 +208,5 @@ components:
       properties:
         schedules: {type: array, items: {$ref: '#/components/schemas/Schedule'}}
         hasMore: {type: boolean, description: The list is incomplete., x-from: areMore}
+        next: {type: string, description: The cursor of the next page; absent on the last.}
       example: {schedules: [*example], hasMore: false}

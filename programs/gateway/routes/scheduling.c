@@ -7,7 +7,41 @@
 
 void route_list_schedules(struct request *request)
 {
-    REQUEST_CALL(request, request_relay, pawl_schedules);
+    struct pawl_list list = route_page(request);
+    list.definition = request_text(request, "definition");
+    REQUEST_CALL(request, request_relay, pawl_schedule_list, &list);
+}
+
+static bool has_name(struct bytes schedule, const char *name)
+{
+    const size_t size = strcspn(name, ":");
+    const struct bytes key = value_map_string(schedule, BYTES_LITERAL("key"));
+    return bytes_equal(value_map_string(schedule, BYTES_LITERAL("definition")),
+                       bytes_of(name, size)) &&
+           (name[size] == '\0' ? key.size == 0 : bytes_equal(key, bytes_string(name + size + 1)));
+}
+
+/* A definition's name also selects its schedules with keys, and an older leader lists all. */
+static void on_schedule(struct request *request, struct pawl_answer *answer)
+{
+    const char *name = request_text(request, "name");
+    if (request_relay_error(request, answer))
+        return;
+
+    struct members items = members_of(member_of(answer_value(answer), "schedules"));
+    while (members_next(&items))
+        if (has_name(items.value, name)) {
+            request_reply(request, 200, items.value);
+            return;
+        }
+    request_fail(request, PAWL_E_NOT_FOUND, "there is no schedule '%s'", name);
+}
+
+void route_get_schedule(struct request *request)
+{
+    const struct pawl_list list = {
+        .size = sizeof list, .definition = request_text(request, "name"), .limit = 1};
+    REQUEST_CALL(request, on_schedule, pawl_schedule_list, &list);
 }
 
 static void change_schedule(struct request *request, struct pawl_schedule schedule)
@@ -15,6 +49,18 @@ static void change_schedule(struct request *request, struct pawl_schedule schedu
     schedule.size = sizeof schedule;
     schedule.definition = request_text(request, "name");
     REQUEST_CALL(request, request_relay, pawl_schedule, &schedule);
+}
+
+void route_set_schedule(struct request *request)
+{
+    change_schedule(request,
+                    (struct pawl_schedule){.act = PAWL_SCHEDULE_SET,
+                                           .settings_json = request_json(request, request->body)});
+}
+
+void route_delete_schedule(struct request *request)
+{
+    change_schedule(request, (struct pawl_schedule){.act = PAWL_SCHEDULE_DELETE});
 }
 
 void route_change_schedule(struct request *request)

@@ -3,14 +3,21 @@
 
 #include <stdio.h>
 
+#include "programs/gateway/base/fields.h"
+
 void route_signal_with_start(struct request *request)
 {
+    const struct bytes reuse = value_map_string(request->body, BYTES_LITERAL("onReuse"));
     const struct pawl_publish signal = {.size = sizeof signal,
                                         .event_json = body_json(request, "event"),
                                         .workflow_id = request_text(request, "workflowId"),
                                         .definition = body_text(request, "definition"),
                                         .version = body_text(request, "version"),
                                         .input_json = body_json(request, "input"),
+                                        .on_reuse = text_is(reuse, "allow-if-failed")
+                                                        ? PAWL_REUSE_ALLOW_IF_FAILED
+                                                    : text_is(reuse, "reject") ? PAWL_REUSE_REJECT
+                                                                               : PAWL_REUSE_ALLOW,
                                         .reply = request_flag(request, "reply")};
     REQUEST_CALL(request, route_event_sent, pawl_publish, &signal);
 }

@@ -231,7 +231,8 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
     if (kind == REQUEST_DEPLOY)
         return (union body){.deploy = {.source = bytes_string(definition)}};
     if (kind == REQUEST_SCHEDULE)
-        return (union body){.schedule = {space, one, SCHEDULE_PAUSE, 0, 0}};
+        return (union body){
+            .schedule = {.namespace_name = space, .definition = one, .act = SCHEDULE_PAUSE}};
     if (kind == REQUEST_LIMIT)
         return (union body){.limit = {.namespace_name = space, .type = one, .act = LIMIT_PAUSE}};
     if (kind == REQUEST_BATCH || kind == REQUEST_EVALUATE)

@@ -22,6 +22,7 @@ extern const size_t sim_definition_count; /* without those of the special seed r
 enum { SIM_NEWEST_COUNT = 11 };
 /* The last of all begins by itself, until somebody pauses that. */
 #define SIM_SCHEDULED "tick"
+enum { SIM_SCHEDULE_KEYS = 2 }; /* it also gets the schedules tick:0 and tick:1 */
 /* Before it: each event of the type "news" begins one, and two of them that are alike one. */
 #define SIM_HEARD  "hear"
 #define SIM_PAIRED "pair"

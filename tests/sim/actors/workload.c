@@ -229,6 +229,47 @@ static void add_schedule(struct workload *workload, const struct random *root,
     *intent_add(workload) = asked;
 }
 
+/* Each customer sets and pauses a schedule several times, and deletes it in the end. */
+static void add_keyed_schedules(struct workload *workload, const struct random *root, const struct plan *plan)
+{
+    static const enum schedule_act acts[] = {SCHEDULE_SET, SCHEDULE_SET, SCHEDULE_PAUSE, SCHEDULE_RESUME, SCHEDULE_DELETE};
+    struct random random = random_fork(root, 1588);
+    if (workload->definition_count < sim_definition_count || !random_chance(&random, 250000))
+        return;
+
+    for (unsigned key = 0; key < SIM_SCHEDULE_KEYS; key++) {
+        struct intent asked = {.kind = REQUEST_SCHEDULE, .schedule_act = SCHEDULE_SET};
+        snprintf(asked.workflow_id, sizeof asked.workflow_id, SIM_SCHEDULED ":%u", key);
+        asked.at_us = random_between(&random, plan->start_from_us, plan->start_until_us);
+
+        for (uint64_t left = random_between(&random, 2, 6); left > 0; left--) {
+            asked.request = random_id(&random);
+            asked.input = (int32_t)random_between(&random, 1, 2) * 1500;
+            *intent_add(workload) = asked;
+
+            asked.after = workload->intent_count;
+            asked.at_us += random_below(&random, SECONDS(5));
+            asked.schedule_act = left == 2 ? SCHEDULE_DELETE : acts[random_below(&random, sizeof acts / sizeof *acts)];
+        }
+    }
+}
+
+static void schedule_encode(const struct intent *intent, struct buffer *out)
+{
+    struct buffer settings = {0};
+    if (intent->schedule_act == SCHEDULE_SET) {
+        pack_map(&settings, 2);
+        pack_pair_unsigned(&settings, "everyMs", (uint64_t)intent->input);
+        pack_pair_unsigned(&settings, "catchUpMs", 4000);
+    }
+
+    const struct msg_schedule schedule = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
+        .definition = bytes_string(intent->workflow_id[0] != '\0' ? intent->workflow_id : SIM_SCHEDULED),
+        .act = (uint8_t)intent->schedule_act, .settings = buffer_bytes(&settings)};
+    codec_encode(&schema_schedule, &schedule, out);
+    buffer_done(&settings);
+}
+
 /* In half of the runs steps are limited, now by this and now by that. What is paused is resumed. */
 static void add_limits(struct workload *workload, const struct random *root,
                        const struct plan *plan)
@@ -391,6 +432,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     workload_add_signals(workload, root, plan);
     workload_add_families(workload, root, plan);
     workload_add_functions(workload, root, plan);
+    add_keyed_schedules(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)
@@ -542,10 +584,7 @@ void workload_encode(const struct intent *intent, struct buffer *out)
         return;
     }
     if (intent->kind == REQUEST_SCHEDULE) {
-        const struct msg_schedule schedule = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
-                                              .definition = BYTES_LITERAL(SIM_SCHEDULED),
-                                              .act = (uint8_t)intent->schedule_act};
-        codec_encode(&schema_schedule, &schedule, out);
+        schedule_encode(intent, out);
         return;
     }
     if (intent->kind == REQUEST_LIMIT) {

@@ -5,6 +5,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/time/duration.h"
 #include "workflow/time/timestamp.h"
 
 #define LATE_US      ((uint64_t)60000000) /* if nothing else is said */
@@ -292,6 +293,78 @@ enum pawl_error compile_schedule(struct compile *compile, struct bytes node, str
     *schedule_out = schedule;
     return PAWL_OK;
 }
+
+/* ---- schedules with a key ---- */
+
+/* Leaves `us` as it is if the member is absent. */
+static enum pawl_error milliseconds_read(const struct compile *compile, const char *key,
+                                         uint64_t *us)
+{
+    struct bytes node;
+    int64_t ms;
+    if (!node_get(compile->document, key, &node))
+        return PAWL_OK;
+    if (!value_integer(node, &ms) || ms < 1000 || (uint64_t)ms > DURATION_US_MAX / 1000)
+        return diag_fail(compile->diag, PAWL_E_INVALID,
+                         "%s must be an integer between 1000 (one second) and 100 years", key);
+
+    *us = (uint64_t)ms * 1000;
+    return PAWL_OK;
+}
+
+static enum pawl_error timing_read(struct compile *compile, struct schedule *schedule)
+{
+    struct bytes cron, zone;
+    const bool has_cron = node_get(compile->document, "cron", &cron);
+    const bool has_zone = node_get(compile->document, "timeZone", &zone);
+    TRY(milliseconds_read(compile, "everyMs", &schedule->interval_us));
+    if (has_cron == (schedule->interval_us != 0))
+        return diag_fail(compile->diag, PAWL_E_INVALID,
+                         "a schedule needs either a cron expression or an interval");
+    if (has_zone && !has_cron)
+        return diag_fail(compile->diag, PAWL_E_INVALID,
+                         "a time zone applies only to a cron expression");
+
+    schedule->kind = has_cron ? SCHEDULE_CRON : SCHEDULE_EVERY;
+    if (has_zone) {
+        TRY(node_want_string(compile, zone, "timeZone", &schedule->zone));
+        TRY(zone_sign_check(compile, zone, schedule->zone));
+    }
+    if (has_cron)
+        return cron_node_read(compile, cron, schedule);
+
+    char text[32];
+    (void)snprintf(text, sizeof text, "PT%.15gS", (double)schedule->interval_us / 1e6);
+    schedule->text = arena_copy(compile->arena, bytes_string(text));
+    return schedule->text.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+}
+
+enum pawl_error schedule_settings_read(struct bytes settings, struct arena *arena,
+                                       const struct schedule **schedule_out, struct pawl_diag *diag)
+{
+    static const struct key_rule rules[] = {
+        {"cron", NULL},      {"everyMs", NULL}, {"timeZone", NULL}, {"overlap", NULL},
+        {"catchUpMs", NULL}, {"input", NULL},   {NULL, NULL}};
+    struct compile compile = {.arena = arena, .document = settings, .diag = diag};
+    struct schedule *schedule = ARENA_NEW(arena, struct schedule);
+    struct bytes part;
+    if (schedule == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *schedule = (struct schedule){.late_us = LATE_US, .input = value_empty_map};
+    TRY(node_want_keys(&compile, settings, "a schedule", rules));
+    TRY(timing_read(&compile, schedule));
+    TRY(milliseconds_read(&compile, "catchUpMs", &schedule->late_us));
+    if (node_get(settings, "overlap", &part))
+        TRY(overlap_read(&compile, part, &schedule->skips));
+    if (node_get(settings, "input", &part))
+        schedule->input = part;
+
+    *schedule_out = schedule;
+    return PAWL_OK;
+}
+
+/* ---- times ---- */
 
 uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zone,
                           uint64_t begin_us, uint64_t after_us)

@@ -36,6 +36,10 @@ struct schedule {
 MUST_USE enum pawl_error compile_schedule(struct compile *compile, struct bytes node,
                                           struct bytes settings,
                                           const struct schedule **schedule_out);
+/* Reads the settings of a schedule with a key. The schedule borrows from `settings`. */
+MUST_USE enum pawl_error schedule_settings_read(struct bytes settings, struct arena *arena,
+                                                const struct schedule **schedule_out,
+                                                struct pawl_diag *diag);
 /* The first time behind a moment; UINT64_MAX: there is none, or only when the run before has ended.
  * begin_us: of the schedule. */
 uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zone,

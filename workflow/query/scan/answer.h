@@ -94,7 +94,7 @@ MUST_USE enum pawl_error query_limits(struct query *query, const struct msg_list
 MUST_USE enum pawl_error query_hold(struct query *query, struct bytes type,
                                     const struct step_row *step, struct bytes *says_out,
                                     uint64_t *until_us_out, bool *is_paused_out); /* limits.c */
-MUST_USE enum pawl_error query_schedules(struct query *query, struct bytes namespace_name,
+MUST_USE enum pawl_error query_schedules(struct query *query, const struct msg_list *list,
                                          struct bytes *answer_out); /* schedules.c */
 MUST_USE enum pawl_error query_quotas(struct query *query, struct bytes namespace_name,
                                       struct bytes *answer_out); /* quotas.c */

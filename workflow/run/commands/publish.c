@@ -25,6 +25,8 @@ static enum pawl_error options_check(const struct msg_publish *publish, struct p
                          "a signal with start needs a workflow id, and takes no run id or visit");
     if (!starts && (publish->version.size > 0 || publish->input.size > 0))
         return diag_fail(diag, PAWL_E_INVALID, "a version or an input needs a definition to start");
+    if (!starts && publish->on_reuse != ON_REUSE_ALLOW)
+        return diag_fail(diag, PAWL_E_INVALID, "a reuse policy needs a definition to start");
     return PAWL_OK;
 }
 

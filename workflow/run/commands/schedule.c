@@ -5,12 +5,16 @@
  * 2. Each time, and each event, has a workflow id and a request id of its own: nothing begins twice
  * for it.
  * 3. What was missed is counted, and begun only by a backfill.
+ * 4. A client can give a definition further schedules, each with a key. Such a row has its own
+ * settings, and looks up the latest release at each start, so a deployment touches none of them.
  */
 #include "workflow/run/commands/schedule.h"
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/definition/read/version.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -26,8 +30,9 @@
 #include "workflow/time/time.h"
 
 enum {
-    OVERLAPPED_MAX = 64, /* open runs that a schedule tracks in addition to the newest */
-    SERVED_MAX = 64,     /* spans of served times; the earliest are dropped */
+    OVERLAPPED_MAX = 64,           /* open runs that a schedule tracks in addition to the newest */
+    SERVED_MAX = 64,               /* spans of served times; the earliest are dropped */
+    SETTINGS_BYTES_MAX = 16 << 10, /* every start rewrites them with the row */
 };
 
 /* One in use: its row, and what its definition says. */
@@ -60,6 +65,26 @@ static enum pawl_error zone_get(struct decide *decide, struct plan *plan)
                      (int)schedule->zone.size, (const char *)schedule->zone.data);
 }
 
+/* Completes the plan of a schedule with a key from its row. */
+static enum pawl_error settings_apply(struct decide *decide, struct plan *plan)
+{
+    const struct bytes space = plan->place.namespace_name, name = schedule_definition(&plan->place);
+    const enum pawl_error error = changes_get(
+        &decide->changes, TABLE_LATEST, key_name(decide->arena, space, name), &plan->row.version);
+    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !version_is_release(plan->row.version)))
+        return wf_reject(
+            decide, PAWL_E_NOT_FOUND,
+            REASON_WITH(decide->arena, DEFINITION_NOT_FOUND, named_text("definition", name)),
+            "there is no release of '%.*s' in namespace '%.*s'; nothing was changed; deploy one "
+            "first",
+            TEXT_OF(name), TEXT_OF(space));
+    TRY(error);
+
+    TRY(schedule_settings_read(plan->row.settings, decide->arena, &plan->schedule,
+                               &decide->decision->diag));
+    return zone_get(decide, plan);
+}
+
 /* PAWL_E_NOT_FOUND: it has no schedule. */
 static enum pawl_error plan_get(struct decide *decide, const struct schedule_place *place,
                                 struct plan *plan)
@@ -67,6 +92,9 @@ static enum pawl_error plan_get(struct decide *decide, const struct schedule_pla
     const struct definition *definition;
     plan->place = *place;
     TRY(wf_schedule_get(decide, place, &plan->row));
+    if (schedule_has_key(place))
+        return settings_apply(decide, plan);
+
     const struct run_row run = {.namespace_name = place->namespace_name,
                                 .definition = place->name,
                                 .version = plan->row.version};
@@ -199,7 +227,7 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
                                   .is_scheduled = true,
                                   .event_index = beginning->event_index,
                                   .start = {.namespace_name = plan->place.namespace_name,
-                                            .definition = plan->place.name,
+                                            .definition = schedule_definition(&plan->place),
                                             .version = plan->row.version,
                                             .workflow_id = beginning->workflow_id,
                                             .input = beginning->input,
@@ -244,8 +272,8 @@ static enum pawl_error missed_count(struct decide *decide, struct plan *plan,
     decide->decision->omission = ARENA_NEW(decide->arena, struct decision_omission);
     if (decide->decision->omission == NULL)
         return PAWL_E_NO_MEMORY;
-    *decide->decision->omission =
-        (struct decision_omission){plan->place.namespace_name, plan->place.name, count, is_overlap};
+    *decide->decision->omission = (struct decision_omission){
+        plan->place.namespace_name, schedule_definition(&plan->place), count, is_overlap};
     return refusal == PAWL_E_QUOTA ? wf_quota_miss(decide, plan->place.namespace_name) : PAWL_OK;
 }
 
@@ -493,6 +521,74 @@ static enum pawl_error trigger(struct decide *decide, struct plan *plan, bool re
     return refusal;
 }
 
+static enum pawl_error start_permit(struct decide *decide)
+{
+    return wf_permit(decide, decide->command->start.namespace_name);
+}
+
+static enum pawl_error set_check(struct decide *decide, const struct schedule_place *place)
+{
+    enum { SCHEDULE_NAME_BYTES_MAX = NAME_BYTES_MAX - SCHEDULE_SUFFIX_BYTES };
+    const struct bytes name = place->name, settings = decide->command->schedule.settings;
+    const struct command start = {
+        .kind = CMD_START, .verb = VERB_START, .start.namespace_name = place->namespace_name};
+    TRY(wf_decide_instead(decide, &start, start_permit));
+
+    bool is_valid =
+        name.size <= SCHEDULE_NAME_BYTES_MAX && schedule_definition(place).size + 1 < name.size;
+    for (size_t i = 0; i < name.size; i++)
+        is_valid = is_valid && name.data[i] > ' ' && name.data[i] != 0x7f;
+    if (!is_valid)
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "invalid schedule name '%.*s'; nothing was changed; write DEFINITION:KEY, "
+                         "without spaces and in at most %d bytes",
+                         TEXT_OF(name), SCHEDULE_NAME_BYTES_MAX);
+
+    if (settings.size > SETTINGS_BYTES_MAX)
+        return wf_reject(
+            decide, PAWL_E_LIMIT,
+            REASON_WITH(decide->arena, VALUE_TOO_LARGE, named_number("limit", SETTINGS_BYTES_MAX)),
+            "a schedule can have at most %d bytes with its input; nothing was changed; pass large "
+            "data by reference",
+            SETTINGS_BYTES_MAX);
+    return PAWL_OK;
+}
+
+/* `plan->schedule` is NULL if the schedule is new. A pause, the counters and open runs remain. */
+static enum pawl_error settings_set(struct decide *decide, struct plan *plan)
+{
+    const struct bytes settings = decide->command->schedule.settings;
+    const struct schedule *before = plan->schedule;
+    TRY(set_check(decide, &plan->place));
+
+    plan->row.settings = settings.size > 0 ? settings : value_empty_map;
+    plan->row.zone = bytes_of(NULL, 0); /* or an unknown zone would get the previous rule */
+    TRY(settings_apply(decide, plan));
+    TRY(wf_quota_payload(decide, plan->place.namespace_name, "the input", plan->schedule->input));
+
+    /* A program that sets its schedules whenever it starts must not postpone them. */
+    if (before != NULL && bytes_equal(before->text, plan->schedule->text) &&
+        bytes_equal(before->zone, plan->schedule->zone))
+        return PAWL_OK;
+
+    fill_end(&plan->row); /* its range was meant for the previous times */
+    plan->row.begun_us = decide->context->now_us;
+    plan->row.interval_us = plan->schedule->interval_us;
+    return wf_schedule_arm(decide, &plan->place, &plan->row, next_us(plan, plan->row.begun_us));
+}
+
+static enum pawl_error timers_end(struct decide *decide, struct plan *plan)
+{
+    if (!schedule_has_key(&plan->place))
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "the schedule '%.*s' is part of its definition; nothing was changed; "
+                         "pause it, or deploy a version without it",
+                         TEXT_OF(plan->place.name));
+
+    fill_end(&plan->row);
+    return wf_schedule_arm(decide, &plan->place, &plan->row, 0);
+}
+
 static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
 {
     switch ((enum schedule_act)decide->command->schedule.act) {
@@ -512,20 +608,32 @@ static enum pawl_error act_carry_out(struct decide *decide, struct plan *plan)
         return fill_begin(decide, plan);
     case SCHEDULE_BACKFILL_STOP:
         return fill_stop(decide, &plan->row);
+    case SCHEDULE_SET:
+        return settings_set(decide, plan);
+    case SCHEDULE_DELETE:
+        return timers_end(decide, plan);
     }
     return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "unknown schedule operation");
 }
 
-static enum pawl_error act_audit(struct decide *decide, struct bytes name)
+static enum pawl_error act_audit(struct decide *decide, const struct schedule_place *place)
 {
     static const char *const names[] = {[SCHEDULE_PAUSE] = "schedule-paused",
                                         [SCHEDULE_RESUME] = "schedule-resumed",
                                         [SCHEDULE_TRIGGER] = "schedule-triggered",
                                         [SCHEDULE_BACKFILL] = "schedule-backfilled",
                                         [SCHEDULE_TRIGGER_RESPECT_OVERLAP] = "schedule-triggered",
-                                        [SCHEDULE_BACKFILL_STOP] = "schedule-backfill-stopped"};
-    return wf_audit_in(decide, decide->command->schedule.namespace_name,
-                       names[decide->command->schedule.act], name);
+                                        [SCHEDULE_BACKFILL_STOP] = "schedule-backfill-stopped",
+                                        [SCHEDULE_SET] = "schedule-set",
+                                        [SCHEDULE_DELETE] = "schedule-deleted"};
+    const char *operation = names[decide->command->schedule.act];
+    if (!schedule_has_key(place))
+        return wf_audit_in(decide, place->namespace_name, operation, place->name);
+
+    /* A record for each of thousands of keys would displace the rest of the audit log. */
+    return wf_audit_counted(decide, place->namespace_name, operation,
+                            wf_text(decide, "%.*s:*", TEXT_OF(schedule_definition(place))),
+                            bytes_of(NULL, 0));
 }
 
 /* After a trigger, the decision's answer is that of the start. */
@@ -551,6 +659,27 @@ static enum pawl_error answer_make(struct decide *decide, const struct plan *pla
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
+static enum pawl_error plan_open(struct decide *decide, const struct schedule_place *place,
+                                 struct plan *plan)
+{
+    const enum pawl_error error = plan_get(decide, place, plan);
+    if (error != PAWL_E_NOT_FOUND)
+        return error;
+    if (decide->command->schedule.act == SCHEDULE_SET) {
+        *plan = (struct plan){.place = *place, .row.id = wf_id_make(decide)};
+        return PAWL_OK;
+    }
+
+    const struct reason reason = REASON_WITH(decide->arena, SCHEDULE_NOT_FOUND,
+                                             named_text("definition", schedule_definition(place)));
+    return wf_reject(
+        decide, PAWL_E_NOT_FOUND, reason,
+        schedule_has_key(place)
+            ? "there is no schedule '%.*s'"
+            : "the definition '%.*s' does not exist, or its newest version has no schedule",
+        (int)place->name.size, (const char *)place->name.data);
+}
+
 enum pawl_error wf_schedule(struct decide *decide)
 {
     const struct msg_schedule *asked = &decide->command->schedule;
@@ -563,21 +692,17 @@ enum pawl_error wf_schedule(struct decide *decide)
     TRY(wf_request_answered(decide, &is_answered));
     if (is_answered)
         return PAWL_OK;
-    const enum pawl_error error = plan_get(decide, &place, &plan);
-    if (error == PAWL_E_NOT_FOUND)
-        return wf_reject(
-            decide, PAWL_E_NOT_FOUND,
-            REASON_WITH(decide->arena, SCHEDULE_NOT_FOUND, named_text("definition", place.name)),
-            "the definition '%.*s' does not exist, or its newest version has no schedule",
-            (int)place.name.size, (const char *)place.name.data);
-    TRY(error);
+    TRY(plan_open(decide, &place, &plan));
     TRY(act_carry_out(decide, &plan));
     TRY(answer_make(decide, &plan));
     if (asked->act == SCHEDULE_BACKFILL_DRY_RUN) {
         wf_decision_forget(decide);
         return PAWL_OK;
     }
-    TRY(wf_schedule_put(decide, &place, &plan.row));
-    TRY(act_audit(decide, place.name));
+    if (asked->act == SCHEDULE_DELETE)
+        TRY(changes_delete(&decide->changes, TABLE_SCHEDULE, key_schedule(decide->arena, &place)));
+    else
+        TRY(wf_schedule_put(decide, &place, &plan.row));
+    TRY(act_audit(decide, &place));
     return wf_request_answer_keep(decide);
 }

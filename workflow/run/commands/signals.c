@@ -115,7 +115,8 @@ static struct command start_of(const struct decide *decide, struct bytes namespa
                                       .workflow_id = signal->publish.workflow_id,
                                       .definition = signal->publish.definition,
                                       .version = signal->publish.version,
-                                      .input = signal->publish.input}};
+                                      .input = signal->publish.input,
+                                      .on_reuse = signal->publish.on_reuse}};
 }
 
 static enum pawl_error start_permit(struct decide *decide)
@@ -227,7 +228,9 @@ static enum pawl_error open_run_signal(struct decide *decide, struct bytes event
         return PAWL_OK;
 
     TRY(signal_receive(decide, run, event, sent, is_known_out));
-    wf_signal_mark(decide, run, event, SIGNAL_STARTING);
+    /* A marked signal that the run leaves unconsumed starts another run, which reuses the ID. */
+    if (decide->command->publish.on_reuse == ON_REUSE_ALLOW)
+        wf_signal_mark(decide, run, event, SIGNAL_STARTING);
     TRY(wf_signal_id_keep(decide, run, event));
     return open_run_check(decide, run);
 }

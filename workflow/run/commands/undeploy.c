@@ -47,12 +47,33 @@ static bool has_other_release(const struct undeploy *target)
     return target->successor.size > 0 && version_is_release(target->successor);
 }
 
+/* Schedules with a key start the latest release, so they need any one. */
+static enum pawl_error keyed_use_find(struct decide *decide, struct bytes *use)
+{
+    const struct undeploy *target = &decide->command->undeploy;
+    const struct view *view = decide->changes.view;
+    const struct bytes begin =
+        key_schedules_of(decide->arena, target->namespace_name, target->name);
+    const struct bytes end = key_end(decide->arena, begin);
+    struct row first;
+    size_t count;
+    if (begin.data == NULL || end.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(view->scan(view->self, TABLE_SCHEDULE, begin, end, 1, &first, &count));
+    if (count > 0)
+        *use = BYTES_LITERAL("it is the last release, and has schedules; delete them first");
+    return PAWL_OK;
+}
+
 static enum pawl_error unused_check(struct decide *decide)
 {
     const struct undeploy *target = &decide->command->undeploy;
     struct bytes scheduled, use = target->use;
     if (use.size == 0 && target->has_withdrawn && !has_other_release(target))
         use = BYTES_LITERAL("it replaces a withdrawn version; delete or restore that one first");
+    if (!has_other_release(target))
+        TRY(keyed_use_find(decide, &use));
     TRY(scheduled_version(decide, &scheduled));
     if (bytes_equal(scheduled, target->version))
         use = BYTES_LITERAL("its schedule uses it; deploy a later release first");

@@ -24,6 +24,7 @@
 #include "workflow/run/recovery/recovered.h"
 #include "workflow/run/repair/items.h"
 #include "workflow/run/repair/migrate_data.h"
+#include "workflow/run/repair/migrate_function.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
@@ -650,6 +651,8 @@ enum pawl_error wf_migration_needs(struct decide *decide, struct run *run,
     struct migration migration = {.decide = decide, .run = run, .needs = observer};
     TRY(tasks_find(&migration));
     observer->target = migration.tasks.to;
+    if (run->definition->is_code)
+        return PAWL_OK;
 
     TRY(places_open(&migration));
     for (size_t i = 0; i < migration.place_count; i++)
@@ -672,26 +675,16 @@ static enum pawl_error compensations_carry(struct migration *migration)
     return PAWL_OK;
 }
 
-static enum pawl_error function_reject(struct decide *decide, const struct definition *definition)
-{
-    if (!definition->is_code)
-        return PAWL_OK;
-    return wf_reject(decide, PAWL_E_CONFLICT, REASON(FOLLOWS_FUNCTION),
-                     "version %.*s is a function, and no run can migrate from or to one; nothing "
-                     "was changed; keep a worker for the run's version until it finishes or "
-                     "continues",
-                     TEXT_OF(definition->version));
-}
-
 enum pawl_error wf_migrate(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
     struct migration migration = {.decide = decide, .run = run};
     if (control->renews_compensations && bytes_equal(control->version, run->row.version))
         return wf_migration_renew(decide, run);
-    TRY(function_reject(decide, run->definition));
     TRY(tasks_find(&migration));
-    TRY(function_reject(decide, migration.tasks.to));
+    if (run->definition->is_code || migration.tasks.to->is_code)
+        return wf_function_migrate(decide, run, migration.tasks.to);
+
     TRY(wf_items_migration_check(decide, run, &migration.tasks));
     if (!run->definition->reads_starter)
         TRY(wf_starter_require(decide, &run->row, migration.tasks.to));

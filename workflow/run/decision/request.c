@@ -95,6 +95,10 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
     else if (command->kind == CMD_PUBLISH)
         sum = publish_sum(sum, &command->publish,
                           payload_of(command->publish.event, is_by_meaning, room));
+    else if (command->kind == CMD_SCHEDULE && command->schedule.act >= SCHEDULE_SET)
+        sum = finish_sum(
+            wf_sum(sum, or_else(command->schedule.namespace_name, BYTES_LITERAL("default"))),
+            command->schedule.definition, command->schedule.act, command->schedule.settings);
     else
         return 0;
     if (command->kind == CMD_PUBLISH && command->publish.visit.size > 0)

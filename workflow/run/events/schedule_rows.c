@@ -1,26 +1,67 @@
 #include "workflow/run/events/schedule_rows.h"
 
+#include <stdio.h>
+
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/time/time.h"
 
-static struct bytes row_key(struct decide *decide, const struct schedule_place *place)
+#define KEYED_MARK "~" /* sorts after every character of a definition's name */
+
+struct bytes schedule_definition(const struct schedule_place *place)
 {
-    return key_name(decide->arena, place->namespace_name, place->name);
+    size_t size = 0;
+    while (size < place->name.size && place->name.data[size] != ':')
+        size++;
+    return bytes_of(place->name.data, size);
+}
+
+bool schedule_has_key(const struct schedule_place *place)
+{
+    return schedule_definition(place).size < place->name.size;
+}
+
+static struct bytes marked_key(struct arena *arena, struct bytes namespace_name, struct bytes name,
+                               const char *suffix)
+{
+    char marked[NAME_BYTES_MAX + 3];
+    (void)snprintf(marked, sizeof marked, KEYED_MARK "%.*s%s", (int)name.size,
+                   (const char *)name.data, suffix);
+    return key_name(arena, namespace_name, bytes_string(marked));
+}
+
+struct bytes key_schedule(struct arena *arena, const struct schedule_place *place)
+{
+    return schedule_has_key(place) ? marked_key(arena, place->namespace_name, place->name, "")
+                                   : key_name(arena, place->namespace_name, place->name);
+}
+
+struct bytes key_schedules_of(struct arena *arena, struct bytes namespace_name,
+                              struct bytes definition)
+{
+    return marked_key(arena, namespace_name, definition, ":");
+}
+
+struct schedule_place key_schedule_place(struct bytes key)
+{
+    const struct bytes space = key_namespace(key);
+    size_t begin = space.size + (space.size < key.size);
+    begin += begin < key.size && key.data[begin] == KEYED_MARK[0];
+    return (struct schedule_place){space, bytes_of(key.data + begin, key.size - begin)};
 }
 
 enum pawl_error wf_schedule_get(struct decide *decide, const struct schedule_place *place,
                                 struct schedule_row *row_out)
 {
-    return changes_get_row(&decide->changes, TABLE_SCHEDULE, row_key(decide, place),
+    return changes_get_row(&decide->changes, TABLE_SCHEDULE, key_schedule(decide->arena, place),
                            &schema_schedule_row, row_out);
 }
 
 enum pawl_error wf_schedule_put(struct decide *decide, const struct schedule_place *place,
                                 const struct schedule_row *row)
 {
-    return changes_put_row(&decide->changes, TABLE_SCHEDULE, row_key(decide, place),
+    return changes_put_row(&decide->changes, TABLE_SCHEDULE, key_schedule(decide->arena, place),
                            &schema_schedule_row, row, false);
 }
 
@@ -112,9 +153,21 @@ static enum pawl_error continuation_follow(struct decide *decide,
     return wf_schedule_put(decide, place, row);
 }
 
+/* The workflow ID of a scheduled run starts with the name of its schedule, if that has a key. */
+static struct schedule_place place_of_run(const struct run_row *row)
+{
+    struct schedule_place place = {row->namespace_name, row->workflow_id};
+    if (place.name.size > SCHEDULE_SUFFIX_BYTES && schedule_has_key(&place) &&
+        bytes_equal(schedule_definition(&place), row->definition))
+        place.name.size -= SCHEDULE_SUFFIX_BYTES;
+    else
+        place.name = row->definition;
+    return place;
+}
+
 enum pawl_error wf_schedule_goes_on(struct decide *decide, const struct run *run)
 {
-    const struct schedule_place place = {run->row.namespace_name, run->row.definition};
+    const struct schedule_place place = place_of_run(&run->row);
     const uint64_t now_us = decide->context->now_us;
     struct schedule_row row;
     struct list open;
@@ -155,9 +208,16 @@ void wf_schedule_pack(struct buffer *out, const struct schedule_place *place,
                                         [SCHEDULE_AFTER] = "after",
                                         [SCHEDULE_ON] = "on"};
     const bool has_backfill = row->fill_from_us != 0;
-    pack_map(out, 12u + has_backfill + extra_count);
+    const struct bytes definition = schedule_definition(place);
+    pack_map(out, (schedule_has_key(place) ? 14u : 12u) + has_backfill + extra_count);
     pack_pair_string(out, "namespace", place->namespace_name);
-    pack_pair_string(out, "definition", place->name);
+    pack_pair_string(out, "definition", definition);
+    if (schedule_has_key(place)) {
+        const size_t begin = definition.size + 1;
+        pack_pair_string(out, "key", bytes_of(place->name.data + begin, place->name.size - begin));
+        pack_text(out, "settings");
+        pack_value(out, row->settings);
+    }
     pack_pair_string(out, "version", row->version);
     pack_text(out, "kind");
     pack_text(out, kinds[schedule->kind]);

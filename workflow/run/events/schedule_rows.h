@@ -7,10 +7,22 @@
 
 /* Numbers in the keys of its timers. */
 enum { SCHEDULE_TIMER = 1, SCHEDULE_FILL_TIMER = 2 };
+/* What a workflow ID has after the name of its schedule. */
+enum { SCHEDULE_SUFFIX_BYTES = sizeof "@2026-01-01T00:00:00.000Z" - 1 };
 
 struct schedule_place {
-    struct bytes namespace_name, name; /* of the definition */
+    struct bytes namespace_name, name; /* DEFINITION, or DEFINITION:KEY if a client has set it */
 };
+
+struct bytes schedule_definition(const struct schedule_place *place);
+bool schedule_has_key(const struct schedule_place *place);
+/* Returns the key of its row. In a namespace, the schedules of the definitions come first, so
+ * that thousands of others do not push them off the first page. */
+struct bytes key_schedule(struct arena *arena, const struct schedule_place *place);
+struct schedule_place key_schedule_place(struct bytes key);
+/* Returns the prefix of the rows of all schedules with a key that the definition has. */
+struct bytes key_schedules_of(struct arena *arena, struct bytes namespace_name,
+                              struct bytes definition);
 
 /* PAWL_E_NOT_FOUND: it has none. */
 MUST_USE enum pawl_error wf_schedule_get(struct decide *decide, const struct schedule_place *place,

@@ -23,6 +23,8 @@ static const struct rule { /* what an act does, in the entry that tells of it */
     {BYTES_INITIAL("retention-changed"), TABLE_RETENTION, false, false},
     {BYTES_INITIAL("schedule-paused"), TABLE_SCHEDULE, false, false},
     {BYTES_INITIAL("schedule-triggered"), TABLE_SCHEDULE, false, false},
+    {BYTES_INITIAL("schedule-set"), TABLE_SCHEDULE, false, false},
+    {BYTES_INITIAL("schedule-deleted"), TABLE_SCHEDULE, true, false},
     {BYTES_INITIAL("limit-set"), TABLE_LIMIT, false, false},
     {BYTES_INITIAL("limit-removed"), TABLE_LIMIT, false, false},
     {BYTES_INITIAL("limit-paused"), TABLE_LIMIT, false, false},

@@ -227,5 +227,6 @@ void beginnings_entry(struct sim *sim, uint64_t index, const struct entry *entry
     for (size_t i = 0; i < entry->write_count && !sim_has_failed(sim); i++)
         if (entry->writes[i].table == TABLE_EVENT_ID && !entry->writes[i].is_deleted)
             event_heard(&page, &entry->writes[i]);
+    timetables_entry(sim, index, entry, &arena);
     arena_done(&arena);
 }

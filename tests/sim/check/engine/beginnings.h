@@ -8,6 +8,7 @@
 #define PAWL_SIM_BEGINNINGS_H
 
 #include "proto/messages/peer_messages.h"
+#include "tests/sim/check/engine/timetables.h"
 
 struct sim;
 
@@ -16,6 +17,7 @@ struct beginnings {
     size_t news_count, news_capacity;
     uint64_t heard_since, paired_since; /* the entry with which the schedule began; 0: it has not */
     uint64_t heard_missed, paired_missed; /* as the schedules count */
+    struct timetable timetables[SIM_SCHEDULE_KEYS];
 };
 
 void beginnings_done(struct beginnings *beginnings);
