@@ -1,6 +1,7 @@
 # The simulator. Tests run fixed seeds; scripts/hunt runs fresh ones.
 add_executable(sim
   actors/actors.c check/engine/batching.c check/engine/beginnings.c check/cluster/chain.c
+  check/engine/timetables.c
   actors/definitions.c world/disk.c world/events.c world/faults.c actors/follower.c
   check/engine/gating.c actors/guest.c check/cluster/handover.c check/engine/hearing.c actors/host.c
   world/host_clock.c check/engine/incidents.c actors/keeper.c world/lanes.c check/cluster/ledger.c

@@ -1,13 +1,13 @@
 #include "tests/sim/check/engine/timetables.h"
 
 #include "tests/sim/sim.h"
-#include "workflow/run/events/schedule_rows.h"
+#include "workflow/rows/state.h"
 
 /* Applies the entry to `timetable`, and returns the number of runs that it starts for it. */
 static uint64_t entry_apply(const struct entry *entry, const char *name, struct arena *arena,
                             struct timetable *timetable)
 {
-    const struct schedule_place place = {BYTES_LITERAL(SIM_NAMESPACE), bytes_string(name)};
+    const struct bytes wanted = bytes_string(name);
     uint64_t started = 0;
     for (size_t i = 0; i < entry->write_count; i++) {
         const struct row_write *write = &entry->writes[i];
@@ -15,8 +15,9 @@ static uint64_t entry_apply(const struct entry *entry, const char *name, struct 
         struct run_row run;
         if (write->table == TABLE_INSTANCE && write->is_new &&
             run_row_read(write->value, arena, &run) == PAWL_OK)
-            started += run.is_scheduled && bytes_have_prefix(run.workflow_id, place.name);
-        if (write->table != TABLE_SCHEDULE || !bytes_equal(write->key, key_schedule(arena, &place)))
+            started += run.is_scheduled && bytes_have_prefix(run.workflow_id, wanted);
+        if (write->table != TABLE_SCHEDULE ||
+            memmem(write->key.data, write->key.size, wanted.data, wanted.size) == NULL)
             continue;
 
         *timetable = (struct timetable){.next_us = 0};
