@@ -130,7 +130,7 @@ function compensate(): Promise<void> {
   const current = Scope.current('ctx.compensate');
   const { execution } = current;
   const command = { command: 'compensate', source: lineOf(execution, compensate) };
-  const read = (): void => execution.noteCompensated();
+  const read = (): void => execution.conclusion.noteCompensated();
   return execution.operate(current, command, { read }) as Promise<void>;
 }
 
@@ -149,7 +149,7 @@ function continueWith(input: unknown): Promise<never> {
         'pass a function, as in ctx.continueWith(() => state)',
     );
   }
-  return execution.continueWith(isLate ? (input as () => unknown) : () => input);
+  return execution.conclusion.continueWith(isLate ? (input as () => unknown) : () => input);
 }
 
 /** Gives a function its operations, and values that are the same in every replay. */

@@ -1,8 +1,9 @@
 /** Turns an execution's inputs and commands into turns, and replays recorded turns. */
 import { stringify } from '../json.js';
 import { isCompatible } from '../values.js';
+import { Uncaught } from './conclusion.js';
 import { WorkflowCodeError } from './errors.js';
-import { type Execution, Uncaught } from './execution.js';
+import type { Execution } from './execution.js';
 import { CODE_ERROR, type Command, type Input, isInput, RULES, type Turn } from './protocol.js';
 
 const COMMANDS_MAX = 512;

@@ -77,7 +77,7 @@ export class Scope implements Observer {
   }
 
   noteUnhandled(error: unknown, isLost: () => boolean): void {
-    this.execution.noteUnhandled(error, isLost);
+    this.execution.conclusion.noteUnhandled(error, isLost);
   }
 
   /** Calls `action` in this scope. */

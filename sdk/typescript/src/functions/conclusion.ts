@@ -1,0 +1,275 @@
+/** Decides when a function has finished, and which command or incident ends its run. */
+import { messageOf, nameOf, type Problem, StepError } from '../errors.js';
+import {
+  ContinuedError,
+  isCancellation,
+  isMistake,
+  problemOf,
+  StepFailedError,
+  WorkflowCodeError,
+} from './errors.js';
+import type { Execution } from './execution.js';
+import type { Command, Input } from './protocol.js';
+import type { Scope } from './scope.js';
+import { listOf, sourcesOf } from './source.js';
+import { checked } from './values.js';
+import { Future, ignore, isUnread } from './wait.js';
+
+export const FOREIGN =
+  'the function awaits something that is not recorded; use ctx.sleep, and do I/O in a step';
+/** The commands that do work. The others only wait. */
+const WORK = new Set(['step', 'child', 'signal', 'compensate']);
+
+type Ending =
+  { kind: 'return' | 'continue'; value: () => unknown } | { kind: 'throw'; error: unknown };
+
+/** The error of an operation has just made the function fail. An operator can repair that. */
+export class Uncaught extends Error {
+  constructor(readonly id: number) {
+    super(`the error of operation ${id} is not caught`);
+  }
+}
+
+export class Conclusion {
+  /** The calls of handlers that are running. */
+  handlers = 0;
+  /** The open shields and stops. Like handlers, they delay the end of the run. */
+  obligations = 0;
+  isCancelled = false;
+  /** The type of the current input, if that is a signal without a schema. */
+  unchecked: string | undefined;
+  #ending: Ending | undefined;
+  /** `ctx.continueWith` has been called, and the function's `finally` blocks are running. */
+  #isUnwinding = false;
+  /** The first error in a clean-up that the function may never have seen. */
+  #cleanUpError: Problem | undefined;
+  /** The errors of operations since the last `compensate`. */
+  #uncompensated: WeakSet<Error> | undefined;
+  /** Errors that nothing had handled when they occurred. */
+  #overlooked: { error: unknown; isLost: () => boolean }[] = [];
+  readonly #execution: Execution;
+
+  constructor(execution: Execution) {
+    this.#execution = execution;
+  }
+
+  /** Whether the function has returned, thrown or called `ctx.continueWith`. */
+  get isEnding(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  /** Notes how the function ends. The run finishes when its handlers and obligations have. */
+  end(ending: Ending): void {
+    if (!this.#execution.checkActive()) return;
+    const isFirstError = ending.kind === 'throw' && this.#ending?.kind !== 'throw';
+    if (!this.#ending || isFirstError) this.#ending = ending;
+    if (ending.kind !== 'continue') this.#isUnwinding = false;
+    this.#execution.mailbox.clearHandlers(); // Further signals wait for the next run.
+  }
+
+  /** An expected exception counts as a return, so that a later error can still replace it. */
+  endWith(error: unknown): void {
+    const isCancelled = this.#execution.rules > 1 && this.isCancelled && isCancellation(error);
+    const isExpected = isCancelled || error instanceof ContinuedError;
+    this.end(isExpected ? { kind: 'return', value: () => null } : { kind: 'throw', error });
+  }
+
+  /** Ends the run with a continuation, once the function has unwound. */
+  continueWith(value: () => unknown): Promise<never> {
+    const isFirst = !this.#ending;
+    if (this.#isUnwinding) {
+      // The function has ignored the first call, so that call's input is outdated.
+      this.#stopUnwinding();
+      this.#ending = undefined;
+    }
+    this.end({ kind: 'continue', value });
+    if (this.#execution.rules === 1 || !isFirst || !this.#execution.checkActive()) {
+      return new Promise(ignore);
+    }
+
+    // A `throw` would also enter the `catch` block around `return ctx.continueWith()`.
+    this.#isUnwinding = true;
+    const unwinding = new Future<never>((_, reject) => reject(new ContinuedError()));
+    unwinding.silence();
+    return unwinding;
+  }
+
+  noteCompensated(): void {
+    this.#uncompensated = undefined;
+  }
+
+  /** Notes the error of an operation, before the function gets it. */
+  noteError(error: StepFailedError, promise: Promise<unknown>): void {
+    (this.#uncompensated ??= new WeakSet()).add(error);
+    if (isUnread(promise)) this.#overlook(error, () => isUnread(promise));
+    this.#noteCleanUpError(error);
+  }
+
+  /** An unwinding function that has no open operation cannot get further. */
+  noteIdle(): void {
+    if (this.#isUnwinding && this.#execution.operations.size === 0) this.#stopUnwinding();
+  }
+
+  noteUnhandled(error: unknown, isLost: () => boolean): void {
+    if (isCancellation(error)) return;
+
+    if (error instanceof ContinuedError) {
+      this.#isUnwinding = false; // A background branch has continued the run.
+    } else if (isMistake(error)) {
+      this.#execution.noteDefect(error, 'an async function that is not awaited has failed');
+    } else {
+      this.#overlook(error, isLost);
+      if (error instanceof StepFailedError) return; // The history shows it.
+      const subject = `the ${nameOf(error)} at ${sourcesOf(error)[0] ?? 'an unknown line'}`;
+      this.#execution.warnOnce(
+        subject,
+        `nothing in run ${this.#execution.runId} has awaited this error yet`,
+      );
+    }
+  }
+
+  /** Notes the error of a scope or shield, which a race or `Promise.all` may swallow. */
+  noteFailedScope(scope: Scope, error: unknown): void {
+    if (this.#execution.rules === 1 || isCancellation(error) || error instanceof ContinuedError) {
+      return;
+    }
+
+    if (this.isCancelled) {
+      this.#noteCleanUpError(new StepError(messageOf(error), { title: nameOf(error) }));
+    } else if (scope.isForfeited && !scope.isHandler && this.#hasEnded()) {
+      this.end({ kind: 'throw', error });
+    } else if (scope.cancellation) {
+      const what = error instanceof StepFailedError ? error.step : nameOf(error);
+      this.#execution.warn(`the clean-up of a cancelled scope has failed: ${what}`);
+    }
+  }
+
+  /** Returns the command that ends the run, if the function has got that far. */
+  lastCommand(thrown: StepFailedError | undefined, input: Input): Command | undefined {
+    const ending = this.#ending;
+    const failure = ending?.kind === 'throw' && this.#failureOf(ending.error, thrown, input);
+    if (!ending || this.#isUnwinding || this.handlers + this.obligations > 0) {
+      return this.#execution.canResume() ? undefined : this.#commandWhenBlocked();
+    }
+
+    // Promise.all rejects with its first branch, while the others may still be cleaning up.
+    if (this.isCancelled && this.#execution.operations.size > 0) return undefined;
+    if (this.isCancelled && this.#execution.rules === 1) return { command: 'return', value: null };
+    if (ending.kind === 'throw') return { command: 'fail', error: failure };
+    if (this.#cleanUpError) return { command: 'fail', error: this.#cleanUpError };
+
+    this.#checkErrors();
+    return this.isCancelled ? { command: 'return', value: null } : this.#completion(ending);
+  }
+
+  #stopUnwinding(): void {
+    this.#isUnwinding = false;
+    this.#execution.warn(
+      'the run continues although the function has not ended after ctx.continueWith; return ' +
+        'its result, and rethrow a ContinuedError',
+    );
+  }
+
+  #overlook(error: unknown, isLost: () => boolean): void {
+    this.#overlooked = this.#overlooked.filter((each) => each.isLost());
+    this.#overlooked.push({ error, isLost });
+  }
+
+  /**
+   * At a cancellation, `Promise.all` rejects with one branch, and swallows the later errors of the
+   * others. The function has then ended, or waits for something else.
+   */
+  #noteCleanUpError(error: StepError | StepFailedError): void {
+    if (this.isCancelled && (this.#hasEnded() || this.#execution.operations.size > 0)) {
+      this.#cleanUpError ??= problemOf(error);
+    }
+  }
+
+  #hasEnded(): boolean {
+    return this.#ending !== undefined && !this.#isUnwinding;
+  }
+
+  /** Decides about a function that has not finished, and that only a cancellation can resume. */
+  #commandWhenBlocked(): Command | undefined {
+    if (this.isCancelled && this.#execution.rules === 1) return { command: 'return', value: null };
+    this.#checkErrors(); // The branch that it waits for may have failed.
+
+    const { source } = this.#execution.workflow['~function'];
+    if (this.#execution.hasConditions) {
+      if (!this.#ending && !this.isCancelled) return undefined;
+      throw new WorkflowCodeError(`${source}: a clean-up waits for a condition that cannot change`);
+    }
+    if (!this.isCancelled || this.obligations > 0) {
+      throw new WorkflowCodeError(`${source}: ${FOREIGN}`);
+    }
+
+    this.#execution.warn(
+      'the function awaits a promise that the cancellation does not reach, so any finally block ' +
+        'around it is skipped; wait with ctx.until',
+    );
+    return { command: 'return', value: null };
+  }
+
+  #completion(ending: Exclude<Ending, { kind: 'throw' }>): Command {
+    if (!this.#execution.isReplaying) {
+      this.#checkOpenOperations();
+      if (ending.kind === 'return') this.#execution.warn(this.#execution.effects?.checkReturn());
+    }
+
+    const { ids = [], warning } = this.#execution.effects?.losers() ?? {};
+    const losers = ending.kind === 'return' && ids.length > 0 ? ids : undefined;
+    this.#execution.warn(warning);
+
+    try {
+      const subject = `the ${ending.kind === 'return' ? 'output' : 'next input'}`;
+      return { command: ending.kind, value: checked(subject, ending.value()), losers };
+    } catch (error) {
+      throw this.#execution.describe(error);
+    }
+  }
+
+  /** Returns the problem with which an exception fails the run, or throws to open an incident. */
+  #failureOf(error: unknown, thrown: StepFailedError | undefined, input: Input): Problem {
+    const isListed = this.#execution.workflow['~function'].failOn.some(
+      (type) => error instanceof type,
+    );
+    if (error instanceof StepError) return problemOf(error);
+    if (isCancellation(error) && this.isCancelled) return {};
+    if (!(error instanceof StepFailedError)) {
+      if (isListed) return problemOf(new StepError(messageOf(error), { title: nameOf(error) }));
+      const advice = `if the data of ${this.unchecked} is malformed, declare its schema and retry`;
+      throw this.#execution.describe(error, this.unchecked && advice);
+    }
+
+    if (isListed || !this.#uncompensated?.has(error)) return problemOf(error);
+    if (error === thrown && input.input === 'error') throw new Uncaught(input.id);
+    throw this.#execution.describe(
+      error,
+      `retry does not repeat ${error.step}, because the function went on after its error; ` +
+        'cancel the run, or add StepFailedError to failOn and retry; with pauseOnError, later ' +
+        'runs pause at the step itself',
+    );
+  }
+
+  /** The end of the run interrupts the operations that are open, or never starts them. */
+  #checkOpenOperations(): void {
+    const open = [...this.#execution.operations.values()];
+    const unread = open.find(({ kind, wait }) => kind !== 'sleep' && isUnread(wait.promise));
+    if (unread) {
+      const line = unread.source ?? this.#execution.workflow['~function'].source;
+      throw new WorkflowCodeError(`${line}: ${unread.name} is not awaited; add await`);
+    }
+
+    const dropped = open.filter(({ kind }) => WORK.has(kind));
+    if (dropped.length === 0) return;
+    this.#execution.warn(
+      `the end of the function drops ${listOf(dropped)}; await or cancel every branch`,
+    );
+  }
+
+  #checkErrors(): void {
+    if (this.#execution.isReplaying) return;
+    const lost = this.#overlooked.find(({ isLost }) => isLost());
+    if (lost) throw this.#execution.describe(lost.error, 'nothing awaits or catches this error');
+  }
+}
