@@ -230,6 +230,9 @@ func (s *session) poll(ctx context.Context, waits bool) *Error {
 		return failure
 	}
 	s.lease = time.Duration(response.LeaseMs) * time.Millisecond
+	for _, t := range s.lapsed(response.Revoked) {
+		s.options.Logf("pawl: lost the lease on the step %s of the workflow %q", t.Type, t.WorkflowID)
+	}
 	s.endPoll(response.Steps, response.Revoked, sent.Add(s.lease))
 	return nil
 }

@@ -121,6 +121,20 @@ func (ts *tasks) holdsSteps() bool {
 	return len(ts.held) > 0
 }
 
+// lapsed returns the running steps among revokedFences, if the lease has expired.
+func (ts *tasks) lapsed(revokedFences []string) (lost []*task) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, fence := range revokedFences {
+		t := ts.held[fence]
+		isRunning := t != nil && t.cancel != nil && t.outcome == "" && t.cancelled != revoked
+		if isRunning && time.Now().After(ts.leaseUntil) {
+			lost = append(lost, t)
+		}
+	}
+	return lost
+}
+
 // endPoll applies the response to a poll.
 func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil time.Time) {
 	ts.mu.Lock()
@@ -241,7 +255,8 @@ func (ts *tasks) conclude(t *task, value []byte, err error) {
 	t.cancel()
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
-	if t.cancelled == revoked || (t.cancelled != "" && err != nil) {
+	// The result of a revoked step is still reported, as evidence of its effect.
+	if (t.cancelled == revoked && outcome != completed) || (t.cancelled != "" && err != nil) {
 		outcome = t.cancelled
 	}
 	ts.running--

@@ -58,6 +58,12 @@ final class Task {
     }
   }
 
+  void logLostLease() {
+    String workflow = new String(Json.write(step.workflowId), UTF_8);
+    Failures.LOG.log(
+        Level.WARNING, "lost the lease on the step " + step.type + " of the workflow " + workflow);
+  }
+
   void logFailure(Throwable error) {
     String fields =
         "workflowId="

@@ -121,6 +121,9 @@ final class Tasks {
           for (String fence : answer.revoked()) {
             Task task = held.get(fence);
             if (task != null && task.cancelled != End.REVOKED) {
+              if (task.hasStarted && task.end == null && Pacer.now() > leaseUntil) {
+                task.logLostLease();
+              }
               task.cancel(End.REVOKED);
               if (!task.hasStarted && task.end == null) {
                 end(task, End.REVOKED);
@@ -234,8 +237,10 @@ final class Tasks {
           Thread.interrupted(); // A cancellation must not reach the thread's next step.
           running--;
           service.busy.decrementAndGet();
+          // The result of a revoked step is still reported, as evidence of its effect.
           boolean isCancelled =
-              task.cancelled == End.REVOKED || task.cancelled != null && end == End.FAILED;
+              task.cancelled == End.REVOKED && end != End.COMPLETED
+                  || task.cancelled != null && end == End.FAILED;
           end(task, isCancelled ? task.cancelled : end);
           advance();
         });
