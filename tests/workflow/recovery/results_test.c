@@ -70,6 +70,18 @@ static void test_a_result_meets_the_data_that_its_step_had(void **state)
     STATUS("cancelled");
 }
 
+static void test_a_misspelt_result_refunds_nothing(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(CHARGE("a", "$output.id")));
+    fails("/a/", EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_CANCEL);
+
+    REJECTED_AS(RESULT_NOT_USABLE, HAPPENED, .output = BYTES_LITERAL("\x81\xa2ID\x07"));
+    ACCEPTED(HAPPENED, .output = BYTES_LITERAL("\x81\xa2id\x07"));
+    REFUNDS("7");
+}
+
 static void test_a_result_can_follow_its_settlement(void **state)
 {
     (void)state;
@@ -329,6 +341,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(test_a_result_meets_the_data_that_its_step_had),
+        CASE(test_a_misspelt_result_refunds_nothing),
         CASE(test_a_result_can_follow_its_settlement),
         CASE(test_an_accepted_step_takes_its_result_after_a_cancel),
         CASE(test_a_fork_inherits_a_supplied_result),

@@ -34,6 +34,30 @@ static enum pawl_error reject(struct decide *decide, struct bytes cause)
                      (int)cause.size, (const char *)cause.data);
 }
 
+/* Returns true if a part of the template that reads the result has rendered anything but null. */
+static bool has_result_part(const struct template *template, struct bytes rendered)
+{
+    if ((template->slots >> SLOT_OUTPUT & 1) == 0)
+        return false;
+    if (template->kind != TEMPLATE_MAP)
+        return rendered.size == 0 || value_kind_of(rendered) != VALUE_NULL;
+
+    for (size_t i = 0; i < template->count; i++)
+        if (has_result_part(&template->parts[i], value_map_part(rendered, template->keys[i])))
+            return true;
+    return false;
+}
+
+/* A misspelt member would send a refund for null. A worker's own result is taken as it is. */
+static bool is_mistyped(const struct decide *decide, const struct run *run, const struct task *task,
+                        struct bytes arguments)
+{
+    const struct template *with = task->compensation->with;
+    const bool is_typed = run->reliving == NULL && !decide->command->control.uses_late_report;
+    return is_typed && with != NULL && (with->slots >> SLOT_OUTPUT & 1) != 0 &&
+           !has_result_part(with, arguments);
+}
+
 enum pawl_error wf_settle_result_give(struct decide *decide, struct run *run,
                                       const struct settlement *settlement)
 {
@@ -66,6 +90,9 @@ enum pawl_error wf_settle_result_give(struct decide *decide, struct run *run,
     if (error == PAWL_E_EXPRESSION)
         return reject(decide, problem_reason(&decide->fault.problem));
     TRY(error);
+
+    if (is_mistyped(decide, run, task, undo.arguments))
+        return reject(decide, BYTES_LITERAL("every argument that reads it would be null"));
     return wf_undo_put(decide, run, pending->number, &undo);
 }
 
