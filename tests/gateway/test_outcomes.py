@@ -8,7 +8,7 @@ import pytest
 
 from cluster import wait_until
 from contract import Api
-from gateway import Gateway
+from gateway import Gateway, token_of
 from http_worker import Worker, serve
 from stats import Stats, current
 from traces import Receiver, Traces, assert_trees, outline
@@ -166,3 +166,42 @@ def test_statistics_and_traces_follow_retries_and_incidents(test: Any) -> None:
     attempts = [span for span in spans if span['name'] == 'charge']
     [delay] = (span for span in spans if span['name'] == 'retry charge')
     assert delay['start'] < attempts[1]['start'] <= delay['end']
+
+
+def test_why_does_not_ask_whether_an_abandoned_charge_happened(test: Any) -> None:
+    test.use_node()
+    api = Api(Gateway(test).start())
+    deploy(api, 'race', f'race: {{fork: {{compete: true, branches: [deadline: {{call: deadline}},'
+                        f' sale: {{do: [{CHARGE}, hold: {{wait: P1D}}]}}]}}}}')
+    api.start('race', 'p')
+    serve(api, 'charge', output={})
+    serve(api, 'deadline', output={})
+
+    text = wf(test, 'why', 'p')
+    assert '1 step has an unsettled effect' in text and 'settling does not reverse' in text
+    assert 'unknown' not in text and 'may have' not in text
+    follow(test, 'after you have reversed it')
+    assert wf(test, 'why', 'p') == 'p is not waiting: it is completed\n'
+
+
+def test_a_late_report_needs_the_permission_and_respects_the_quota(test: Any) -> None:
+    test.use_node(worker_lease='10m')
+    api = Api(Gateway(test).start())
+    deploy(api, 'pay', CHARGE)
+    api.start('pay', 'p')
+    step = Worker(api, 'charge').take()
+    wf(test, 'terminate', 'p')
+    api.setQuota({'maxPayloadBytes': 100})
+
+    def kept_from(served: str) -> Any:
+        caller = {'workerId': str(uuid.uuid4()),
+                  'token': token_of(test, served, f'serve:{served}', 'shop')}
+        report = {name: step[name] for name in ('fence', 'run', 'step')}
+        api.pollSteps({'sequence': 1, 'types': [served], 'slots': 0}, **caller)
+        api.reportSteps({'reports': [{**report, 'outcome': 'completed', 'output': 'x' * 200}]},
+                        **caller)
+        return api.getWorkflow(workflowId='p')['unknownSteps'][0].get('lateReport')
+
+    assert kept_from('mail') is None
+    kept = kept_from('charge')
+    assert kept['effect'] == 'done' and 'result' not in kept

@@ -115,7 +115,13 @@ static void flags_print(struct bytes why, struct bytes repair)
         else if (value_string(pair.value, &text))
             word_print("", text);
     }
-    part_print(" ", phrase_of(placeholders, repair, "needs"), "");
+
+    struct node_elements steps = list_of(why, "unknownSteps");
+    struct bytes only;
+    if (has_member(repair, "needs", "key") && steps.left == 1 && node_element_next(&steps, &only))
+        word_print(" --key", value_map_string(only, BYTES_LITERAL("key")));
+    else
+        part_print(" ", phrase_of(placeholders, repair, "needs"), "");
 }
 
 static void command_print(struct bytes why, struct bytes repair)
@@ -198,8 +204,26 @@ static void keys_print(struct bytes why, struct node_elements keys)
     }
 }
 
+/* The service need not be asked about such work, so only one of the wait's repairs applies. */
+static void known_work_print(struct bytes why, struct node_elements repairs)
+{
+    puts("work that has taken effect was not compensated");
+    for (struct bytes repair; node_element_next(&repairs, &repair);) {
+        if (!has_member(repair, "when", "happened"))
+            continue;
+        fputs("  after you have reversed it in the service, or to keep it: ", stdout);
+        command_print(why, repair);
+        putchar('\n');
+    }
+}
+
 void wait_print(struct bytes why, struct bytes wait)
 {
+    if (has_member(wait, "because", "unknown-outcomes") && outcomes_are_known(why)) {
+        known_work_print(why, list_of(wait, "repairs"));
+        return;
+    }
+
     const struct node_elements choices = list_of(wait, "choices");
     if (choices.left == 0) {
         part_print("", value_map_string(wait, BYTES_LITERAL("says")), "\n");

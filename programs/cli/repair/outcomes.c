@@ -50,13 +50,27 @@ static void step_print(struct bytes step, struct bytes workflow_id)
     late_report_print("    ", step);
 }
 
+bool outcomes_are_known(struct bytes answer)
+{
+    struct node_elements steps =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("unknownSteps")));
+    int64_t count;
+    if (!value_integer(value_map_part(answer, BYTES_LITERAL("unknownOutcomes")), &count))
+        return false;
+
+    for (struct bytes step; node_element_next(&steps, &step);)
+        count -= value_map_string(step, BYTES_LITERAL("cause")).size > 0;
+    return count == 0;
+}
+
 void unknown_outcomes_print(struct bytes answer)
 {
     struct bytes list;
     int64_t count;
     if (!value_integer(value_map_part(answer, BYTES_LITERAL("unknownOutcomes")), &count))
         return;
-    printf("%lld %s an unknown outcome", (long long)count, count == 1 ? "step has" : "steps have");
+    printf("%lld %s %s", (long long)count, count == 1 ? "step has" : "steps have",
+           outcomes_are_known(answer) ? "an unsettled effect" : "an unknown outcome");
     if (!value_map_get(answer, BYTES_LITERAL("unknownSteps"), &list)) {
         puts(", and may have taken effect; pawl wf why lists the keys");
         return;

@@ -13,4 +13,7 @@ enum next_repair { NEXT_NOTHING, NEXT_RETRY, NEXT_ASK_WHY };
 /* Returns what continues the run in the session's answer. */
 enum next_repair next_repair_find(struct session *session);
 
+/* Returns true if an answer lists steps, and each is known to have taken effect. */
+bool outcomes_are_known(struct bytes answer);
+
 #endif

@@ -56,14 +56,16 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
         ),
     });
   }
+  const areKnown = steps.filter(({ cause }) => cause).length === count;
+  const inquiry = isOpen(status)
+    ? 'A step leaves this list when a later attempt completes, or when you settle it.'
+    : 'Check each key in its service, and settle the step.';
   return (
     <Notice
       tone={isOpen(status) ? 'warning' : 'danger'}
-      title={`${plural(count, 'step')} may have taken effect`}
+      title={`${plural(count, 'step')} ${areKnown ? 'took' : 'may have taken'} effect`}
     >
-      {isOpen(status)
-        ? 'A step leaves this list when a later attempt completes, or when you settle it.'
-        : 'Check each key in its service, and settle the step.'}
+      {areKnown ? 'Reverse each effect in its service or keep it, and settle the step.' : inquiry}
       <details open={count <= EXPANDED_MAX}>
         <summary>{steps.length < count ? `${steps.length} of these steps` : 'Steps'}</summary>
         <Table label="Unknown outcomes" rows={steps} rowKey={({ key }) => key} columns={columns} />
