@@ -273,6 +273,8 @@ foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})
 endforeach()
+add_test(NAME workflow_fork_of_abandoned_children_test
+         COMMAND workflow_repair_test --families --seed 7310563)
 
 pawl_heavy(workflow_batch_renewal_test workflow_greed_test workflow_heavy_test
   workflow_human_random_test workflow_renewal_test workflow_soundness_test)

@@ -26,6 +26,7 @@
 #include "workflow/definition/read/version.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/effects.h"
@@ -383,6 +384,25 @@ static const struct journal_event *lived_find(const struct run *run, const struc
     return NULL;
 }
 
+/* Finds whether the replayed record has stored the compensation of this step. Other items of a loop
+ * have the same path. History events from before LEVEL_ITEM_INDICES do not name their item. */
+static enum pawl_error capture_recall(struct decide *decide, struct run *run,
+                                      const struct token *token, const struct step_row *step,
+                                      bool *was_captured_out)
+{
+    const struct list *list = &run->reliving->record->events;
+    const struct journal_event *events = list->elements;
+    struct bytes items = {NULL, 0};
+    TRY(wf_loop_indices(decide, run, token, &items));
+
+    *was_captured_out = false;
+    for (size_t i = 0; i < list->count; i++)
+        *was_captured_out |= events[i].kind == EV_COMPENSATION_CAPTURED &&
+                             bytes_equal(events[i].task, step->pointer) &&
+                             (events[i].items.size == 0 || bytes_equal(events[i].items, items));
+    return PAWL_OK;
+}
+
 enum pawl_error wf_child_at_work(struct decide *decide, const struct run *run,
                                  const struct step_row *step, struct id128 *child_out)
 {
@@ -456,7 +476,7 @@ enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const str
     struct token_row place = {.awaited = *step};
     bool leaves_undos;
     if (run->reliving != NULL)
-        leaves_undos = lived_find(run, step, EV_COMPENSATION_CAPTURED) != NULL;
+        TRY(capture_recall(decide, run, token, step, &leaves_undos));
     else
         TRY(wf_children_have_work(decide, run->id, &(struct list){&place, 1}, &leaves_undos));
     return leaves_undos && wf_undo_of_child(run, step->session) == 0
