@@ -835,6 +835,7 @@ struct pawl_remote_turns {
     uint32_t step;
     uint32_t after; /* the page starts after this turn */
     struct pawl_fence fence;
+    uint64_t rules; /* the highest rules of functions that the worker knows; 0: rules 1 */
 };
 /* Reads recorded turns of the function whose step the worker holds. Answer: count, turns[].
  * PAWL_E_STALE: it does not hold the step. */

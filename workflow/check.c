@@ -231,8 +231,8 @@ static void check_own_timer(struct check *check, const struct token_row *token,
                             enum timer_kind kind)
 {
     if (token->timer == 0)
-        assert(check->row.is_held || token_row_is_frozen(token) ||
-               token->halt.kind == HALT_INCIDENT);
+        assert(check->row.is_held || run_holds_operations(&check->row) ||
+               token_row_is_frozen(token) || token->halt.kind == HALT_INCIDENT);
     else
         check_timer(check, token->due_us, token->timer, kind);
 }
@@ -303,7 +303,8 @@ static void check_halt(struct check *check, const struct token_row *token)
     assert(halt->scope == 0 || halt->scope == halt->frozen);
     assert(!token->awaited.is_shelved || halt->kind != HALT_NONE || halt->frozen != 0);
     assert(token->awaited.state != STEP_HELD || token->awaited.is_shelved ||
-           halt->kind == HALT_INCIDENT || check->row.is_held || check->row.is_quarantined);
+           halt->kind == HALT_INCIDENT || check->row.is_held || run_holds_operations(&check->row) ||
+           check->row.is_quarantined);
     if (halt->kind == HALT_BACKOFF)
         check_own_timer(check, token, TIMER_RETRY);
     for (size_t i = 0; halt->frozen != 0 && i < check->row.tokens.count; i++) {
@@ -428,7 +429,9 @@ static void check_tokens(struct check *check)
 {
     const struct token_row *tokens = check->row.tokens.elements;
     bool is_stopped = false;
-    assert(check->row.tokens.count > 0 && check->row.tokens.count <= BRANCHES_MAX);
+    assert(check->row.tokens.count > 0 &&
+           check->row.tokens.count <=
+               (run_has_rules_2(&check->row) ? CODE_LANES_MAX : BRANCHES_MAX));
     const enum pawl_error error =
         wf_operations_describe(check->definition, &check->row, &check->arena);
     assert(error == PAWL_OK);
@@ -438,7 +441,7 @@ static void check_tokens(struct check *check)
     for (size_t i = 0; i < check->row.tokens.count; i++) {
         check_token(check, &tokens[i]);
         is_stopped |= token_row_has_incident(&tokens[i]);
-        for (size_t k = 0; k < i; k++)
+        for (size_t k = i > BRANCHES_MAX ? i - 1 : 0; k < i; k++) /* all pairs would be slow */
             check_apart(check, &tokens[k], &tokens[i]);
     }
     assert((check->row.status == RUN_PAUSED) ==

@@ -211,8 +211,10 @@ enum pawl_error pawl_remote_turns(struct pawl *pawl, const struct pawl_remote_tu
         *answer_out = NULL;
     TRY(options_take(&given, sizeof given, turns, diag));
 
-    struct msg_save message = {
-        .step = given.step, .fence = fence_of(&given.fence), .sequence = given.after};
+    struct msg_save message = {.step = given.step,
+                               .fence = fence_of(&given.fence),
+                               .sequence = given.after,
+                               .rules = (uint32_t)given.rules};
     TRY(worker_read(pawl, given.worker_id, &message.worker, diag));
     if (!id128_parse(bytes_string(given.run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run ID \"%s\"; expected a UUID",

@@ -78,6 +78,8 @@ static const struct field turns_fields[] = {
     FIELD(struct msg_save, fence, 4, FIELD_MESSAGE, .is_required = true, .schema = &schema_fence,
           .meaning = "of the assignment"),
     FIELD(struct msg_save, sequence, 5, FIELD_U64, .meaning = "the page starts after this turn"),
+    FIELD(struct msg_save, rules, 7, FIELD_U32,
+          .meaning = "the highest rules that the worker knows"),
 };
 const struct schema schema_turns = SCHEMA("turns", struct msg_save, turns_fields);
 

@@ -47,6 +47,7 @@ struct msg_save {
     struct msg_fence fence;
     uint64_t sequence;
     struct bytes value;
+    uint32_t rules; /* when it reads turns: the highest that the worker knows; 0: rules 1 */
 };
 
 struct msg_step_progress {

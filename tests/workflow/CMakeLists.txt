@@ -88,7 +88,7 @@ pawl_test(workflow_renewal_test SOURCES recovery/renewal_test.c recovery/steps.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
-foreach(part turns operations entities)
+foreach(part turns operations entities cancel width)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)
 endforeach()

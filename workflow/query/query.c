@@ -26,7 +26,7 @@ static enum pawl_error newest_run(struct query *query, const struct msg_target *
     if (target->workflow_id.size > NAME_BYTES_MAX || namespace_name.size > NAME_BYTES_MAX)
         return diag_fail(query->diag, PAWL_E_INVALID, "a name can have at most %d bytes",
                          NAME_BYTES_MAX);
-    return find_workflow(&query->rows, namespace_name, target->workflow_id, id_out);
+    return find_addressed(&query->rows, namespace_name, target->workflow_id, id_out);
 }
 
 static enum pawl_error run_name(struct query *query, const struct msg_target *target,

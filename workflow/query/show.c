@@ -396,7 +396,10 @@ static void queue_pack(struct buffer *out, const struct run_row *row)
 
 static uint32_t function_pair_count(const struct run_row *row)
 {
-    return row->code.count > 0 ? (uint32_t)run_has_continued(row) + (run_code(row)->state != 0) : 0;
+    const struct code_row *code = run_code(row);
+    if (code == NULL)
+        return 0;
+    return (uint32_t)run_has_continued(row) + (code->state != 0) + (code->oversized_state != 0);
 }
 
 static enum pawl_error function_pack(struct query *query, const struct query_run *run)
@@ -405,6 +408,8 @@ static enum pawl_error function_pack(struct query *query, const struct query_run
     struct bytes state;
     if (run_has_continued(&run->row))
         pack_pair_id(query->scratch, "continuedAs", code->next);
+    if (code != NULL && code->oversized_state != 0)
+        pack_pair_unsigned(query->scratch, "oversizedState", code->oversized_state);
     if (code == NULL || code->state == 0)
         return PAWL_OK;
 

@@ -193,6 +193,9 @@ static enum pawl_error human_tell(struct search *search, const struct step_row *
 static enum pawl_error step_tell(struct search *search, const struct token_row *token)
 {
     const struct step_row *step = &token->awaited;
+    if (step_is_held(step) && code_holds_step(&search->run->row, step))
+        return PAWL_OK; /* the run waits for its turn step */
+
     struct wait *wait = wait_add(search, step_state_of(step) == STEP_OUT
                                              ? (step->is_child ? WAIT_FOR_CHILD : WAIT_FOR_REPORT)
                                          : step_is_held(step) ? WAIT_FOR_RESUME

@@ -72,6 +72,25 @@ enum pawl_error find_queue(const struct changes *rows, struct bytes namespace_na
     return find_unnamed(rows, namespace_name, workflow_id, &row_out->run);
 }
 
+enum pawl_error find_addressed(const struct changes *rows, struct bytes namespace_name,
+                               struct bytes workflow_id, struct id128 *run_out)
+{
+    struct id128 id;
+    const enum pawl_error error = find_workflow(rows, namespace_name, workflow_id, run_out);
+    if (error != PAWL_E_NOT_FOUND || !id128_parse(workflow_id, &id))
+        return error;
+
+    struct request_row request;
+    struct run_row row;
+    TRY(changes_get_row(rows, TABLE_REQUEST, key_run(rows->arena, id), &schema_request_row,
+                        &request));
+    TRY(find_run(rows, request.run, &row));
+    if (!row.is_named_child || !bytes_equal(row.namespace_name, namespace_name))
+        return PAWL_E_NOT_FOUND;
+    *run_out = request.run;
+    return PAWL_OK;
+}
+
 enum pawl_error find_child(const struct changes *rows, struct id128 parent, struct id128 child,
                            struct id128 *run_out, struct run_row *row_out)
 {

@@ -39,5 +39,9 @@ static inline struct bytes run_request_title(const struct run_row *row)
                ? bytes_of(row->submission.data + skipped, row->submission.size - skipped)
                : bytes_of(NULL, 0);
 }
+/* As find_workflow, but also finds a child with a chosen ID by the generated one that the history
+ * of its parent has. */
+MUST_USE enum pawl_error find_addressed(const struct changes *rows, struct bytes namespace_name,
+                                        struct bytes workflow_id, struct id128 *run_out);
 
 #endif

@@ -227,9 +227,23 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, outcome, 21, FIELD_U32),
     FIELD(struct code_operation, place, 22, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_token),
+    FIELD(struct code_operation, child_id, 23, FIELD_STRING),
+    FIELD(struct code_operation, has_argument_row, 24, FIELD_BOOL),
+    FIELD(struct code_operation, stopping_step, 25, FIELD_U32),
+    FIELD(struct code_operation, has_stopped, 26, FIELD_BOOL),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);
+
+static const struct field code_queue_fields[] = {
+    FIELD(struct code_queue, count, 1, FIELD_U32),
+    FIELD(struct code_queue, turn, 2, FIELD_U32),
+    FIELD(struct code_queue, offset, 3, FIELD_U32),
+    FIELD(struct code_queue, first_id, 4, FIELD_U32),
+    FIELD(struct code_queue, cancelled, 5, FIELD_BINARY),
+};
+static const struct schema schema_code_queue =
+    SCHEMA("code-queue", struct code_queue, code_queue_fields);
 
 static const struct field code_row_fields[] = {
     FIELD(struct code_row, phase, 1, FIELD_U8),
@@ -257,6 +271,12 @@ static const struct field code_row_fields[] = {
     FIELD(struct code_row, cancelled_us, 22, FIELD_U64),
     FIELD(struct code_row, first, 23, FIELD_ID),
     FIELD(struct code_row, next, 24, FIELD_ID),
+    FIELD(struct code_row, queues, 25, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_code_queue),
+    FIELD(struct code_row, rules, 26, FIELD_U8),
+    FIELD(struct code_row, is_holding, 27, FIELD_BOOL),
+    FIELD(struct code_row, is_cancel_first, 28, FIELD_BOOL),
+    FIELD(struct code_row, oversized_state, 29, FIELD_U32),
 };
 const struct schema schema_code_row = SCHEMA("code-row", struct code_row, code_row_fields);
 
@@ -318,6 +338,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, may_have_rethrown, 67, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
+    FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
@@ -456,6 +477,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, starter_subject, 21, FIELD_BINARY),
     FIELD(struct errand, handled_before, 22, FIELD_U32),
     FIELD(struct errand, handled_count, 23, FIELD_U32),
+    FIELD(struct errand, child_id, 24, FIELD_STRING),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

@@ -306,11 +306,13 @@ enum work_flag {
     /* Stored rows can also have the bit 4, which is ignored. */
 };
 
-/* Why work that is known to have happened is listed. */
+/* Why work is listed although its outcome is not in doubt. */
 enum listing_cause {
-    LISTED_OTHERWISE = 0, /* it is in doubt, its compensation was interrupted, or it is older */
-    LISTED_ACCEPTED = 1,  /* the step has failed after it took effect */
-    LISTED_ABANDONED = 2, /* the run has continued without its branch */
+    LISTED_OTHERWISE = 0,  /* it is in doubt, its compensation was interrupted, or it is older */
+    LISTED_ACCEPTED = 1,   /* the step has failed after it took effect */
+    LISTED_ABANDONED = 2,  /* the run has continued without its branch */
+    LISTED_UNFINISHED = 3, /* no step, but the clean-up of a cancelled function */
+    LISTED_DROPPED = 4,    /* a function has ended while the operation was waiting to run */
 };
 
 /* A report that was rejected because it came too late (run/recovery/evidence.h). */
@@ -335,7 +337,7 @@ struct unknown_step {
     uint32_t step;           /* its number, if catching its failure makes it handled; else 0 */
 
     /* From LEVEL_EFFECT_FACTS on: */
-    uint8_t cause;       /* enum listing_cause; any but 0 implies `is_interrupted` */
+    uint8_t cause;       /* enum listing_cause; 1 and 2 imply `is_interrupted` */
     struct list numbers; /* uint32_t: the newest steps that had this key */
     struct late_report late;
 };
@@ -350,6 +352,7 @@ struct run_row {
     struct bytes namespace_name, definition, version;
     struct bytes workflow_id; /* left out of the row when `request` serves as one */
     bool is_unnamed;          /* it does; not in the row */
+    bool is_named_child;      /* its parent chose its ID, and finds it through `request` */
     bool is_held;             /* a person has paused it: no task and no step begins */
     bool is_quarantined;      /* nothing of it is evaluated; its newest incident gives the cause */
     bool has_attributes;      /* in a row of their own */
@@ -467,6 +470,7 @@ struct errand {
     struct bytes value;           /* START: the input; REPORT: the output, the error, or why */
     struct bytes started_by;      /* START: as in the run that sends it */
     struct bytes starter_subject; /* likewise */
+    struct bytes child_id;        /* START: the workflow ID that its parent has chosen, if any */
     uint8_t status;               /* REPORT: enum run_status, how it has ended */
     bool leaves_undos;            /* REPORT: what it has done could be undone */
     bool leaves_work;             /* REPORT: some of it cannot be compensated */
@@ -668,7 +672,7 @@ enum code_task {
 enum operation_state {
     OPERATION_OPEN = 0,      /* it has a lane */
     OPERATION_CANCELLED = 1, /* it has a lane until its step has drained, and gives no input */
-    OPERATION_DEFERRED = 2,  /* a compensation that waits for earlier steps */
+    OPERATION_DEFERRED = 2,  /* a compensation behind earlier steps, or a sleep behind others */
     OPERATION_COMPLETED = 3, /* this and the next: it is a pending input */
     OPERATION_FAILED = 4,
 };
@@ -702,6 +706,11 @@ struct code_operation {
         uint64_t until_us;   /* of a sleep */
     };
     struct operation_retry retry;
+    struct bytes child_id; /* the workflow ID of a child; empty: it is generated */
+    bool has_argument_row; /* which the end of its lane deletes */
+    /* A `stop` is a sleep that ends early when the worker of a cancelled step reports. */
+    uint32_t stopping_step; /* the number of that step; 0: it is no `stop` */
+    bool has_stopped;
     uint64_t ended_us;
     uint32_t outcome;  /* value: its result or its error */
     struct list place; /* FAILED: one struct token_row, from which an incident can continue */
@@ -715,9 +724,16 @@ enum code_phase {
     CODE_ENDED = 2,       /* the function takes no more turns */
 };
 
-enum code_ending { ENDING_NONE = 0, ENDING_RETURN, ENDING_FAIL, ENDING_CONTINUE, ENDING_CANCEL };
+enum code_ending {
+    ENDING_NONE = 0,
+    ENDING_RETURN,
+    ENDING_FAIL,
+    ENDING_CONTINUE,
+    ENDING_CANCEL,
+    ENDING_UNFINISHED, /* as ENDING_CANCEL, but the clean-up has failed or timed out */
+};
 
-/* Steps and children that have no lane yet. Their commands stay in the recorded turns. */
+/* Operations of one kind that have not started. Their commands stay in the recorded turns. */
 struct code_queue {
     uint32_t count;         /* including cancelled ones */
     uint32_t turn, offset;  /* the row and the byte where the search for the next one starts */
@@ -736,13 +752,18 @@ struct code_row {
     struct msg_fence fence; /* of the report that carried the last turn */
     struct id128 worker;    /* its session */
     uint32_t operation_last;
-    struct list operations; /* struct code_operation, by ascending ID */
-    struct code_queue queue;
-    struct bytes signals;  /* an array of the types that the function waits for; empty: none */
-    uint32_t state;        /* value: what the function exposes; 0: nothing */
-    uint64_t cancelled_us; /* while the cancellation is a pending input; else 0 */
-    struct id128 first;    /* the run with which the continuations began; none: this one */
-    struct id128 next;     /* the run that has its unconsumed signals; none: no run has */
+    struct list operations;  /* struct code_operation, by ascending ID */
+    struct code_queue queue; /* of steps; under rules 1 also of children */
+    struct list queues;      /* struct code_queue, of the other kinds; empty while all are */
+    uint8_t rules;           /* 0: rules 1. Before the first turn, the highest that it can choose */
+    bool is_holding;         /* nothing starts, because the function has not answered a cancel */
+    bool is_cancel_first; /* the cancel precedes the pending inputs, on which a turn has failed */
+    uint32_t oversized_state; /* the bytes of a state that was too large to store; else 0 */
+    struct bytes signals;     /* an array of the types that the function waits for; empty: none */
+    uint32_t state;           /* value: what the function exposes; 0: nothing */
+    uint64_t cancelled_us;    /* while the cancellation is a pending input; else 0 */
+    struct id128 first;       /* the run with which the continuations began; none: this one */
+    struct id128 next;        /* the run that has its unconsumed signals; none: no run has */
 };
 
 extern const struct schema schema_run_row, schema_ending, schema_step_row, schema_undo_row,

@@ -94,7 +94,7 @@ static enum pawl_error subflow_detach(struct decide *decide, struct run *run, st
                                       struct bytes input)
 {
     struct journal_event event = {.kind = EV_TASK_COMPLETED, .task = task->pointer, .type = type};
-    TRY(wf_child_start(decide, run, type, input, &event.session));
+    TRY(wf_child_start(decide, run, token, type, input, &event.session));
     TRY(wf_journal_at(decide, run, token, &event));
     wf_token_leave(token, wf_token_top(token)->input, task->flow);
     return PAWL_OK;

@@ -185,6 +185,7 @@ static enum pawl_error turns(struct simulation *simulation)
     struct command command = {.kind = CMD_TURNS, .session = simulation->stage.session};
     TRY(assignment_read(simulation, simulation->request, &command.save));
     command.save.sequence = number_of(simulation->request, "after");
+    command.save.rules = (uint32_t)number_of(simulation->request, "rules");
     return decide(simulation, command);
 }
 

@@ -45,7 +45,12 @@ static void step_print(struct bytes step, struct bytes workflow_id)
         fputs(" (compensated, but possibly before it took effect)", stdout);
     putchar('\n');
 
-    if (value_map_string(step, BYTES_LITERAL("cause")).size > 0)
+    const struct bytes cause = value_map_string(step, BYTES_LITERAL("cause"));
+    if (bytes_equal(cause, BYTES_LITERAL("unfinished")))
+        puts("    the clean-up failed or timed out; finish it by hand, then settle");
+    else if (bytes_equal(cause, BYTES_LITERAL("dropped")))
+        puts("    the function ended without awaiting this operation, and possibly later ones");
+    else if (cause.size > 0)
         puts("    settling does not reverse this effect; do that in the service, or keep it");
     late_report_print("    ", step);
 }

@@ -67,7 +67,8 @@ paths:
       summary: Read the recorded turns of a function
       description: >-
         For a worker that serves the function and holds a step of its run. Otherwise the request
-        fails with 403, or with 409 `STALE`. It changes nothing.
+        fails with 403, or with 409 `STALE`. A worker that does not know the rules of the run gets
+        `STALE` too, and loses its step to another worker.
       x-permission: serve
       parameters: *parameters
       requestBody:
@@ -251,6 +252,11 @@ components:
         operation:
           type: integer
           description: 'For a step of a function, unless it is a turn step: the ID of its command.'
+        rules:
+          type: integer
+          description: >-
+            For a step of a function: the rules of its run (default: 1). Before the first turn, the
+            highest rules that this turn can choose.
         deadline:
           type: string
           format: date-time
@@ -356,6 +362,9 @@ components:
         after:
           {type: integer, minimum: 0, maximum: 2147483647,
            description: 'The page starts after this turn (default: 0).'}
+        rules:
+          {type: integer, minimum: 1, maximum: 255,
+           description: 'The highest rules that the worker knows (default: 1).'}
       example: {fence: 0-2-21-0, run: *run, step: 3, after: 0}
     TurnsResponse:
       type: object

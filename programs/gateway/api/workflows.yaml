@@ -385,6 +385,9 @@ components:
         nextRun: {type: string, description: The run that is queued behind this run.}
         continuedAs: {type: string, description: The run as which a function has continued.}
         state: {description: What a function exposes.}
+        oversizedState:
+          type: integer
+          description: Replaces `state` while that exceeds 16 KiB, and gives its size in bytes.
         priority: {type: integer}
         position: &position
           type: string

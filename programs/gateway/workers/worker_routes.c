@@ -328,7 +328,8 @@ void route_read_turns(struct request *request)
                                       .worker_id = request_text(request, "workerId"),
                                       .run = request_member_text(request, body, "run"),
                                       .step = (uint32_t)request_member_integer(body, "step", 0),
-                                      .after = (uint32_t)request_member_integer(body, "after", 0)};
+                                      .after = (uint32_t)request_member_integer(body, "after", 0),
+                                      .rules = (uint64_t)request_member_integer(body, "rules", 0)};
     const enum pawl_error error =
         fence_read(request, value_map_part(body, BYTES_LITERAL("fence")), &turns.fence);
     if (error != PAWL_OK) {

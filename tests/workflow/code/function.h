@@ -25,6 +25,7 @@
 #define WORK(id, options)                                                                          \
     COMMAND("'step', 'id': " #id ", 'name': 'w', 'type': 'work', 'arguments': " #id options)
 #define UNDOABLE      ", 'compensate': 'undo'"
+#define RULES_2       ", 'rules': 2"
 #define RETURN(value) COMMAND("'return', 'value': " #value)
 
 /* Deploys version 1.0.0, and starts the workflow "w". Worker 1 serves both versions, `work` and

@@ -23,8 +23,10 @@ void wf_assignment_pack(const struct msg_handout *step, uint64_t clock_ms, struc
     fence_format(&step->fence, fence);
     traceparent_of_step(step->run, step->step, step->attempt, traceparent);
 
-    pack_map(out,
-             13u + (step->checkpoint.size > 0) + step->is_of_function + (step->operation != 0));
+    pack_map(out, 13u + (step->checkpoint.size > 0) + step->is_of_function +
+                      (step->operation != 0) + (step->rules != 0));
+    if (step->rules != 0)
+        pack_pair_unsigned(out, "rules", step->rules);
     if (step->is_of_function)
         pack_pair_unsigned(out, "now", clock_ms);
     if (step->operation != 0)

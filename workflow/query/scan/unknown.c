@@ -78,7 +78,11 @@ static void late_pack(struct buffer *out, const struct late_report *late, struct
 static void step_pack(struct buffer *out, struct bytes workflow_id, const struct unknown_step *step,
                       struct bytes late_value)
 {
-    const bool has_cause = step->cause != LISTED_OTHERWISE;
+    static const char *const causes[] = {[LISTED_ACCEPTED] = "accepted",
+                                         [LISTED_ABANDONED] = "abandoned",
+                                         [LISTED_UNFINISHED] = "unfinished",
+                                         [LISTED_DROPPED] = "dropped"};
+    const bool has_cause = step->cause != LISTED_OTHERWISE && step->cause <= LISTED_DROPPED;
     const bool has_report = step->late.effect != EFFECT_UNSTATED;
     const bool has_remark = step->is_interrupted || step->is_compensated;
     pack_map(out, 4u + (step->items.count > 0) + has_remark + has_cause + has_report);
@@ -97,8 +101,7 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
         pack_bool(out, true);
     }
     if (has_cause)
-        pack_pair_string(out, "cause",
-                         bytes_string(step->cause == LISTED_ACCEPTED ? "accepted" : "abandoned"));
+        pack_pair_string(out, "cause", bytes_string(causes[step->cause]));
     if (has_report)
         late_pack(out, &step->late, late_value);
 }

@@ -3,11 +3,36 @@
 void code_row_clear(struct code_row *code)
 {
     code->operations = (struct list){NULL, 0};
-    code->queue = (struct code_queue){.count = 0};
+    code_row_clear_open(code);
+    code->is_holding = code->is_cancel_first = false;
     code->signals = bytes_of(NULL, 0);
     code->has_more = false;
     code->ending_value = 0;
     code->cancelled_us = 0;
+}
+
+void code_row_clear_open(struct code_row *code)
+{
+    struct code_operation *operations = code->operations.elements;
+    size_t kept = 0;
+    for (size_t i = 0; i < code->operations.count; i++)
+        if (operations[i].state >= OPERATION_COMPLETED)
+            operations[kept++] = operations[i];
+
+    code->operations.count = kept;
+    code->queue = (struct code_queue){.count = 0};
+    code->queues = (struct list){NULL, 0};
+}
+
+bool code_holds_step(const struct run_row *row, const struct step_row *step)
+{
+    if (!run_has_rules_2(row) || step->is_undo || step_is_turn(row, step))
+        return false;
+
+    const struct code_operation *operation =
+        operation_find(run_code(row), event_operation(step->items));
+    return run_holds_operations(row) ||
+           (operation != NULL && operation->state == OPERATION_CANCELLED);
 }
 
 struct bytes key_code_turn(struct arena *arena, struct id128 run, uint32_t number)

@@ -11,6 +11,29 @@ static inline struct code_row *run_code(const struct run_row *row)
     return row->code.count > 0 ? row->code.elements : NULL;
 }
 
+enum {
+    CODE_RULES_MAX = 2,
+    CODE_LANES_MAX = 2048, /* above the sum of what tasks/code/admission.c admits */
+};
+
+/* Returns whether the run's first turn has chosen rules 2 of docs/reference/functions.md. */
+static inline bool run_has_rules_2(const struct run_row *row)
+{
+    return row->code.count > 0 && run_code(row)->rules >= 2 && run_code(row)->turn_count > 0;
+}
+
+/* It was cancelled, and its function has yet to say which operations continue. */
+static inline bool run_holds_operations(const struct run_row *row)
+{
+    return row->code.count > 0 && run_code(row)->is_holding;
+}
+
+/* The row of its start request lasts as long as the run, and passes to a continuation. */
+static inline bool run_keeps_request(const struct run_row *row)
+{
+    return row->is_unnamed || row->is_named_child;
+}
+
 /* It was cancelled, and its function has not finished reacting to that. */
 static inline bool run_is_cleaning_up(const struct run_row *row)
 {
@@ -66,6 +89,10 @@ static inline struct code_operation *operation_find(const struct code_row *code,
 
 /* Forgets all operations and pending inputs. */
 void code_row_clear(struct code_row *code);
+/* Forgets the operations that have no outcome yet. */
+void code_row_clear_open(struct code_row *code);
+/* Returns whether the step must not be dispatched, because it or its run is cancelled. */
+bool code_holds_step(const struct run_row *row, const struct step_row *step);
 /* The key of a turn in TABLE_TAKEN, which is deleted with its run. Turns count from 1. */
 struct bytes key_code_turn(struct arena *arena, struct id128 run, uint32_t number);
 /* Returns the operation that the `items` of a step or a history event name, or 0. */

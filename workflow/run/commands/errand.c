@@ -172,6 +172,8 @@ static enum pawl_error start_refused(struct decide *decide, const struct errand 
         return unbegun_note(decide, errand->child);
     (void)wf_fault(decide, refusal == PAWL_E_QUOTA ? PROBLEM_QUOTA : PROBLEM_VALIDATION, "%s",
                    decide->decision->diag.text);
+    if (refusal == PAWL_E_EXISTS)
+        decide->fault.problem.status = pawl_error_http(refusal);
     TRY(wf_fault_pack(decide, bytes_of(NULL, 0)));
     report.status = RUN_FAULTED;
     report.value = decide->fault.value;
@@ -216,6 +218,7 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
         .start = {.namespace_name = child.namespace_name,
                   .definition = child.name,
                   .version = child.version,
+                  .workflow_id = errand->child_id,
                   .input = errand->value}};
     TRY(wf_decide_if_allowed(decide, &start, wf_start, &refusal));
     return refusal != PAWL_OK ? start_refused(decide, errand, refusal) : PAWL_OK;

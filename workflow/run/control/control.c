@@ -101,7 +101,7 @@ enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
     if (namespace_name.size == 0)
         namespace_name = BYTES_LITERAL("default");
     if (id128_is_none(id))
-        error = find_workflow(&decide->changes, namespace_name, workflow_id, &found);
+        error = find_addressed(&decide->changes, namespace_name, workflow_id, &found);
     if (error == PAWL_OK)
         error = wf_run_load(decide, found, run_out);
     if (error == PAWL_OK && !bytes_equal(run_out->row.namespace_name, namespace_name))

@@ -33,7 +33,8 @@ static enum pawl_error request_unname(struct decide *decide, struct id128 run,
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
-    if (!id128_equal(request.run, run) || request.namespace_name.size == 0)
+    if (!id128_equal(request.run, run) ||
+        (request.namespace_name.size == 0 && !row->is_named_child))
         return PAWL_OK;
     if (decide->context->now_us >= row->ended_us + REQUEST_HORIZON_MS * 1000)
         return changes_delete(&decide->changes, TABLE_REQUEST, key);
@@ -49,6 +50,8 @@ static enum pawl_error name_drop(struct decide *decide, struct id128 run, const 
     struct workflow_row workflow;
     if (row->is_unnamed)
         return request_unname(decide, run, row);
+    if (row->is_named_child)
+        TRY(request_unname(decide, run, row));
     const struct bytes key = key_name(decide->arena, row->namespace_name, row->workflow_id);
     const enum pawl_error error =
         changes_get_row(&decide->changes, TABLE_WORKFLOW, key, &schema_workflow_row, &workflow);

@@ -18,14 +18,8 @@ enum pawl_error wf_pause(struct decide *decide, struct run *run)
     if (run->row.is_held)
         return PAWL_OK;
     run->row.is_held = true;
-    for (struct token *token = run->tokens; token != NULL; token = token->next) {
-        struct step_row step = token->row.awaited;
-        if (step_state_of(&step) != STEP_READY)
-            continue;
-        TRY(wf_step_withdraw(decide, run, token, &step));
-        wf_step_become(&step, STEP_HELD);
-        TRY(wf_step_put(decide, run, token, &step));
-    }
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(wf_step_hold(decide, run, token));
     const struct journal_event event = {.kind = EV_WORKFLOW_PAUSED,
                                         .detail = decide->command->control.reason};
     return wf_journal(decide, run, &event);

@@ -192,7 +192,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
     TRY(heir_settle(decide, run, (enum control_act)decide->command->control.act));
     TRY(name_take(decide, run));
     TRY(ancestors_check(decide, run));
-    if (!run->row.is_unnamed)
+    if (!run_keeps_request(&run->row))
         TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
     run->failed = (struct list){NULL, 0};
     run->row.status = RUN_PAUSED;

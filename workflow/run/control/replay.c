@@ -200,6 +200,8 @@ static enum pawl_error step_again(struct replay *replay, const struct lived *liv
         return wf_step_lost(decide, replay->run, token, &step);
     case EV_STEP_RETURNED:
     case EV_STEP_HANDED_OVER:
+        if (event->detail.size > 0)
+            return wf_step_declined(decide, replay->run, token, &step);
         return wf_step_returned(decide, replay->run, token, &step,
                                 event->kind == EV_STEP_HANDED_OVER);
     default:
@@ -398,7 +400,9 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     replay->command = (struct command){.kind = CMD_CONTROL, .control = control};
     replay->command.past.found = value_map_part(event->value, BYTES_LITERAL("recovered"));
     TRY(wf_journal(replay->decide, replay->run, event));
-    if (control.act == CONTROL_RESUME)
+    const struct run_row *row = &replay->run->row;
+    if (control.act == CONTROL_RESUME ||
+        (control.act == CONTROL_CANCEL && row->is_held && run_has_rules_2(row)))
         TRY(resume_prepare(replay, lived));
     return wf_control_again(replay->decide, replay->run);
 }

@@ -60,7 +60,7 @@ enum command_kind {
     CMD_CENSUS,       /* internal: what some of its runs use that are older than that */
     CMD_INDEX,        /* internal: indexes runs that are older than the run index */
     CMD_STEP_SAVE, /* stores a checkpoint, for the worker that holds the step */
-    CMD_TURNS, /* reads the turns of a function for such a worker, and changes nothing */
+    CMD_TURNS, /* reads the turns of a function for such a worker */
     CMD_UNDEPLOY,     /* deletes a definition version */
     CMD_RECEIPT,      /* stores or returns the answer to an operation that is no command */
     CMD_FINISH,       /* completes or fails a step by its idempotency key */

@@ -308,14 +308,15 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     const struct journal_event event = {
         .kind = EV_LISTEN_STARTED, .task = task->pointer, .type = type_of(task)};
     struct place place;
-    size_t count;
+    size_t count = 0;
     if (filters == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     for (uint32_t i = 0; i < task->filter_count; i++)
         TRY(expected_make(decide, run, &place, &task->filters[i], &filters[i].expected));
     TRY(listening_place(decide, run, frame, &listening, true));
-    TRY(filters_count(decide, run, &count));
+    if (!run->definition->is_code) /* a function queues the listens beyond its own limit */
+        TRY(filters_count(decide, run, &count));
     if (count > LISTENERS_MAX)
         return wf_fault(decide, PROBLEM_RUNTIME,
                         "a run can listen with %d event filters at once at most", LISTENERS_MAX);

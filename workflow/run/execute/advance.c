@@ -372,6 +372,7 @@ static enum pawl_error go_on_later(struct decide *decide, struct run *run, struc
 static bool is_stopped(const struct run *run, const struct task *task)
 {
     return (run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
+           (task->is_operation && run_holds_operations(&run->row)) ||
            (run->reliving != NULL && task->index != 0 &&
             bytes_equal(run->reliving->last_task, task->pointer));
 }

@@ -211,17 +211,77 @@ static uint64_t link_due_us(const struct decide *decide, const struct run *run, 
     return links >= CHILD_LINKS_QUICK && next_us > now_us ? next_us : now_us;
 }
 
-enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct bytes type,
-                               struct bytes input, struct id128 *child_out)
+/* Returns the workflow ID that a function has chosen for the token's child, or nothing. */
+static struct bytes chosen_id(const struct run *run, const struct token *token)
+{
+    const struct code_row *code = run_code(&run->row);
+    const struct code_operation *operation =
+        code != NULL ? operation_find(code, token->frames[1].round) : NULL;
+    return operation != NULL ? operation->child_id : bytes_of(NULL, 0);
+}
+
+static enum pawl_error id_is_taken(struct decide *decide, const struct run *run,
+                                   const struct token *token, bool *is_taken_out)
+{
+    const struct bytes id = chosen_id(run, token);
+    if (run->reliving != NULL) {
+        const struct journal_event *mark =
+            mark_next(decide, run, wf_run_task(run, wf_token_top(token))->pointer);
+        *is_taken_out = mark != NULL && mark->kind == EV_TASK_FAULTED;
+        return PAWL_OK;
+    }
+
+    /* The children that this decision has started have no rows yet. */
+    const struct list *list = &run_code(&run->row)->operations;
+    const struct code_operation *operations = list->elements;
+    *is_taken_out = false;
+    for (size_t i = 0; i < list->count && operations[i].id < token->frames[1].round; i++)
+        *is_taken_out |=
+            bytes_equal(operations[i].child_id, id) &&
+            (operations[i].state == OPERATION_OPEN ||
+             (operations[i].is_detached && operations[i].ended_us == decide->context->now_us));
+
+    struct id128 other;
+    struct run_row row;
+    const enum pawl_error error =
+        find_workflow(&decide->changes, run->row.namespace_name, id, &other);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    TRY(find_run(&decide->changes, other, &row));
+    *is_taken_out |= run_status_is_open(row.status);
+    return PAWL_OK;
+}
+
+/* A detached child reports nothing, so its parent looks for a conflict before the start. */
+static enum pawl_error chosen_id_check(struct decide *decide, const struct run *run,
+                                       const struct token *token)
+{
+    const struct bytes id = chosen_id(run, token);
+    bool is_taken = false;
+    if (id.size > 0)
+        TRY(id_is_taken(decide, run, token, &is_taken));
+    if (!is_taken)
+        return PAWL_OK;
+
+    (void)wf_fault(decide, PROBLEM_VALIDATION, "the workflow '%.*s' is running already",
+                   TEXT_OF(id));
+    decide->fault.problem.status = pawl_error_http(PAWL_E_EXISTS);
+    return PAWL_E_EXPRESSION;
+}
+
+enum pawl_error wf_child_start(struct decide *decide, struct run *run, const struct token *token,
+                               struct bytes type, struct bytes input, struct id128 *child_out)
 {
     const uint32_t before = run->row.parent.links;
     const uint32_t links = before < CHILD_LINKS_QUICK ? before + 1 : before;
+    TRY(chosen_id_check(decide, run, token));
     *child_out = wf_id_make(decide);
     wf_work_lasts(run);
     struct errand errand = errand_of(run, ERRAND_START, *child_out);
     errand.parent = (struct parent){.run = run->id, .links = links, .priority = run->row.priority};
     errand.type = type;
     errand.value = input;
+    errand.child_id = chosen_id(run, token);
     return run->reliving != NULL
                ? PAWL_OK
                : errand_send_at(decide, run, link_due_us(decide, run, links), *child_out, &errand);
@@ -420,6 +480,7 @@ enum pawl_error wf_child_send(struct decide *decide, struct run *run, const stru
     errand.repeats = errand.kind == ERRAND_RETRY && decide->command->kind == CMD_CONTROL &&
                      decide->command->control.repeats;
     if (errand.kind == ERRAND_START) {
+        errand.child_id = chosen_id(run, token);
         errand.value = step->arguments;
         if (step->arguments_value != 0)
             TRY(wf_value_get(decide, run, step->arguments_value, &errand.value));

@@ -28,7 +28,8 @@ MUST_USE enum pawl_error wf_child_choose(struct decide *decide, const struct run
 /* What the type of an errand names; as much of it as is there. */
 struct child_name wf_child_name(const struct errand *errand);
 /* A run begins for which nobody waits; its workflow id. */
-MUST_USE enum pawl_error wf_child_start(struct decide *decide, struct run *run, struct bytes type,
+MUST_USE enum pawl_error wf_child_start(struct decide *decide, struct run *run,
+                                        const struct token *token, struct bytes type,
                                         struct bytes input, struct id128 *child_out);
 /* Who is to have the step: the child that has had it, if that can go on, or else a new one.
  * PAWL_E_CONFLICT: it cannot, and a new one would do again what it has done. */

@@ -74,9 +74,11 @@ enum pawl_error wf_deadlines_restart(struct decide *decide, struct run *run)
     if (run->row.is_cancelling || wf_ending_token(run) != NULL)
         return PAWL_OK;
 
+    /* The time for a clean-up replaces the timeout of the workflow. */
+    const uint32_t depth_min = run_has_rules_2(&run->row) && run_is_cleaning_up(&run->row);
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
         assert(token->move.kind == MOVE_NONE);
-        for (uint32_t depth = 0; depth < token->frame_count; depth++)
+        for (uint32_t depth = depth_min; depth < token->frame_count; depth++)
             TRY(frame_restart(decide, run, token, depth));
     }
     return PAWL_OK;

@@ -112,7 +112,11 @@ static bool clean_up_begin(const struct decide *decide, struct run *run)
 {
     struct code_row *code = run_code(&run->row);
     const bool begins = code->phase == CODE_RUNNING && code->turn_count > 0;
-    code_row_clear(code);
+    code->is_holding = begins && run_has_rules_2(&run->row);
+    if (code->is_holding)
+        code_row_clear_open(code);
+    else
+        code_row_clear(code);
     code->is_given_up = false;
     code->phase = begins ? CODE_CLEANING_UP : CODE_ENDED;
     code->ending = begins ? ENDING_NONE : ENDING_CANCEL;

@@ -322,7 +322,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     TRY(wf_child_ended(decide, run));
     if (run->row.is_scheduled)
         TRY(wf_schedule_goes_on(decide, run));
-    if (!run->row.is_unnamed)
+    if (!run_keeps_request(&run->row))
         TRY(wf_request_expire(decide, run->row.request));
     TRY(wf_kept_until(decide, &run->row, &until_us));
     TRY(wf_expiry_put(decide, run->id, until_us));

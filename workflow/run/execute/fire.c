@@ -6,6 +6,7 @@
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/fault.h"
 
@@ -69,7 +70,7 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     wf_limit_share(run, token, depth);
     TRY(fired(decide, run, token, frame, is_attempt ? "attempt-timeout" : "timeout"));
     if (run_is_cleaning_up(&run->row) && frame->task == CODE_FUNCTION) {
-        run_code(&run->row)->ending = ENDING_CANCEL;
+        run_code(&run->row)->ending = wf_unfinished_ending(decide);
         return PAWL_OK;
     }
     if (is_draining(token, depth, is_attempt || task->catch_spec == NULL)) {

@@ -11,13 +11,17 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/halt.h"
+#include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/value.h"
 #include "workflow/run/throttle/queue.h"
 #include "workflow/run/throttle/verdict.h"
 
@@ -80,7 +84,8 @@ static enum pawl_error step_requeue(struct decide *decide, struct run *run, stru
                                     struct step_row *step)
 {
     TRY(wf_step_offer(decide, run, token, step));
-    return branch_is_in_drain(&token->row) ? wf_advance(decide, run) : PAWL_OK;
+    const bool may_end = branch_is_in_drain(&token->row) || code_holds_step(&run->row, step);
+    return may_end ? wf_advance(decide, run) : PAWL_OK;
 }
 
 static enum pawl_error step_lost(struct decide *decide, struct run *run, struct token *token,
@@ -107,10 +112,11 @@ static enum pawl_error step_lost(struct decide *decide, struct run *run, struct 
     return lease_fault(decide, run, token, step);
 }
 
-enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct token *token,
-                                 struct step_row *step, bool is_begun)
+static enum pawl_error return_record(struct decide *decide, struct run *run,
+                                     const struct token *token, const struct step_row *step,
+                                     enum event_kind kind)
 {
-    const struct journal_event event = {.kind = is_begun ? EV_STEP_HANDED_OVER : EV_STEP_RETURNED,
+    const struct journal_event event = {.kind = (uint8_t)kind,
                                         .task = step->pointer,
                                         .items = step->items,
                                         .type = step->type,
@@ -118,7 +124,13 @@ enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct 
                                         .attempt = step->attempt,
                                         .fence = step->fence,
                                         .session = step->session};
-    TRY(wf_journal(decide, run, &event));
+    return wf_journal(decide, run, &event);
+}
+
+enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step, bool is_begun)
+{
+    TRY(return_record(decide, run, token, step, is_begun ? EV_STEP_HANDED_OVER : EV_STEP_RETURNED));
     if (is_begun && step->is_at_most_once)
         return outcome_unknown(decide, run, token, step, "stopped");
     step->was_handed_over |= is_begun;
@@ -127,18 +139,48 @@ enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct 
     return step_requeue(decide, run, token, step);
 }
 
+enum pawl_error wf_step_declined(struct decide *decide, struct run *run, struct token *token,
+                                 struct step_row *step)
+{
+    enum { DECLINES_MAX = 64, DELAY_US = 25000, DELAY_US_MAX = 10000000 };
+    if (branch_is_in_drain(&token->row) || code_holds_step(&run->row, step))
+        return wf_step_returned(decide, run, token, step, false);
+
+    TRY(return_record(decide, run, token, step, EV_STEP_RETURNED));
+    run->events[run->event_count - 1].detail = BYTES_LITERAL("the worker needs a newer SDK");
+    if (step->losses == 0 && !step->was_handed_over)
+        step->fence = (struct msg_fence){.index = 0};
+
+    /* A shelved step can end without being abandoned, so an earlier attempt is listed now. */
+    wf_step_become(step, STEP_ABANDONED);
+    TRY(wf_step_put(decide, run, token, step));
+    TRY(wf_effect_unknown(decide, run, token, step));
+    wf_step_shelve(token, token->row.step);
+
+    struct task_frame *frame = wf_token_top(token);
+    frame->retries++;
+    const uint64_t count = ++frame->forgiven % DECLINES_MAX;
+    (void)wf_fault(decide, PROBLEM_CONFIGURATION,
+                   "the run follows rules %u of functions, which the SDK of its workers does not "
+                   "know; start a worker with a newer SDK, and retry",
+                   run_code(&run->row)->rules);
+    decide->fault.step = token->row.step;
+    TRY(wf_fault_pack(decide, step->pointer));
+    if (count == 0)
+        return wf_halt_with_incident(decide, run, token, decide->fault.problem.detail);
+
+    const uint64_t delay_us = count * count * DELAY_US;
+    TRY(wf_value_add(decide, run, decide->fault.value, &frame->error));
+    wf_token_back_off(token);
+    token->row.due_us =
+        decide->context->now_us + (delay_us < DELAY_US_MAX ? delay_us : DELAY_US_MAX);
+    return wf_timer_set(decide, run, TIMER_RETRY, token->row.due_us, &token->row.timer);
+}
+
 enum pawl_error wf_step_lost(struct decide *decide, struct run *run, struct token *token,
                              struct step_row *step)
 {
-    const struct journal_event event = {.kind = EV_LEASE_LOST,
-                                        .task = step->pointer,
-                                        .items = step->items,
-                                        .type = step->type,
-                                        .step = token->row.step,
-                                        .attempt = step->attempt,
-                                        .fence = step->fence,
-                                        .session = step->session};
-    TRY(wf_journal(decide, run, &event));
+    TRY(return_record(decide, run, token, step, EV_LEASE_LOST));
     return step_lost(decide, run, token, step);
 }
 

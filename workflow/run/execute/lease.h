@@ -12,5 +12,9 @@ MUST_USE enum pawl_error wf_step_returned(struct decide *decide, struct run *run
 /* The worker that had it is gone. */
 MUST_USE enum pawl_error wf_step_lost(struct decide *decide, struct run *run, struct token *token,
                                       struct step_row *step);
+/* Takes back a withdrawn step from a worker that does not know the rules of its function. It is
+ * offered again after a delay, without spending a retry. A long series opens an incident. */
+MUST_USE enum pawl_error wf_step_declined(struct decide *decide, struct run *run,
+                                          struct token *token, struct step_row *step);
 
 #endif

@@ -18,6 +18,7 @@
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/attempt.h"
+#include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
@@ -41,7 +42,10 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
                                     const struct step_row *step)
 {
     const struct msg_report *report = report_of(decide);
-    if (report->outcome > REPORT_FAILED)
+    bool has_stopped = false;
+    if (step != NULL)
+        TRY(wf_stop_confirm(decide, run, step, &has_stopped));
+    if (report->outcome > REPORT_FAILED && !has_stopped)
         return PAWL_E_STALE;
     struct journal_event event = {.kind = EV_REPORT_REJECTED,
                                   .step = report->step,
@@ -49,7 +53,7 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
                                   .session = decide->command->session,
                                   .detail = BYTES_LITERAL("stale")};
     const struct problem error = wf_reported_problem(&report->fault);
-    if (step != NULL)
+    if (step != NULL && report->outcome <= REPORT_FAILED)
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
     TRY(wf_journal(decide, run, &event));
     decide->decision->rejection = PAWL_E_STALE;
@@ -430,6 +434,8 @@ enum pawl_error wf_report(struct decide *decide)
         return report_stale(decide, &run, &step);
     TRY(wf_run_define(decide, &run));
     decide->decision->answer = value_empty_map;
+    if (run.row.code.count > 0)
+        TRY(wf_stop_confirm(decide, &run, &step, &(bool){false}));
     if (is_returned(report)) {
         TRY(wf_step_withdraw(decide, &run, token, &step));
         TRY(wf_step_returned(decide, &run, token, &step, report->outcome == REPORT_HANDED_OVER));

@@ -350,6 +350,8 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .request = decide->command->request,
         .started_us = decide->begun_us,
         .is_unnamed = target->is_unnamed,
+        .is_named_child =
+            !id128_is_none(decide->command->parent.run) && start_of(decide)->workflow_id.size > 0,
         .parent = decide->command->parent,
         .work = decide->command->parent.depth > 0 && decide->context->level >= LEVEL_OUTCOMES
                     ? WORK_TRACKED
@@ -474,6 +476,7 @@ static enum pawl_error continuation_inherit(struct decide *decide,
     struct code_row *code = run_code(&run->row);
     code->first = succession->first;
     code->worker = run_code(continued)->worker;
+    code->oversized_state = run_code(continued)->oversized_state;
     wf_run_resume_work(decide, run);
     return succession->state.size > 0 ? wf_value_add(decide, run, succession->state, &code->state)
                                       : PAWL_OK;
@@ -484,7 +487,9 @@ static enum pawl_error successor_request_put(struct decide *decide,
                                              const struct succession *succession, struct run *run)
 {
     struct request_row request = {.kind = CMD_START, .workflow_id = run->row.workflow_id};
-    if (run->row.is_unnamed) {
+    run->row.is_named_child =
+        succession->continued != NULL && succession->continued->is_named_child;
+    if (run_keeps_request(&run->row)) {
         run->row.request = succession->continued->request;
         TRY(changes_get_row(&decide->changes, TABLE_REQUEST,
                             key_run(decide->arena, run->row.request), &schema_request_row,
@@ -493,7 +498,7 @@ static enum pawl_error successor_request_put(struct decide *decide,
     request.run = run->id;
     return changes_put_row(&decide->changes, TABLE_REQUEST,
                            key_run(decide->arena, run->row.request), &schema_request_row, &request,
-                           !run->row.is_unnamed);
+                           !run_keeps_request(&run->row));
 }
 
 enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *succession,

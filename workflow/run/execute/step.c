@@ -103,8 +103,11 @@ enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct byte
     step->arguments_value = wf_value_lasting(run, arguments);
     if (step->arguments_value != 0)
         return PAWL_OK;
+
+    /* A row for each of a function's children would be too many to delete in one decision. */
+    const bool prefers_row = run->row.has_lanes && !(step->is_child && run_has_rules_2(&run->row));
     if (arguments.size > VALUE_REPEATED_BYTES_MAX ||
-        (run->row.has_lanes && arguments.size > LANE_ARGUMENTS_BYTES_MAX))
+        (prefers_row && arguments.size > LANE_ARGUMENTS_BYTES_MAX))
         return wf_value_add(decide, run, arguments, &step->arguments_value);
     step->arguments = arguments;
     return PAWL_OK;
@@ -149,6 +152,7 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
     if (row->code.count > 0 && !step->is_undo) {
         handout.is_of_function = true;
         handout.operation = event_operation(step->items);
+        handout.rules = run_code(row)->rules;
     }
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
     if (!text_copy(arena, step->type, &handout.type) ||
@@ -359,12 +363,13 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     struct id128 session;
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     const struct bytes type = step_type_name(run->row.namespace_name, step->type, room);
-    if (step->is_human && !run->row.is_held) {
+    const bool is_cancelled = run->row.code.count > 0 && code_holds_step(&run->row, step);
+    if (step->is_human && !run->row.is_held && !is_cancelled) {
         TRY(wf_human_open(decide, run, token, step));
         return wf_step_put(decide, run, token, step);
     }
     if ((run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) || run->reliving != NULL ||
-        token_row_is_frozen(&token->row)) {
+        token_row_is_frozen(&token->row) || is_cancelled) {
         wf_step_become(step, STEP_HELD);
         return wf_step_put(decide, run, token, step);
     }
@@ -413,6 +418,17 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
         return wf_decision_release(decide, step->session, &step->fence);
     step->fence = (struct msg_fence){.index = 0};
     return PAWL_OK;
+}
+
+enum pawl_error wf_step_hold(struct decide *decide, struct run *run, struct token *token)
+{
+    struct step_row step = token->row.awaited;
+    if (step_state_of(&step) != STEP_READY)
+        return PAWL_OK;
+
+    TRY(wf_step_withdraw(decide, run, token, &step));
+    wf_step_become(&step, STEP_HELD);
+    return wf_step_put(decide, run, token, &step);
 }
 
 enum pawl_error wf_attempt_keep(struct decide *decide, const struct run *run, uint32_t number,

@@ -68,5 +68,7 @@ MUST_USE enum pawl_error wf_handout_fill(struct arena *arena, const struct run_r
 /* Adds the step's arguments to its step-scheduled event. Large ones are stored once. */
 MUST_USE enum pawl_error wf_step_record(struct decide *decide, struct run *run,
                                         const struct step_row *step, struct journal_event *event);
+/* Takes the step of the token out of its queue, if it waits for a worker. */
+MUST_USE enum pawl_error wf_step_hold(struct decide *decide, struct run *run, struct token *token);
 
 #endif

@@ -55,16 +55,19 @@ static enum pawl_error arguments_describe(struct decide *decide, const struct ta
 /* Counts the running calls and children that may store a compensation, except the token's own. */
 static size_t reserved_count(const struct run *run, const struct token *own)
 {
-    size_t count = 0;
+    size_t count = 0, child_count = 0;
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
         const struct step_row *step = &token->row.awaited;
         const bool is_top_excluded = token == own || token_row_lacks_arguments(&token->row);
-        count += step->is_child && !step->is_undo;
+        child_count += step->is_child && !step->is_undo;
         for (uint32_t i = 0; i + is_top_excluded < token->frame_count; i++)
             count += wf_run_task(run, &token->frames[i])->compensation != NULL &&
                      (i + 1 == token->frame_count || wf_frame_shared(run, token, i) == NULL);
     }
-    return count;
+
+    /* The children of a function must leave room for its steps. If all of them store compensations,
+     * the run exceeds its limit by 512 at most, which one decision can still delete. */
+    return count + (run_has_rules_2(&run->row) ? child_count / 2 : child_count);
 }
 
 /* `detail_out` stays empty if there is room. */

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -9,9 +10,13 @@
 #include "workflow/run/events/succession.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/limit.h"
+#include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/state/value.h"
+#include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/listing.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/turn.h"
 
@@ -20,19 +25,30 @@ static bool is_turn_lane(const struct token *token)
     return token->frame_count > 1 && token->frames[1].round == 0;
 }
 
-/* The run enters the task when it starts, and again when it cleans up after a cancel. */
+static enum pawl_error clean_up_timer_set(struct decide *decide, struct run *run)
+{
+    struct task_frame *frame = &run->tokens->frames[1];
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        if (branch_place(&token->row) == BRANCH_STOPPED) /* such an incident stops all timeouts */
+            return PAWL_OK;
+        token->frames[1].started_us = decide->begun_us;
+    }
+
+    frame->timeout_us = decide->context->now_us + code_spec_of(run->definition)->clean_up_us;
+    TRY(wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer));
+    wf_limit_share(run, run->tokens, 1);
+    return PAWL_OK;
+}
+
+/* The run enters the task when it starts, and again after a cancel that has ended all lanes. */
 static enum pawl_error code_run(struct decide *decide, struct run *run, struct token *token,
                                 const struct task *task)
 {
-    const struct code_spec *spec = task->spec;
-    struct task_frame *frame = wf_token_top(token);
+    (void)task;
     TRY(wf_code_begin(decide, run));
     wf_token_wait(token, BRANCH_LISTENING);
-    if (run_code(&run->row)->phase != CODE_CLEANING_UP)
-        return PAWL_OK;
-
-    frame->timeout_us = decide->context->now_us + spec->clean_up_us;
-    return wf_timer_set(decide, run, TIMER_TIMEOUT, frame->timeout_us, &frame->timeout_timer);
+    return run_code(&run->row)->phase == CODE_CLEANING_UP ? clean_up_timer_set(decide, run)
+                                                          : PAWL_OK;
 }
 
 /* ---- outcomes ---- */
@@ -51,7 +67,8 @@ static enum pawl_error event_unwrap(struct decide *decide, struct run *run, uint
 }
 
 /* The last history event names the child that was just started. */
-static enum pawl_error detached_name(struct decide *decide, struct run *run, uint32_t *value)
+static enum pawl_error detached_name(struct decide *decide, struct run *run, struct bytes chosen_id,
+                                     uint32_t *value)
 {
     const size_t begin = decide->scratch->size;
     struct bytes result;
@@ -59,7 +76,10 @@ static enum pawl_error detached_name(struct decide *decide, struct run *run, uin
         return PAWL_OK; /* an operator has skipped it */
 
     pack_map(decide->scratch, 1);
-    pack_pair_id(decide->scratch, "workflowId", run->events[run->event_count - 1].session);
+    if (chosen_id.size > 0)
+        pack_pair_string(decide->scratch, "workflowId", chosen_id);
+    else
+        pack_pair_id(decide->scratch, "workflowId", run->events[run->event_count - 1].session);
     TRY(wf_scratch_take(decide, begin, &result));
     return wf_value_add(decide, run, result, value);
 }
@@ -90,7 +110,9 @@ static enum pawl_error code_resume(struct decide *decide, struct run *run, struc
     if (operation != NULL && operation->task == CODE_LISTEN)
         TRY(event_unwrap(decide, run, &value));
     if (operation != NULL && operation->is_detached)
-        TRY(detached_name(decide, run, &value));
+        TRY(detached_name(decide, run, operation->child_id, &value));
+    if (operation != NULL && operation->stopping_step != 0)
+        TRY(code_stop_result(decide, run, operation, &value));
     return code_lane_finish(decide, run, token, OPERATION_COMPLETED, value);
 }
 
@@ -118,7 +140,7 @@ static enum pawl_error code_catch(struct decide *decide, struct run *run, struct
         return PAWL_OK;
 
     if (is_turn_lane(token)) {
-        run_code(&run->row)->ending = ENDING_CANCEL;
+        run_code(&run->row)->ending = wf_unfinished_ending(decide);
         wf_token_wait(token, BRANCH_LISTENING);
         return PAWL_OK;
     }
@@ -146,8 +168,13 @@ static enum pawl_error function_end(struct decide *decide, struct run *run)
 {
     struct code_row *code = run_code(&run->row);
     struct token *token = run->tokens;
+    if (code->ending == ENDING_UNFINISHED)
+        TRY(code_clean_up_list(decide, run));
+    else if (code->ending != ENDING_FAIL && run_has_rules_2(&run->row))
+        TRY(code_dropped_list(decide, run));
+
     code->phase = CODE_ENDED;
-    if (code->ending == ENDING_CANCEL)
+    if (code->ending == ENDING_CANCEL || code->ending == ENDING_UNFINISHED)
         return wf_drain_and_cancel(decide, run);
     if (code->ending == ENDING_CONTINUE)
         return run_continue(decide, run);
@@ -178,8 +205,19 @@ static enum pawl_error turn_dispatch(struct decide *decide, struct run *run, boo
 
     TRY(wf_value_add(decide, run, offer, &input));
     code->offered_count = code->turn_count;
+    if (code->turn_count == 0 && decide->context->level >= LEVEL_FUNCTION_RULES)
+        code->rules = CODE_RULES_MAX;
     wf_token_enter(run->tokens, CODE_TURN, input);
     *has_moved_out = true;
+    return PAWL_OK;
+}
+
+/* The function has answered the cancel, so the operations that it has spared continue. */
+static enum pawl_error lanes_release(struct decide *decide, struct run *run)
+{
+    run_code(&run->row)->is_holding = false;
+    for (struct token *token = run->tokens->next; token != NULL; token = token->next)
+        TRY(wf_token_continue(decide, run, token));
     return PAWL_OK;
 }
 
@@ -196,8 +234,18 @@ static enum pawl_error code_proceed(struct decide *decide, struct run *run, bool
 
     TRY(code_lanes_sweep(decide, run));
     if (code->ending != ENDING_NONE) {
+        bool has_signal;
         *has_moved_out = true;
-        return function_end(decide, run);
+        TRY(code_lanes_fill(decide, run, &has_signal));
+        return has_signal ? PAWL_OK : function_end(decide, run);
+    }
+
+    if (code->phase == CODE_CLEANING_UP && run_has_rules_2(&run->row) &&
+        first->frames[1].timeout_us == 0)
+        TRY(clean_up_timer_set(decide, run));
+    if (code->is_holding && code->cancelled_us == 0 && !code->has_more) {
+        *has_moved_out = true;
+        return lanes_release(decide, run);
     }
 
     /* A paused function neither replies nor ends, and takes the turn again when it is resumed. */

@@ -54,6 +54,7 @@ enum member {
     MEMBER_MESSAGE,
     MEMBER_ERROR,
     MEMBER_LOSERS,
+    MEMBER_OPERATION,
     MEMBER_COUNT,
 };
 
@@ -85,6 +86,7 @@ static const struct {
     [MEMBER_MESSAGE] = {BYTES_INITIAL("message"), VALUE_STRING},
     [MEMBER_ERROR] = {BYTES_INITIAL("error"), VALUE_MAP},
     [MEMBER_LOSERS] = {BYTES_INITIAL("losers"), VALUE_ARRAY},
+    [MEMBER_OPERATION] = {BYTES_INITIAL("operation"), VALUE_INTEGER},
 };
 
 #define HAS(name)    (1u << MEMBER_##name)
@@ -103,10 +105,12 @@ static const struct command_rule {
     [COMMAND_LISTEN] = {"listen", CODE_LISTEN, HAS(ID) | HAS(TYPE), LABELS | HAS(CORRELATE)},
     [COMMAND_HUMAN] = {"human", CODE_HUMAN, HAS(ID) | HAS(ARGUMENTS), LABELS},
     [COMMAND_CHILD] = {"child", CODE_CHILD, HAS(ID) | HAS(WORKFLOW),
-                       LABELS | HAS(VERSION) | HAS(ARGUMENTS) | HAS(DETACH) | HAS(TIMEOUT)},
+                       LABELS | HAS(VERSION) | HAS(ARGUMENTS) | HAS(DETACH) | HAS(TIMEOUT) |
+                           HAS(WORKFLOW_ID)},
     [COMMAND_SIGNAL] = {"signal", CODE_SIGNAL, HAS(ID) | HAS(WORKFLOW_ID) | HAS(TYPE),
                         LABELS | HAS(ARGUMENTS)},
     [COMMAND_COMPENSATE] = {"compensate", CODE_COMPENSATE, HAS(ID), LABELS},
+    [COMMAND_STOP] = {"stop", CODE_SLEEP, HAS(ID) | HAS(OPERATION) | HAS(TIMEOUT), LABELS},
     [COMMAND_CANCEL] = {"cancel", 0, HAS(ID), HAS(SOURCE)},
     [COMMAND_COMMIT] = {"commit", 0, 0, HAS(SOURCE)},
     [COMMAND_ATTRIBUTES] = {"attributes", 0, HAS(VALUES), HAS(SOURCE)},
@@ -303,7 +307,7 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
     command->is_inline = (members->given & HAS(TYPE)) == 0;
     if (!command->is_inline)
         return type_check(decide, operation->type);
-    if ((members->given & HAS(ARGUMENTS)) != 0)
+    if ((members->given & HAS(ARGUMENTS)) != 0 && !run_has_rules_2(&run->row))
         return code_turn_reject(decide, "a step without a type takes no 'arguments'");
     operation->type = code_spec_of(run->definition)->type;
     return PAWL_OK;
@@ -379,8 +383,32 @@ static enum pawl_error form_check(struct decide *decide, struct bytes arguments)
     return code_turn_reject(decide, "the form of a human task is invalid: %s", diag.text);
 }
 
-static enum pawl_error child_read(struct decide *decide, const struct members *members,
-                                  struct code_operation *operation)
+static enum pawl_error workflow_id_read(struct decide *decide, const struct members *members,
+                                        struct bytes *id_out)
+{
+    *id_out = text_of(members, MEMBER_WORKFLOW_ID);
+    if (utf8_is_name(*id_out))
+        return PAWL_OK;
+    return code_turn_reject(decide, "a workflow ID has 1 to %d bytes", NAME_BYTES_MAX);
+}
+
+static enum pawl_error stop_read(struct decide *decide, const struct run *run,
+                                 const struct members *members, struct code_command *command)
+{
+    int64_t id = 0;
+    (void)value_integer(members->of[MEMBER_OPERATION], &id);
+    if (!run_has_rules_2(&run->row))
+        return code_turn_reject(decide, "the command 'stop' needs rules 2");
+    if (id < 1 || id >= command->operation.id)
+        return code_turn_reject(decide, "'operation' must be the ID of an earlier step");
+
+    command->stopped_id = (uint32_t)id;
+    command->operation.until_us = decide->context->now_us + command->operation.timeout_us;
+    return PAWL_OK;
+}
+
+static enum pawl_error child_read(struct decide *decide, const struct run *run,
+                                  const struct members *members, struct code_operation *operation)
 {
     const struct bytes name = text_of(members, MEMBER_WORKFLOW);
     operation->type = name;
@@ -394,7 +422,12 @@ static enum pawl_error child_read(struct decide *decide, const struct members *m
     if (operation->version.size > 0 && !version_is_valid(operation->version))
         return code_turn_reject(decide, "'%.*s' is not a version such as 1.0.0",
                                 TEXT_OF(operation->version));
-    return PAWL_OK;
+
+    if ((members->given & HAS(WORKFLOW_ID)) == 0)
+        return PAWL_OK;
+    if (!run_has_rules_2(&run->row))
+        return code_turn_reject(decide, "the 'workflowId' of a child needs rules 2");
+    return workflow_id_read(decide, members, &operation->child_id);
 }
 
 static enum pawl_error labels_read(struct decide *decide, const struct members *members,
@@ -463,11 +496,11 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
     case COMMAND_HUMAN:
         return form_check(decide, command->value);
     case COMMAND_CHILD:
-        return child_read(decide, members, operation);
+        return child_read(decide, run, members, operation);
+    case COMMAND_STOP:
+        return stop_read(decide, run, members, command);
     case COMMAND_SIGNAL:
-        operation->workflow_id = text_of(members, MEMBER_WORKFLOW_ID);
-        if (!utf8_is_name(operation->workflow_id))
-            return code_turn_reject(decide, "a workflow ID has 1 to %d bytes", NAME_BYTES_MAX);
+        TRY(workflow_id_read(decide, members, &operation->workflow_id));
         return event_type_check(decide, operation->type);
     case COMMAND_ATTRIBUTES:
         command->value = members->of[MEMBER_VALUES];

@@ -13,6 +13,7 @@ enum code_command_kind {
     COMMAND_CHILD,
     COMMAND_SIGNAL,
     COMMAND_COMPENSATE,
+    COMMAND_STOP,
     /* These take effect with their turn. */
     COMMAND_CANCEL,
     COMMAND_COMMIT,
@@ -30,6 +31,7 @@ struct code_command {
     enum code_command_kind kind;
     struct code_operation operation; /* of a cancel, only the ID */
     bool is_inline;
+    uint32_t stopped_id; /* of a stop: the operation that it cancels */
     struct bytes value;  /* its arguments, attributes, reply, message, output, error or input */
     uint64_t signal[2];  /* that it answers */
     struct bytes losers; /* of a return: an array of IDs, or empty */

@@ -8,7 +8,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
 
-enum { OFFER_BYTES_MAX = 512 << 10 };
+enum { OFFER_BYTES_MAX = 512 << 10, OFFER_INPUTS_MAX = 2048 };
 
 enum input_kind { INPUT_START, INPUT_CANCEL, INPUT_RESULT, INPUT_ERROR, INPUT_SIGNAL, INPUT_KINDS };
 
@@ -145,6 +145,15 @@ static enum pawl_error signals_find(struct decide *decide, struct run *run, stru
     return result;
 }
 
+/* The function must learn of completed work, or it could not clean up after it. A timer that fires
+ * after the cancel must not move the function on. */
+static bool precedes_cancel(const struct code_row *code, const struct code_operation *operation)
+{
+    return !code->is_cancel_first &&
+           (operation->ended_us <= code->cancelled_us ||
+            (operation->state == OPERATION_COMPLETED && operation_is_work(operation)));
+}
+
 static enum pawl_error inputs_find(struct decide *decide, struct run *run, struct inputs *inputs)
 {
     const struct code_row *code = run_code(&run->row);
@@ -158,14 +167,13 @@ static enum pawl_error inputs_find(struct decide *decide, struct run *run, struc
         input_add(inputs, start_input(run));
         return PAWL_OK;
     }
-    if (code->cancelled_us != 0) {
-        input_add(inputs, (struct input){INPUT_CANCEL, .at_us = code->cancelled_us});
-        return PAWL_OK;
-    }
 
     for (size_t i = 0; i < code->operations.count; i++)
-        if (operations[i].state >= OPERATION_COMPLETED)
+        if (operations[i].state >= OPERATION_COMPLETED &&
+            (code->cancelled_us == 0 || precedes_cancel(code, &operations[i])))
             input_add(inputs, outcome_input(&operations[i]));
+    if (code->cancelled_us != 0)
+        inputs->all[inputs->count++] = (struct input){INPUT_CANCEL, .at_us = code->cancelled_us};
     return signals_find(decide, run, inputs);
 }
 
@@ -184,7 +192,7 @@ static enum pawl_error inputs_limit(struct decide *decide, struct run *run, stru
         TRY(error);
 
         bytes += value.size;
-        if (i > 0 && bytes > OFFER_BYTES_MAX)
+        if (i == OFFER_INPUTS_MAX || (i > 0 && bytes > OFFER_BYTES_MAX))
             inputs->count = i;
     }
     return result;
@@ -262,6 +270,20 @@ static enum pawl_error signal_take(struct decide *decide, struct run *run, struc
     return code_turn_outdate(decide);
 }
 
+static enum pawl_error cancel_take(struct decide *decide, struct code_row *code,
+                                   struct input *input)
+{
+    /* A step has completed since the offer. No further one starts, so this cannot go on. */
+    const struct code_operation *operations = code->operations.elements;
+    for (size_t i = 0; i < code->operations.count && !code->is_cancel_first; i++)
+        if (operations[i].state == OPERATION_COMPLETED && operations[i].task >= CODE_STEP)
+            return code_turn_outdate(decide);
+
+    input->at_us = code->cancelled_us;
+    code->cancelled_us = 0;
+    return input->at_us != 0 ? PAWL_OK : code_turn_outdate(decide);
+}
+
 static enum pawl_error input_take(struct decide *decide, struct run *run, struct bytes event,
                                   struct input *input)
 {
@@ -271,9 +293,7 @@ static enum pawl_error input_take(struct decide *decide, struct run *run, struct
         *input = start_input(run);
         return PAWL_OK;
     case INPUT_CANCEL:
-        input->at_us = code->cancelled_us;
-        code->cancelled_us = 0;
-        return input->at_us != 0 ? PAWL_OK : code_turn_outdate(decide);
+        return cancel_take(decide, code, input);
     case INPUT_RESULT:
     case INPUT_ERROR:
         return outcome_take(decide, run, event, input);

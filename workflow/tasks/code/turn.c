@@ -1,6 +1,7 @@
 #include "workflow/tasks/code/turn.h"
 
 #include "proto/messages/fence_text.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/commands.h"
@@ -10,12 +11,16 @@
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/events/reply.h"
 #include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/state/value.h"
+#include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/listing.h"
+#include "workflow/tasks/code/tasks.h"
 
 enum {
     TURN_COMMANDS_MAX = 512,
@@ -30,7 +35,8 @@ enum {
 
 /* A member that is absent is empty. */
 struct turn {
-    struct bytes number, previous, events, signals, state, more, uncaught, memo;
+    struct bytes number, previous, events, signals, state, more, uncaught, memo, rules,
+        oversized_state;
 };
 
 static enum pawl_error turn_read(struct decide *decide, const struct run *run, struct bytes value,
@@ -46,6 +52,8 @@ static enum pawl_error turn_read(struct decide *decide, const struct run *run, s
                  {BYTES_LITERAL("signals"), VALUE_ARRAY, &turn->signals},
                  {BYTES_LITERAL("state"), VALUE_NULL, &turn->state},
                  {BYTES_LITERAL("memo"), VALUE_NULL, &turn->memo},
+                 {BYTES_LITERAL("rules"), VALUE_INTEGER, &turn->rules},
+                 {BYTES_LITERAL("oversizedState"), VALUE_INTEGER, &turn->oversized_state},
                  {BYTES_LITERAL("more"), VALUE_BOOL, &turn->more},
                  {BYTES_LITERAL("uncaught"), VALUE_INTEGER, &turn->uncaught}};
     const size_t count = sizeof rules / sizeof *rules;
@@ -91,7 +99,7 @@ static bool is_next(const struct run *run, const struct turn *turn)
 
     if (number != (int64_t)code->turn_count + 1)
         return false;
-    if (code->cancelled_us != 0 && !starts_with(turn, "cancel"))
+    if (code->cancelled_us != 0 && !run_has_rules_2(&run->row) && !starts_with(turn, "cancel"))
         return false;
     if (run->reliving != NULL || code->turn_count == 0)
         return true;
@@ -166,7 +174,9 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
 {
     struct code_row *code = run_code(&run->row);
     if (code->phase == CODE_CLEANING_UP) {
-        code->ending = ENDING_CANCEL;
+        const bool has_failed =
+            ending == ENDING_FAIL && code->cancelled_us == 0 && run_has_rules_2(&run->row);
+        code->ending = has_failed ? ENDING_UNFINISHED : ENDING_CANCEL;
         return PAWL_OK;
     }
 
@@ -196,6 +206,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     case COMMAND_CHILD:
     case COMMAND_SIGNAL:
     case COMMAND_COMPENSATE:
+    case COMMAND_STOP:
         return code_operation_add(decide, run, &command, offset);
     case COMMAND_CANCEL:
         return code_operation_cancel(decide, run, command.operation.id);
@@ -280,16 +291,54 @@ static enum pawl_error uncaught_halt(struct decide *decide, struct run *run, str
     return code_lane_halt(decide, run, operation);
 }
 
+static enum pawl_error rules_choose(struct decide *decide, struct code_row *code,
+                                    struct bytes member)
+{
+    const int highest = code->rules != 0 ? code->rules : 1;
+    int64_t rules = 1;
+    if (code->turn_count > 0)
+        return member.size == 0 ? PAWL_OK
+                                : code_turn_reject(decide, "only the first turn can have 'rules'");
+
+    (void)value_integer(member, &rules);
+    if (rules < 1 || rules > highest || (member.size > 0 && highest == 1))
+        return code_turn_reject(decide, "the assignment does not offer these 'rules'");
+    code->rules = rules > 1 ? (uint8_t)rules : 0;
+    return PAWL_OK;
+}
+
+/* Replaces an oversized state by its size, also in the turn that is recorded. */
+static enum pawl_error state_set(struct decide *decide, struct run *run, struct turn *turn)
+{
+    struct code_row *code = run_code(&run->row);
+    int64_t size = (int64_t)turn->state.size;
+    if (value_integer(turn->oversized_state, &size) &&
+        (size <= STATE_BYTES_MAX || turn->state.size > 0))
+        return code_turn_reject(decide, "'oversizedState' must exceed %d, and replaces 'state'",
+                                STATE_BYTES_MAX);
+    if (size == 0)
+        return PAWL_OK;
+
+    code->oversized_state = 0;
+    if (size <= STATE_BYTES_MAX)
+        return wf_value_add(decide, run, turn->state, &code->state);
+    if (decide->context->level < LEVEL_FUNCTION_RULES)
+        return code_turn_reject(decide, "the exposed state has %zu bytes; the limit is %d",
+                                (size_t)size, STATE_BYTES_MAX);
+
+    const size_t begin = decide->scratch->size;
+    code->state = 0;
+    code->oversized_state = size < INT32_MAX ? (uint32_t)size : INT32_MAX;
+    turn->state = bytes_of(NULL, 0);
+    pack_unsigned(decide->scratch, code->oversized_state);
+    return wf_scratch_take(decide, begin, &turn->oversized_state);
+}
+
 static enum pawl_error rest_apply(struct decide *decide, struct run *run, const struct turn *turn)
 {
     struct code_row *code = run_code(&run->row);
     if (turn->signals.size > 0)
         TRY(signals_set(decide, code, turn->signals));
-    if (turn->state.size > STATE_BYTES_MAX)
-        return code_turn_reject(decide, "the exposed state has %zu bytes; the limit is %d",
-                                turn->state.size, STATE_BYTES_MAX);
-    if (turn->state.size > 0)
-        TRY(wf_value_add(decide, run, turn->state, &code->state));
     return turn->uncaught.size > 0 ? uncaught_halt(decide, run, turn->uncaught) : PAWL_OK;
 }
 
@@ -307,7 +356,8 @@ static void head_pack(const struct code_row *code, const struct turn *turn, stru
     fence_format(&code->fence, fence);
 
     pack_map(out, 3u + code->has_more + (turn->uncaught.size > 0) + (turn->signals.size > 0) +
-                      (turn->state.size > 0) + (turn->memo.size > 0));
+                      (turn->state.size > 0) + (turn->memo.size > 0) + (turn->rules.size > 0) +
+                      (turn->oversized_state.size > 0));
     pack_pair_unsigned(out, "number", code->turn_count);
     pack_pair_string(out, "fence", bytes_string(fence));
     if (code->has_more)
@@ -315,6 +365,8 @@ static void head_pack(const struct code_row *code, const struct turn *turn, stru
     member_pack(out, "uncaught", turn->uncaught);
     member_pack(out, "signals", turn->signals);
     member_pack(out, "state", turn->state);
+    member_pack(out, "oversizedState", turn->oversized_state);
+    member_pack(out, "rules", turn->rules);
     member_pack(out, "memo", turn->memo);
 }
 
@@ -333,6 +385,8 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     if (node_elements_of(turn.events).left == 0 && turn.uncaught.size == 0)
         return code_turn_reject(decide, "a turn needs at least one event");
 
+    TRY(rules_choose(decide, code, turn.rules));
+    TRY(state_set(decide, run, &turn));
     code->turn_count++;
     code->fence = decide->command->report.fence;
     code->worker = decide->command->session;
@@ -456,6 +510,25 @@ static enum pawl_error page_find(struct decide *decide, const struct run *run, u
     return result;
 }
 
+/* The worker would replay the turns under other rules. Without them it cannot run a turn step or an
+ * inline step, so another worker gets that step. */
+static enum pawl_error reader_decline(struct decide *decide, struct run *run)
+{
+    struct token *token = wf_step_token(run, decide->command->save.step);
+    struct step_row step = token->row.awaited;
+    const enum pawl_error error =
+        diag_fail(&decide->decision->diag, PAWL_E_STALE,
+                  "the run follows rules %u of functions, and needs a worker with a newer SDK",
+                  run_code(&run->row)->rules);
+    if (step.is_undo || !bytes_equal(step.type, code_spec_of(run->definition)->type))
+        return error;
+
+    decide->decision->rejection = error;
+    TRY(wf_step_withdraw(decide, run, token, &step));
+    TRY(wf_step_declined(decide, run, token, &step));
+    return wf_run_finish(decide, run);
+}
+
 enum pawl_error code_turns_read(struct decide *decide)
 {
     const struct msg_save *asked = &decide->command->save;
@@ -478,6 +551,8 @@ enum pawl_error code_turns_read(struct decide *decide)
     /* A worker that serves only one of the function's steps must not see the others. */
     TRY(wf_run_define(decide, &run));
     TRY(code_serve_permit(decide, &run));
+    if (run_code(&run.row)->turn_count > 0 && asked->rules < run_code(&run.row)->rules)
+        return reader_decline(decide, &run);
     TRY(page_find(decide, &run, asked->sequence, rows, &count));
 
     const size_t begin = out->size;

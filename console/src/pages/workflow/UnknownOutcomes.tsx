@@ -12,6 +12,8 @@ type Step = Schemas['UnknownStep'];
 const EXPANDED_MAX = 5;
 
 function compensationOf({ cause, interrupted, compensated }: Step): string {
+  if (cause === 'unfinished') return 'The clean-up failed or timed out';
+  if (cause === 'dropped') return 'None; the function did not await it';
   if (cause) return 'Has not run; the step took effect';
   if (interrupted) return 'Interrupted; the step completed';
   return compensated ? 'Ran, possibly before the effect' : 'Has not run';

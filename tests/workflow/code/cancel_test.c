@@ -1,0 +1,292 @@
+/* Rules 2: who may replay a run, and what a cancel and a return leave behind. */
+#include "proto/messages/peer_messages.h"
+#include "tests/workflow/code/function.h"
+
+#define CANCEL(id)   COMMAND("'cancel', 'id': " #id)
+#define STOP(id, of) COMMAND("'stop', 'id': " #id ", 'operation': " #of ", 'timeoutMs': 9000")
+
+static const struct msg_fault outage = {.status = 503, .effect = EFFECT_NONE};
+static const struct msg_fault defect = {.status = 500, .is_final = true, .effect = EFFECT_NONE};
+
+/* Returns the status, and the causes of what is listed. */
+static const char *ending(void)
+{
+    return driver_show("w", "[.status, (.unknownSteps // [])[].cause]");
+}
+
+static const char *first_value(void)
+{
+    return driver_show("w", "[.steps[] | select(.state == \"out\")][-1].input.inputs[0].value");
+}
+
+static enum pawl_error turns_read(uint32_t operation, uint32_t rules)
+{
+    const struct world_handout step = assigned("w", operation);
+    return driver_decide((struct command){.kind = CMD_TURNS,
+                                          .verb = VERB_SERVE,
+                                          .session = step.session,
+                                          .save = {.worker.namespace_name = BYTES_INITIAL("test"),
+                                                   .run = step.handout.run,
+                                                   .step = step.handout.step,
+                                                   .fence = step.handout.fence,
+                                                   .rules = rules}});
+}
+
+/* ---- the choice of rules ---- */
+
+static void a_run_keeps_the_rules_of_its_first_turn(void **state)
+{
+    (void)state;
+    assert_int_equal(assigned("w", 0).handout.rules, 2);
+    turn("w", START WORK(1, ""), "");
+    complete("w", 1);
+    assert_int_equal(assigned("w", 0).handout.rules, 0);
+    assert_int_equal(turns_read(0, 0), PAWL_OK);
+
+    report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", RESULT(1), RULES_2)});
+    assert_incident("w", "only the first turn");
+}
+
+static void an_older_cluster_offers_no_rules(void **state)
+{
+    (void)state;
+    driven.level = LEVEL_FUNCTION_RULES - 1;
+    driver_start("fn", "old", "1");
+    assert_int_equal(assigned("old", 0).handout.rules, 0);
+    report(assigned("old", 0), (struct msg_report){.turn = next_turn("old", START, RULES_2)});
+    assert_incident("old", "does not offer");
+}
+
+static void an_older_worker_loses_the_step_without_spending_an_attempt(void **state)
+{
+    (void)state;
+    turn("w",
+         START COMMAND(
+             "'step', 'id': 1, 'arguments': 7, 'atMostOnce': true, 'retry': {'retries': 0}"),
+         RULES_2);
+    const struct bytes key = assigned("w", 1).handout.idempotency_key;
+    for (int i = 0; i < 64; i++) {
+        assert_string_equal(running("w"), "fn:1.0.0");
+        assert_int_equal(turns_read(1, 0), PAWL_E_STALE);
+        assert_string_equal(running("w"), "");
+        driver_advance_ms(10000);
+    }
+    assert_incident("w", "newer SDK");
+
+    control("w", CONTROL_RETRY);
+    assert_int_equal(turns_read(1, 2), PAWL_OK);
+    assert_int_equal(assigned("w", 1).handout.attempt, 1);
+    assert_true(bytes_equal(assigned("w", 1).handout.idempotency_key, key));
+    complete("w", 1);
+
+    assert_int_equal(turns_read(0, 0), PAWL_E_STALE);
+    driver_advance_ms(1000);
+    turn("w", RESULT(1) WORK(2, ""), "");
+    const uint32_t step = assigned("w", 2).handout.step;
+    carry("w", 2, RESULT(2) RETURN(1));
+    assert_json(ending(), "['completed']");
+
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_FORK, .step = step}),
+                     PAWL_OK);
+    assert_string_equal(running("w"), "work");
+}
+
+/* ---- a cancel ---- */
+
+static void results_arrive_before_the_cancel(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, "") WORK(3, ""), RULES_2);
+    complete("w", 1);
+    control("w", CONTROL_CANCEL);
+    assert_string_equal(offered("w"), "result 1,cancel");
+
+    driver_advance_ms(1);
+    complete("w", 2);
+    fail_step("w", 3, defect);
+    const struct msg_report outdated = {.turn = next_turn("w", RESULT(1) CANCELLED CANCEL(2), "")};
+    assert_string_equal(report(assigned("w", 0), outdated), "stale");
+    assert_string_equal(offered("w"), "result 1,result 2,cancel");
+
+    turn("w", RESULT(1) RESULT(2) CANCELLED CANCEL(3) RETURN(1), "");
+    assert_json(ending(), "['cancelled']");
+}
+
+static void nothing_starts_until_the_function_has_answered(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, "") WORK(3, ""), RULES_2);
+    fail_step("w", 1, outage);
+    fail_step("w", 2, outage);
+    control("w", CONTROL_CANCEL);
+    carry("w", 3, RESULT(3) WORK(4, ""));
+    driver_advance_ms(5000);
+    turn("w", CANCELLED CANCEL(2), ", 'more': true");
+    assert_string_equal(running("w"), "fn:1.0.0");
+
+    turn("w", CANCEL(4), "");
+    assert_string_equal(running("w"), "work");
+    assert_int_equal(assigned("w", 1).handout.attempt, 2);
+    carry("w", 1, RESULT(1) RETURN(1));
+    assert_json(ending(), "['cancelled']");
+}
+
+static void a_spared_step_outlasts_a_pause(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ", 'retry': {}"), RULES_2);
+    fail_step("w", 1, outage);
+    control("w", CONTROL_PAUSE);
+    driver_advance_ms(5000);
+    control("w", CONTROL_CANCEL);
+    assert_string_equal(running("w"), "fn:1.0.0");
+    turn("w", CANCELLED, "");
+    assert_string_equal(running("w"), "work");
+}
+
+static void a_cancel_precedes_the_inputs_on_which_a_turn_has_failed(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), RULES_2);
+    complete("w", 1);
+    fail_step("w", 0, defect);
+    control("w", CONTROL_CANCEL);
+    assert_string_equal(offered("w"), "cancel");
+    turn("w", CANCELLED CANCEL(1) RETURN(1), "");
+    assert_json(ending(), "['cancelled']");
+}
+
+static void saga_cancel(void)
+{
+    turn("w", START WORK(1, UNDOABLE), RULES_2);
+    carry("w", 1, RESULT(1));
+    control("w", CONTROL_CANCEL);
+}
+
+static void assert_unfinished(void)
+{
+    assert_string_equal(running("w"), "undo");
+    driver_complete();
+    assert_json(ending(), "['cancelled','unfinished']");
+
+    const struct msg_control settle = {.act = CONTROL_SETTLE, .effect = EFFECT_DONE};
+    assert_int_equal(driver_control("w", settle), PAWL_OK);
+    assert_json(ending(), "['cancelled']");
+}
+
+static void a_clean_up_without_a_worker_is_listed(void **state)
+{
+    (void)state;
+    saga_cancel();
+    driver_advance_ms(60000);
+    assert_unfinished();
+}
+
+static void a_clean_up_with_a_defect_is_listed(void **state)
+{
+    (void)state;
+    saga_cancel();
+    fail_step("w", 0, defect);
+    assert_unfinished();
+}
+
+static void a_clean_up_that_fails_is_listed(void **state)
+{
+    (void)state;
+    saga_cancel();
+    turn("w", CANCELLED COMMAND("'fail'"), "");
+    assert_unfinished();
+}
+
+static void an_incident_that_outlasts_the_clean_up_is_listed(void **state)
+{
+    (void)state;
+    saga_cancel();
+    turn("w", CANCELLED WORK(2, ""), "");
+    fail_step("w", 2, defect);
+    turn("w", "", ", 'uncaught': 2");
+    driver_advance_ms(60000);
+    assert_unfinished();
+}
+
+/* ---- stop ---- */
+
+static void a_stop_waits_for_the_report_of_the_revoked_step(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), RULES_2);
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED STOP(2, 1), "");
+    driver_advance_ms(8000);
+    assert_string_equal(running("w"), "");
+
+    assert_string_equal(report(assigned("w", 1), (struct msg_report){.outcome = REPORT_FAILED}),
+                        "STALE");
+    assert_string_equal(first_value(), "true");
+    turn("w", RESULT(2) RETURN(1), "");
+    assert_json(ending(), "['cancelled']");
+}
+
+static void a_step_that_does_not_stop_stays_listed(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
+    carry("w", 2, RESULT(2) STOP(3, 1));
+    driver_advance_ms(9000);
+    assert_string_equal(first_value(), "false");
+    turn("w", RESULT(3) RETURN(1), "");
+    assert_json(ending(), "['completed',null]");
+}
+
+static void a_stop_waits_for_a_draining_step_but_not_for_a_queued_one(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, "") STOP(3, 2), RULES_2);
+    assert_string_equal(first_value(), "true");
+    turn("w", RESULT(3) STOP(4, 1), "");
+    assert_string_equal(running("w"), "work");
+    complete("w", 1);
+    assert_string_equal(offered("w"), "result 4");
+    assert_string_equal(first_value(), "true");
+}
+
+/* ---- a return ---- */
+
+static void a_return_lists_a_step_that_it_drops(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, "") CANCEL(1) RETURN(1), RULES_2);
+    assert_json(ending(), "['completed','dropped']");
+}
+
+static void a_return_lists_a_step_between_its_attempts(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
+    fail_step("w", 1, outage);
+    carry("w", 2, RESULT(2) RETURN(1));
+    assert_json(ending(), "['completed','dropped']");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        FUNCTION_TEST(a_run_keeps_the_rules_of_its_first_turn),
+        FUNCTION_TEST(an_older_cluster_offers_no_rules),
+        FUNCTION_TEST(an_older_worker_loses_the_step_without_spending_an_attempt),
+        FUNCTION_TEST(results_arrive_before_the_cancel),
+        FUNCTION_TEST(nothing_starts_until_the_function_has_answered),
+        FUNCTION_TEST(a_spared_step_outlasts_a_pause),
+        FUNCTION_TEST(a_cancel_precedes_the_inputs_on_which_a_turn_has_failed),
+        FUNCTION_TEST(a_clean_up_without_a_worker_is_listed),
+        FUNCTION_TEST(a_clean_up_with_a_defect_is_listed),
+        FUNCTION_TEST(a_clean_up_that_fails_is_listed),
+        FUNCTION_TEST(an_incident_that_outlasts_the_clean_up_is_listed),
+        FUNCTION_TEST(a_stop_waits_for_the_report_of_the_revoked_step),
+        FUNCTION_TEST(a_step_that_does_not_stop_stays_listed),
+        FUNCTION_TEST(a_stop_waits_for_a_draining_step_but_not_for_a_queued_one),
+        FUNCTION_TEST(a_return_lists_a_step_that_it_drops),
+        FUNCTION_TEST(a_return_lists_a_step_between_its_attempts),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

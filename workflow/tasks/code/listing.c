@@ -1,0 +1,156 @@
+#include "workflow/tasks/code/listing.h"
+
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/item.h"
+#include "workflow/run/storage/unknown.h"
+#include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/queue.h"
+#include "workflow/tasks/code/tasks.h"
+
+/* Returns the pending compensation of an operation that has completed, or NULL. */
+static const struct pending_undo *compensation_find(const struct run *run, uint32_t id)
+{
+    /* The lane has ended, but these frames are enough to identify its work. */
+    struct task_frame frames[] = {run->tokens->frames[0], {.task = CODE_FUNCTION, .round = id}};
+    struct item_buffer buffer;
+    const struct bytes item = wf_item_path(&(struct token){.frames = frames}, 1, &buffer);
+
+    for (size_t i = run->undo_count; i-- > 0;)
+        if (!run->undos[i].is_unknown && bytes_equal(run->undos[i].item, item))
+            return &run->undos[i];
+    return NULL;
+}
+
+/* A compensation does not record the type of the step that it reverses. The operation's name stands
+ * in for it, because the SDKs name a declared step after its type. */
+static struct bytes work_type(const struct undo_row *undo)
+{
+    if (!id128_is_none(undo->child))
+        return undo->type;
+
+    size_t start = undo->pointer.size;
+    while (start > 0 && undo->pointer.data[start - 1] != '/')
+        start--;
+    return bytes_of(undo->pointer.data + start, undo->pointer.size - start);
+}
+
+/* Lists a completed step or child whose result the function does not use, as a drain lists the
+ * loser of a race. It leaves the list when it is compensated or settled. `type` is empty if the
+ * caller does not know it. */
+static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
+                                 struct bytes type)
+{
+    const struct pending_undo *pending = compensation_find(run, id);
+    if (pending == NULL || run->reliving != NULL) /* the original of a fork lists its own keys */
+        return PAWL_OK;
+
+    struct undo_row undo;
+    TRY(wf_undo_get(decide, run, pending->number, &undo));
+
+    uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
+    if (item == NULL)
+        return PAWL_E_NO_MEMORY;
+    *item = id;
+
+    struct unknown_step step = {.task = undo.pointer,
+                                .type = type.size > 0 ? type : work_type(&undo),
+                                .items = {item, 1},
+                                .is_interrupted = true};
+    TRY(wf_undo_work_key(decide, run, &undo, &step.key));
+    step.covered_by = step.key;
+    if (wf_effects_are_kept(decide, run))
+        step.cause = LISTED_ABANDONED;
+    return wf_unknown_add(decide, run, &step);
+}
+
+enum pawl_error code_unseen_result_list(struct decide *decide, struct run *run,
+                                        struct code_operation *operation)
+{
+    if (operation->state != OPERATION_COMPLETED || !operation_is_work(operation))
+        return PAWL_OK;
+    if (operation->task == CODE_CHILD)
+        return work_list(decide, run, operation->id, bytes_of(NULL, 0));
+
+    TRY(code_describe(run->definition, operation, decide->arena));
+    return work_list(decide, run, operation->id, operation->own_task->call_type);
+}
+
+enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct bytes ids)
+{
+    struct node_elements elements = node_elements_of(ids);
+    if (elements.left > UNDOS_PENDING_MAX)
+        return code_turn_reject(decide, "'losers' can have at most %d IDs", UNDOS_PENDING_MAX);
+
+    for (struct bytes each; node_element_next(&elements, &each);) {
+        int64_t id;
+        if (!value_integer(each, &id) || id < 1 || id > run_code(&run->row)->operation_last)
+            return code_turn_reject(decide, "'losers' must list the IDs of operations");
+        TRY(work_list(decide, run, (uint32_t)id, bytes_of(NULL, 0)));
+    }
+    return PAWL_OK;
+}
+
+/* ---- work that has not happened ---- */
+
+/* No step has the key, which only names the entry for a settlement. */
+static enum pawl_error omission_list(struct decide *decide, struct run *run, struct bytes name,
+                                     struct bytes type, enum listing_cause cause)
+{
+    char id[37];
+    if (!wf_effects_are_kept(decide, run))
+        return PAWL_OK;
+
+    id128_format(run->id, id);
+    const struct unknown_step entry = {
+        .task = wf_text(decide, "%.*s/%.*s",
+                        TEXT_OF(run->definition->tasks[CODE_FUNCTION]->pointer), TEXT_OF(name)),
+        .type = type,
+        .key = wf_text(decide, "%s/%s", id, cause == LISTED_DROPPED ? "dropped" : "clean-up"),
+        .cause = (uint8_t)cause};
+    if (entry.task.data == NULL || entry.key.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    return wf_unknown_add(decide, run, &entry);
+}
+
+enum pawl_error code_clean_up_list(struct decide *decide, struct run *run)
+{
+    return omission_list(decide, run, BYTES_LITERAL("clean-up"),
+                         code_spec_of(run->definition)->type, LISTED_UNFINISHED);
+}
+
+/* The end of the run accounts for a running step, unless it takes the assignment back. */
+static bool is_dropped(const struct decide *decide, const struct run *run,
+                       const struct code_operation *operation)
+{
+    if (operation->state != OPERATION_OPEN ||
+        !(operation_is_work(operation) || operation->task == CODE_SIGNAL))
+        return false;
+
+    const struct step_row *step = &code_lane_find(run, operation->id)->row.awaited;
+    return !step_is_running(step) || step->fence.index == decide->context->index;
+}
+
+enum pawl_error code_dropped_list(struct decide *decide, struct run *run)
+{
+    static const enum queue_kind kinds[] = {QUEUE_OF_STEPS, QUEUE_OF_CHILDREN, QUEUE_OF_SIGNALS};
+    const struct code_row *code = run_code(&run->row);
+    const struct code_operation *operations = code->operations.elements;
+    struct code_command first = {.operation.id = 0};
+
+    for (size_t i = 0; i < code->operations.count && first.operation.id == 0; i++)
+        if (is_dropped(decide, run, &operations[i]))
+            first.operation = operations[i];
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds && first.operation.id == 0; i++)
+        TRY(code_queue_take(decide, run, kinds[i], &first));
+    if (first.operation.id == 0)
+        return PAWL_OK;
+
+    const struct code_operation *dropped = &first.operation;
+    const struct bytes type = dropped->task > CODE_STEP
+                                  ? run->definition->tasks[dropped->task]->call_type
+                                  : dropped->type;
+    return omission_list(decide, run, dropped->name, type, LISTED_DROPPED);
+}

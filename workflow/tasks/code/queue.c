@@ -1,0 +1,204 @@
+#include "workflow/tasks/code/queue.h"
+
+#include <assert.h>
+
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
+
+enum { CANCELLED_BYTES_MAX = 128 << 10 };
+
+static const struct {
+    struct bytes command;
+    uint32_t task;
+} kinds[QUEUE_NONE] = {
+    [QUEUE_OF_SIGNALS] = {BYTES_INITIAL("signal"), CODE_SIGNAL},
+    [QUEUE_OF_LISTENS] = {BYTES_INITIAL("listen"), CODE_LISTEN},
+    [QUEUE_OF_HUMANS] = {BYTES_INITIAL("human"), CODE_HUMAN},
+    [QUEUE_OF_SLEEPS] = {BYTES_INITIAL("sleep"), CODE_SLEEP},
+    [QUEUE_OF_CHILDREN] = {BYTES_INITIAL("child"), CODE_CHILD},
+    [QUEUE_OF_STEPS] = {BYTES_INITIAL("step"), CODE_STEP},
+};
+
+enum queue_kind code_queue_kind(const struct run *run, uint32_t task)
+{
+    if (task >= CODE_STEP)
+        return QUEUE_OF_STEPS;
+    if (!run_has_rules_2(&run->row))
+        return task == CODE_CHILD ? QUEUE_OF_STEPS : QUEUE_NONE;
+
+    enum queue_kind kind = 0;
+    while (kind < QUEUE_NONE && kinds[kind].task != task)
+        kind++;
+    return kind;
+}
+
+static enum queue_kind kind_of_event(const struct run *run, struct bytes event)
+{
+    const struct bytes name = value_map_string(event, BYTES_LITERAL("command"));
+    for (size_t i = 0; i < QUEUE_NONE; i++)
+        if (bytes_equal(kinds[i].command, name))
+            return code_queue_kind(run, kinds[i].task);
+    return QUEUE_NONE;
+}
+
+/* Returns NULL for a queue that is not stored. */
+static struct code_queue *queue_of(const struct run *run, enum queue_kind kind)
+{
+    struct code_row *code = run_code(&run->row);
+    assert(kind < QUEUE_NONE);
+
+    if (kind == QUEUE_OF_STEPS)
+        return &code->queue;
+    return kind < code->queues.count ? (struct code_queue *)code->queues.elements + kind : NULL;
+}
+
+bool code_queue_has_before(const struct run *run, enum queue_kind kind, uint32_t id)
+{
+    const struct code_queue *queue = queue_of(run, kind);
+    return queue != NULL && queue->count > 0 && queue->first_id < id;
+}
+
+enum pawl_error code_queue_add(struct decide *decide, struct run *run,
+                               const struct code_operation *operation, size_t offset)
+{
+    struct code_row *code = run_code(&run->row);
+    const enum queue_kind kind = code_queue_kind(run, operation->task);
+    if (queue_of(run, kind) == NULL) {
+        struct code_queue *queues = arena_array(decide->arena, QUEUE_OF_STEPS, sizeof *queues);
+        if (queues == NULL)
+            return PAWL_E_NO_MEMORY;
+        code->queues = (struct list){queues, QUEUE_OF_STEPS};
+    }
+
+    struct code_queue *queue = queue_of(run, kind);
+    if (queue->count == 0)
+        *queue = (struct code_queue){
+            .turn = code->turn_count, .offset = (uint32_t)offset, .first_id = operation->id};
+    queue->count++;
+    return PAWL_OK;
+}
+
+/* ---- cancelling ---- */
+
+static size_t cancelled_byte(const struct code_queue *queue, uint32_t id)
+{
+    assert(id >= queue->first_id);
+    return id / 8 - queue->first_id / 8;
+}
+
+static bool is_queued_cancelled(const struct code_queue *queue, uint32_t id)
+{
+    const size_t at = cancelled_byte(queue, id);
+    return at < queue->cancelled.size && (queue->cancelled.data[at] >> id % 8 & 1) != 0;
+}
+
+/* The ID may also be that of another kind of operation, whose bit nothing reads. */
+static enum pawl_error queued_cancel(struct decide *decide, struct code_queue *queue, uint32_t id)
+{
+    const size_t at = cancelled_byte(queue, id), before = queue->cancelled.size;
+    const size_t size = at < before ? before : at + 1;
+    if (size > CANCELLED_BYTES_MAX)
+        return code_turn_reject(decide, "the cancelled step is behind more than %d others",
+                                CANCELLED_BYTES_MAX * 8);
+
+    uint8_t *bits = arena_alloc(decide->arena, size);
+    if (bits == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (before > 0)
+        memcpy(bits, queue->cancelled.data, before);
+    bits[at] |= (uint8_t)(1u << id % 8);
+    queue->cancelled = bytes_of(bits, size);
+    return PAWL_OK;
+}
+
+enum pawl_error code_queue_cancel(struct decide *decide, struct run *run, uint32_t id)
+{
+    for (enum queue_kind kind = 0; kind < QUEUE_NONE; kind++)
+        if (id <= run_code(&run->row)->operation_last && code_queue_has_before(run, kind, id + 1))
+            TRY(queued_cancel(decide, queue_of(run, kind), id));
+    return PAWL_OK;
+}
+
+/* ---- taking ---- */
+
+static void queue_pass(struct code_queue *queue, uint32_t id)
+{
+    const size_t passed = cancelled_byte(queue, id + 1);
+    const struct bytes bits = queue->cancelled;
+    queue->cancelled =
+        passed < bits.size ? bytes_of(bits.data + passed, bits.size - passed) : bytes_of(NULL, 0);
+    queue->first_id = id + 1;
+    if (--queue->count == 0)
+        *queue = (struct code_queue){.count = 0};
+}
+
+/* Returns the next recorded event. The events are the last member of a turn's row. */
+static enum pawl_error event_next(struct decide *decide, const struct run *run,
+                                  struct code_queue *queue, struct bytes *event_out)
+{
+    for (;; queue->turn++, queue->offset = 0) {
+        struct bytes row;
+        if (queue->turn > run_code(&run->row)->turn_count)
+            return PAWL_E_CORRUPT;
+        TRY(changes_get(&decide->changes, TABLE_TAKEN,
+                        key_code_turn(decide->arena, run->id, queue->turn), &row));
+        if (queue->offset > row.size)
+            return PAWL_E_CORRUPT;
+
+        struct value_cursor cursor = {row.data + queue->offset, row.data + row.size};
+        if (queue->offset == 0)
+            cursor.at = node_elements_of(value_map_part(row, BYTES_LITERAL("events"))).cursor.at;
+        if (cursor.at == cursor.end)
+            continue;
+
+        TRY(value_take(&cursor, event_out));
+        queue->offset = (uint32_t)(cursor.at - row.data);
+        return PAWL_OK;
+    }
+}
+
+static enum pawl_error inline_input_make(struct decide *decide,
+                                         const struct code_operation *operation, uint32_t turn,
+                                         struct bytes *input_out)
+{
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 3);
+    pack_pair_unsigned(decide->scratch, "inline", operation->id);
+    pack_pair_string(decide->scratch, "name", operation->name);
+    pack_pair_unsigned(decide->scratch, "turn", turn);
+    return wf_scratch_take(decide, begin, input_out);
+}
+
+static void empty_queues_drop(struct run *run)
+{
+    for (enum queue_kind kind = 0; kind < QUEUE_OF_STEPS; kind++)
+        if (code_queue_has_before(run, kind, UINT32_MAX))
+            return;
+    run_code(&run->row)->queues = (struct list){NULL, 0};
+}
+
+enum pawl_error code_queue_take(struct decide *decide, struct run *run, enum queue_kind kind,
+                                struct code_command *command_out)
+{
+    struct code_queue *queue = queue_of(run, kind);
+    struct code_operation *operation = &command_out->operation;
+    operation->id = 0;
+
+    while (operation->id == 0 && queue != NULL && queue->count > 0) {
+        struct bytes event;
+        TRY(event_next(decide, run, queue, &event));
+        if (kind_of_event(run, event) != kind)
+            continue;
+
+        TRY(code_command_read(decide, run, event, command_out));
+        const uint32_t id = operation->id;
+        if (is_queued_cancelled(queue, id))
+            operation->id = 0;
+        else if (command_out->is_inline)
+            TRY(inline_input_make(decide, operation, queue->turn, &command_out->value));
+        queue_pass(queue, id);
+    }
+
+    empty_queues_drop(run);
+    return PAWL_OK;
+}
