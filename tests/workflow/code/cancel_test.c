@@ -86,7 +86,7 @@ static void an_older_worker_loses_the_step_without_spending_an_attempt(void **st
     carry("w", 2, RESULT(2) RETURN(1));
     assert_json(ending(), "['completed']");
 
-    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_FORK, .step = step}),
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_FORK, .task = bytes_string(text("%u", step))}),
                      PAWL_OK);
     assert_string_equal(running("w"), "work");
 }
