@@ -218,6 +218,6 @@ test('a replay notices inline steps that have swapped their inputs', async () =>
 
 test('a child gets the ID that is chosen, unless it is taken', async () => {
   const named = () => child(nap, { id: 'chosen' })(null).catch((error) => error.status);
-  const { run } = await start(() => Promise.all([named(), named()]));
+  const { run } = await start((ctx) => Promise.all([named(), ctx.sleep(1).then(named)]));
   expect(await run.result()).toEqual(['chosen', 409]);
 });

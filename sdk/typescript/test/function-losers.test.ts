@@ -76,7 +76,7 @@ test.each([
   { before: 'race', catches: false, after: 'allSettled', ids: [2, 3] },
   { before: 'race', catches: true, after: 'allSettled', ids: [] },
   { before: 'race', catches: true, after: 'ignore', ids: [] },
-  { before: 'ignore', catches: false, after: 'allSettled', ids: [2, 3] },
+  { before: 'ignore', catches: false, after: 'allSettled', ids: [2, 4] },
 ] as const)('a cancelled scope: %j', async ({ before, catches, after, ids }) => {
   const found = await listed(async (ctx) => {
     async function slow() {

@@ -12,6 +12,8 @@ type Step = Schemas['UnknownStep'];
 const EXPANDED_MAX = 5;
 
 function compensationOf({ cause, interrupted, compensated }: Step): string {
+  if (cause === 'unfinished') return 'The clean-up failed or timed out';
+  if (cause === 'dropped') return 'None; the function did not await it';
   if (cause) return 'Has not run; the step took effect';
   if (interrupted) return 'Interrupted; the step completed';
   return compensated ? 'Ran, possibly before the effect' : 'Has not run';
@@ -56,14 +58,16 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
         ),
     });
   }
+  const areKnown = steps.filter(({ cause }) => cause).length === count;
+  const inquiry = isOpen(status)
+    ? 'A step leaves this list when a later attempt completes, or when you settle it.'
+    : 'Check each key in its service, and settle the step.';
   return (
     <Notice
       tone={isOpen(status) ? 'warning' : 'danger'}
-      title={`${plural(count, 'step')} may have taken effect`}
+      title={`${plural(count, 'step')} ${areKnown ? 'took' : 'may have taken'} effect`}
     >
-      {isOpen(status)
-        ? 'A step leaves this list when a later attempt completes, or when you settle it.'
-        : 'Check each key in its service, and settle the step.'}
+      {areKnown ? 'Reverse each effect in its service or keep it, and settle the step.' : inquiry}
       <details open={count <= EXPANDED_MAX}>
         <summary>{steps.length < count ? `${steps.length} of these steps` : 'Steps'}</summary>
         <Table label="Unknown outcomes" rows={steps} rowKey={({ key }) => key} columns={columns} />

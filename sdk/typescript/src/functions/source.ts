@@ -27,10 +27,10 @@ function sourceLine(frame: string): string | undefined {
 export function callerOf(callee: (...parameters: never[]) => unknown): string {
   const holder: { stack?: unknown } = {};
   const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 1;
+  Error.stackTraceLimit = 2; // The first frame has no line in `items.map(step)`.
   Error.captureStackTrace(holder, callee);
   Error.stackTraceLimit = limit;
-  return sourceLine(String(holder.stack)) ?? 'unknown:0';
+  return String(holder.stack).split('\n').map(sourceLine).find(Boolean) ?? 'unknown:0';
 }
 
 /** Returns the user's frames in the stack of an error, innermost first. */

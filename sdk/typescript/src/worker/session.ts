@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { ForeignResponse, isPoll, isResultOf, type Recogniser } from '../answers.js';
 import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
-import { type Assignment, RULES } from '../functions/protocol.js';
+import { RULES } from '../functions/protocol.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
@@ -59,6 +59,8 @@ interface Held {
   step: number;
   /** The rules of the function that the step belongs to, if they are newer than the first. */
   rules: number | undefined;
+  type: string;
+  workflowId: string;
   /** Set once the step has ended and awaits the acknowledgement of its report. */
   ending?: Ending;
   awaitsVerdict?: boolean;
@@ -114,6 +116,7 @@ export class Session {
   #progressWarning: string | undefined;
   #leaving: Promise<void> | undefined;
   #leaseMs = LEASE_MS_DEFAULT;
+  #leaseUntil = 0;
   #sequence = 0;
 
   constructor(
@@ -179,13 +182,29 @@ export class Session {
     const steps = response.steps.filter(
       ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
     );
-    for (const { fence, run, step, rules } of steps as Assignment[]) {
-      this.#held.set(fence, { fence, run, step, rules });
+    for (const { fence, run, step, type, workflowId, rules } of steps) {
+      this.#held.set(fence, { fence, run, step, type, workflowId, rules });
     }
+
     const { revoked, leaseMs } = response;
-    for (const fence of revoked) Object.assign(this.#held.get(fence) ?? {}, { revoked: true });
+    for (const fence of revoked) this.#revoke(fence);
     this.#leaseMs = leaseMs;
-    return { steps, revoked, leaseUntil: sentAt + leaseMs };
+    this.#leaseUntil = sentAt + leaseMs;
+    return { steps, revoked, leaseUntil: this.#leaseUntil };
+  }
+
+  #revoke(fence: string): void {
+    const held = this.#held.get(fence);
+    if (!held || held.revoked) return;
+    held.revoked = true;
+
+    // A step that has ended is also revoked if only the answer to its report was lost.
+    if (held.ending || now() < this.#leaseUntil) return;
+    const seconds = Math.round((now() - this.#leaseUntil + this.#leaseMs) / 1000);
+    this.#listener.warn(
+      `lost the lease on the step ${held.type} of the workflow ${held.workflowId} ` +
+        `after ${seconds} s without contact with the leader`,
+    );
   }
 
   /**
