@@ -100,6 +100,17 @@ static enum pawl_error control_decode(const struct msg_request *request, struct 
     return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
 }
 
+static enum pawl_error scheduling_decode(const struct msg_request *request, struct arena *arena,
+                                         struct command *out)
+{
+    if (request->kind == REQUEST_SCHEDULE) {
+        out->kind = CMD_SCHEDULE;
+        return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
+    }
+    out->kind = CMD_LIMIT;
+    return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
+}
+
 static enum pawl_error body_decode(struct replica *replica, const struct msg_request *request,
                                    const struct client_connection *connection, struct command *out)
 {
@@ -141,11 +152,8 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_NAME_UNBLOCK:
         return credential_decode(request, arena, out);
     case REQUEST_SCHEDULE:
-        out->kind = CMD_SCHEDULE;
-        return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
     case REQUEST_LIMIT:
-        out->kind = CMD_LIMIT;
-        return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
+        return scheduling_decode(request, arena, out);
     case REQUEST_BATCH:
         out->kind = CMD_BATCH;
         return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);

@@ -1,6 +1,7 @@
 """Write the generated modules: the API's types, and the synchronous client."""
 
 import json
+import keyword
 import re
 import textwrap
 from pathlib import Path
@@ -31,7 +32,11 @@ class Types:
     def declare(self, name: str) -> str:
         if name not in self.declarations:
             schema = self.schemas[name]
-            if "properties" in schema:
+            if any(map(keyword.iskeyword, schema.get("properties", ()))):
+                members = "".join(self.member(member, schema) for member in schema["properties"])
+                pairs = re.sub(r"(?m)^    (\w+): (.*)$", r'    "\1": \2,', members)
+                text = f'{name} = TypedDict("{name}", {{\n{pairs}}})\n'
+            elif "properties" in schema:
                 text = f"class {name}(TypedDict):\n" + "".join(
                     self.member(member, schema) for member in schema["properties"]
                 )

@@ -41,9 +41,11 @@ COMMANDS = {
     'batch pause': ['startBatch', 'pauseBatch'], 'batch resume': ['startBatch', 'resumeBatch'],
     'batch ls': ['listBatches'], 'batch show': ['getBatch'], 'batch stop': ['stopBatch'],
     'incident ls': ['listIncidentCauses'], 'incident show': ['listIncidents'],
-    'incident resolve': ['resolveIncidents', 'giveUpWorkflow'], 'schedule ls': ['listSchedules'],
+    'incident resolve': ['resolveIncidents', 'giveUpWorkflow'],
+    'schedule ls': ['listSchedules', 'getSchedule'],
     **{f'schedule {verb}': [f'{verb}Schedule']
-       for verb in ('pause', 'resume', 'trigger', 'backfill')},
+       for verb in ('pause', 'resume', 'trigger', 'backfill', 'set')},
+    'schedule rm': ['deleteSchedule'],
     'schedule stop-backfill': ['stopBackfill'],
     'event publish': ['publishEvent'], 'event usage': ['getEventUsage'], 'events': ['listEvents'],
     'step complete': ['completeStep'], 'step fail': ['failStep'],

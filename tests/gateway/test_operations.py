@@ -481,6 +481,15 @@ def change_schedules(api):
     wait_until('the backfill', lambda: api.countWorkflows(definition='report')['count'] == 2)
     assert 'backfill' not in api.stopBackfill(name='report')
 
+    settings = {'cron': '0 6 1 1 *', 'timeZone': 'Asia/Tokyo', 'input': {'isPaused': None}}
+    assert api.setSchedule(settings, name='report:a')['key'] == 'a'
+    assert api.getSchedule(name='report:a')['settings'] == settings
+    first = api.listSchedules(definition='report', limit=1)
+    assert first['schedules'] == [api.getSchedule(name='report')]
+    assert api.listSchedules(after=first['next'])['schedules'][0]['key'] == 'a'
+    api.deleteSchedule(name='report:a')
+    api.getSchedule(name='report:a', status=404)
+
 
 def limit_and_drain(api):
     limit = {'type': 'payment.charge'}

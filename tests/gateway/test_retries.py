@@ -172,6 +172,20 @@ do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy
     repeat('withdrawRequest', observe=lambda: api.getRequest(**own), **own)
 
 
+def repeat_settings(repeat, api, limit):
+    for kind, body, where, observe in (
+            ('Limit', {'running': 1, 'rate': '9/s'}, limit,
+             lambda: api.getLimit(**limit).get('settings')),
+            ('Schedule', {'cron': '0 6 1 1 *', 'overlap': 'skip'}, {'name': 'yearly:a'},
+             lambda: api.request('getSchedule', name='yearly:a').status),
+            ('Quota', {'maxOpen': 99, 'maxStarts': 99}, {}, lambda: api.request('getQuota').status),
+            ('Retention', {'keepMs': 86400000}, {}, lambda: api.getRetention()['rules'])):
+        put, delete = getattr(api, f'set{kind}'), getattr(api, f'delete{kind}')
+        repeat(f'set{kind}', body, lambda d=delete, w=where: d(**w), observe, **where)
+        put(body, **where)
+        repeat(f'delete{kind}', None, lambda p=put, b=body, w=where: p(b, **w), observe, **where)
+
+
 def test_every_change_is_applied_once(test):
     repeat = Retrier(test)
     api = repeat.api
@@ -214,15 +228,7 @@ def test_every_change_is_applied_once(test):
     repeat('backfillSchedule', {'from': '2020-02-01T00:00:00Z', 'until': '2020-02-02T00:00:00Z'},
            **schedule)
     repeat('stopBackfill', **schedule)
-    for kind, body, where, observe in (
-            ('Limit', {'running': 1, 'rate': '9/s'}, limit,
-             lambda: api.getLimit(**limit).get('settings')),
-            ('Quota', {'maxOpen': 99, 'maxStarts': 99}, {}, lambda: api.request('getQuota').status),
-            ('Retention', {'keepMs': 86400000}, {}, lambda: api.getRetention()['rules'])):
-        put, delete = getattr(api, f'set{kind}'), getattr(api, f'delete{kind}')
-        repeat(f'set{kind}', body, lambda d=delete, w=where: d(**w), observe, **where)
-        put(body, **where)
-        repeat(f'delete{kind}', None, lambda p=put, b=body, w=where: p(b, **w), observe, **where)
+    repeat_settings(repeat, api, limit)
 
     for body in ({'permissions': ['read'], 'kind': 'user'}, {'permissions': ['read'], 'name': 'a'}):
         created = repeat('createCredential', body)

@@ -290,7 +290,9 @@ components:
         namespace: {type: string, description: Absent for an operation on the cluster.}
         count:
           type: integer
-          description: For `incidents-resolved`, their number. It can rise for a minute.
+          description: >-
+            The number of resolved incidents, or of operations on schedules with a key. It can rise
+            for a minute.
     AuditRecordList:
       type: object
       required: [records, next]

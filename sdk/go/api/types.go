@@ -748,6 +748,8 @@ type SignalWithStartRequest struct {
 	Event      *CloudEvent `json:"event"`
 	// The input of a new run.
 	Input any `json:"input,omitempty"`
+	// The policy if a workflow with this ID has finished (default: "allow").
+	OnReuse string `json:"onReuse,omitempty"`
 	// The version of a new run (default: the latest release).
 	Version string `json:"version,omitempty"`
 }

@@ -324,7 +324,8 @@ def test_a_step_is_replaced_while_runs_are_open(client, wait_until):
             sent = [await ctx.step(name := first(ctx), lambda: name)]
             ctx.expose(lambda: sent)
             await go()
-            return sent + ([await ctx.step("text", lambda: "text")] if also else [])
+            is_new = ctx.version != "1.0.0"
+            return sent + ([await ctx.step("text", lambda: "text")] if is_new else [])
         return mail
 
     old = release("1.0.0", first=lambda ctx: "fax")
@@ -344,7 +345,7 @@ def test_a_step_is_replaced_while_runs_are_open(client, wait_until):
         after = client.start(new, None)
         for handle in (before, after):
             handle.signal(go)
-        assert (before.result(), after.result()) == (["fax", "text"], ["email", "text"])
+        assert (before.result(), after.result()) == (["fax"], ["email", "text"])
 
 
 def test_a_searchable_field_changes(client, wait_until):

@@ -5,6 +5,7 @@ import {
   isHumanTaskChange,
   isHumanTaskPage,
   isReceipt,
+  isSchedulePage,
   isSearchPage,
   isStart,
 } from './answers.js';
@@ -22,6 +23,7 @@ import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import { download, type FileReference, upload, type UploadOptions } from './files.js';
 import type { Platform } from './platform.js';
+import { ScheduleHandle } from './schedule.js';
 import { type Check, checkedOutput } from './shapes.js';
 import type { Definition, Fixed } from './typed.js';
 import type { Schemas } from './types.js';
@@ -37,6 +39,7 @@ const FAIL_STEP = { operation: 'failStep', method: 'POST', isAnswer: isFinishedS
 const HUMAN_TASKS = { operation: 'humanTasks', method: 'GET', isAnswer: isHumanTaskPage };
 const HUMAN_TASK = { operation: 'humanTask', method: 'GET', isAnswer: isHumanTask };
 const DECIDE = { operation: 'completeHumanTask', method: 'POST', isAnswer: isHumanTaskChange };
+const SCHEDULES = { operation: 'schedules', method: 'GET', isAnswer: isSchedulePage };
 const SEARCH = { operation: 'search', method: 'GET', isAnswer: isSearchPage };
 
 export interface BaseClientOptions extends BaseConnectionOptions {
@@ -149,6 +152,32 @@ export class BaseClient {
   /** Returns a handle of the newest run with this ID, or of the given run. */
   workflow<Output = unknown>(id: string, run?: string): WorkflowHandle<Output> {
     return new WorkflowHandle(this.#caller, id, run);
+  }
+
+  /** Returns a handle of the schedule with this key, or else of the definition's own. */
+  schedule<Input = unknown, Output = unknown>(
+    definition: string | Definition<Input, Output>,
+    key?: string,
+  ): ScheduleHandle<Input, Output> {
+    const name = typeof definition === 'string' ? definition : definition.name;
+    return new ScheduleHandle(this.#caller, key === undefined ? name : `${name}:${key}`);
+  }
+
+  /** Yields the schedules of a definition, or of the namespace. */
+  async *schedules(
+    definition?: string | { name: string },
+    { signal, pageSize: limit }: ReadOptions & { pageSize?: number } = {},
+  ): AsyncGenerator<Schemas['Schedule'], void> {
+    const name = typeof definition === 'object' ? definition.name : definition;
+    let after: string | undefined;
+    do {
+      const page: Schemas['ScheduleList'] = await this.#caller.call(SCHEDULES, 'schedules', {
+        signal,
+        query: { definition: name, limit, after },
+      });
+      yield* page.schedules;
+      after = page.next;
+    } while (after !== undefined);
   }
 
   /** Publishes an event to all workflows that listen for it. */

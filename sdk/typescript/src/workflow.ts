@@ -23,6 +23,8 @@ export type SignalWithStartOptions = Omit<Schemas['SignalWithStartRequest'], 'ev
 export type UpdateWithStartOptions<Input> = WriteOptions & {
   definition: string | Definition<Input, unknown>;
   version?: string;
+  /** The policy if a run with this ID has finished. Default: `allow`. */
+  onReuse?: Schemas['SignalWithStartRequest']['onReuse'];
 } & (undefined extends Input ? { input?: Fixed<Input> } : { input: Fixed<Input> });
 
 /** The data of a message, which is optional if the message needs none, and the options. */
@@ -141,7 +143,11 @@ export class WorkflowHandle<Output = unknown> {
 
   /** Returns what a function has published with `ctx.expose`, or undefined. It needs no worker. */
   async state<State = unknown>(options: ReadOptions = {}): Promise<State | undefined> {
-    return (await this.show(options)).state as State | undefined;
+    const shown: { state?: unknown; oversizedState?: number } = await this.show(options);
+    if (!shown.oversizedState) return shown.state as State | undefined;
+
+    const problem = `the state of ${this.id} has ${shown.oversizedState} bytes`;
+    throw new PawlError(`${problem}; expose at most 16 KiB`, { code: 'LIMIT' });
   }
 
   /** Sends a declared signal to a function. */
@@ -170,11 +176,12 @@ export class WorkflowHandle<Output = unknown> {
     data: Fixed<Data>,
     options: UpdateWithStartOptions<Input>,
   ): Promise<Reply> {
-    const { signal, idempotencyKey, definition, input, version } = options;
+    const { signal, idempotencyKey, definition, input, version, onReuse } = options;
     const name = typeof definition === 'string' ? definition : definition.name;
     if (isFunction(definition)) requireUnchanged(`the input of ${name}`, input);
 
-    const body = { definition: name, version, input, event: { type: typeOf(update, data), data } };
+    const event = { type: typeOf(update, data), data };
+    const body = { definition: name, version, input, onReuse, event };
     const path = `workflows/${segment(this.id)}/signal-with-start`;
     const call = { signal, idempotencyKey };
     return this.#awaitReply<Reply>('update-with-start', path, body, call).catch(throwRefusal);

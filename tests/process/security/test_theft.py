@@ -56,6 +56,7 @@ ASKING = {
     'schedule pause': ('kept', 'control'), 'schedule resume': ('kept', 'control'),
     'schedule trigger': ('kept', 'control'), 'schedule ls': ('', 'read'),
     'schedule backfill': ('kept 2026-01-01T00:00:00Z 2026-01-02T00:00:00Z', 'control'),
+    'schedule set': ('kept:a --every 1h', 'control'), 'schedule rm': ('kept:a', 'control'),
     'schedule stop-backfill': ('kept', 'control'),
     'limit set': ('charge running=1', 'control'), 'limit rm': ('charge', 'control'),
     'limit pause': ('charge', 'control'), 'limit resume': ('charge', 'control'),

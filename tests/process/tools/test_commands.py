@@ -245,6 +245,9 @@ do: [ { write: { set: '${ "written" }' } } ]
     story(f'schedule backfill {years}', '0 of 3 done')
     story('schedule stop-backfill report', 'starts next at')
     story('schedule ls', 'Europe/Berlin')
+    story('schedule set report:acme --every 24h --overlap skip -i 7', 'report:acme starts next')
+    story('schedule ls --definition report', 'acme')
+    story('schedule rm report:acme', 'deleted the schedule report:acme')
 
 
 def _gateway(story, test, token):

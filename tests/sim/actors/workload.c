@@ -230,9 +230,11 @@ static void add_schedule(struct workload *workload, const struct random *root,
 }
 
 /* Each customer sets and pauses a schedule several times, and deletes it in the end. */
-static void add_keyed_schedules(struct workload *workload, const struct random *root, const struct plan *plan)
+static void add_keyed_schedules(struct workload *workload, const struct random *root,
+                                const struct plan *plan)
 {
-    static const enum schedule_act acts[] = {SCHEDULE_SET, SCHEDULE_SET, SCHEDULE_PAUSE, SCHEDULE_RESUME, SCHEDULE_DELETE};
+    static const enum schedule_act acts[] = {SCHEDULE_SET, SCHEDULE_SET, SCHEDULE_PAUSE,
+                                             SCHEDULE_RESUME, SCHEDULE_DELETE};
     struct random random = random_fork(root, 1588);
     if (workload->definition_count < sim_definition_count || !random_chance(&random, 250000))
         return;
@@ -249,7 +251,8 @@ static void add_keyed_schedules(struct workload *workload, const struct random *
 
             asked.after = workload->intent_count;
             asked.at_us += random_below(&random, SECONDS(5));
-            asked.schedule_act = left == 2 ? SCHEDULE_DELETE : acts[random_below(&random, sizeof acts / sizeof *acts)];
+            asked.schedule_act =
+                left == 2 ? SCHEDULE_DELETE : acts[random_below(&random, sizeof acts / sizeof *acts)];
         }
     }
 }
@@ -263,9 +266,12 @@ static void schedule_encode(const struct intent *intent, struct buffer *out)
         pack_pair_unsigned(&settings, "catchUpMs", 4000);
     }
 
-    const struct msg_schedule schedule = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
-        .definition = bytes_string(intent->workflow_id[0] != '\0' ? intent->workflow_id : SIM_SCHEDULED),
-        .act = (uint8_t)intent->schedule_act, .settings = buffer_bytes(&settings)};
+    const struct msg_schedule schedule = {
+        .namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
+        .definition =
+            bytes_string(intent->workflow_id[0] != '\0' ? intent->workflow_id : SIM_SCHEDULED),
+        .act = (uint8_t)intent->schedule_act,
+        .settings = buffer_bytes(&settings)};
     codec_encode(&schema_schedule, &schedule, out);
     buffer_done(&settings);
 }

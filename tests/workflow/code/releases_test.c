@@ -76,7 +76,7 @@ static void a_cancelled_run_stays_cancelled(void **state)
     driver_deploy(FUNCTION("3.0.0", ""));
     driver_start("fn", "new", "null");
     control("new", CONTROL_CANCEL);
-    (void)migrate("new", "1.0.0");
+    assert_int_equal(migrate("new", "1.0.0"), PAWL_OK);
 
     driver_advance_ms(300000);
     assert_json(driver_show("new", ".status"), "'cancelled'");

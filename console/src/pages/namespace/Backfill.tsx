@@ -9,13 +9,14 @@ import { useStore } from '../../lib/store';
 import { spelledTime, timeStyle } from '../../lib/time';
 import { Notice, toast } from '../../ui';
 import { ConfirmButton } from '../common';
+import { scheduleName } from './scheduleName';
 
 type Schedule = Schemas['Schedule'];
 
 const ROUTE = '/v1/namespaces/{namespace}/schedules/{name}';
 const MANY_STARTS = 1000;
 
-const pathOf = ({ namespace, definition }: Schedule) => ({ namespace, name: definition });
+const pathOf = (row: Schedule) => ({ namespace: row.namespace, name: scheduleName(row) });
 
 /** Starts a backfill. The button stays disabled until the range has been counted. */
 export function BackfillDialog({ schedule, onClose }: { schedule: Schedule; onClose: () => void }) {
@@ -44,7 +45,7 @@ export function BackfillDialog({ schedule, onClose }: { schedule: Schedule; onCl
   );
   return (
     <ActionDialog
-      title={`Backfill ${schedule.definition}`}
+      title={`Backfill ${scheduleName(schedule)}`}
       submitLabel={total ? `Start ${subject}` : 'Backfill'}
       disabledReason={
         total ? undefined : subject ? 'There is nothing to start.' : 'The range is not counted yet.'
@@ -76,7 +77,7 @@ export function BackfillDialog({ schedule, onClose }: { schedule: Schedule; onCl
   );
 }
 
-export function BackfillProgress({ backfill }: Schedule) {
+export function BackfillProgress({ backfill }: Pick<Schedule, 'backfill'>) {
   if (!backfill) return null;
   return (
     <div className="muted small">
@@ -96,7 +97,7 @@ export function StopBackfill({ schedule }: { schedule: Schedule }) {
   return (
     <ConfirmButton
       label="Stop backfill"
-      subject={`of ${schedule.definition}`}
+      subject={`of ${scheduleName(schedule)}`}
       permission="control"
       done="The backfill was stopped."
       send={(requestId) =>

@@ -8,13 +8,15 @@ import { useDenial, useNamespace } from '../../shell/session';
 import { Badge, Button, Card, Empty, Loaded, Page, Table, Time, type Column } from '../../ui';
 import { ConfirmButton, POLL_MS } from '../common';
 import { BackfillDialog, BackfillProgress, StopBackfill } from './Backfill';
+import { scheduleName } from './scheduleName';
 
 type Schedule = Schemas['Schedule'];
 
 function Actions({ schedule }: { schedule: Schedule }) {
   const [isBackfilling, setBackfilling] = useState(false);
   const denial = useDenial('control');
-  const { namespace, definition: name, paused } = schedule;
+  const { namespace, paused } = schedule;
+  const name = scheduleName(schedule);
   const common = { subject: `the schedule of ${name}`, permission: 'control' } as const;
   const send = (verb: 'pause' | 'resume' | 'trigger') => (requestId: string) =>
     api.post(`/v1/namespaces/{namespace}/schedules/{name}/${verb}`, {
@@ -86,7 +88,9 @@ const columns: Column<Schedule>[] = [
   {
     header: 'Definition',
     cell: (row) => (
-      <Link to={definitionLink(row.namespace, row.definition, row.version)}>{row.definition}</Link>
+      <Link to={definitionLink(row.namespace, row.definition, row.version)}>
+        {scheduleName(row)}
+      </Link>
     ),
   },
   {
@@ -94,7 +98,7 @@ const columns: Column<Schedule>[] = [
     cell: (row) => (
       <>
         {stateOf(row)}
-        <BackfillProgress {...row} />
+        <BackfillProgress backfill={row.backfill} />
       </>
     ),
   },
@@ -143,7 +147,7 @@ export function SchedulesPage() {
               label="Schedules"
               columns={columns}
               rows={schedules}
-              rowKey={(row) => row.definition}
+              rowKey={scheduleName}
               empty={empty}
             />
           )}

@@ -3,8 +3,8 @@
 import importlib
 from typing import TYPE_CHECKING
 
-from pawl._async_client import AsyncClient, AsyncEventFeed, AsyncWorkflow
-from pawl._client import Client, EventFeed, Workflow
+from pawl._async_client import AsyncClient, AsyncEventFeed, AsyncScheduleHandle, AsyncWorkflow
+from pawl._client import Client, EventFeed, ScheduleHandle, Workflow
 from pawl._code.workflow import WorkflowFunction, workflow
 from pawl._declared.declarations import (
     Decision,
@@ -46,6 +46,7 @@ __version__ = "0.6.0"
 __all__ = [
     "AsyncClient",
     "AsyncEventFeed",
+    "AsyncScheduleHandle",
     "AsyncWorkflow",
     "Call",
     "Client",
@@ -68,6 +69,7 @@ __all__ = [
     "Rejected",
     "Retry",
     "Schedule",
+    "ScheduleHandle",
     "Step",
     "StepCancelled",
     "StepError",

@@ -30,6 +30,7 @@ import httpx
 from pawl import types as api
 from pawl._combiner import AsyncCombiner
 from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, signal_of
+from pawl._declared.operations import milliseconds
 from pawl._errors import FeedGap, PawlError, StepError
 from pawl._files import FileReference, download_request, upload_request
 from pawl._gateways import Gateways, Request, Settings, segment
@@ -42,6 +43,8 @@ from pawl._values import convert, encode, to_json
 
 if TYPE_CHECKING:
     import typing_extensions
+
+    from pawl._function.declaration import Schedule
 
     _Output = typing_extensions.TypeVar("_Output", default=Any)
 else:
@@ -70,6 +73,8 @@ _FORMS: dict[str, Form | None] = {  # by operation; the answers of all others de
     "count": having("count", "next"),
     "incidents": having("causes", "next"),
     "events": having("events", "next", "missingUpToIndex", "restoredToIndex"),
+    "schedule": having("definition", "kind", "paused"),
+    "schedules": having("schedules", "hasMore"),
     "upload": having("$file", "size", "sha256"),
     "request": None,
 }
@@ -98,10 +103,13 @@ def _given(**members: Any) -> dict[str, Any]:
 
 
 def _with_start(
-    event: dict[str, Any], definition: str | Definition[Any, Any], version: str | None, input: Any
+    event: dict[str, Any], definition: str | Definition[Any, Any], version: str | None, input: Any,
+    on_reuse: str | None,
 ) -> dict[str, Any]:
     input = to_json(input, types_of(definition)[0])
-    return _given(definition=name_of(definition), version=version, input=input, event=event)
+    return _given(
+        definition=name_of(definition), version=version, input=input, event=event, onReuse=on_reuse
+    )
 
 
 def _deadline(timeout: float | None) -> float:
@@ -255,6 +263,21 @@ class AsyncClient:
     def workflow(self, id: str, *, run: str | None = None) -> "AsyncWorkflow":
         """Return a handle for the newest run of a workflow, or for `run`. Sends no request."""
         return AsyncWorkflow(self, id, run)
+
+    def schedule(
+        self, definition: str | Definition[Any, Any], key: str | None = None
+    ) -> "AsyncScheduleHandle":
+        """Return a handle for the schedule with this key, or else for the definition's own."""
+        return AsyncScheduleHandle(self, definition, key)
+
+    async def schedules(
+        self, definition: str | Definition[Any, Any] | None = None, *, page_size: int | None = None
+    ) -> AsyncIterator[api.Schedule]:
+        """Iterate over the schedules of a definition, or of the namespace."""
+        name = None if definition is None else name_of(definition)
+        async for page in self._pages("schedules", "schedules", definition=name, limit=page_size):
+            for schedule in page["schedules"]:
+                yield schedule
 
     async def publish(
         self,
@@ -477,7 +500,7 @@ class AsyncClient:
         while True:
             page = await self._request(operation, "GET", path, query=query)
             yield page
-            if page["next"] is None:
+            if page.get("next") is None:
                 return
             query["after"] = page["next"]
 
@@ -597,18 +620,21 @@ class AsyncWorkflow(Generic[_Output]):
         definition: str | Definition[Any, Any],
         input: Any = None,
         version: str | None = None,
+        on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
         id: str | None = None,
         source: str | None = None,
         idempotency_key: str | None = None,
     ) -> api.EventReceipt:
         """Send an event to the open run of this ID, or start `definition` with it.
 
-        A run that completes or fails before it consumes the event passes it to a new run.
+        A run that completes or fails before it consumes the event passes it to a new run, unless
+        `on_reuse`, which is as in `start`, restricts the reuse of the ID.
         """
         event = signal_of(type, data) | _given(id=id, source=source)
         answer: api.EventReceipt = await self._client._request(
             "signal-with-start", "POST", f"workflows/{segment(self.id)}/signal-with-start",
-            _with_start(event, definition, version, input), idempotency_key=idempotency_key,
+            _with_start(event, definition, version, input, on_reuse),
+            idempotency_key=idempotency_key,
         )
         return answer
 
@@ -645,11 +671,15 @@ class AsyncWorkflow(Generic[_Output]):
     async def update_with_start(
         self, update: DeclaredUpdate[Input, _T], data: Input, *,
         definition: str | Definition[Any, Any], input: Any = None, version: str | None = None,
+        on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
         timeout: float | None = None, idempotency_key: str | None = None,
     ) -> _T:
-        """Like `update`, but start `definition` first if this ID has no open run."""
+        """Like `update`, but start `definition` first if this ID has no open run.
+
+        `on_reuse` applies if a run with this ID has finished, as in `start`.
+        """
         path = f"workflows/{segment(self.id)}/signal-with-start"
-        body = _with_start(signal_of(update, data), definition, version, input)
+        body = _with_start(signal_of(update, data), definition, version, input, on_reuse)
         reply = await self._ask(path, body, timeout, idempotency_key)
         return cast(_T, convert(reply, update._reply_type, "reply"))
 
@@ -660,8 +690,16 @@ class AsyncWorkflow(Generic[_Output]):
     async def state(self, type: type[_T]) -> _T | None: ...
 
     async def state(self, type: Any = Any) -> Any:
-        """Return what the function exposes, or None before it has. This needs no worker."""
-        state = (await self._client._request("state", "GET", self._path)).get("state")
+        """Return what the function exposes, or None before it has. This needs no worker.
+
+        Raises PawlError with the code `LIMIT` while the state is too large to be stored.
+        """
+        shown = await self._client._request("state", "GET", self._path)
+        if size := shown.get("oversizedState"):
+            detail = f"the state of {self.id!r} has {size} bytes; expose at most 16 KiB"
+            raise PawlError(detail, code="LIMIT")
+
+        state = shown.get("state")
         return None if state is None else convert(state, type, "state")
 
     async def _ask(
@@ -781,6 +819,63 @@ class AsyncWorkflow(Generic[_Output]):
         body = members | _given(reason=reason, actor=actor, dryRun=dry_run)
         answer: api.ControlResult = await self._client._request(
             action, "POST", f"{self._path}/{action}", body, idempotency_key=idempotency_key
+        )
+        return answer
+
+
+class AsyncScheduleHandle:
+    """A handle for one schedule. Only a schedule with a key can be set or deleted."""
+
+    def __init__(
+        self, client: AsyncClient, definition: str | Definition[Any, Any], key: str | None
+    ) -> None:
+        self.name = name_of(definition) + ("" if key is None else f":{key}")
+        self._client = client
+        self._input_type = types_of(definition)[0]
+
+    async def set(
+        self, schedule: "Schedule", *, idempotency_key: str | None = None
+    ) -> api.Schedule:
+        """Create the schedule, or replace its settings. It always starts the latest release.
+
+        A paused schedule stays paused, and unchanged timing keeps the next start.
+        """
+        every, catch_up = schedule.every, schedule.catch_up
+        settings = _given(
+            cron=schedule.cron, timeZone=schedule.time_zone, overlap=schedule.overlap,
+            everyMs=None if every is None else milliseconds(every),
+            catchUpMs=None if catch_up is None else milliseconds(catch_up),
+        )
+        settings["input"] = to_json(schedule.input, self._input_type)
+        return await self._send("PUT", "", idempotency_key, settings)
+
+    async def show(self) -> api.Schedule:
+        """Return the settings, the next start and the counters."""
+        return await self._send("GET", "", None)
+
+    async def pause(self, *, idempotency_key: str | None = None) -> api.Schedule:
+        """Start nothing until `resume`."""
+        return await self._send("POST", "/pause", idempotency_key)
+
+    async def resume(self, *, idempotency_key: str | None = None) -> api.Schedule:
+        """Continue at the next scheduled time. Missed starts are not made up."""
+        return await self._send("POST", "/resume", idempotency_key)
+
+    async def trigger(self, *, idempotency_key: str | None = None) -> AsyncWorkflow:
+        """Start one additional workflow now, and return its handle."""
+        answer = await self._send("POST", "/trigger", idempotency_key)
+        return self._client.workflow(answer["workflowId"])
+
+    async def delete(self, *, idempotency_key: str | None = None) -> None:
+        """Delete the schedule. Its open runs continue."""
+        await self._send("DELETE", "", idempotency_key)
+
+    async def _send(
+        self, method: str, suffix: str, idempotency_key: str | None, body: Any = None
+    ) -> api.Schedule:
+        path = f"schedules/{segment(self.name)}{suffix}"
+        answer: api.Schedule = await self._client._request(
+            "schedule", method, path, body, idempotency_key=idempotency_key
         )
         return answer
 

@@ -345,6 +345,44 @@ class IncidentCause(TypedDict):
     errors: NotRequired[list[IncidentError]]
 
 
+Backfill = TypedDict("Backfill", {
+    "from": str,
+    "until": str,
+    "total": int,
+    "done": int,
+})
+
+
+class ScheduleSettings(TypedDict):
+    cron: NotRequired[str]
+    everyMs: NotRequired[int]
+    timeZone: NotRequired[str]
+    overlap: NotRequired[Literal["allow", "skip"]]
+    catchUpMs: NotRequired[int]
+    input: NotRequired[Any]
+
+
+class Schedule(TypedDict):
+    namespace: str
+    definition: str
+    version: str
+    kind: Literal["every", "cron", "after", "on"]
+    expression: str
+    timeZone: str
+    paused: bool
+    nextAt: str | None
+    lastRun: str | None
+    started: int
+    missed: int
+    backfilledTo: str | None
+    backfill: NotRequired[Backfill]
+    workflowId: NotRequired[str]
+    run: NotRequired[str]
+    overlappingRuns: NotRequired[list[str]]
+    key: NotRequired[str]
+    settings: NotRequired[ScheduleSettings]
+
+
 class Position(TypedDict):
     position: str
     dueAt: str | None

@@ -28,8 +28,8 @@ def _duration(duration: Duration | None) -> Json | None:
 class Schedule:
     """Starts a function with `input`, at the times of `cron` or at the interval `every`.
 
-    `input` must be a dict or a record. A start that is later than `catch_up`, one minute by
-    default, is omitted.
+    In a function's own schedule, `input` must be a dict or a record. A start that is later than
+    `catch_up`, one minute by default, is omitted.
     """
 
     cron: str | None = None
