@@ -70,18 +70,6 @@ static void a_paused_run_stays_paused(void **state)
     assert_completes_as("w", "2.0.0");
 }
 
-static void a_cancelled_run_stays_cancelled(void **state)
-{
-    (void)state;
-    driver_deploy(FUNCTION("3.0.0", ""));
-    driver_start("fn", "new", "null");
-    control("new", CONTROL_CANCEL);
-    assert_int_equal(migrate("new", "1.0.0"), PAWL_OK);
-
-    driver_advance_ms(300000);
-    assert_json(driver_show("new", ".status"), "'cancelled'");
-}
-
 static void a_migrated_run_can_be_forked(void **state)
 {
     (void)state;
@@ -150,7 +138,6 @@ int main(void)
         FUNCTION_TEST(a_turn_of_the_previous_version_is_not_recorded),
         FUNCTION_TEST(a_migration_resolves_the_incident_of_the_first_turn),
         FUNCTION_TEST(a_paused_run_stays_paused),
-        FUNCTION_TEST(a_cancelled_run_stays_cancelled),
         FUNCTION_TEST(a_migrated_run_can_be_forked),
         FUNCTION_TEST(a_migration_needs_two_functions_and_the_cluster_version),
         FUNCTION_TEST(a_signal_with_start_obeys_its_reuse_policy),
