@@ -134,7 +134,7 @@ def test_the_chart_stores_sends_and_restores_a_file(test: Any) -> None:
     stored.write_text('damaged')
     assert release.start(objects, 'pawl-backup').wait() != 0
 
-    for pattern, has_file in (('*.lacks-files.tar', False), ('*.pawl.tar', True)):
+    for pattern, has_file in (('*.missing-files.tar', False), ('*.pawl.tar', True)):
         [backup] = release.volume('backups').glob(pattern)
         for volume in ('pawl-files', 'pawl-data', 'pawl-restore-scratch'):
             shutil.rmtree(release.volume(volume))

@@ -98,7 +98,7 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
         const bool is_stored_file = file_path_split(bytes_string(key), &space, &id);
         count += is_stored_file;
         if (!folder_has_intact(store, key, size)) {
-            fprintf(stderr, "missing or damaged: %s\n", key);
+            fprintf(stderr, "missing or corrupt: %s\n", key);
             missing_count += is_stored_file;
             if (is_stored_file || example == NULL)
                 example = key;
@@ -109,10 +109,10 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
         return PAWL_OK;
     if (missing_count == 0)
         return diag_fail(walk->diag, PAWL_E_CORRUPT,
-                         "hidden files of the backup are missing or damaged, such as %s", example);
+                         "hidden files of the backup are missing or corrupt, such as %s", example);
     return diag_fail(walk->diag, PAWL_E_CORRUPT,
                      "%" PRIu64 " of the backup's %" PRIu64
-                     " files are missing or damaged, such as %s",
+                     " files are missing or corrupt, such as %s",
                      missing_count, count, example);
 }
 

@@ -5,7 +5,7 @@
 
 #include "programs/common/shell/command.h"
 
-/* Fails if a file is missing or damaged, and prints each. Warns if there is no folder or list. */
+/* Fails if a file is missing or corrupt, and prints each. Warns if there is no folder or list. */
 MUST_USE enum pawl_error copies_verify(const struct arguments *arguments, struct bytes summary,
                                        struct pawl_diag *diag);
 /* Copies the intact files into the store of the restored node, and checks that store likewise. */

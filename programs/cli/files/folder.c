@@ -373,7 +373,7 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
         list_add(walk, key);
     } else {
         (void)diag_fail(&walk->skipped, PAWL_E_CORRUPT,
-                        "the stored file %s is damaged; store it again, or delete it with pawl "
+                        "the stored file %s is corrupt; store it again, or delete it with pawl "
                         "file rm",
                         key);
     }

@@ -35,7 +35,7 @@ MUST_USE enum pawl_error folder_walk(struct walk *walk);
 /* Adds the files of `from` to `list`. */
 MUST_USE enum pawl_error folder_list(struct walk *walk);
 /* Copies the files that `to` lacks, renews the time of the others, and adds all to `list`. A
- * damaged or unreadable file is skipped. Call folder_flush afterwards. */
+ * corrupt or unreadable file is skipped. Call folder_flush afterwards. */
 MUST_USE enum pawl_error folder_copy(struct walk *walk);
 /* Renews the copy of a file that `from` no longer has, and adds it to `list`. Returns false if
  * there is none. */

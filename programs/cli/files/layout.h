@@ -11,7 +11,7 @@
 
 #include "proto/base/arena.h"
 
-#define INCOMPLETE_SUFFIX ".lacks-files"
+#define INCOMPLETE_SUFFIX ".missing-files"
 #define LIST_END          "entry %" PRId64 "\n"
 
 /* Returns the time in the name that pawl serve gives to a backup, or 0 for any other path. */

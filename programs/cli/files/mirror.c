@@ -217,11 +217,11 @@ void mirror_salvage(const char *backup)
 
     if (error == PAWL_OK)
         fprintf(stderr,
-                "warning: the backup lacks %" PRIu64 " of the %" PRIu64
+                "warning: the backup is missing %" PRIu64 " of the %" PRIu64
                 " files that it mentions; pawl backup verify lists them\n",
                 missing_count, walk.count);
     else
-        fprintf(stderr, "warning: cannot tell which files the backup lacks: %s\n", why.text);
+        fprintf(stderr, "warning: cannot tell which files the backup is missing: %s\n", why.text);
 
     /* The folder need not exist. */
     const enum pawl_error ignored = folder_flush(&walk);

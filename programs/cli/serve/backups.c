@@ -268,7 +268,8 @@ bool backups_problem(const struct backups *backups, char *text_out, size_t size)
                  "the storage of 'backup.to' is no longer mounted, so no backup is written; mount "
                  "it, or delete " MOUNT_NOTE " in the data directory to use the local disk");
     else if (every_s > 0 && backups->incomplete_s / every_s > backups->newest_s / every_s)
-        snprintf(text_out, size, "the newest backup lacks stored files; the log has the cause");
+        snprintf(text_out, size,
+                 "the newest backup is missing stored files; the log has the cause");
     else
         return false;
     return true;

@@ -53,11 +53,11 @@ class Shop:
 
 
 def named(ran: Any) -> list[str]:
-    return re.findall(r'^missing or damaged: (.*)', ran.err, re.M)
+    return re.findall(r'^missing or corrupt: (.*)', ran.err, re.M)
 
 
 @pytest.mark.parametrize('outage', ['absent', 'hung'])
-def test_a_backup_without_the_store_names_what_it_lacks(test: Any, outage: str) -> None:
+def test_a_backup_without_the_store_names_the_missing_files(test: Any, outage: str) -> None:
     own_mounts()
     shop = Shop(test).open()
     early = shop.hold('early')
@@ -67,11 +67,11 @@ def test_a_backup_without_the_store_names_what_it_lacks(test: Any, outage: str) 
     release = hang(test, shop.store) if outage == 'hung' else cover(test, shop.store, 'tmpfs')
     created = shop.pawl('backup', 'create', shop.manual)
     release()
-    assert created.code != 0 and 'lacks 1 of the 2 files' in created.err
+    assert created.code != 0 and 'missing 1 of the 2 files' in created.err
     assert shop.manual.read_bytes() == complete
     assert not test.pawl_ok('backup', 'verify', shop.manual).err
 
-    incomplete = Path(f'{shop.manual}.lacks-files')
+    incomplete = Path(f'{shop.manual}.missing-files')
     assert test.pawl('backup', 'inspect', incomplete).code != 0
     assert named(test.pawl('backup', 'verify', incomplete)) == [late]
     assert shop.restore(incomplete).code == 0, 'the store has survived'
@@ -92,13 +92,13 @@ def test_scheduled_backups_continue_and_keep_the_complete_one(test: Any) -> None
     wait_until('a copy', lambda: list(shop.backups.glob(f'*.files/{key}')))
 
     def incomplete() -> set[Path]:
-        return set(shop.backups.glob('*.lacks-files'))
+        return set(shop.backups.glob('*.missing-files'))
     [mark] = shop.store.glob('.store-*')
     mark.unlink()
-    shop.machine.wait_log('lacks 0 of the 1 files')
+    shop.machine.wait_log('missing 0 of the 1 files')
     first = wait_until('an incomplete backup', incomplete)
     wait_until('its successor', lambda: not incomplete() & first)
-    wait_until('the problem', lambda: 'lacks stored files' in shop.problem())
+    wait_until('the problem', lambda: 'is missing stored files' in shop.problem())
     test.pawl_ok('backup', 'verify', max(shop.backups.glob('*.backup')))
 
     mark.touch()
@@ -124,7 +124,7 @@ def test_a_changed_byte_is_found_and_never_copied(test: Any) -> None:
     restored = shop.restore(shop.manual)
     assert restored.code != 0 and named(restored) == [key] and not stored.exists()
 
-    # An intact file repairs a damaged one, in either direction.
+    # An intact file repairs a corrupt one, in either direction.
     stored.write_text('pay100')
     assert shop.pawl('backup', 'create', shop.manual).code == 0
     stored.write_text('pay900')

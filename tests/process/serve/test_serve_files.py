@@ -203,7 +203,7 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     for command in (verify, restore):
         ran = test.pawl(*command)
         assert ran.code != 0
-        assert "2 of the backup's 2 files are missing or damaged" in ran.err
+        assert "2 of the backup's 2 files are missing or corrupt" in ran.err
     assert 'repeat with --once' in ran.err
 
     shutil.copytree(intact, folder, dirs_exist_ok=True)

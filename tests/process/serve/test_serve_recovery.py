@@ -279,7 +279,7 @@ def test_a_promoted_standby_is_backed_up_without_the_file_store(test: Any) -> No
 
     Manual(site, far=far).run('standby.md', 'When the first site is lost')
     series = f'backups/pawl-{wait_until("far", lambda: far.pawl("node", "status"))["cluster"]}-*'
-    wait_until('an incomplete backup', lambda: list(store.parent.glob(f'{series}.lacks-files')))
+    wait_until('an incomplete backup', lambda: list(store.parent.glob(f'{series}.missing-files')))
 
     shutil.copytree(mark.parent, store)
     wait_until('a complete one', lambda: list(store.parent.glob(f'{series}.backup')))

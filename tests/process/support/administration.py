@@ -326,7 +326,7 @@ class Operator:
         machine = self.test.random.choice(self.cluster.running)
         ran = self.test.pawl('--connection', machine.data / 'pawl.sock', 'backup', 'create',
                              self.manual_backups / name)
-        written = f'{name}.lacks-files' if ran.code else name
+        written = f'{name}.missing-files' if ran.code else name
         assert (self.manual_backups / written).exists(), ran.err
         return bool(ran.code == 0)
 
@@ -385,7 +385,7 @@ class Operator:
 
         books = Books(self.load.acknowledged, self.load.files)
         for folder in (self.manual_backups, self.cluster.servers['backup'].disk):
-            backups = [*folder.glob('*.backup'), *folder.glob('*.lacks-files')]
+            backups = [*folder.glob('*.backup'), *folder.glob('*.missing-files')]
             assert backups
             for backup in sorted(backups):
                 backup_audit(self.test, backup, books)

@@ -80,9 +80,9 @@ def backup_audit(test: Any, backup: Path, books: Books) -> None:
 
     ran = test.pawl('backup', 'restore', backup, '--copy', '--data', machine.data,
                     '--config', site.file)
-    named = set(re.findall(r'^missing or damaged: (.*)', ran.err, re.M))
+    named = set(re.findall(r'^missing or corrupt: (.*)', ran.err, re.M))
     assert (ran.code != 0) == bool(named), ran.err
-    assert not named or backup.suffix == '.lacks-files'
+    assert not named or backup.suffix == '.missing-files'
 
     orders = orders_list(machine.start().wait_ready())
     machine.stop()

@@ -19,9 +19,9 @@ if ((status == 0)); then
     pawl -o json backup verify "$work/backup" | tee "$work/report"
 else
     # A backup without all its files is stored too, in a series of its own, but the job fails.
-    [[ -e $work/backup.lacks-files ]] || exit "$status"
-    TMPDIR=$work pawl -o json backup verify - <"$work/backup.lacks-files" | tee "$work/report"
-    series=.lacks-files
+    [[ -e $work/backup.missing-files ]] || exit "$status"
+    TMPDIR=$work pawl -o json backup verify - <"$work/backup.missing-files" | tee "$work/report"
+    series=.missing-files
 fi
 
 if [[ -d $work/backup.files ]] || ((status != 0)); then

@@ -33,12 +33,12 @@ restore=(pawl backup restore --data "$PAWLD_DATA")
 if [[ ${BACKUP_RESTORE%.age} == *.tar ]]; then
     fetch | decrypt | tar --extract --directory "$BACKUP_SCRATCH"
     backup=$BACKUP_SCRATCH/backup
-    [[ -e $backup ]] || backup+=.lacks-files
+    [[ -e $backup ]] || backup+=.missing-files
     "${restore[@]}" - <"$backup"
 
-    # The repetition adds the files. The node starts without those that an incomplete backup lacks.
+    # The repetition adds the files. The node starts without those that the backup is missing.
     ln -sfn "${BACKUP_STORE:?this backup has files; set files.claim}" "$PAWLD_DATA/files"
-    "${restore[@]}" "$backup" || [[ $backup == *.lacks-files ]]
+    "${restore[@]}" "$backup" || [[ $backup == *.missing-files ]]
     rm "$PAWLD_DATA/files"
 elif [[ $BACKUP_RESTORE == *.age || -n $BACKUP_BUCKET ]]; then
     fetch | decrypt | "${restore[@]}" -
