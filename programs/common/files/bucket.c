@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sodium.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -18,6 +19,14 @@ enum { WINDOW_BYTES = 4 << 20, URL_BYTES = 4 * PATH_MAX, CONNECT_MS = 10000, SIL
 enum { HTTP_MULTIPLE_CHOICES = 300, HTTP_NOT_FOUND = 404 };
 enum { HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429, HTTP_SERVER_ERROR = 500 };
 enum { ATTEMPTS_MAX = 5, FIRST_PAUSE_MS = 100 };
+enum { HEAD_SILENCE_S = 5 }; /* every transfer starts with a HEAD, which costs a server little */
+enum { PROBE_WAIT_MS = 1000, PROBE_POLL_MS = 10 };
+
+/* A process has one store. */
+static struct {
+    atomic_bool is_hung;       /* the request that finished last has timed out */
+    _Atomic uint64_t probe_ms; /* when the running probe started; 0: there is none */
+} health;
 
 struct exchange {
     const struct file_location *location;
@@ -82,10 +91,18 @@ static enum pawl_error request_sign(CURL *curl, const struct exchange *exchange,
     return error;
 }
 
+static bool is_head(const struct exchange *exchange)
+{
+    return strcmp(exchange->method, "HEAD") == 0;
+}
+
 static void request_prepare(CURL *curl, struct exchange *exchange)
 {
+#if LIBCURL_VERSION_NUM >= 0x075700
+    curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L); /* or a timeout waits for a hung name server */
+#endif
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, exchange->method);
-    curl_easy_setopt(curl, CURLOPT_NOBODY, (long)(strcmp(exchange->method, "HEAD") == 0));
+    curl_easy_setopt(curl, CURLOPT_NOBODY, (long)is_head(exchange));
     curl_easy_setopt(curl, CURLOPT_RANGE, exchange->range);
     curl_easy_setopt(curl, CURLOPT_FILETIME, 1L);
     if (exchange->draft == NULL)
@@ -132,16 +149,18 @@ static enum pawl_error request_send(CURL *curl, struct exchange *exchange, struc
     char problem[CURL_ERROR_SIZE] = "";
     struct buffer discarded = {.limit = WINDOW_BYTES};
     struct buffer *body = exchange->body != NULL ? exchange->body : &discarded;
+    const long silence_s = is_head(exchange) ? HEAD_SILENCE_S : SILENCE_S;
     long status = 0;
     transfer_prepare(curl, &(struct transfer_options){.user_agent = "pawl",
                                                       .connect_ms = CONNECT_MS,
-                                                      .silence_s = SILENCE_S,
+                                                      .silence_s = silence_s,
                                                       .response = body,
                                                       .problem = problem});
     request_prepare(curl, exchange);
     buffer_reset(body);
 
     const CURLcode code = transfer_run(curl, &status);
+    health.is_hung = code == CURLE_OPERATION_TIMEDOUT;
     exchange->is_temporary = is_temporary(code, status);
     curl_easy_getinfo(curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &exchange->size);
     curl_easy_getinfo(curl, CURLINFO_FILETIME_T, &exchange->stored_s);
@@ -154,11 +173,10 @@ static enum pawl_error request_send(CURL *curl, struct exchange *exchange, struc
     return error;
 }
 
-static enum pawl_error attempt_run(CURL *curl, struct exchange *exchange)
+static enum pawl_error request_run(CURL *curl, struct exchange *exchange)
 {
     struct curl_slist *headers = NULL;
     exchange->sent = 0;
-    exchange->is_temporary = false;
     if (curl == NULL)
         return PAWL_E_NO_MEMORY;
 
@@ -169,6 +187,39 @@ static enum pawl_error attempt_run(CURL *curl, struct exchange *exchange)
     curl_easy_reset(curl); /* keeps the connection */
     curl_slist_free_all(headers);
     return error;
+}
+
+/* Requests to a hung bucket would occupy all threads of a program. After a timeout, one thread at a
+ * time therefore probes the bucket. The others wait briefly for that probe, so that they succeed if
+ * the bucket has recovered. */
+static bool bucket_responds(CURL *curl, const struct file_location *location)
+{
+    uint64_t probe_ms = 0;
+    if (!health.is_hung)
+        return true;
+
+    if (atomic_compare_exchange_strong(&health.probe_ms, &probe_ms, clock_monotonic_ms())) {
+        /* Any status will do, so the object need not exist. */
+        struct exchange probe = {.location = location, .method = "HEAD", .key = ".probe"};
+        (void)request_run(curl, &probe);
+        health.probe_ms = 0;
+        return !health.is_hung;
+    }
+
+    const struct timespec pause = clock_timespec(PROBE_POLL_MS);
+    while (health.is_hung && clock_monotonic_ms() < probe_ms + PROBE_WAIT_MS)
+        (void)nanosleep(&pause, NULL);
+    return !health.is_hung;
+}
+
+static enum pawl_error attempt_run(CURL *curl, struct exchange *exchange)
+{
+    exchange->is_temporary = false;
+    if (bucket_responds(curl, exchange->location))
+        return request_run(curl, exchange);
+    return diag_fail(&exchange->why, PAWL_E_NOT_READY,
+                     "the file store %s does not respond; check its server and the network",
+                     exchange->location->url);
 }
 
 /* Returns whether to make another attempt, after a pause. Otherwise reports the last failure. */

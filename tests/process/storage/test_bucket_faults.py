@@ -19,6 +19,8 @@ NOTE = 'default/.sweep'
 class Bucket(http.server.ThreadingHTTPServer):
     """As much of S3 as the store uses. Every object is years old."""
 
+    request_queue_size = 128
+
     def __init__(self, test: Any, **limits: int) -> None:
         super().__init__(('127.0.0.1', 0), Handler)
         self.objects: dict[str, bytes] = {}
@@ -26,6 +28,8 @@ class Bucket(http.server.ThreadingHTTPServer):
         self.hiccups: dict[str, list[int]] = {}  # the next statuses, by method; 0 hangs up
         self.listings = 0
         self.cuts_downloads = False
+        self.is_hung = False
+        self.unanswered: list[str] = []
         threading.Thread(target=self.serve_forever, daemon=True).start()
         test.defer(self.shutdown)
 
@@ -77,6 +81,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return (200, bucket.objects[key]) if key in bucket.objects else (404, b'')
 
     def answer(self) -> None:
+        if self.server.is_hung:
+            self.server.unanswered.append(self.path)
+            self.rfile.read()  # until the client gives up
+            return
+
         status, body = self.perform(self.rfile.read(int(self.headers.get('Content-Length', 0))))
         if status == 0:
             self.close_connection = True
@@ -157,6 +166,27 @@ def test_a_failing_bucket_neither_sends_nor_repeats_a_post(test: Any) -> None:
     bucket.failing = {'PUT'}
     post(output='file')
     assert len(shop.stub.asked) == 1
+
+
+def test_a_hung_bucket_gets_one_request_at_a_time(test: Any) -> None:
+    bucket = Bucket(test)
+    shop = connector.Shop(test, {'/': lambda _: (200, {}, {})}, '--allow', '127.0.0.1')
+    test.defer(shop.stub.close)
+    file = test.pawl_ok('file', 'put', test.write('order', 'an order')).json
+    send = connector.only(connector.http('post', shop.stub.at('/'), file='${ . }'))
+    caught = {'try': send, 'catch': {'do': [{'note': {'set': {'sent': False}}}]}}
+    burst = connector.only({'fork': {'branches': [{f'b{at}': caught} for at in range(70)]}})
+
+    bucket.is_hung = True
+    assert 'file store' in shop.error(send, file)['detail']
+    shop.result(burst, file)
+    assert set(bucket.unanswered[1:]) == {'/.probe'} and shop.stub.asked == []
+    assert len(bucket.unanswered) < 70
+
+    bucket.is_hung = False
+    shop.result(send, file)
+    shop.result(burst, file)
+    assert len(shop.stub.asked) == 71
 
 
 def test_only_a_full_or_unknown_namespace_is_listed_for_an_upload(test: Any) -> None:
