@@ -81,7 +81,7 @@ static enum pawl_error identity_load(const struct machine *machine, struct plan 
     if (old == NULL)
         return self_find(plan, machine->name, diag);
 
-    TRY(config_find_self(&plan->config, old->self->name, &plan->self, diag));
+    TRY(self_select(&plan->config, old->self->name, &plan->self, diag));
     if (old->config.own_address != NULL)
         plan->config.own_address = texts_format(&plan->config.arena, "%s", old->config.own_address);
     return addresses_compare(plan, old, diag);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/commands.h"
+#include "programs/cli/lifecycle/self.h"
 #include "programs/cli/serve/commands.h"
 #include "programs/cli/serve/secret.h"
 #include "programs/common/shell/print.h"
@@ -18,7 +19,7 @@ static enum pawl_error options_fill(struct arguments *arguments, struct config *
         return diag_fail(diag, PAWL_E_INVALID, "pass either --config, or --peer and --client");
     TRY(config_load(config, values[OPTION_CONFIG], false, diag));
     TRY(config_report(config, false, diag));
-    TRY(config_find_self(config, values[OPTION_NAME], &self, diag));
+    TRY(self_select(config, values[OPTION_NAME], &self, diag));
 
     values[OPTION_NAME] = self->name;
     values[OPTION_PEER] = config_address(config, self->host, PORT_PEER);

@@ -10,7 +10,6 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "runtime/log.h"
-#include "runtime/tcp.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
@@ -381,35 +380,4 @@ enum pawl_error config_load(struct config *config, const char *path, bool is_dev
     EACH_PAIR (pair, config_get(config, "namespaces"))
         rules_check(config, pair.value);
     return PAWL_OK;
-}
-
-static bool is_local(struct config *config, const char *host)
-{
-    struct tcp_listener reserved;
-    if (tcp_reserve(address_format(config, host, 0), &reserved, &(struct pawl_diag){0}) != PAWL_OK)
-        return false;
-    close(reserved.fd);
-    return true;
-}
-
-enum pawl_error config_find_self(struct config *config, const char *name,
-                                 const struct config_node **node_out, struct pawl_diag *diag)
-{
-    size_t count = 0;
-    for (const struct config_node *at = config->nodes; at < config->nodes + config->node_count;
-         at++)
-        if (name != NULL ? strcmp(at->name, name) == 0 : is_local(config, at->host)) {
-            *node_out = at;
-            count++;
-        }
-    if (count == 1)
-        return PAWL_OK;
-    if (name != NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "%s has no node named %s", config->document.path,
-                         name);
-    /* The name server may be down, so a service manager should retry. */
-    return diag_fail(diag, PAWL_E_NOT_FOUND,
-                     "%zu of the hosts in 'nodes' have an address of this machine; select one with "
-                     "--name or PAWL_SERVE_NAME",
-                     count);
 }

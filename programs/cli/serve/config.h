@@ -68,9 +68,5 @@ uint64_t config_duration_ms(struct bytes node);
 char *config_address(struct config *config, const char *host, enum port port);
 /* Returns the host on which a node listens. */
 const char *config_listen_host(struct config *config, const struct config_node *node);
-/* Finds this machine's node by name or, if `name` is NULL, by its address. */
-MUST_USE enum pawl_error config_find_self(struct config *config, const char *name,
-                                          const struct config_node **node_out,
-                                          struct pawl_diag *diag);
 
 #endif

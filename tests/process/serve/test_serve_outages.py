@@ -156,8 +156,8 @@ def test_https_outlasts_the_mount_of_its_certificate(test):
     machine.stop()
 
 
-@pytest.mark.parametrize('is_hung', [False, True])
-def test_a_machine_starts_without_the_name_server(test, is_hung):
+def name_server_break(test, is_hung):
+    """Returns the file that stands in for /etc/hosts."""
     own_mounts()
     hosts = Path(test.write('hosts', '127.0.0.1 one.pawl.test\n'))
     test.write('resolv.conf', 'nameserver 127.0.0.53\noptions timeout:30 attempts:5\n')
@@ -169,7 +169,34 @@ def test_a_machine_starts_without_the_name_server(test, is_hung):
     server.bind(('127.0.0.53', 53))
     if not is_hung:
         server.close()
+    return hosts
 
+
+def test_a_first_start_does_not_wait_for_the_other_hosts(test):
+    name_server_break(test, is_hung=True)
+    site = Site(test, nodes=['two.pawl.test', 'one.pawl.test', 'three.pawl.test'],
+                listen='host', tls='none')
+    test.pawl_ok('secret', 'create', site.file)
+    [machine] = site.machines
+    words = machine.words()[:-2]  # without --name
+    machine.words = lambda: words
+
+    machine.start().wait_log('has no cluster yet')
+    machine.stop()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('options', [(), ('--name', 'n1')])
+def test_a_first_start_without_its_own_address_fails(test, options):
+    name_server_break(test, is_hung=True)
+    site = Site(test, nodes=[{'name': 'n1', 'host': 'two.pawl.test'}], listen='host', tls='none')
+    ran = test.pawl('serve', site.file, *options)
+    assert ran.code == 3 and 'does not answer for two.pawl.test' in ran.err
+
+
+@pytest.mark.parametrize('is_hung', [False, True])
+def test_a_machine_starts_without_the_name_server(test, is_hung):
+    hosts = name_server_break(test, is_hung)
     [machine] = Site(test, nodes=['one.pawl.test'], listen='host', tls='none').machines
     words = machine.words()[:-2]  # without --name
     machine.words = lambda: words
