@@ -67,6 +67,24 @@ static enum pawl_error mount_check(const char *path, struct pawl_diag *diag)
     return diag_fail(diag, PAWL_E_IO, "cannot read %s: its mount does not respond", path);
 }
 
+/* A store that is merely down must not block other changes, so only a new path is checked. */
+static enum pawl_error new_store_check(const struct plan *plan, const struct plan *old,
+                                       struct pawl_diag *diag)
+{
+    const char *path = plan->files.directory;
+    if (plan->files.place != FILES_SHARED || strcmp(path, old->files.directory) == 0)
+        return PAWL_OK;
+
+    TRY(mount_check(path, diag));
+    const int failure = path_inspect(path).read_error;
+    if (failure == 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "cannot read the new file store %s: %s; mount or create it, or correct "
+                     "'files.directory'",
+                     path, strerror(failure));
+}
+
 static enum pawl_error identity_load(const struct machine *machine, struct plan *plan,
                                      struct pawl_diag *diag)
 {
@@ -169,6 +187,8 @@ static enum pawl_error plan_load(struct machine *machine, bool is_check, struct 
     enum pawl_error error = plan_read(machine, plan, diag);
     if (error == PAWL_OK)
         error = mistakes_judge(machine, &plan->config, is_check, diag);
+    if (error == PAWL_OK && machine->plan != NULL)
+        error = new_store_check(plan, machine->plan, diag);
     if (error == PAWL_OK && !is_check)
         error = identity_load(machine, plan, diag);
     if (error == PAWL_OK && !is_check) {

@@ -161,3 +161,19 @@ def test_a_reload_explains_a_supervisor_without_its_socket(test):
     [machine] = Site(test).start()
     (machine.data / 'parts/reload.sock').unlink()
     assert 'restart it to load the installed release' in test.pawl(*machine.words(), '--reload').err
+
+
+def test_a_reload_rejects_a_mistyped_store(test):
+    site = Site(test)
+    [machine] = site.start()
+    before = machine.pids()
+    site.settings['files'] = {'directory': 'store'}
+    site.write()
+    rejected = test.pawl(*machine.words(), '--reload')
+    assert rejected.code == 2 and "correct 'files.directory'" in rejected.err
+    assert machine.pids() == before
+
+    os.mkdir(test.path('store'))
+    test.pawl_ok(*machine.words(), '--reload')
+    os.rename(test.path('store'), test.path('away'))
+    machine.reload()  # the store that is in use may be down
