@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "programs/common/exec/kafka_command.h"
+#include "programs/common/exec/serving.h"
 #include "programs/common/monitor/skeleton.h"
 #include "programs/kafka/inbound.h"
 #include "programs/kafka/outbound.h"
@@ -24,6 +25,7 @@ struct program {
     struct steps steps;
     bool has_inbound, has_outbound, has_steps;
     pthread_t inbound_thread, outbound_thread;
+    sigset_t retire_signal;
     struct monitor monitor;
     struct probe probe, topic_probe;
 };
@@ -131,14 +133,51 @@ static enum pawl_error parts_start(struct program *program, struct pawl_diag *di
     return thread_start(true, &unjoined, probe_run, program, diag);
 }
 
-/* Stopping early loses nothing: what is not committed by the deadline is delivered again. */
-static void parts_stop(struct program *program)
+/* Waits for a signal, and returns whether a successor replaces this process. */
+static bool signal_await(const struct program *program)
 {
-    const struct timespec deadline = clock_timespec(clock_wall_ms() + STOP_S * UINT64_C(1000));
+    while (skeleton_wait(SERVING_POLL_MS))
+        if (sigtimedwait(&program->retire_signal, NULL, &(struct timespec){0}) > 0)
+            return true;
+    return false;
+}
+
+static struct timespec stop_deadline(void)
+{
+    return clock_timespec(clock_wall_ms() + STOP_S * UINT64_C(1000));
+}
+
+static void *worker_drain(void *worker)
+{
+    (void)pawl_worker_stop(worker, 0);
+    return NULL;
+}
+
+/* The publications of a replaced process have no deadline until a shutdown follows. */
+static void steps_stop(struct steps *steps, bool is_replaced)
+{
+    pthread_t drain;
+    if (!is_replaced || pthread_create(&drain, NULL, worker_drain, steps->worker) != 0) {
+        (void)pawl_worker_stop(steps->worker, STOP_S * 1000);
+        return;
+    }
+
+    while (skeleton_wait(SERVING_POLL_MS))
+        if (pthread_tryjoin_np(drain, NULL) == 0)
+            return;
+
+    const struct timespec deadline = stop_deadline();
+    (void)pthread_timedjoin_np(drain, NULL, &deadline);
+}
+
+/* Stopping early loses nothing: what is not committed by the deadline is delivered again. */
+static void parts_stop(struct program *program, bool is_replaced)
+{
+    const struct timespec deadline = stop_deadline();
     program->bridge.is_stopping = true;
     program->outbound.feed.is_stopping = true;
     if (program->has_steps)
-        (void)pawl_worker_stop(program->steps.worker, STOP_S * 1000);
+        steps_stop(&program->steps, is_replaced);
     if (program->has_inbound)
         (void)pthread_timedjoin_np(program->inbound_thread, NULL, &deadline);
     if (program->has_outbound)
@@ -169,9 +208,7 @@ static enum pawl_error bridge_run(void *self, const struct arguments *arguments,
     TRY(parts_start(program, diag));
     bridge_log(bridge, "info", "listening on %s; bridging Kafka and the namespace %s",
                program->monitor.listener.address, bridge->options.namespace_name);
-    while (skeleton_wait(INT32_MAX))
-        continue;
-    parts_stop(program);
+    parts_stop(program, signal_await(program));
     pthread_mutex_lock(&bridge->mutex);
     const enum pawl_error error = bridge->error;
     *diag = bridge->diag;
@@ -216,6 +253,11 @@ int main(int argc, char **argv)
                                       .file_read = file_load,
                                       .summary_print = summary_print,
                                       .serve = bridge_run};
+
+    sigemptyset(&program.retire_signal);
+    sigaddset(&program.retire_signal, SERVING_RETIRE_SIGNAL);
+    pthread_sigmask(SIG_BLOCK, &program.retire_signal, NULL);
+
     const enum exit_code code = skeleton_main(&skeleton, argc, argv);
     (void)fflush(stdout);
     /* librdkafka's threads are still running, so OpenSSL's exit handlers must not. */

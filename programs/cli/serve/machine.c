@@ -752,8 +752,8 @@ enum pawl_error machine_adopt(struct machine *machine, struct plan *plan, struct
         assert(part != NULL);
         snprintf(part->name, sizeof part->name, "%s", spec->name);
         part->spec = spec;
-        part->is_worker =
-            spec->role == ROLE_CONNECT || spec->role == ROLE_SQL || spec->role == ROLE_SCRIPTS;
+        part->is_worker = spec->role == ROLE_CONNECT || spec->role == ROLE_SQL ||
+                          spec->role == ROLE_SCRIPTS || spec->role == ROLE_KAFKA;
         if (part->key_basis != basis)
             key_renew(machine, part);
         part->key_basis = basis;
