@@ -13,6 +13,8 @@
 
 /* The empty file NAMESPACE/.erased-ID tells backups that a missing file was deleted, not lost. */
 #define FILE_ERASED_PREFIX ".erased-"
+/* This empty file marks a namespace in which every deletion has left one. 0.5.0 left none. */
+#define FILE_ERASURES_MARK ".records-erasures"
 
 #define FILE_MEMBER "$file" /* of a reference; its value is NAMESPACE/ID */
 

@@ -131,7 +131,7 @@ def test_the_chart_stores_sends_and_restores_a_file(test: Any) -> None:
     keeper.kill()
 
     assert release.start(objects, 'pawl-backup').wait() == 0
-    stored.write_text('damaged')
+    stored.unlink()
     assert release.start(objects, 'pawl-backup').wait() != 0
 
     for pattern, has_file in (('*.missing-files.tar', False), ('*.pawl.tar', True)):

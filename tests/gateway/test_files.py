@@ -35,7 +35,8 @@ def id_of(reference):
 
 
 def entries(store):
-    return sorted({path.name for path in store.glob('shop/*')} - {'.key', '.usage'})
+    notes = {'.key', '.usage', '.records-erasures'}
+    return sorted({path.name for path in store.glob('shop/*')} - notes)
 
 
 def begin_upload(gateway, length, data=b''):

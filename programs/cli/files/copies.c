@@ -41,18 +41,24 @@ static void absence_warn(const struct walk *walk, const char *backup)
             is_stream ? "it" : walk->from, is_stream ? "is a stream" : "does not exist");
 }
 
-static enum pawl_error mentions_list(struct walk *walk, const char *backup)
+static enum pawl_error mentions_list(struct walk *walk, const char *backup, const char *store)
 {
     struct buffer answer = {0};
     struct bytes element, key;
     const enum pawl_error error = pawld_read("--mentions", backup, &answer, walk->diag);
 
-    EACH_ELEMENT (element, member_of(buffer_bytes(&answer), "files"))
-        if (value_string(element, &key)) {
+    EACH_ELEMENT (element, member_of(buffer_bytes(&answer), "files")) {
+        char text[PATH_MAX];
+        if (!value_string(element, &key))
+            continue;
+
+        snprintf(text, sizeof text, "%.*s", (int)key.size, (const char *)key.data);
+        if (!folder_has_erased(store, text)) {
             buffer_append(&walk->list, "0 ", 2);
             buffer_append(&walk->list, key.data, key.size);
             buffer_append(&walk->list, "\n", 1);
         }
+    }
     buffer_done(&answer);
     return error;
 }
@@ -122,7 +128,7 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
 {
     buffer_reset(&walk->list);
     walk->list.limit = FOLDER_LIST_BYTES_MAX;
-    TRY(layout_is_incomplete(backup) ? mentions_list(walk, backup)
+    TRY(layout_is_incomplete(backup) ? mentions_list(walk, backup, store)
                                      : list_read(walk, backup, summary));
 
     buffer_append(&walk->list, "", 1);

@@ -105,8 +105,19 @@ static bool is_lasting(const char *key)
     return is_space_key(key) || file_id_is_valid(bytes_string(name + 1));
 }
 
+/* These notes are copied but not listed, because a restore by 0.5.0 would miss them. */
+static bool is_about_erasures(const char *key)
+{
+    const struct bytes name = bytes_string(strchr(key, '/'));
+    return bytes_have_prefix(name, BYTES_LITERAL("/" FILE_ERASED_PREFIX)) ||
+           bytes_equal(name, BYTES_LITERAL("/" FILE_ERASURES_MARK));
+}
+
 static void list_add(struct walk *walk, const char *key)
 {
+    if (!is_lasting(key))
+        return;
+
     char size[32];
     snprintf(size, sizeof size, "%" PRIu64 " ", walk->size);
 
@@ -117,8 +128,7 @@ static void list_add(struct walk *walk, const char *key)
 
 static enum pawl_error file_list(struct walk *walk, const char *key)
 {
-    if (is_lasting(key))
-        list_add(walk, key);
+    list_add(walk, key);
     return PAWL_OK;
 }
 
@@ -192,6 +202,30 @@ bool folder_has_intact(const char *folder, const char *key, uint64_t size)
     const bool is_intact = (has_id || found_size >= size) && content_fits(fd, folder, key);
     close(fd);
     return is_intact;
+}
+
+/* ---- deleted files ---- */
+
+/* Returns whether the namespace of the file `key` has the note. */
+static bool has_note(const char *folder, const char *key, const char *name, const char *suffix)
+{
+    char path[PATH_MAX];
+    const int space_size = (int)strcspn(key, "/");
+    return snprintf(path, sizeof path, "%s/%.*s/%s%s", folder, space_size, key, name, suffix) <
+               PATH_MAX &&
+           access(path, F_OK) == 0;
+}
+
+bool folder_has_erased(const char *folder, const char *key)
+{
+    const char *slash = strchr(key, '/');
+    return slash != NULL && has_note(folder, key, FILE_ERASED_PREFIX, slash + 1);
+}
+
+/* A namespace without a key has never had a file to delete, or was lost as a whole. */
+bool folder_records_erasures(const char *folder, const char *key)
+{
+    return has_note(folder, key, FILE_ERASURES_MARK, "") || !has_note(folder, key, ".key", "");
 }
 
 /* ---- copying ---- */
@@ -344,7 +378,7 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     struct pawl_diag reason = {0};
     uint64_t size;
     erasure_note(walk, key);
-    if (!is_lasting(key))
+    if (!is_lasting(key) && !is_about_erasures(key))
         return PAWL_OK;
 
     /* A key of another size is not in use, and must not replace a good copy. */

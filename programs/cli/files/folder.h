@@ -29,6 +29,10 @@ void walk_done(struct walk *walk);
 char *folder_join(const char *folder, const char *key, char out[PATH_MAX]);
 /* Returns whether the file exists, and has the content that its ID or checksum stands for. */
 bool folder_has_intact(const char *folder, const char *key, uint64_t size);
+/* Returns whether the file was deleted on purpose. */
+bool folder_has_erased(const char *folder, const char *key);
+/* Returns false if a deletion of the file may have left no note. */
+bool folder_records_erasures(const char *folder, const char *key);
 
 /* Calls `visit` for each file of `from`. */
 MUST_USE enum pawl_error folder_walk(struct walk *walk);

@@ -157,13 +157,19 @@ static bool referenced_copies_keep(struct walk *walk, const struct file_draft *s
     return are_kept;
 }
 
+static enum pawl_error skipped_check(struct walk *walk)
+{
+    if (walk->skipped.text[0] == '\0')
+        return PAWL_OK;
+    return diag_fail(walk->diag, PAWL_E_IO, "%s", walk->skipped.text);
+}
+
 static enum pawl_error mirror_finish(struct walk *walk, const char *backup, int64_t index,
                                      const struct file_draft *snapshot)
 {
-    if (walk->skipped.text[0] != '\0')
-        return diag_fail(walk->diag, PAWL_E_IO, "%s", walk->skipped.text);
-
+    TRY(skipped_check(walk));
     const bool may_prune = referenced_copies_keep(walk, snapshot);
+    TRY(skipped_check(walk));
     if (walk->count == 0)
         return PAWL_OK;
 
@@ -207,10 +213,13 @@ void mirror_salvage(const char *backup)
     const struct bytes files = member_of(buffer_bytes(&answer), "files");
 
     EACH_ELEMENT (element, files) {
-        char path[PATH_MAX] = "";
+        char key[PATH_MAX] = "", path[PATH_MAX];
         if (value_string(element, &text))
-            snprintf(path, sizeof path, "%s/%.*s", walk.to, (int)text.size,
-                     (const char *)text.data);
+            snprintf(key, sizeof key, "%.*s", (int)text.size, (const char *)text.data);
+        if (folder_has_erased(walk.to, key))
+            continue;
+
+        folder_join(walk.to, key, path);
         missing_count += utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) != 0;
         walk.count++;
     }

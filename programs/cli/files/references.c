@@ -104,6 +104,11 @@ bool references_keep(struct walk *walk, const char *backup)
         const uint64_t count = is_kept ? ++kept_count : ++absent_count;
         if (count <= NAMES_MAX)
             fprintf(stderr, "warning: %s in the backup: %s\n", is_kept ? "only" : "not", key);
+        if (!is_kept && folder_records_erasures(walk->to, key))
+            (void)diag_fail(&walk->skipped, PAWL_E_IO,
+                            "the store is missing %s; copy it back, or accept its loss with pawl "
+                            "file rm",
+                            key);
     }
     unlisted_done(&unlisted);
 
@@ -127,7 +132,8 @@ void references_check(const struct walk *walk, const char *backup, const char *s
         return;
 
     EACH_ELEMENT (reference, unlisted.references)
-        if (is_unlisted(&unlisted, reference, key) && !folder_has_intact(store, key, 0)) {
+        if (is_unlisted(&unlisted, reference, key) && !folder_has_erased(store, key) &&
+            !folder_has_intact(store, key, 0)) {
             fprintf(stderr, "warning: not in the backup: %s\n", key);
             absent_count++;
         }

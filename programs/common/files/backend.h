@@ -7,6 +7,8 @@
  *   NAMESPACE/.usage  the size of the namespace's files
  *   NAMESPACE/.tmp-*  an object that is being written, in a directory
  *
+ * A directory also has the notes on deleted files that proto/text/file_id.h describes.
+ *
  * An operation returns PAWL_E_NOT_FOUND, PAWL_E_DISK_FULL or PAWL_E_NOT_READY. */
 #ifndef PAWL_FILES_BACKEND_H
 #define PAWL_FILES_BACKEND_H

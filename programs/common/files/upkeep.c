@@ -143,25 +143,40 @@ enum pawl_error file_missing(const char *key, struct pawl_diag *diag)
                      key);
 }
 
+/* The notes are for backups, and no backup copies a bucket. */
+bool file_store_records_erasures(const struct file_store *store)
+{
+    return store->backend != &bucket_backend;
+}
+
+/* The note comes last, because a full disk may have no space for it before. A missing file gets one
+ * too, which completes an interrupted deletion, or accepts a loss. */
 enum pawl_error file_store_erase(struct file_store *store, const struct file_reference *reference,
                                  struct pawl_diag *diag)
 {
-    char key[OBJECT_KEY_BYTES];
+    char key[OBJECT_KEY_BYTES], note[OBJECT_KEY_BYTES];
     snprintf(key, sizeof key, "%s/%s", reference->space, reference->id);
+    snprintf(note, sizeof note, FILE_ERASED_PREFIX "%s", reference->id);
     TRY(file_store_check(store, diag));
 
-    const enum pawl_error error = file_store_remove(store, key, UINT64_MAX, diag);
-    if (error == PAWL_E_NOT_FOUND)
-        return file_missing(key, diag);
-    if (error != PAWL_OK || store->backend == &bucket_backend) /* no backup copies a bucket */
-        return error;
+    const enum pawl_error removal = file_store_remove(store, key, UINT64_MAX, diag);
+    if (removal != PAWL_E_NOT_FOUND)
+        TRY(removal);
+    if (!file_store_records_erasures(store))
+        return removal == PAWL_OK ? PAWL_OK : file_missing(key, diag);
 
-    /* Without this note the file is still deleted, and each backup warns that it keeps a copy. */
-    snprintf(key, sizeof key, FILE_ERASED_PREFIX "%s", reference->id);
-    const enum pawl_error ignored =
-        file_note_write(store, reference->space, key, BYTES_LITERAL(""), NULL);
-    (void)ignored;
-    return PAWL_OK;
+    struct pawl_diag why = {0};
+    const enum pawl_error error =
+        file_note_write(store, reference->space, note, BYTES_LITERAL(""), &why);
+    if (error != PAWL_OK)
+        return diag_fail(diag, error,
+                         "%s; the file is not in the store, but backups treat it as lost and keep "
+                         "its copy; fix the cause, and delete it again",
+                         why.text);
+    if (removal == PAWL_OK)
+        return PAWL_OK;
+    return diag_fail(diag, removal,
+                     "the file %s is not in the store; backups now treat it as deleted", key);
 }
 
 /* Whole blocks, so that the limit also bounds the number of small files. */

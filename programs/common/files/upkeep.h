@@ -41,6 +41,7 @@ uint64_t file_store_room_bytes(const struct file_store *store);
 MUST_USE enum pawl_error draft_append(struct object_draft *draft, struct bytes data,
                                       struct pawl_diag *diag);
 void draft_discard(struct object_draft *draft);
+bool file_store_records_erasures(const struct file_store *store);
 enum pawl_error file_missing(const char *key, struct pawl_diag *diag);
 
 #endif

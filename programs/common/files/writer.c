@@ -91,6 +91,10 @@ static enum pawl_error key_load(struct file_writer *writer, struct pawl_diag *di
     if (has_key || (error != PAWL_OK && error != PAWL_E_NOT_FOUND))
         return error;
 
+    if (error == PAWL_E_NOT_FOUND && file_store_records_erasures(writer->store))
+        TRY(file_note_write(writer->store, writer->space, FILE_ERASURES_MARK, BYTES_LITERAL(""),
+                            diag));
+
     randombytes_buf(writer->key, FILE_KEY_BYTES);
     return file_note_write(writer->store, writer->space, KEY_NOTE,
                            bytes_of(writer->key, FILE_KEY_BYTES), diag);
@@ -162,6 +166,20 @@ enum pawl_error file_writer_write(struct file_writer *writer, struct bytes data,
     return PAWL_OK;
 }
 
+/* The note of an earlier deletion would hide a loss of the new file. */
+static enum pawl_error erasure_revoke(struct file_store *store,
+                                      const struct file_reference *reference,
+                                      struct pawl_diag *diag)
+{
+    char key[OBJECT_KEY_BYTES];
+    if (!file_store_records_erasures(store))
+        return PAWL_OK;
+
+    snprintf(key, sizeof key, "%s/" FILE_ERASED_PREFIX "%s", reference->space, reference->id);
+    const enum pawl_error error = file_store_remove(store, key, UINT64_MAX, diag);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
 enum pawl_error file_writer_commit(struct file_writer *writer, struct bytes name, struct bytes type,
                                    struct file_reference *out, struct pawl_diag *diag)
 {
@@ -186,6 +204,7 @@ enum pawl_error file_writer_commit(struct file_writer *writer, struct bytes name
     if (is_new)
         file_usage_add(store, writer->space,
                        file_charged_bytes(&(struct object_entry){key, draft->size, 0}));
+    TRY(erasure_revoke(store, &reference, diag));
     *out = reference;
     return PAWL_OK;
 }

@@ -168,11 +168,51 @@ def test_the_copy_of_a_deleted_file_expires(test: Any) -> None:
     assert not copy.exists()
 
 
-def test_references_without_a_file_are_named_and_fail_nothing(test: Any) -> None:
+def test_backups_are_incomplete_until_a_loss_is_accepted(test: Any) -> None:
     shop = Shop(test).open()
-    shop.hold('kept')
-    lost, typed = shop.hold('lost'), [f'other/{number:064x}' for number in range(11)]
+    lost, deleted = shop.hold('lost'), shop.hold('deleted')
+    for key in (lost, deleted):
+        assert shop.pawl('file', 'rm', key).code == 0
+    assert shop.machine.pawl('file', 'put', test.write('again', 'lost'))['$file'] == lost
     (shop.store / lost).unlink()
+
+    created = shop.pawl('backup', 'create', shop.manual)
+    assert created.code != 0 and lost in created.err and not shop.manual.exists()
+    assert named(test.pawl('backup', 'verify', f'{shop.manual}.missing-files')) == [lost]
+
+    assert shop.pawl('file', 'rm', lost).code == 3
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    assert not test.pawl_ok('backup', 'verify', shop.manual).err
+
+    (shop.store / 'default').rename(test.path('away'))
+    assert shop.pawl('backup', 'create', shop.backups / 'tuesday').code != 0
+
+    # The restored store knows which files were deleted, and notices the next loss.
+    assert shop.restore(shop.manual).code == 0
+    assert shop.pawl('backup', 'create', shop.backups / 'wednesday').code == 0
+    (shop.store / shop.hold('next')).unlink()
+    assert shop.pawl('backup', 'create', shop.backups / 'thursday').code != 0
+
+
+def test_a_deletion_fails_without_its_note(test: Any) -> None:
+    shop = Shop(test).open()
+    key = shop.hold('scan')
+    note = shop.store / key.replace('/', '/.erased-')
+    note.mkdir()
+    failed = shop.pawl('file', 'rm', key)
+    assert failed.code != 0 and 'delete it again' in failed.err
+
+    note.rmdir()
+    shop.pawl('file', 'rm', key)
+    assert note.is_file()
+
+
+def test_a_namespace_with_unrecorded_deletions_fails_no_backup(test: Any) -> None:
+    shop = Shop(test).open()
+    lost, typed = shop.hold('lost'), [f'default/{"f" * 63}{number:x}' for number in range(11)]
+    (shop.store / lost).unlink()
+    (shop.store / 'default/.records-erasures').unlink()
+    shop.hold('kept')
     shop.machine.pawl('wf', 'start', 'hold', '-i', json.dumps([{'$file': key} for key in typed]))
 
     def warned(ran: Any) -> list[str]:

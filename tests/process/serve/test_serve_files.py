@@ -267,7 +267,8 @@ def test_uploads_stop_before_the_disk_is_full(test):
     for body in (bytes(12 * MIB), iter([bytes(MIB)] * 12)):
         status, text = transfer(machine, token, 'POST', 'files', body)
         assert (status, json.loads(text)['code']) == (507, 'DISK_FULL')
-    assert {path.name for path in machine.data.glob('files/shop/*')} <= {'.key', '.sweep', '.usage'}
+    assert {path.name for path in machine.data.glob('files/shop/*')} <= {
+        '.key', '.sweep', '.usage', '.records-erasures'}
     machine.deploy('shop', 'quick', {'set': {'done': True}})
     machine.pawl('-n', 'shop', 'wf', 'start', 'quick', '--wait')
 
