@@ -25,7 +25,8 @@ extern struct fakes {
     struct arena arena;
     struct texts lines;
     uint64_t elapsed_ms;
-    uint32_t random_count, name_count, port_count;
+    uint32_t random_count, name_count;
+    _Atomic uint32_t port_count; /* hosts are looked up concurrently */
     const char *sandbox_problem;
     bool cannot_renew;
     const char *hung_mount; /* an absolute path; may be NULL */
