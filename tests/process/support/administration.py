@@ -276,9 +276,14 @@ class Operator:
     def _restart_by_reload(self, *names: str) -> Callable[[Machine], None]:
         before = {machine.name: machine.pids() for machine in self.cluster.running}
         self.cluster.reload(*self.cluster.running)
+        is_deferred = 'node' in names and len(before) < len(self.cluster.machines)
+        if is_deferred:  # until the cluster can spare a node
+            assert {machine.name: machine.pids() for machine in self.cluster.running} == before
 
         def check(machine: Machine) -> None:
             if machine.name in before:
+                if is_deferred:
+                    machine.wait_replaced(before[machine.name], 'node')
                 assert {name for name, pid in machine.pids().items()
                         if pid != before[machine.name][name]} == set(names)
         return check
