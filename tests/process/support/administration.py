@@ -276,9 +276,14 @@ class Operator:
     def _restart_by_reload(self, *names: str) -> Callable[[Machine], None]:
         before = {machine.name: machine.pids() for machine in self.cluster.running}
         self.cluster.reload(*self.cluster.running)
+        is_deferred = 'node' in names and len(before) < len(self.cluster.machines)
+        if is_deferred:  # until the cluster can spare a node
+            assert {machine.name: machine.pids() for machine in self.cluster.running} == before
 
         def check(machine: Machine) -> None:
             if machine.name in before:
+                if is_deferred:
+                    machine.wait_replaced(before[machine.name], 'node')
                 assert {name for name, pid in machine.pids().items()
                         if pid != before[machine.name][name]} == set(names)
         return check
@@ -326,7 +331,7 @@ class Operator:
         machine = self.test.random.choice(self.cluster.running)
         ran = self.test.pawl('--connection', machine.data / 'pawl.sock', 'backup', 'create',
                              self.manual_backups / name)
-        written = f'{name}.lacks-files' if ran.code else name
+        written = f'{name}.missing-files' if ran.code else name
         assert (self.manual_backups / written).exists(), ran.err
         return bool(ran.code == 0)
 
@@ -385,7 +390,7 @@ class Operator:
 
         books = Books(self.load.acknowledged, self.load.files)
         for folder in (self.manual_backups, self.cluster.servers['backup'].disk):
-            backups = [*folder.glob('*.backup'), *folder.glob('*.lacks-files')]
+            backups = [*folder.glob('*.backup'), *folder.glob('*.missing-files')]
             assert backups
             for backup in sorted(backups):
                 backup_audit(self.test, backup, books)
