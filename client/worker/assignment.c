@@ -22,6 +22,11 @@ bool assignment_is_in_doubt(const struct pawl_task *task)
     return task->handout.is_in_doubt;
 }
 
+const char *assignment_output_filter(const struct pawl_task *task)
+{
+    return (const char *)task->handout.output_filter.data;
+}
+
 uint64_t assignment_left_ms(const struct pawl_task *task)
 {
     const uint64_t now_ms = handle_now_ms();

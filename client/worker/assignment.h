@@ -11,6 +11,8 @@ bool assignment_has_compensation(const struct pawl_task *task);
 bool assignment_is_compensation(const struct pawl_task *task);
 /* Returns true if an earlier attempt under the same key may have had an effect. */
 bool assignment_is_in_doubt(const struct pawl_task *task);
+/* Returns the jq program that reduces a result that is too large, or "". */
+const char *assignment_output_filter(const struct pawl_task *task);
 /* Returns the time until the cluster times the attempt out; UINT64_MAX if it has no limit. */
 uint64_t assignment_left_ms(const struct pawl_task *task);
 /* Returns the token for the step's callback URL, or NULL if the step has none. */

@@ -183,7 +183,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         step.has_compensation = decide->context->level >= LEVEL_EFFECTS;
     }
     if (task->output_as != NULL)
-        TRY(wf_output_filter_offer(decide, task, &arguments));
+        TRY(wf_output_filter_offer(decide, task, &step, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
     step.has_callback = task->callback_secret.size > 0;

@@ -18,6 +18,7 @@
 #include "workflow/run/control/new_key.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/checkpoint.h"
+#include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/starter.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
@@ -540,6 +541,15 @@ static void step_carry(const struct migration *migration, struct step_row *step)
     step->is_at_most_once |= to->is_at_most_once; /* from now on */
 }
 
+/* A new `output.as` is the usual repair of a result that is too large. An assignment that a worker
+ * has must remain as it was sent. */
+static enum pawl_error filter_renew(const struct migration *migration, struct step_row *step)
+{
+    if (step_state_of(step) == STEP_NONE || step_state_of(step) == STEP_OUT || step->is_undo)
+        return PAWL_OK;
+    return wf_output_filter_assign(migration->decide, counterpart(migration, step->task), step);
+}
+
 static void place_carry(const struct migration *migration, struct place *place)
 {
     const uint32_t *there = migration->tasks.there;
@@ -616,8 +626,10 @@ static enum pawl_error carry(struct migration *migration)
             TRY(place_leave(migration, &migration->places[i]));
     TRY(steps_carry(migration));
     TRY(wf_version_change(migration->decide, run, migration->tasks.to));
-    for (size_t i = 0; i < migration->place_count; i++)
+    for (size_t i = 0; i < migration->place_count; i++) {
+        TRY(filter_renew(migration, &migration->places[i].row->awaited));
         place_carry(migration, &migration->places[i]);
+    }
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
     wf_visits_carry(run, migration->tasks.there);

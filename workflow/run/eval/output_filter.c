@@ -9,6 +9,28 @@
 
 #define FILTER_KEY BYTES_LITERAL("outputFilter")
 
+/* The run's row holds a copy for each open step, of which there can be BRANCHES_MAX. */
+enum { STEP_FILTER_BYTES_MAX = 4 << 10 };
+
+static bool task_calls_http(const struct task *task)
+{
+    return bytes_equal(task->call_type, BYTES_LITERAL("http")) ||
+           bytes_equal(task->call_type, BYTES_LITERAL("openapi"));
+}
+
+bool wf_output_filter_applies(const struct task *task)
+{
+    const struct bytes type = task->call_type;
+
+    return task_calls_http(task) || bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
+           bytes_have_prefix(type, BYTES_LITERAL("sql.")) ||
+           bytes_have_prefix(type, BYTES_LITERAL("model.")) ||
+           bytes_equal(type, BYTES_LITERAL("pawl.file.read")) ||
+           bytes_equal(type, BYTES_LITERAL("mcp")) || bytes_equal(type, BYTES_LITERAL("shell")) ||
+           bytes_equal(type, BYTES_LITERAL("script")) ||
+           bytes_equal(type, BYTES_LITERAL("container"));
+}
+
 static void code_append(const char *code, struct buffer *out)
 {
     buffer_append(out, code, strlen(code));
@@ -72,7 +94,7 @@ static enum pawl_error program_of(struct decide *decide, const struct task *task
 {
     const size_t begin = decide->scratch->size;
     *program_out = bytes_of(NULL, 0);
-    if (task->output_as == NULL || task->output_as->slots != 0 || !task_calls_http(task) ||
+    if (task->output_as == NULL || task->output_as->slots != 0 || !wf_output_filter_applies(task) ||
         uses_zones(task->output_as))
         return PAWL_OK;
     if (task->output_as->kind == TEMPLATE_EXPRESSION) {
@@ -83,14 +105,29 @@ static enum pawl_error program_of(struct decide *decide, const struct task *task
     return wf_scratch_take(decide, begin, program_out);
 }
 
+enum pawl_error wf_output_filter_assign(struct decide *decide, const struct task *task,
+                                        struct step_row *step)
+{
+    if (decide->context->level < LEVEL_LARGE_RESULTS || task_calls_http(task))
+        return PAWL_OK;
+
+    TRY(program_of(decide, task, &step->output_filter));
+    if (step->output_filter.size > STEP_FILTER_BYTES_MAX)
+        step->output_filter = bytes_of(NULL, 0);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task *task,
-                                       struct bytes *arguments)
+                                       struct step_row *step, struct bytes *arguments)
 {
     struct value_cursor members = value_cursor_of(*arguments);
     struct value_head head;
     struct bytes program;
     if (decide->context->level < LEVEL_WIDER_INPUT)
         return PAWL_OK;
+    if (!task_calls_http(task))
+        return wf_output_filter_assign(decide, task, step);
+
     TRY(program_of(decide, task, &program));
     if (program.size == 0 || program.size > EXPRESSION_BYTES_MAX ||
         value_next(&members, &head) != PAWL_OK || head.kind != VALUE_MAP ||
@@ -113,7 +150,7 @@ enum pawl_error wf_output_filter_result(struct decide *decide, const struct task
 {
     struct bytes program;
     *output_out = bytes_of(NULL, 0);
-    if (!task_calls_http(task))
+    if (!wf_output_filter_applies(task))
         return PAWL_OK;
     const struct bytes applied = value_map_binary(result, FILTER_KEY);
     if (applied.size == 0)

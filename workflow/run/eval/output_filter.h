@@ -1,7 +1,8 @@
 /* Lets a connector apply `output.as` to a response that is too large to be the result of a step.
  *
- * 1. If `output.as` of an HTTP or OpenAPI call reads nothing but `.`, the step's arguments carry it
- *    as one jq program, under the key `outputFilter`.
+ * 1. If `output.as` of a connector's step reads nothing but `.`, the assignment carries it as one jq
+ *    program. For HTTP and OpenAPI calls it is the argument `outputFilter` instead, as released.
+ *    Other arguments stay as they are, because a user's worker may serve a type such as `api.crm`.
  * 2. A connector that had to apply the program reports {"outputFilter": PROGRAM, "output": VALUE}.
  *    PROGRAM is binary there, which no response can imitate.
  * 3. The task then takes VALUE as its output, provided that its `output.as` is still that program.
@@ -11,15 +12,15 @@
 
 #include "workflow/run/eval/run.h"
 
-static inline bool task_calls_http(const struct task *task)
-{
-    return bytes_equal(task->call_type, BYTES_LITERAL("http")) ||
-           bytes_equal(task->call_type, BYTES_LITERAL("openapi"));
-}
+/* Returns true for the step types of connectors whose results can exceed a value. */
+bool wf_output_filter_applies(const struct task *task);
 
-/* Adds the program to `arguments` if the task has one. */
+/* Adds the program to `step` or to `arguments`, if the task has one. */
 MUST_USE enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task *task,
-                                                struct bytes *arguments);
+                                                struct step_row *step, struct bytes *arguments);
+/* Sets the program of `step` alone, as after a migration. */
+MUST_USE enum pawl_error wf_output_filter_assign(struct decide *decide, const struct task *task,
+                                                 struct step_row *step);
 /* Returns the output in `result` if the connector has applied the program, otherwise an empty
  * value. It is a fault if the task's `output.as` has changed since, by a migration or a fork. */
 MUST_USE enum pawl_error wf_output_filter_result(struct decide *decide, const struct task *task,

@@ -214,7 +214,7 @@ static enum pawl_error output_make(struct decide *decide, struct run *run, struc
                                    const struct task *task, uint32_t raw, uint32_t *number_out)
 {
     *number_out = raw;
-    if (task->output_as == NULL && !task_calls_http(task))
+    if (task->output_as == NULL && !wf_output_filter_applies(task))
         return PAWL_OK;
     struct place place = {.token = token, .frame = wf_token_top(token)};
     struct bytes value;

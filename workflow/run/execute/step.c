@@ -87,7 +87,7 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     /* Else the definition does not say it, or nobody knows which of them it is of. */
     if ((run->row.past_versions.count | run->row.code.count) == 0 && !step->is_child)
         over.pointer = over.type = bytes_of(NULL, 0);
-    over.arguments = over.items = bytes_of(NULL, 0);
+    over.arguments = over.items = over.output_filter = bytes_of(NULL, 0);
     over.arguments_value = 0;
     over.has_row = false;
     over.name = (struct task_name){.task = 0};
@@ -151,6 +151,9 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
         handout.operation = event_operation(step->items);
     }
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
+    if (step->output_filter.size > 0 &&
+        !text_copy(arena, step->output_filter, &handout.output_filter))
+        return PAWL_E_NO_MEMORY;
     if (!text_copy(arena, step->type, &handout.type) ||
         !text_copy(arena, step->arguments, &handout.input) ||
         !text_copy(arena, row->namespace_name, &handout.namespace_name) ||
