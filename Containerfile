@@ -27,7 +27,7 @@ RUN /mkdocs/bin/mkdocs build
 
 FROM ${BASE} AS programs
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ccache cmake gcc libc6-dev make ninja-build pkgconf libcsv-dev libexpat1-dev \
+        ccache cmake gcc libc6-dev make ninja-build pkgconf libbrotli-dev libcsv-dev libexpat1-dev \
         libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
         libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libseccomp-dev libsodium-dev libssl-dev \
         libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libcjose-dev libmariadb-dev libpq-dev

@@ -34,10 +34,12 @@ services:
     environment:
       PAWL_CONNECTION: /etc/pawl/secrets/sql.pawl
       PAWL_SQL_RESOURCES: /etc/pawl/sql.yaml
+      PAWL_FILES: /mnt/pawl-files
       DATABASE_URL: ${DATABASE_URL:-}
     volumes:
       - ${SQL_FILE:-./sql.yaml}:/etc/pawl/sql.yaml:ro,z
       - sql-secrets:/etc/pawl/secrets:ro
+      - files:/mnt/pawl-files
     healthcheck:
       { test: [CMD, pawl, health, sql, --live], interval: 2s, timeout: 5s, start_period: 2m }
     depends_on:

@@ -7,6 +7,7 @@
 #include "programs/connect/api/step.h"
 #include "programs/connect/api/token.h"
 #include "programs/connect/call/callback.h"
+#include "programs/connect/call/result.h"
 #include "programs/connect/failure.h"
 #include "programs/connect/file/step.h"
 #include "programs/connect/http/exchange.h"
@@ -23,7 +24,6 @@
 #include "programs/connect/sql.h"
 #include "programs/connect/stream/stream.h"
 #include "programs/connect/workspace.h"
-#include "proto/text/callback_token.h"
 #include "runtime/clock.h"
 #include "runtime/mistake.h"
 
@@ -133,7 +133,8 @@ static enum step_outcome outcome_tell(struct call *call, enum pawl_error error,
         (void)pawl_task_detach(call->task);
         return STEP_COMPLETED;
     }
-    callback_tokens_mask(output); /* a service can return the URL of another step */
+    if (error == PAWL_OK)
+        error = result_fit(call, output);
     if (error == PAWL_OK && output->is_failed)
         error = PAWL_E_LIMIT;
     if (error == PAWL_OK)
@@ -349,12 +350,12 @@ static enum exit_code service_run(struct service *service, const struct argument
     }
     if (arguments->values[OPTION_CHECK] != NULL)
         return check_finish(service, arguments);
-    if ((error = file_store_open(&connector->store, &diag)) != PAWL_OK)
-        return error_print(arguments, error, diag.text, NULL);
     const enum exit_code delegated =
         sql_start(arguments, &service->resources, service->types[0] != NULL);
     if (delegated != EXIT_OK)
         return delegated;
+    if ((error = file_store_open(&connector->store, &diag)) != PAWL_OK)
+        return error_print(arguments, error, diag.text, NULL);
     error = reach_read(arguments->values[OPTION_ALLOW], &connector->reach, &diag);
     if (error == PAWL_OK && !exchange_begin())
         error = PAWL_E_NO_MEMORY;

@@ -6,6 +6,8 @@
 
 #include "programs/common/exec/outcome.h"
 #include "programs/common/exec/step_program.h"
+#include "programs/common/results/reduction.h"
+#include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/file/folder.h"
 #include "programs/connect/http/resource.h"
@@ -474,7 +476,8 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
                               .environment = process->environment,
                               .input = text_of(call, input),
                               .file = process->file,
-                              .output_bytes_max = VALUE_BYTES_MAX,
+                              .output_bytes_max = result_filter(call).size > 0 ? UNREDUCED_BYTES_MAX
+                                                                               : VALUE_BYTES_MAX,
                               .errors_bytes_kept = VALUE_BYTES_MAX,
                               .keeps_errors = true,
                               .ending = &call->running.ending};

@@ -1,6 +1,7 @@
 #include "programs/hooks/body.h"
 
 #include "programs/common/files/store.h"
+#include "programs/common/formats/disposition.h"
 #include "programs/common/formats/multipart.h"
 #include "programs/common/formats/xml.h"
 #include "programs/common/rules/numbers.h"
@@ -57,15 +58,17 @@ static enum pawl_error file_put(void *user, const struct multipart_file *file,
 static enum pawl_error whole_store(struct reader *reader, struct pawl_diag *diag)
 {
     const struct post *post = reader->post;
+    struct buffer name = {0};
+    disposition_file_name(post_header(post, "content-disposition"), bytes_of(NULL, 0), &name);
     struct multipart_file file = {.content = post->body,
-                                  .name =
-                                      multipart_file_name(post_header(post, "content-disposition")),
+                                  .name = buffer_bytes(&name),
                                   .type = post_header(post, "content-type")};
     if (file.name.size == 0)
         file.name = bytes_string(strrchr(reader->endpoint->path, '/') + 1);
 
-    TRY(file_put(reader, &file, &reader->body->data, diag));
-    return reader->body->data.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    const enum pawl_error error = file_put(reader, &file, &reader->body->data, diag);
+    buffer_done(&name);
+    return reader->body->data.is_failed ? PAWL_E_NO_MEMORY : error;
 }
 
 /* ---- JSON ---- */
@@ -106,9 +109,11 @@ static enum pawl_error syntax_parse(struct reader *reader, enum syntax syntax,
     case SYNTAX_PAYLOAD:
         return payload_parse(text, body, diag);
     case SYNTAX_FORM:
-        return form_read(text, &body->data, diag);
+        return form_read(text, post_header(reader->post, "content-type"), &body->data, diag);
     case SYNTAX_XML:
-        return xml_read(text, &body->data, diag);
+        return xml_read_with(
+            text, (struct xml_options){.has_local_names = reader->endpoint->has_local_names},
+            &body->data, diag);
     case SYNTAX_MULTIPART:
         return multipart_read(text, &(struct multipart_store){file_put, reader}, &body->data, diag);
     case SYNTAX_FILE:

@@ -57,7 +57,7 @@ static struct pawl_problem problem_read(const struct post *post, struct arena *a
     struct pawl_problem problem = {.size = sizeof problem, .effect = PAWL_EFFECT_UNKNOWN};
     struct buffer value = {0};
     int64_t status = 0;
-    if ((is_form ? form_read(body, &value, NULL)
+    if ((is_form ? form_read(body, post_header(post, "content-type"), &value, NULL)
                  : numbers_json_read(body, NULL, &value, NULL, NULL)) == PAWL_OK) {
         const struct bytes map = buffer_bytes(&value);
         problem.type = text_of(map, "type", arena);
@@ -89,9 +89,9 @@ static enum pawl_error output_read(const struct post *post, struct arena *arena,
 {
     const bool is_form = form_is_posted(post);
     struct buffer value = {0}, rounded = {0}, json = {0};
-    const enum pawl_error error = is_form
-                                      ? form_read(post->body, &value, NULL)
-                                      : numbers_json_read(post->body, NULL, &value, &rounded, NULL);
+    const enum pawl_error error =
+        is_form ? form_read(post->body, post_header(post, "content-type"), &value, NULL)
+                : numbers_json_read(post->body, NULL, &value, &rounded, NULL);
     /* The cluster would round a long number, and reject half of a surrogate pair. */
     if (error == PAWL_OK && (is_form || rounded.size > 0 || may_have_surrogate(post->body)))
         json_write(buffer_bytes(&value), JSON_COMPACT, &json);

@@ -130,6 +130,11 @@ static enum pawl_error reading_read(const struct document *document, struct byte
     TRY(document_choice(document, entry, "body", NAMES("json", "xml", "multipart", "file"), &body));
     endpoint->body = (enum body_format)body;
 
+    const struct bytes local = member_of(entry, "localNames");
+    if (local.size > 0 && (!value_boolean(local, &endpoint->has_local_names) || body != BODY_XML))
+        return document_fail(document, local,
+                             "'localNames' must be true or false, and needs 'body: xml'");
+
     bool is_valid = names.size == 0 || value_kind_of(names) == VALUE_ARRAY;
     EACH_ELEMENT (name, names)
         is_valid &= value_kind_of(name) == VALUE_STRING;
@@ -158,7 +163,8 @@ static enum pawl_error later_rule_check(const struct document *document, struct 
         return document_fail(document, entry,
                              "this rule never applies: an earlier rule for %s has no 'if'",
                              endpoint->path);
-    for (const char *const *key = NAMES("verify", "maxBodySize", "challenge", "body", "query");
+    for (const char *const *key =
+             NAMES("verify", "maxBodySize", "challenge", "body", "localNames", "query");
          *key != NULL; key++)
         if (member_of(entry, *key).size > 0)
             return document_fail(document, node_key(entry, *key),
@@ -173,8 +179,9 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     const char *path;
     struct in_rule rule;
     TRY(document_keys(document, entry, "a rule of 'in'",
-                      NAMES("path", "verify", "maxBodySize", "challenge", "body", "query", "if",
-                            "split", "start", "signal", "event", "reply", "acknowledge", "await")));
+                      NAMES("path", "verify", "maxBodySize", "challenge", "body", "localNames",
+                            "query", "if", "split", "start", "signal", "event", "reply",
+                            "acknowledge", "await")));
     TRY(document_require(document, entry, "a rule", "path"));
     TRY(path_read(document, member_of(entry, "path"), &path));
     struct endpoint *endpoint = config_endpoint(config, path);

@@ -26,6 +26,7 @@ struct endpoint {
     struct scheme scheme;
     size_t body_bytes_max;
     enum body_format body;
+    bool has_local_names;     /* in XML */
     struct bytes query_names; /* a list of the parameters that rules see; empty: none */
     const char *challenge;    /* the query parameter that is echoed; NULL: none */
     struct secret_source secrets[SECRETS_MAX];

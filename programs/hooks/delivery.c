@@ -48,7 +48,7 @@ static enum pawl_error query_read(struct reading *reading)
     uint32_t count = 0;
     if (reading->endpoint->query_names.size == 0)
         return PAWL_OK;
-    const enum pawl_error error = form_read(reading->post->query, &all, &cause);
+    const enum pawl_error error = form_read(reading->post->query, bytes_of(NULL, 0), &all, &cause);
     const struct bytes map = error == PAWL_OK ? buffer_bytes(&all) : value_empty_map;
 
     EACH_PAIR (pair, map)

@@ -4,8 +4,9 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "programs/common/formats/charset.h"
+#include "proto/base/arena_take.h"
 #include "proto/base/limits.h"
-#include "proto/base/utf8.h"
 #include "proto/value/value.h"
 
 enum { FIELDS_MAX = 1000 };
@@ -69,11 +70,51 @@ static enum pawl_error fields_read(struct bytes body, struct form *form, struct 
         const struct bytes value = form_unescape(pair, &form->arena);
         if (name.data == NULL || value.data == NULL)
             return PAWL_E_NO_MEMORY;
-        if (!utf8_is_valid(name) || !utf8_is_valid(value))
-            return diag_fail(diag, PAWL_E_INVALID, "field %zu of the form is not UTF-8",
-                             form->count + 1);
         form->fields[form->count] = (struct form_field){name, value, form->count};
         form->count++;
+    }
+    return PAWL_OK;
+}
+
+/* Browsers fill in a field named _charset_, and PayPal sends one named charset. */
+static struct bytes charset_find(const struct form *form, struct bytes media_type)
+{
+    for (const struct form_field *at = form->fields; at < form->fields + form->count; at++)
+        if (bytes_equal(at->name, BYTES_LITERAL("_charset_")) ||
+            bytes_equal(at->name, BYTES_LITERAL("charset")))
+            return at->value;
+    return charset_of_type(media_type);
+}
+
+static enum pawl_error text_decode(struct form *form, struct bytes charset, struct bytes *text)
+{
+    struct buffer decoded = {0};
+    const bool is_decoded = charset_decode_field(*text, charset, &decoded);
+    if (!is_decoded || bytes_equal(buffer_bytes(&decoded), *text)) {
+        buffer_done(&decoded);
+        return is_decoded ? PAWL_OK : PAWL_E_INVALID;
+    }
+
+    const struct bytes copy = arena_take(&form->arena, &decoded);
+    if (copy.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    *text = copy;
+    return PAWL_OK;
+}
+
+static enum pawl_error fields_decode(struct form *form, struct bytes charset,
+                                     struct pawl_diag *diag)
+{
+    for (size_t i = 0; i < form->count; i++) {
+        enum pawl_error error = text_decode(form, charset, &form->fields[i].name);
+        if (error == PAWL_OK)
+            error = text_decode(form, charset, &form->fields[i].value);
+        if (error == PAWL_E_INVALID)
+            return diag_fail(diag, error,
+                             "field %zu of the form is not UTF-8; name its charset in the "
+                             "Content-Type, or in a field _charset_",
+                             i + 1);
+        TRY(error);
     }
     return PAWL_OK;
 }
@@ -101,10 +142,14 @@ static uint32_t repeat_count(const struct form *form, size_t first)
     return (uint32_t)(end - first);
 }
 
-enum pawl_error form_read(struct bytes body, struct buffer *value_out, struct pawl_diag *diag)
+enum pawl_error form_read(struct bytes body, struct bytes media_type, struct buffer *value_out,
+                          struct pawl_diag *diag)
 {
     struct form form = {.arena = {.limit = HEAVY_ARENA_MAX}};
-    const enum pawl_error error = fields_read(body, &form, diag);
+    enum pawl_error error = fields_read(body, &form, diag);
+    if (error == PAWL_OK)
+        error = fields_decode(&form, charset_find(&form, media_type), diag);
+
     uint32_t name_count = 0;
     qsort(form.fields, form.count, sizeof *form.fields, by_name_and_position);
     for (size_t i = 0; i < form.count; i += repeat_count(&form, i))

@@ -10,10 +10,11 @@
 bool form_is_posted(const struct post *post);
 /* Decodes a name or a value. `data` is NULL if there is no memory. */
 struct bytes form_unescape(struct bytes text, struct arena *arena);
-/* Appends a map of strings, with a list for each repeated name. Returns PAWL_E_INVALID for text
- * that is not UTF-8, and PAWL_E_LIMIT for too many fields. */
-MUST_USE enum pawl_error form_read(struct bytes body, struct buffer *value_out,
-                                   struct pawl_diag *diag);
+/* Appends a map of strings, with a list for each repeated name. Text that is not UTF-8 is read in
+ * the charset that a field or else `media_type` declares. Returns PAWL_E_INVALID if that fails, and
+ * PAWL_E_LIMIT for too many fields. */
+MUST_USE enum pawl_error form_read(struct bytes body, struct bytes media_type,
+                                   struct buffer *value_out, struct pawl_diag *diag);
 /* Appends each distinct name and value, sorted and without separators, as Twilio signs them. */
 MUST_USE enum pawl_error form_concatenate(struct bytes body, struct buffer *text_out);
 

@@ -6,6 +6,7 @@
 
 #include "programs/common/exec/serving.h"
 #include "programs/common/exec/sql_command.h"
+#include "programs/common/files/store.h"
 #include "programs/common/monitor/skeleton.h"
 #include "programs/common/shell/environment.h"
 #include "programs/sql/health.h"
@@ -98,6 +99,7 @@ static enum pawl_error parts_open(const struct arguments *arguments, struct pawl
     (void)signal(SIGPIPE, SIG_IGN);
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize libsodium");
+    TRY(file_store_open(&service.store, diag));
     TRY(session_options(arguments, path, &options, diag));
     options.name = "pawl sql";
     options.timeout_ms = REQUEST_TIMEOUT_MS;
@@ -122,6 +124,7 @@ static void parts_close(void)
     for (size_t i = 0; i < service.count; i++)
         pool_close(&service.databases[i].pool);
     pawl_close(handle);
+    file_store_close(service.store);
     arena_done(&service.arena);
 }
 

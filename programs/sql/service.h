@@ -16,6 +16,7 @@ struct database {
 struct service {
     struct arena arena; /* of the resource file */
     struct resources resources;
+    struct file_store *store;
     struct database databases[RESOURCES_MAX];
     const char *types[RESOURCES_MAX + 1]; /* of the databases, and NULL */
     size_t count;

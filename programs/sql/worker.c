@@ -4,6 +4,7 @@
 
 #include "client/worker/assignment.h"
 #include "programs/common/exec/serving.h"
+#include "programs/common/exec/step_warning.h"
 #include "programs/sql/copy/copy.h"
 #include "programs/sql/service.h"
 #include "programs/sql/steps/statements.h"
@@ -53,6 +54,20 @@ static void failure_report(struct pawl_task *task, const struct transaction *tra
     (void)pawl_task_fail_as(task, &problem, NULL);
 }
 
+static void doubts_report(struct pawl_task *task, const struct transaction *transaction)
+{
+    for (size_t i = 0; i < STATEMENTS_MAX; i++) {
+        const struct parameter_doubt doubt = transaction->doubts[i];
+        char text[300];
+        if (doubt.number == 0)
+            continue;
+
+        snprintf(text, sizeof text, "statement %zu: parameter %zu %s", i + 1, doubt.number,
+                 doubt.text);
+        step_warn(task, text);
+    }
+}
+
 static struct pool *pool_find(void *service, const char *type)
 {
     struct database *database = service_find(service, type);
@@ -79,6 +94,8 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
     struct database *database = service_find(service, pawl_task_type(task));
     struct running running;
     struct transaction transaction = {.pool = &database->pool,
+                                      .store = service->store,
+                                      .output_filter = bytes_string(assignment_output_filter(task)),
                                       .namespace = pawl_task_namespace(task),
                                       .key = pawl_task_idempotency_key(task),
                                       .watch = {.is_cancelled = is_cancelled, .user = &running}};
@@ -96,6 +113,7 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
             ? transaction_run(&transaction, &result)
             : OUTCOME_FAILED;
     running_end(&service->running, &running);
+    doubts_report(task, &transaction);
     database->steps[outcome]++;
     database->restarts += transaction.restarts;
     if (transaction.is_locked_out) /* or the step would come straight back */

@@ -48,7 +48,7 @@ def test_the_chart_has_every_part_and_step_type(tmp_path: Path) -> None:
 
     users = {name for name, pod in pods(objects).items() if 'PAWL_FILES' in json.dumps(pod)}
     assert users == {f'pawl-{name}' for name in ('gateway', 'hooks', 'connect-web', 'backup',
-                                                 'files')}
+                                                 'files', 'sql-shop')}
     assert {kind for kind, name in objects if name == 'pawl-files'} == {
         'Deployment', 'Service', 'ServiceMonitor', 'NetworkPolicy'}
     assert '100m' in objects['Ingress', 'pawl-gateway']['metadata']['annotations'].values()

@@ -936,6 +936,9 @@ $defs:
       output: { $ref: '#/$defs/resultForm' }
       redirect: { type: boolean }
       exact: { type: boolean }
+      embedFiles: { description: 'If true, the JSON body can contain files.', type: boolean }
+      store: { description: The path of a list in the result that becomes a file., type: string }
+      localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
       file: { description: A file as the body., $ref: '#/$defs/computedMap' }
       files: { description: The files of a multipart form., $ref: '#/$defs/computedMap' }
   computedMap:
@@ -952,17 +955,20 @@ $defs:
       header: { description: 'The name of the first column, the line of the header, or false.' }
       delimiter: { type: string }
       encoding: { type: string }
+      shortRows: { description: 'If true, the missing cells of a row are null.', type: boolean }
   fileRead:
     type: object
     required: [file]
     additionalProperties: false
     properties:
       file: { $ref: '#/$defs/computedMap' }
-      format: { enum: [text, json, xml] }
+      format: { enum: [text, json, xml, base64] }
+      store: { description: The path of a list in the result that becomes a file., type: string }
+      localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
   fileWrite:
     type: object
     required: [name]
-    oneOf: [{ required: [rows] }, { required: [text] }, { required: [$base64] }]
+    oneOf: [{ required: [rows] }, { required: [text] }, { required: [$base64] }, { required: [from] }]
     additionalProperties: false
     properties:
       name: { type: string }
@@ -970,6 +976,8 @@ $defs:
       text: { type: string }
       $base64: { type: string }
       rows: { description: A list of maps or of lists. }
+      from: { description: 'A file of rows, or a list of such files.' }
+      exact: { description: 'If true, the CSV is for a program.', type: boolean }
       columns: { description: The names in the header. }
       delimiter: { type: string }
   openapi:

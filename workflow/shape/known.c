@@ -40,7 +40,7 @@ static const char schemas[] =
     "envelope: " OPEN(ATTRIBUTES, ATTRIBUTE_SCHEMAS ", data: {}") "\n"
     "human: " CLOSED("value, by, at", "value: {}, by: {type: [string, 'null']}, at: " STRING) "\n"
     "sql: " OBJECT("results",
-        "results: " LIST(OBJECT("", "rowCount: " INTEGER ", rows: " LIST(ROW))) ","
+        "results: " LIST(OBJECT("", "rowCount: " INTEGER ", rows: " LIST(ROW) ", file: {}")) ","
         " skipped: {type: boolean}") "\n"
     "copy: " OBJECT("rows", "rows: " INTEGER ", after: {type: [array, 'null']}") "\n"
     "tool: " OBJECT("",
@@ -56,7 +56,8 @@ static const char schemas[] =
 static const char argument_schemas[] =
     "sqlArguments: " CLOSED("",
         "statements: "
-        LIST(CLOSED("sql", "sql: {}, " PARAMETERS ", expect: " CLOSED("rows", "rows: {}"))) ","
+        LIST(CLOSED("sql", "sql: {}, " PARAMETERS ", expect: " CLOSED("rows", "rows: {}") ","
+            " file: " CLOSED("name", "name: {}, type: {}, delimiter: {}, exact: " FLAG))) ","
         " readOnly: " FLAG ", businessKey: {}, barrier: " FLAG ", reverseShared: " FLAG) "\n"
     "copyArguments: " CLOSED("copy, into",
         "copy: " CLOSED("from, query, key",

@@ -663,7 +663,8 @@ static void files_add(struct plan *plan)
     }
     for (struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++)
         if (spec->role == ROLE_GATEWAY || spec->role == ROLE_HOOKS || spec->role == ROLE_BACKUP ||
-            spec->role == ROLE_CONNECT || spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES)
+            spec->role == ROLE_CONNECT || spec->role == ROLE_SQL || spec->role == ROLE_SCRIPTS ||
+            spec->role == ROLE_FILES)
             files_grant(plan, spec);
 }
 

@@ -1,94 +1,29 @@
 #include "programs/common/formats/multipart.h"
 
-#include <strings.h>
-
+#include "programs/common/formats/charset.h"
+#include "programs/common/formats/disposition.h"
 #include "programs/common/formats/fields.h"
-#include "proto/base/utf8.h"
+#include "programs/common/formats/header_text.h"
 
 enum { PARTS_MAX = 1000, BOUNDARY_BYTES_MAX = 70 };
 
 struct part {
-    struct bytes name, content; /* `name.data` is NULL if there is no name */
-    struct bytes file_name, type;
-    bool is_file, has_file_name;
+    struct bytes disposition, type, content;
     bool is_encoded; /* in base64 or quoted-printable */
 };
 
-/* ---- text ---- */
+struct form {
+    const struct multipart_store *store;
+    struct bytes delimiter; /* a line break with the boundary */
+    struct bytes charset;   /* the field _charset_, or empty */
+    struct fields fields;
+    struct buffer text; /* the latest decoded name or value */
+};
 
-static struct bytes rest_of(struct bytes text, size_t skipped)
-{
-    return bytes_of(text.data + skipped, text.size - skipped);
-}
-
-static struct bytes trimmed(struct bytes text)
-{
-    while (text.size > 0 && text.data[0] <= ' ')
-        text = rest_of(text, 1);
-    while (text.size > 0 && text.data[text.size - 1] <= ' ')
-        text.size--;
-    return text;
-}
-
-static bool is_word(struct bytes text, const char *word)
-{
-    text = trimmed(text);
-    return text.size == strlen(word) && strncasecmp((const char *)text.data, word, text.size) == 0;
-}
-
-/* Moves `rest` past the first separator, and gives what precedes it. Returns false without one. */
-static bool until_take(struct bytes *rest, struct bytes separator, struct bytes *taken_out)
-{
-    const uint8_t *found =
-        rest->size > 0 ? memmem(rest->data, rest->size, separator.data, separator.size) : NULL;
-    if (found == NULL)
-        return false;
-    *taken_out = bytes_of(rest->data, (size_t)(found - rest->data));
-    *rest = rest_of(*rest, taken_out->size + separator.size);
-    return true;
-}
+typedef enum pawl_error (*part_visit)(struct form *form, const struct part *part, size_t number,
+                                      struct pawl_diag *diag);
 
 /* ---- a part ---- */
-
-/* Takes the text up to the next semicolon outside quotes. Browsers write a quote as %22. */
-static struct bytes parameter_take(struct bytes *rest)
-{
-    size_t size = 0;
-    for (bool is_quoted = false; size < rest->size && (is_quoted || rest->data[size] != ';');
-         size++)
-        is_quoted ^= rest->data[size] == '"';
-    const struct bytes parameter = bytes_of(rest->data, size);
-    *rest = rest_of(*rest, size + (size < rest->size));
-    return parameter;
-}
-
-static void disposition_read(struct bytes rest, struct part *part)
-{
-    while (rest.size > 0) {
-        struct bytes key, value = parameter_take(&rest);
-        if (!until_take(&value, BYTES_LITERAL("="), &key))
-            continue;
-        value = trimmed(value);
-        if (value.size >= 2 && value.data[0] == '"' && value.data[value.size - 1] == '"')
-            value = bytes_of(value.data + 1, value.size - 2);
-
-        if (is_word(key, "name")) {
-            part->name = value;
-        } else if (is_word(key, "filename") || is_word(key, "filename*")) {
-            part->is_file = true;
-            part->has_file_name |= value.size > 0;
-            if (is_word(key, "filename")) /* RFC 7578 forbids the encoded form */
-                part->file_name = value;
-        }
-    }
-}
-
-struct bytes multipart_file_name(struct bytes disposition)
-{
-    struct part part = {0};
-    disposition_read(disposition, &part);
-    return part.file_name;
-}
 
 /* Returns false if the headers do not end. */
 static bool part_parse(struct bytes text, struct part *part_out)
@@ -102,7 +37,7 @@ static bool part_parse(struct bytes text, struct part *part_out)
         if (!until_take(&line, BYTES_LITERAL(":"), &header))
             continue;
         if (is_word(header, "content-disposition"))
-            disposition_read(line, part_out);
+            part_out->disposition = line;
         else if (is_word(header, "content-type"))
             part_out->type = trimmed(line);
         else if (is_word(header, "content-transfer-encoding"))
@@ -112,44 +47,77 @@ static bool part_parse(struct bytes text, struct part *part_out)
     return text.size == 0; /* a part without content needs no empty line */
 }
 
-static enum pawl_error part_add(struct bytes text, size_t number,
-                                const struct multipart_store *store, struct fields *fields,
-                                struct pawl_diag *diag)
+static enum pawl_error part_survey(struct form *form, const struct part *part, size_t number,
+                                   struct pawl_diag *diag)
 {
-    struct part part;
-    if (!part_parse(text, &part) || part.name.data == NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "part %zu has no name, or its headers do not end",
-                         number);
-    /* A browser sends a file input without a file as an empty file without a name. */
-    const bool is_file = part.is_file && (part.has_file_name || part.content.size > 0);
-    if (part.is_encoded)
+    if (part->is_encoded)
         return diag_fail(diag, PAWL_E_INVALID,
                          "part %zu has a Content-Transfer-Encoding; send it as plain UTF-8",
                          number);
-    if (!utf8_is_valid(part.name) || (!is_file && !utf8_is_valid(part.content)))
-        return diag_fail(diag, PAWL_E_INVALID, "part %zu is not UTF-8", number);
 
-    pack_string(&fields->pairs, part.name);
-    if (is_file)
-        return store->put(store->user,
-                          &(struct multipart_file){part.content, part.file_name, part.type},
-                          &fields->pairs, diag);
-    pack_string(&fields->pairs, part.content);
+    if (is_word(disposition_parameter(part->disposition, "name"), "_charset_"))
+        form->charset = trimmed(part->content);
     return PAWL_OK;
+}
+
+/* A browser sends a file input without a file as an empty file without a name. */
+static bool part_is_file(const struct part *part)
+{
+    const struct bytes plain = disposition_parameter(part->disposition, "filename");
+    const struct bytes encoded = disposition_parameter(part->disposition, "filename*");
+
+    return (plain.data != NULL || encoded.data != NULL) &&
+           plain.size + encoded.size + part->content.size > 0;
+}
+
+static enum pawl_error text_take(struct form *form, bool is_decoded, size_t number,
+                                 struct pawl_diag *diag)
+{
+    if (!is_decoded)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "part %zu is not UTF-8; name its charset in its own Content-Type, or in a "
+                         "field _charset_",
+                         number);
+
+    pack_string(&form->fields.pairs, buffer_bytes(&form->text));
+    form->fields.pairs.is_failed |= form->text.is_failed;
+    buffer_reset(&form->text);
+    return PAWL_OK;
+}
+
+static enum pawl_error part_add(struct form *form, const struct part *part, size_t number,
+                                struct pawl_diag *diag)
+{
+    const struct bytes name = disposition_parameter(part->disposition, "name");
+    const struct bytes own = charset_of_type(part->type);
+    const struct bytes charset = own.size > 0 ? own : form->charset;
+    buffer_reset(&form->text);
+    TRY(text_take(form, disposition_decode(name, charset, &form->text), number, diag));
+    if (!part_is_file(part))
+        return text_take(form, charset_decode_field(part->content, charset, &form->text), number,
+                         diag);
+
+    disposition_file_name(part->disposition, charset, &form->text);
+    const struct multipart_file file = {part->content, buffer_bytes(&form->text), part->type};
+    return form->store->put(form->store->user, &file, &form->fields.pairs, diag);
 }
 
 /* ---- the body ---- */
 
-/* `rest` follows the first boundary's line, and `delimiter` is a line break with the boundary. */
-static enum pawl_error parts_read(struct bytes rest, struct bytes delimiter,
-                                  const struct multipart_store *store, struct fields *fields,
-                                  struct pawl_diag *diag)
+/* `rest` follows the first boundary's line. */
+static enum pawl_error parts_visit(struct form *form, struct bytes rest, part_visit visit,
+                                   struct pawl_diag *diag)
 {
     for (size_t number = 1; number <= PARTS_MAX; number++) {
         struct bytes text, padding;
-        if (!until_take(&rest, delimiter, &text))
+        struct part part;
+        if (!until_take(&rest, form->delimiter, &text))
             return diag_fail(diag, PAWL_E_INVALID, "no boundary follows part %zu", number);
-        TRY(part_add(text, number, store, fields, diag));
+        if (!part_parse(text, &part) ||
+            disposition_parameter(part.disposition, "name").data == NULL)
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "part %zu has no name, or its headers do not end", number);
+        TRY(visit(form, &part, number, diag));
 
         if (bytes_have_prefix(rest, BYTES_LITERAL("--")))
             return PAWL_OK;
@@ -160,9 +128,24 @@ static enum pawl_error parts_read(struct bytes rest, struct bytes delimiter,
     return diag_fail(diag, PAWL_E_LIMIT, "it has more than %d parts", PARTS_MAX);
 }
 
+/* A preamble ends at the first line that starts with two hyphens, and that a header follows. */
+static struct bytes preamble_skip(struct bytes body)
+{
+    const size_t size = strlen("content-");
+    struct bytes rest = trimmed(body), line;
+    if (bytes_have_prefix(rest, BYTES_LITERAL("--")))
+        return rest;
+
+    for (struct bytes start = rest; until_take(&rest, BYTES_LITERAL("\n"), &line); start = rest)
+        if (bytes_have_prefix(line, BYTES_LITERAL("--")) && rest.size > size &&
+            is_word(bytes_of(rest.data, size), "content-"))
+            return start;
+    return trimmed(body);
+}
+
 bool multipart_has_boundary(struct bytes body)
 {
-    return bytes_have_prefix(trimmed(body), BYTES_LITERAL("--"));
+    return bytes_have_prefix(preamble_skip(body), BYTES_LITERAL("--"));
 }
 
 /* A form without fields has only the last boundary. */
@@ -176,8 +159,8 @@ enum pawl_error multipart_read(struct bytes body, const struct multipart_store *
                                struct buffer *value_out, struct pawl_diag *diag)
 {
     uint8_t delimiter[sizeof "\r\n--" + BOUNDARY_BYTES_MAX] = "\r\n";
-    struct bytes rest = trimmed(body), line = {0};
-    struct fields fields = {0};
+    struct bytes rest = preamble_skip(body), line = {0};
+    struct form form = {.store = store};
     enum pawl_error error = PAWL_OK;
     if (!is_empty_form(rest)) {
         const bool has_line = until_take(&rest, BYTES_LITERAL("\r\n"), &line);
@@ -186,9 +169,14 @@ enum pawl_error multipart_read(struct bytes body, const struct multipart_store *
             return diag_fail(diag, PAWL_E_INVALID,
                              "the first line must be a boundary, and end with CR LF");
         memcpy(delimiter + 2, line.data, line.size);
-        error = parts_read(rest, bytes_of(delimiter, 2 + line.size), store, &fields, diag);
+        form.delimiter = bytes_of(delimiter, 2 + line.size);
+
+        /* The field _charset_ also applies to those before it. */
+        TRY(parts_visit(&form, rest, part_survey, diag));
+        error = parts_visit(&form, rest, part_add, diag);
     }
 
-    fields_take(&fields, value_out);
+    buffer_done(&form.text);
+    fields_take(&form.fields, value_out);
     return error == PAWL_OK && value_out->is_failed ? PAWL_E_NO_MEMORY : error;
 }

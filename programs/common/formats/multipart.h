@@ -1,7 +1,7 @@
 /* The fields of a multipart/form-data body (RFC 7578). Pure.
  *
- * The boundary comes from the body's first line and not from the Content-Type, which no signature
- * covers. */
+ * The boundary and the charsets come from the body and not from the Content-Type, which no
+ * signature covers. */
 #ifndef PAWL_FORMATS_MULTIPART_H
 #define PAWL_FORMATS_MULTIPART_H
 
@@ -18,13 +18,11 @@ struct multipart_store {
     void *user;
 };
 
-/* Returns true if the body starts with a boundary, which JSON never does. */
+/* Returns true if a line of the body is a boundary, which no line of JSON is. */
 bool multipart_has_boundary(struct bytes body);
 /* Appends a map of strings and files, with a list for each repeated name. Returns PAWL_E_INVALID
  * for a malformed or incomplete body, PAWL_E_LIMIT for too many parts, or an error of the store. */
 MUST_USE enum pawl_error multipart_read(struct bytes body, const struct multipart_store *store,
                                         struct buffer *value_out, struct pawl_diag *diag);
-/* Returns the file name in the value of a Content-Disposition header, or an empty view. */
-struct bytes multipart_file_name(struct bytes disposition);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <expat.h>
+#include <stdio.h>
 #include <strings.h>
 
 #include "programs/common/formats/fields.h"
@@ -16,7 +17,9 @@
 enum {
     /* An element takes up to two levels of a value: a list, and a map. */
     ELEMENT_DEPTH_MAX = (VALUE_DEPTH_MAX - 2) / 2,
-    NODES_MAX = 1000000, /* elements and attributes */
+    MILLION = 1000000,
+    DECLARED_ATTRIBUTES_MAX = 1000, /* the library compares each with the earlier ones */
+    CAUSE_BYTES = 120,
 };
 
 struct element {
@@ -27,22 +30,38 @@ struct element {
 
 struct reader {
     XML_Parser parser;
+    struct xml_options options;
     struct element open[1 + ELEMENT_DEPTH_MAX]; /* the first is the document */
     size_t depth, node_count;
 
+    size_t declaration_end, doctype_end; /* offsets in the text; 0: there is none */
+    unsigned long skipped_lines;         /* with the DOCTYPE */
+    size_t declared_attribute_count;
+
     /* Set once a handler has stopped the parser, which may still call other handlers. */
     enum pawl_error error;
-    const char *cause;
+    char cause[CAUSE_BYTES];
 };
 
 static void reader_stop(struct reader *reader, enum pawl_error error, const char *cause)
 {
     reader->error = error;
-    reader->cause = cause;
+    snprintf(reader->cause, sizeof reader->cause, "%s", cause);
     (void)XML_StopParser(reader->parser, XML_FALSE);
 }
 
 /* ---- elements ---- */
+
+static const char *name_of(const struct reader *reader, const char *name)
+{
+    const char *colon = reader->options.has_local_names ? strchr(name, ':') : NULL;
+    return colon != NULL ? colon + 1 : name;
+}
+
+static bool declares_namespace(const char *attribute)
+{
+    return strcmp(attribute, "xmlns") == 0 || strncmp(attribute, "xmlns:", strlen("xmlns:")) == 0;
+}
 
 static void element_started(void *user, const char *name, const char **attributes)
 {
@@ -51,22 +70,31 @@ static void element_started(void *user, const char *name, const char **attribute
     if (reader->error != PAWL_OK)
         return;
     reader->node_count += 1 + (size_t)XML_GetSpecifiedAttributeCount(reader->parser) / 2;
-    if (reader->depth == ELEMENT_DEPTH_MAX || reader->node_count > NODES_MAX) {
-        static_assert(ELEMENT_DEPTH_MAX == 31 && NODES_MAX == 1000000, "named in the messages");
-        reader_stop(reader, PAWL_E_LIMIT,
-                    reader->node_count > NODES_MAX
-                        ? "the document has more than 1,000,000 elements and attributes"
-                        : "elements are nested more than 31 deep");
+    if (reader->node_count > (size_t)reader->options.million_nodes_max * MILLION) {
+        char cause[CAUSE_BYTES];
+        snprintf(cause, sizeof cause,
+                 "the document has more than %u,000,000 elements and attributes",
+                 reader->options.million_nodes_max);
+        reader_stop(reader, PAWL_E_LIMIT, cause);
+        return;
+    }
+    if (reader->depth == ELEMENT_DEPTH_MAX) {
+        static_assert(ELEMENT_DEPTH_MAX == 31, "named in the message");
+        reader_stop(reader, PAWL_E_LIMIT, "elements are nested more than 31 deep");
         return;
     }
 
     reader->open[reader->depth].has_children = true;
     struct buffer *pairs = &reader->open[++reader->depth].members.pairs;
     for (; *attributes != NULL; attributes += 2) {
-        const size_t size = strlen(attributes[0]);
+        if (reader->options.has_local_names && declares_namespace(attributes[0]))
+            continue;
+
+        const char *key = name_of(reader, attributes[0]);
+        const size_t size = strlen(key);
         pack_string_head(pairs, (uint32_t)size + 1);
         buffer_append(pairs, "@", 1);
-        buffer_append(pairs, attributes[0], size);
+        buffer_append(pairs, key, size);
         pack_text(pairs, attributes[1]);
     }
 }
@@ -103,7 +131,7 @@ static void element_ended(void *user, const char *name)
     const struct bytes text = buffer_bytes(&element->text);
     parent->is_failed |= element->text.is_failed || element->members.pairs.is_failed;
 
-    pack_text(parent, name);
+    pack_text(parent, name_of(reader, name));
     if (element->members.pairs.size == 0) {
         pack_string(parent, text);
     } else {
@@ -115,14 +143,74 @@ static void element_ended(void *user, const char *name)
     element_done(element);
 }
 
-/* ---- the document ---- */
+/* ---- the DOCTYPE ---- */
+
+/* Expat 2.9 deprecates positions of 32 bits, which suffice for BUFFER_BYTES_MAX. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+static size_t event_end(const struct reader *reader)
+{
+    return (size_t)XML_GetCurrentByteIndex(reader->parser) +
+           (size_t)XML_GetCurrentByteCount(reader->parser);
+}
+#pragma GCC diagnostic pop
+
+static void declaration_ended(void *user, const char *version, const char *encoding,
+                              int is_standalone)
+{
+    struct reader *reader = user;
+    (void)version, (void)encoding, (void)is_standalone;
+    reader->declaration_end = event_end(reader);
+}
 
 static void doctype_started(void *user, const char *name, const char *system_id,
                             const char *public_id, int has_subset)
 {
-    (void)name, (void)system_id, (void)public_id, (void)has_subset;
-    reader_stop(user, PAWL_E_INVALID, "a DTD is not allowed; remove the <!DOCTYPE> declaration");
+    struct reader *reader = user;
+    (void)system_id, (void)public_id, (void)has_subset;
+
+    if (reader->doctype_end > 0)
+        reader_stop(reader, PAWL_E_INVALID, "the document has a second DOCTYPE");
+    else if (strcasecmp(name, "html") == 0)
+        reader_stop(reader, PAWL_E_INVALID, "it is a web page, such as a login page");
 }
+
+static void entity_declared(void *user, const char *name, int is_parameter, const char *value,
+                            int size, const char *base, const char *system_id,
+                            const char *public_id, const char *notation)
+{
+    (void)name, (void)is_parameter, (void)value, (void)size;
+    (void)base, (void)system_id, (void)public_id, (void)notation;
+    reader_stop(
+        user, PAWL_E_INVALID,
+        "an entity declaration is not allowed; remove <!ENTITY>, and write its text in place");
+}
+
+static void attribute_declared(void *user, const char *element, const char *name, const char *type,
+                               const char *fallback, int is_required)
+{
+    struct reader *reader = user;
+    (void)element, (void)name, (void)type, (void)is_required;
+
+    if (fallback != NULL)
+        reader_stop(reader, PAWL_E_INVALID,
+                    "a default value in <!ATTLIST> is not allowed; write the attribute in place");
+    else if (++reader->declared_attribute_count > DECLARED_ATTRIBUTES_MAX)
+        reader_stop(reader, PAWL_E_LIMIT, "the DOCTYPE declares too many attributes");
+}
+
+static void doctype_ended(void *user)
+{
+    struct reader *reader = user;
+    if (reader->error != PAWL_OK)
+        return;
+
+    reader->doctype_end = event_end(reader);
+    reader->skipped_lines = (unsigned long)XML_GetCurrentLineNumber64(reader->parser) - 1;
+    (void)XML_StopParser(reader->parser, XML_FALSE);
+}
+
+/* ---- the document ---- */
 
 /* The library itself knows UTF-8, UTF-16, ISO-8859-1 and ASCII. */
 static int encoding_requested(void *user, const char *name, XML_Encoding *encoding)
@@ -164,7 +252,8 @@ static enum pawl_error reader_fail(const struct reader *reader, struct pawl_diag
     if (error == XML_ERROR_NO_MEMORY)
         return PAWL_E_NO_MEMORY;
     return diag_fail(diag, is_own ? reader->error : PAWL_E_INVALID, "line %lu, column %lu: %s%s",
-                     (unsigned long)XML_GetCurrentLineNumber64(reader->parser),
+                     reader->skipped_lines +
+                         (unsigned long)XML_GetCurrentLineNumber64(reader->parser),
                      (unsigned long)XML_GetCurrentColumnNumber64(reader->parser) + 1,
                      is_own ? reader->cause : XML_ErrorString(error), remedy_of(error));
 }
@@ -178,25 +267,53 @@ static struct bytes declaration_find(struct bytes text)
     return bytes_have_prefix(rest, BYTES_LITERAL("<?xml ")) ? rest : text;
 }
 
-static enum pawl_error document_parse(struct bytes text, const char *encoding,
-                                      struct buffer *value_out, struct pawl_diag *diag)
+/* Parses the concatenation of two texts. */
+static bool parser_run(struct reader *reader, struct bytes head, struct bytes rest)
 {
+    XML_Parser parser = reader->parser;
+    (void)XML_ParserReset(parser, reader->options.is_utf8 ? "UTF-8" : NULL);
+    XML_SetUserData(parser, reader);
+    XML_SetElementHandler(parser, element_started, element_ended);
+    XML_SetCharacterDataHandler(parser, text_added);
+    XML_SetXmlDeclHandler(parser, declaration_ended);
+    XML_SetDoctypeDeclHandler(parser, doctype_started, doctype_ended);
+    XML_SetEntityDeclHandler(parser, entity_declared);
+    XML_SetAttlistDeclHandler(parser, attribute_declared);
+    XML_SetUnknownEncodingHandler(parser, encoding_requested, NULL);
+
+    return (head.size == 0 || XML_Parse(parser, (const char *)head.data, (int)head.size,
+                                        XML_FALSE) == XML_STATUS_OK) &&
+           XML_Parse(parser, (const char *)rest.data, (int)rest.size, XML_TRUE) == XML_STATUS_OK;
+}
+
+/* After a DOCTYPE that names a DTD, the library drops an unknown entity from an attribute without
+ * any report. The parser therefore stops after the DOCTYPE, and restarts on the text without it. */
+static bool document_parse(struct reader *reader, struct bytes text)
+{
+    if (parser_run(reader, bytes_of(NULL, 0), text))
+        return true;
+    if (reader->doctype_end == 0)
+        return false;
+
+    assert(reader->declaration_end < reader->doctype_end && reader->doctype_end <= text.size);
+    return parser_run(reader, bytes_of(text.data, reader->declaration_end),
+                      bytes_of(text.data + reader->doctype_end, text.size - reader->doctype_end));
+}
+
+enum pawl_error xml_read_with(struct bytes text, struct xml_options options,
+                              struct buffer *value_out, struct pawl_diag *diag)
+{
+    options.million_nodes_max += options.million_nodes_max == 0;
     text = declaration_find(text);
     if (text.size > BUFFER_BYTES_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "the document exceeds %zu MiB",
                          BUFFER_BYTES_MAX >> 20);
-    struct reader reader = {.parser = XML_ParserCreate(encoding)};
+    struct reader reader = {.parser = XML_ParserCreate(NULL), .options = options};
     if (reader.parser == NULL)
         return PAWL_E_NO_MEMORY;
-    XML_SetUserData(reader.parser, &reader);
-    XML_SetElementHandler(reader.parser, element_started, element_ended);
-    XML_SetCharacterDataHandler(reader.parser, text_added);
-    XML_SetStartDoctypeDeclHandler(reader.parser, doctype_started);
-    XML_SetUnknownEncodingHandler(reader.parser, encoding_requested, NULL);
 
     enum pawl_error error = PAWL_OK;
-    if (XML_Parse(reader.parser, (const char *)text.data, (int)text.size, XML_TRUE) ==
-        XML_STATUS_OK)
+    if (document_parse(&reader, text))
         fields_take(&reader.open[0].members, value_out);
     else
         error = reader_fail(&reader, diag);
@@ -209,10 +326,5 @@ static enum pawl_error document_parse(struct bytes text, const char *encoding,
 
 enum pawl_error xml_read(struct bytes text, struct buffer *value_out, struct pawl_diag *diag)
 {
-    return document_parse(text, NULL, value_out, diag);
-}
-
-enum pawl_error xml_read_utf8(struct bytes text, struct buffer *value_out, struct pawl_diag *diag)
-{
-    return document_parse(text, "UTF-8", value_out, diag);
+    return xml_read_with(text, (struct xml_options){0}, value_out, diag);
 }

@@ -1,7 +1,7 @@
 /* XML as a value, with the mapping that docs/reference/mappings.md describes. Pure.
  *
- * A document with a DTD is rejected before its declarations are read, so no entity is ever expanded
- * or fetched. */
+ * A DOCTYPE is skipped, so no entity is ever expanded or fetched. One that declares entities or
+ * default values is rejected, because the document would be misread without them. */
 #ifndef PAWL_FORMATS_XML_H
 #define PAWL_FORMATS_XML_H
 
@@ -12,8 +12,14 @@
  * an error, `value_out` may hold a part of a value. */
 MUST_USE enum pawl_error xml_read(struct bytes text, struct buffer *value_out,
                                   struct pawl_diag *diag);
-/* The same for text that is already decoded, whatever encoding it declares. */
-MUST_USE enum pawl_error xml_read_utf8(struct bytes text, struct buffer *value_out,
-                                       struct pawl_diag *diag);
+
+struct xml_options {
+    bool is_utf8;               /* the text is already decoded, whatever encoding it declares */
+    bool has_local_names;       /* omits prefixes, and the attributes that declare namespaces */
+    unsigned million_nodes_max; /* of elements and attributes; 0: 1 */
+};
+
+MUST_USE enum pawl_error xml_read_with(struct bytes text, struct xml_options options,
+                                       struct buffer *value_out, struct pawl_diag *diag);
 
 #endif

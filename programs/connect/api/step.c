@@ -31,7 +31,8 @@ static enum pawl_error names_check(struct call *call)
 {
     const bool is_operation = has_argument(call, "operation");
     const char *const *common =
-        NAMES("headers", "body", "file", "files", "output", "redact", "redirect", "repeatable");
+        NAMES("headers", "body", "file", "files", "output", "redact", "redirect", "repeatable",
+              "embedFiles", "store", "localNames");
     const char *const *own =
         is_operation ? NAMES("operation", "parameters") : NAMES("method", "path", "query");
     struct bytes name, value;
@@ -40,7 +41,8 @@ static enum pawl_error names_check(struct call *call)
         if (!is_listed(name, common) && !is_listed(name, own))
             return call_refuse(call, "configuration",
                                "unknown argument '%s'; the arguments are %s, headers, body, "
-                               "file, files, output, redact, redirect and repeatable",
+                               "file, files, embedFiles, output, store, localNames, redact, "
+                               "redirect and repeatable",
                                call_quote(call, name),
                                is_operation ? "operation, parameters" : "method, path, query");
     return PAWL_OK;
@@ -67,6 +69,8 @@ static enum pawl_error arguments_check(struct call *call)
         return call_refuse(call, "configuration", "'path' must be a string");
     TRY(kind_check(call, "operation", VALUE_STRING, "a string"));
     TRY(kind_check(call, "parameters", VALUE_MAP, "a map"));
+    TRY(kind_check(call, "embedFiles", VALUE_BOOL, "true or false"));
+    TRY(kind_check(call, "localNames", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "redact", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "redirect", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "repeatable", VALUE_BOOL, "true or false"));

@@ -1,16 +1,16 @@
 #include "programs/connect/file/step.h"
 
-#include <strings.h>
-
 #include "programs/common/resources/document.h"
+#include "programs/common/results/row_writer.h"
+#include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/charset.h"
+#include "programs/connect/file/join.h"
+#include "programs/connect/file/pages.h"
 #include "programs/connect/http/content.h"
-#include "programs/connect/stream/csv_write.h"
-#include "programs/connect/stream/upload.h"
-#include "programs/connect/table/page.h"
+#include "programs/connect/http/kept.h"
+#include "programs/connect/stream/stored_list.h"
 
-enum { ROWS_DEFAULT = 1000, ROWS_MAX = 10000 };
+enum { ROWS_DEFAULT = 1000, DOCUMENT_BYTES_MAX = 60 << 20, DOCUMENT_MILLION_NODES_MAX = 4 };
 
 static bool is_given(const struct call *call, const char *name)
 {
@@ -22,108 +22,14 @@ static bool format_is(const struct call *call, const char *name)
     return bytes_equal(value_map_string(call->arguments, KEY("format")), bytes_string(name));
 }
 
-static enum pawl_error unreadable_reject(struct call *call, const struct upload *upload,
-                                         const struct pawl_diag *diag)
-{
-    return call_refuse(call, "validation", "cannot read %s: %s", upload->file.name, diag->text);
-}
-
 /* ---- pawl.file.rows ---- */
-
-struct source {
-    struct call *call;
-    const struct upload *upload;
-    struct file_reader *reader; /* NULL until the first read */
-    uint64_t offset;            /* of the reader */
-};
-
-/* The first page reads its first rows several times. A reader verifies the file only if it reads
- * every byte from the start, so it reads up to `offset`, into `scratch`, instead of jumping. */
-static enum pawl_error source_move(struct source *source, uint64_t offset, void *scratch,
-                                   size_t capacity, struct pawl_diag *diag)
-{
-    if (offset < source->offset) {
-        file_reader_seek(source->reader, 0);
-        source->offset = 0;
-    }
-
-    for (size_t count = 1; source->offset < offset && count > 0; source->offset += count) {
-        const uint64_t left = offset - source->offset;
-        TRY(file_reader_read(source->reader, scratch, left < capacity ? left : capacity, &count,
-                             diag));
-    }
-    return PAWL_OK;
-}
-
-static enum pawl_error source_read(void *user, uint64_t offset, void *data, size_t capacity,
-                                   size_t *size_out, struct pawl_diag *diag)
-{
-    struct source *source = user;
-    const struct upload *upload = source->upload;
-    *size_out = 0;
-    if (call_is_cancelled(source->call))
-        return PAWL_E_CANCELLED;
-    if (offset >= upload->file.size)
-        return PAWL_OK;
-
-    if (!upload->is_stored) {
-        *size_out = upload->file.size - offset < capacity ? upload->file.size - offset : capacity;
-        memcpy(data, upload->content.data + offset, *size_out);
-        return PAWL_OK;
-    }
-
-    if (source->reader == NULL)
-        TRY(file_reader_open(source->call->connector->store, upload_space(source->call),
-                             &upload->file, offset, &source->reader, diag));
-    else
-        TRY(source_move(source, offset, data, capacity, diag));
-    TRY(file_reader_read(source->reader, data, capacity, size_out, diag));
-    source->offset = offset + *size_out;
-    return PAWL_OK;
-}
-
-static bool has_suffix(const char *text, const char *suffix)
-{
-    return strlen(text) >= strlen(suffix) &&
-           strcasecmp(text + strlen(text) - strlen(suffix), suffix) == 0;
-}
-
-static bool is_json_lines(const struct call *call, const struct file_reference *file)
-{
-    if (is_given(call, "format"))
-        return format_is(call, "jsonl");
-    return has_suffix(file->name, ".jsonl") || has_suffix(file->name, ".ndjson") ||
-           strstr(file->type, "ndjson") != NULL || strstr(file->type, "jsonl") != NULL;
-}
-
-static bool is_encoding(struct bytes name)
-{
-    struct buffer unused = {0};
-    const bool is_known =
-        name.size < ENCODING_BYTES && charset_decode(BYTES_LITERAL(""), name, &unused);
-    buffer_done(&unused);
-    return is_known;
-}
-
-/* Servers label any text as UTF-8, ASCII or Latin-1, so only another label says something. */
-static const char *fallback_of(struct call *call, const struct file_reference *file)
-{
-    const struct bytes charset = charset_of_type(bytes_string(file->type));
-    const char *name = is_encoding(charset) ? arena_string(&call->arena, charset) : NULL;
-
-    for (const char *const *vague = NAMES("utf-8", "utf8", "us-ascii", "iso-8859-1", "latin1");
-         name != NULL && *vague != NULL; vague++)
-        if (strcasecmp(name, *vague) == 0)
-            return NULL;
-    return name;
-}
 
 static enum pawl_error encoding_read(struct call *call, struct page_request *request)
 {
     const struct bytes name = value_map_string(call->arguments, KEY("encoding"));
     if (!is_given(call, "encoding"))
         return PAWL_OK;
-    if (!is_encoding(name))
+    if (!encoding_is_known(name))
         return call_refuse(call, "configuration",
                            "unknown encoding '%s'; use a name such as utf-8, windows-1250 or cp932",
                            call_quote(call, name));
@@ -140,10 +46,11 @@ static enum pawl_error options_read(struct call *call, struct page_request *requ
     bool has_header = true;
 
     if (is_given(call, "limit") && (!value_integer(member_of(call->arguments, "limit"), &limit) ||
-                                    limit < 1 || limit > ROWS_MAX))
+                                    limit < 1 || limit > PAGE_ROWS_MAX))
         return call_refuse(call, "configuration", "'limit' must be a number from 1 to %d",
-                           ROWS_MAX);
+                           PAGE_ROWS_MAX);
     request->rows_max = (uint32_t)limit;
+    request->takes_short_rows = value_map_is_true(call->arguments, KEY("shortRows"));
 
     request->wishes.first_column = value_map_string(call->arguments, KEY("header"));
     if (value_boolean(header, &has_header))
@@ -162,22 +69,11 @@ static enum pawl_error options_read(struct call *call, struct page_request *requ
 
 enum pawl_error file_rows_run(struct call *call, struct buffer *output)
 {
-    struct pawl_diag diag = {0};
-    struct source source = {.call = call};
-    struct page_request request = {.source = {source_read, &source},
-                                   .after = member_of(call->arguments, "after")};
+    const struct upload *upload;
+    struct page_request request = {.after = member_of(call->arguments, "after")};
     TRY(options_read(call, &request));
-    TRY(upload_read(call, member_of(call->arguments, "file"), "'file'", &source.upload));
-
-    const struct file_reference *file = &source.upload->file;
-    request.file_id = bytes_string(file->id);
-    request.is_json_lines = is_json_lines(call, file);
-    request.fallback = fallback_of(call, file);
-    const enum pawl_error error = page_read(&request, output, &diag);
-    file_reader_close(source.reader);
-
-    return error == PAWL_E_INVALID ? unreadable_reject(call, source.upload, &diag)
-                                   : store_check(call, error, &diag);
+    TRY(upload_read(call, member_of(call->arguments, "file"), "'file'", &upload));
+    return pages_next(call, upload, request, output);
 }
 
 /* ---- pawl.file.read ---- */
@@ -212,26 +108,65 @@ static enum pawl_error json_file_read(struct bytes content, struct buffer *outpu
                                         cause.column, cause.text);
 }
 
+static enum pawl_error document_parse(const struct call *call, struct bytes content,
+                                      struct bytes type, struct buffer *output,
+                                      struct pawl_diag *diag)
+{
+    const struct xml_options options = {.has_local_names =
+                                            value_map_is_true(call->arguments, KEY("localNames")),
+                                        .million_nodes_max = DOCUMENT_MILLION_NODES_MAX};
+
+    if (format_is(call, "xml"))
+        return content_read_xml(content, type, options, output, diag);
+    if (format_is(call, "json"))
+        return json_file_read(content, output, diag);
+    if (!format_is(call, "base64"))
+        return text_read(content, type, output, diag);
+
+    content_raw(content, output);
+    return PAWL_OK;
+}
+
+static enum pawl_error document_load(struct call *call, const struct upload *upload,
+                                     struct buffer *output)
+{
+    struct pawl_diag diag = {0};
+    struct buffer content = {0};
+    enum pawl_error error = upload_append(call, upload, &content);
+    if (error == PAWL_OK)
+        error = document_parse(call, buffer_bytes(&content), bytes_string(upload->file.type),
+                               output, &diag);
+    buffer_done(&content);
+
+    if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
+        return call_refuse(call, "validation", "cannot read %s: %s", upload->file.name, diag.text);
+    TRY(error);
+    TRY(stored_list_extract(call, output));
+    return result_fit(call, output); /* while a large document still has its lock */
+}
+
 enum pawl_error file_read_run(struct call *call, struct buffer *output)
 {
     const struct upload *upload;
-    struct pawl_diag diag = {0};
-    struct bytes content;
-    TRY(upload_read(call, member_of(call->arguments, "file"), "'file'", &upload));
-    if (upload->file.size > RESPONSE_BYTES_MAX)
-        return call_refuse(call, "validation",
-                           "%s is too large for a value; read it with pawl.file.rows or a script",
-                           upload->file.name);
-    TRY(upload_load(call, upload, &content));
+    if (value_map_is_true(call->arguments, KEY("localNames")) && !format_is(call, "xml"))
+        return call_refuse(call, "configuration", "'localNames' needs 'format: xml'");
+    if (is_given(call, "store") && !format_is(call, "xml") && !format_is(call, "json"))
+        return call_refuse(call, "configuration", "'store' needs the 'format' xml or json");
+    TRY(stored_list_check(call));
 
-    const struct bytes type = bytes_string(upload->file.type);
-    enum pawl_error error = format_is(call, "xml") ? content_read_xml(content, type, output, &diag)
-                            : format_is(call, "json") ? json_file_read(content, output, &diag)
-                                                      : text_read(content, type, output, &diag);
-    if (error == PAWL_OK && !output->is_failed)
-        error = value_check(buffer_bytes(output), NULL, &diag);
-    return error == PAWL_E_INVALID || error == PAWL_E_LIMIT ? unreadable_reject(call, upload, &diag)
-                                                            : error;
+    TRY(upload_read(call, member_of(call->arguments, "file"), "'file'", &upload));
+    if (upload->file.size > DOCUMENT_BYTES_MAX)
+        return call_refuse(call, "validation",
+                           "%s is larger than %d MiB; read it with pawl.file.rows or a script",
+                           upload->file.name, DOCUMENT_BYTES_MAX >> 20);
+    if (upload->file.size <= RESPONSE_BYTES_MAX)
+        return document_load(call, upload, output);
+
+    struct kept_lock lock;
+    TRY(kept_lock(call, KEY("large document"), &lock)); /* one at a time, to bound memory */
+    const enum pawl_error error = document_load(call, upload, output);
+    kept_unlock(call->connector, &lock);
+    return error;
 }
 
 /* ---- pawl.file.write ---- */
@@ -241,7 +176,14 @@ enum pawl_error file_write_run(struct call *call, struct buffer *output)
     const struct upload *upload;
     struct file_reference reference;
     struct pawl_diag diag = {0};
+    if (member_of(call->arguments, "from").size > 0)
+        return join_run(call, output);
+
     TRY(upload_read(call, call->arguments, "'with'", &upload));
+    if (upload->is_stored) {
+        file_reference_pack(&upload->file, output);
+        return PAWL_OK;
+    }
 
     const enum pawl_error error = file_store_put(
         call->connector->store, upload_space(call), upload->content,

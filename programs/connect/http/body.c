@@ -1,10 +1,11 @@
 #include "programs/connect/http/body.h"
 
+#include "programs/common/formats/charset.h"
 #include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/binary.h"
-#include "programs/connect/http/charset.h"
 #include "programs/connect/http/content.h"
+#include "programs/connect/http/embedded.h"
 #include "programs/connect/http/style.h"
 #include "programs/connect/stream/stream.h"
 #include "proto/base/array.h"
@@ -286,6 +287,19 @@ static enum pawl_error charset_apply(struct call *call, struct bytes type, bool 
     return body->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static enum pawl_error files_embed(struct call *call, struct request *request, struct bytes value,
+                                   struct bytes type)
+{
+    const struct bytes charset = charset_of_type(type);
+
+    if (!is_structured(value) || binary_is_marked(value) || !content_takes_json(type) ||
+        content_is(type, CONTENT_FORM) || (charset.size > 0 && !charset_is_utf8(charset)))
+        return call_refuse(call, "configuration",
+                           "'embedFiles' needs a map or a list that is sent as JSON in UTF-8; no "
+                           "request was sent; otherwise use 'file' or 'files'");
+    return embedded_body_set(call, request, value);
+}
+
 enum pawl_error body_set(struct call *call, struct request *request, struct bytes value,
                          struct bytes fields)
 {
@@ -308,6 +322,10 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
     const char *const header = request_find_header(request, "content-type")->value;
     const struct bytes type = bytes_of(header, strlen(header));
     request->has_body = true;
+    if (value_map_is_true(call->arguments, KEY("embedFiles")))
+        return files_embed(call, request, value, type);
+    TRY(embedded_absence_check(call, value));
+
     /* JSON and forms can carry the mark as data, and an OpenAPI document can ask for base64. */
     is_marked = is_marked && !content_is_json(type) && !content_is(type, CONTENT_FORM);
     if (is_marked)

@@ -4,16 +4,14 @@
 #include <float.h>
 #include <strings.h>
 
-#include "programs/common/formats/xml.h"
+#include "programs/common/formats/charset.h"
 #include "programs/common/rules/numbers.h"
-#include "programs/connect/http/charset.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
 
-const struct value_limits response_limits = {.bytes_max = (size_t)3 * RESPONSE_BYTES_MAX,
-                                             .depth_max = VALUE_STACK_MAX,
-                                             .nodes_max = RESPONSE_BYTES_MAX};
+const struct value_limits response_limits = {
+    .bytes_max = BUFFER_BYTES_MAX, .depth_max = VALUE_STACK_MAX, .nodes_max = RESPONSE_BYTES_MAX};
 
 /* Without its parameters. */
 static struct bytes bare(struct bytes type)
@@ -196,16 +194,17 @@ enum pawl_error content_read_exact(struct bytes body, struct bytes type, struct 
     return error == PAWL_OK && is_failed ? PAWL_E_NO_MEMORY : error;
 }
 
-enum pawl_error content_read_xml(struct bytes body, struct bytes type, struct buffer *value_out,
-                                 struct pawl_diag *diag)
+enum pawl_error content_read_xml(struct bytes body, struct bytes type, struct xml_options options,
+                                 struct buffer *value_out, struct pawl_diag *diag)
 {
     struct buffer text = {0};
     /* iconv knows more encodings than the parser, which explains what remains undecoded. */
-    const bool is_decoded = content_decode(body, type, true, &text);
+    options.is_utf8 = content_decode(body, type, true, &text);
 
-    const enum pawl_error error = text.is_failed ? PAWL_E_NO_MEMORY
-                                  : is_decoded ? xml_read_utf8(buffer_bytes(&text), value_out, diag)
-                                               : xml_read(body, value_out, diag);
+    const enum pawl_error error =
+        text.is_failed
+            ? PAWL_E_NO_MEMORY
+            : xml_read_with(options.is_utf8 ? buffer_bytes(&text) : body, options, value_out, diag);
     buffer_done(&text);
     return error;
 }

@@ -2,10 +2,12 @@
 #ifndef PAWL_CONNECT_CONTENT_H
 #define PAWL_CONNECT_CONTENT_H
 
+#include "programs/common/formats/xml.h"
+#include "programs/common/results/reduction.h"
 #include "proto/base/arena.h"
 #include "proto/value/value.h"
 
-enum { RESPONSE_BYTES_MAX = 10 << 20 };
+enum { RESPONSE_BYTES_MAX = UNREDUCED_BYTES_MAX };
 /* Limits that admit the value of any response of that size. */
 extern const struct value_limits response_limits;
 
@@ -37,7 +39,8 @@ MUST_USE enum pawl_error content_read_exact(struct bytes body, struct bytes type
                                             struct buffer *value_out, struct pawl_diag *diag);
 /* Appends a body as XML, whatever its type. Returns the errors of xml_read. */
 MUST_USE enum pawl_error content_read_xml(struct bytes body, struct bytes type,
-                                          struct buffer *value_out, struct pawl_diag *diag);
+                                          struct xml_options options, struct buffer *value_out,
+                                          struct pawl_diag *diag);
 /* Returns what content_read loses of this body, as the end of a sentence, or NULL. */
 const char *content_loss(struct bytes body, struct bytes type);
 /* Appends a body in base64 in any case. */

@@ -7,10 +7,12 @@
 #include <strings.h>
 
 #include "client/worker/assignment.h"
+#include "programs/common/formats/disposition.h"
 #include "programs/common/transfer/transfer.h"
 #include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
+#include "programs/connect/http/decoder.h"
 #include "programs/connect/http/redirect.h"
 #include "programs/connect/route/route.h"
 #include "programs/connect/stream/download.h"
@@ -43,6 +45,8 @@ struct exchange {
     const struct request *request;
     struct answer answer;
     struct buffer body;
+    struct decoder *decoder; /* NULL until the body starts */
+    bool is_undecodable;
     size_t header_bytes;
     struct url url;
     struct route route;
@@ -176,25 +180,39 @@ static int send_permit(void *user, char *address, char *local_address, int port,
     return CURL_PREREQFUNC_OK;
 }
 
-static size_t body_take(char *data, size_t size, size_t count, void *user)
+static bool decoded_take(void *user, struct bytes chunk)
 {
     struct exchange *exchange = user;
     const struct request *request = exchange->request;
-    (void)size; /* 1 */
     if (request->download != NULL && exchange->answer.status / 100 == 2) {
         /* The start of the body shows whether it is a login page. */
-        buffer_append(&exchange->body, data, exchange->body.size < DOWNLOAD_BYTES_KEPT ? count : 0);
-        const bool is_stored =
-            download_write(request->download, &exchange->answer, bytes_of(data, count));
-        return is_stored ? count : 0;
+        buffer_append(&exchange->body, chunk.data,
+                      exchange->body.size < DOWNLOAD_BYTES_KEPT ? chunk.size : 0);
+        return download_write(request->download, &exchange->answer, chunk);
     }
 
-    buffer_append(&exchange->body, data, count);
+    buffer_append(&exchange->body, chunk.data, chunk.size);
     exchange->is_too_large = exchange->body.is_failed;
     exchange->has_enough =
         request->is_enough != NULL && !exchange->is_too_large &&
         request->is_enough(request->user_data, &exchange->answer, buffer_bytes(&exchange->body));
-    return exchange->is_too_large || exchange->has_enough ? 0 : count;
+    return !exchange->is_too_large && !exchange->has_enough;
+}
+
+static size_t body_take(char *data, size_t size, size_t count, void *user)
+{
+    struct exchange *exchange = user;
+    enum pawl_error error = PAWL_OK;
+    (void)size; /* 1 */
+
+    if (exchange->decoder == NULL)
+        error = decoder_new(answer_header(&exchange->answer, "Content-Encoding"), decoded_take,
+                            exchange, &exchange->decoder);
+    if (error == PAWL_OK)
+        error = decoder_write(exchange->decoder, bytes_of(data, count));
+
+    exchange->is_undecodable = error == PAWL_E_UNSUPPORTED || error == PAWL_E_CORRUPT;
+    return error == PAWL_OK ? count : 0;
 }
 
 static size_t body_give(char *data, size_t size, size_t count, void *stream)
@@ -427,7 +445,8 @@ static void options_set(CURL *curl, struct exchange *exchange, struct curl_slist
                                .password = request->user != NULL ? request->password : NULL,
                                .problem = exchange->trouble});
     curl_easy_setopt(curl, CURLOPT_URL, exchange->url.text);
-    curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
+    curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "deflate, gzip, br, zstd");
+    curl_easy_setopt(curl, CURLOPT_HTTP_CONTENT_DECODING, 0L);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, socket_open);
     curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, exchange);
@@ -478,8 +497,9 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
     struct call *call = exchange->call;
     const char *const method = exchange->request->method;
     const char *const place = request_place(call, exchange->request);
-    const char *const why = code == CURLE_ABORTED_BY_CALLBACK
-                                ? "it would have to be sent again"
+    const char *const why = code == CURLE_ABORTED_BY_CALLBACK ? "it would have to be sent again"
+                            : exchange->is_undecodable
+                                ? "the body cannot be decoded with its Content-Encoding"
                                 : transfer_failure(code, exchange->trouble);
     TRY(streams_check(call));
     if (exchange->request->download != NULL)
@@ -496,7 +516,8 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
                            place, exchange->blocked);
     if (exchange->is_too_large)
         return call_refuse(call, "runtime",
-                           "%s %s answers with more than %d KiB of headers, or %d MiB of content",
+                           "%s %s answers with more than %d KiB of headers, or %d MiB of content; "
+                           "larger content needs 'output: file'",
                            method, place, HEADERS_BYTES_MAX >> 10, RESPONSE_BYTES_MAX >> 20);
     /* libcurl has the same codes for a response that is not HTTP. */
     if ((code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL) && !exchange->is_sent)
@@ -638,6 +659,7 @@ static enum pawl_error ask_one(struct call *call, const struct request *request,
     client_give_back(call->connector, call->is_resource, client);
     call->connector->http_results[result_of(&exchange, error)]++;
     buffer_done(&exchange.body);
+    decoder_free(exchange.decoder);
     *answer_out = exchange.answer;
 
     const enum pawl_effect effect =
@@ -716,35 +738,14 @@ const char *answer_excerpt(struct call *call, const struct answer *answer)
     return kept != NULL ? kept : "";
 }
 
-/* RFC 6266. Returns false if the header names no file. */
-static bool disposition_read(const char *header, struct buffer *name)
-{
-    const char *encoded = strcasestr(header, "filename*=utf-8'");
-    const char *quote = encoded != NULL ? strchr(encoded + strlen("filename*=utf-8'"), '\'') : NULL;
-    if (quote != NULL) {
-        url_unescape(bytes_of(quote + 1, strcspn(quote + 1, "; ")), name);
-        return name->size > 0;
-    }
-
-    const char *at = strcasestr(header, "filename=");
-    if (at == NULL)
-        return false;
-    at += strlen("filename=");
-    const char end = *at == '"' ? *at++ : ';';
-    for (; *at != '\0' && *at != end; at++) {
-        at += at[0] == '\\' && at[1] == '"';
-        buffer_append(name, at, 1);
-    }
-    return name->size > 0;
-}
-
 /* The address can be a secret, so it is masked before it is cut. */
 struct bytes answer_file_name(struct call *call, const struct answer *answer)
 {
     const char *disposition = answer_header(answer, "Content-Disposition");
     struct buffer name = {0}, masked = {0};
 
-    if (disposition == NULL || !disposition_read(disposition, &name)) {
+    disposition_file_name(bytes_string(disposition), bytes_of(NULL, 0), &name);
+    if (name.size == 0) {
         masks_write(&call->masks, bytes_string(answer->uri), &masked);
         const char *uri = (const char *)arena_take(&call->arena, &masked).data;
         const struct bytes path = url_without_query(uri != NULL ? uri : "");

@@ -6,8 +6,8 @@
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
-#include "programs/connect/http/result.h"
 #include "programs/connect/stream/download.h"
+#include "programs/connect/stream/stored_list.h"
 
 /* ---- what comes of an answer ---- */
 
@@ -81,7 +81,9 @@ static enum pawl_error content_pack(struct call *call, const struct request *req
 static enum pawl_error xml_pack(struct call *call, const struct answer *answer, struct buffer *out)
 {
     struct pawl_diag diag = {0};
-    const enum pawl_error error = content_read_xml(answer->body, answer->type, out, &diag);
+    const struct xml_options options = {.has_local_names =
+                                            value_map_is_true(call->arguments, KEY("localNames"))};
+    const enum pawl_error error = content_read_xml(answer->body, answer->type, options, out, &diag);
 
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
         return call_refuse(call, "communication", "the response cannot be read as XML: %s",
@@ -89,12 +91,9 @@ static enum pawl_error xml_pack(struct call *call, const struct answer *answer, 
     return error;
 }
 
-static enum pawl_error file_pack(struct call *call, const struct request *request,
-                                 const struct answer *answer, struct buffer *out)
+static enum pawl_error storing_finish(struct call *call, const struct request *request,
+                                      enum pawl_error error)
 {
-    const enum pawl_error error =
-        download_finish(request->download, answer, answer_file_name(call, answer), out);
-
     /* A read can be repeated once the store is back. */
     if (error != PAWL_OK && !request->is_write && !call->problem.is_final)
         call->has_succeeded = false;
@@ -106,7 +105,9 @@ static enum pawl_error answer_pack(struct call *call, const struct request *requ
 {
     const struct bytes form = value_map_string(call->arguments, BYTES_LITERAL("output"));
     if (request->download != NULL)
-        return file_pack(call, request, answer, out);
+        return storing_finish(
+            call, request,
+            download_finish(request->download, answer, answer_file_name(call, answer), out));
     if (bytes_equal(form, BYTES_LITERAL("xml")))
         return xml_pack(call, answer, out);
     if (bytes_equal(form, BYTES_LITERAL("raw"))) {
@@ -193,12 +194,9 @@ static enum pawl_error request_send(struct call *call, struct request *request,
     if (request->service != NULL)
         TRY(answer_mask(call, request->service, &answer));
     TRY(answer_pack(call, request, &answer, output));
-    if (request->service == NULL)
-        return result_fit(call, output);
-
-    if (!output->is_failed)
+    if (request->service != NULL && !output->is_failed)
         TRY(request->service->verdict_check(call, request, &answer, buffer_bytes(output)));
-    return result_check(call, output);
+    return storing_finish(call, request, stored_list_extract(call, output));
 }
 
 enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
@@ -209,6 +207,9 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
         .call = call, .secrets = request->service != NULL ? &request->service->carried : NULL};
     if (strcmp(request->method, "HEAD") == 0 && request->has_body)
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
+    if (value_map_is_true(call->arguments, KEY("localNames")) && !bytes_equal(form, KEY("xml")))
+        return call_refuse(call, "configuration", "'localNames' needs 'output: xml'");
+    TRY(stored_list_check(call));
 
     request->download = bytes_equal(form, BYTES_LITERAL("file")) ? &download : NULL;
     const enum pawl_error error = request_send(call, request, authentication, output);

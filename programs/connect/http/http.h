@@ -8,7 +8,7 @@
  * says why; PAWL_E_CANCELLED: it is over. */
 MUST_USE enum pawl_error http_run(struct call *call, struct buffer *output);
 /* Does the same with a request that is already built. Of the arguments, it reads only
- * `output`, `outputFilter` and `redirect`. */
+ * those that concern the response. */
 MUST_USE enum pawl_error http_send(struct call *call, struct request *request,
                                    struct bytes authentication, struct buffer *output);
 

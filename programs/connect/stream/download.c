@@ -1,7 +1,9 @@
 #include "programs/connect/stream/download.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
+#include "programs/connect/stream/media_type.h"
 #include "programs/connect/stream/upload.h"
 
 enum { ESCAPE_BYTES_MAX = 6 }; /* for one byte of a secret, as JSON can spell it */
@@ -77,6 +79,26 @@ bool download_write(struct download *download, const struct answer *answer, stru
     return download->error == PAWL_OK;
 }
 
+/* An object that is stored with Content-Encoding: gzip arrives unpacked, under its packed name. */
+static void label_correct(const struct answer *answer, struct file_reference *reference)
+{
+    const char *coding = answer_header(answer, "Content-Encoding");
+    if (coding == NULL || strcasestr(coding, "gzip") == NULL ||
+        bytes_have_prefix(answer->body, BYTES_LITERAL("\x1f\x8b")))
+        return;
+
+    struct file_reference given = *reference;
+    char *extension = strrchr(given.name, '.');
+    if (extension != NULL && strcasecmp(extension, ".gz") == 0)
+        *extension = '\0';
+    else if (extension != NULL && strcasecmp(extension, ".tgz") == 0)
+        memcpy(extension, ".tar", sizeof ".tar");
+
+    const char *type =
+        strcasestr(given.type, "gzip") != NULL ? media_type_of(given.name) : given.type;
+    file_reference_label(reference, bytes_string(given.name), bytes_string(type));
+}
+
 enum pawl_error download_finish(struct download *download, const struct answer *answer,
                                 struct bytes name, struct buffer *out)
 {
@@ -87,6 +109,7 @@ enum pawl_error download_finish(struct download *download, const struct answer *
     if (download->error != PAWL_OK)
         return download_check(download);
 
+    label_correct(answer, &reference);
     file_reference_pack(&reference, out);
     return PAWL_OK;
 }

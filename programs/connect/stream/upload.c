@@ -2,8 +2,8 @@
 
 #include <sodium.h>
 
+#include "programs/common/results/row_writer.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/stream/csv_write.h"
 #include "programs/connect/stream/media_type.h"
 #include "proto/base/array.h"
 
@@ -42,7 +42,8 @@ static bool is_key(struct bytes key, struct bytes value, bool has_rows)
 {
     if (bytes_equal(key, KEY("name")) || bytes_equal(key, KEY("type")))
         return value_kind_of(value) == VALUE_STRING;
-    if (bytes_equal(key, KEY("columns")) || bytes_equal(key, KEY("delimiter")))
+    if (bytes_equal(key, KEY("columns")) || bytes_equal(key, KEY("delimiter")) ||
+        bytes_equal(key, KEY("exact")))
         return has_rows;
     return bytes_equal(key, KEY("text")) || bytes_equal(key, KEY("$base64")) ||
            bytes_equal(key, KEY("rows"));
@@ -60,26 +61,26 @@ static enum pawl_error shape_check(struct call *call, struct bytes value, const 
 
     for (struct value_cursor rest = members_of(value); member_next(&rest, &key, &member);)
         if (!is_key(key, member, has(value, "rows")))
-            return call_refuse(call, "configuration",
-                               "cannot use '%s' in %s; beside its content, a file has the strings "
-                               "'name' and 'type', and rows have 'columns' and 'delimiter'",
-                               call_quote(call, key), what);
+            return call_refuse(
+                call, "configuration",
+                "cannot use '%s' in %s; beside its content, a file has the strings "
+                "'name' and 'type', and rows have 'columns', 'delimiter' and 'exact'",
+                call_quote(call, key), what);
     return PAWL_OK;
 }
 
 static enum pawl_error rows_encode(struct call *call, struct bytes value, const char *what,
-                                   struct bytes *content_out)
+                                   struct bytes *content_out, struct bytes *type_out)
 {
     struct pawl_diag diag = {0};
-    struct buffer text = {0};
-    char delimiter = ',';
-    enum pawl_error error =
-        csv_delimiter_read(value_map_part(value, KEY("delimiter")), &delimiter, &diag);
+    struct row_writer writer;
+    enum pawl_error error = row_writer_init(&writer, value, &diag);
     if (error == PAWL_OK)
-        error = csv_rows_write(value_map_part(value, KEY("rows")),
-                               value_map_part(value, KEY("columns")), delimiter, &text, &diag);
+        error = row_writer_add_all(&writer, value_map_part(value, KEY("rows")), &diag);
 
-    *content_out = arena_take(&call->arena, &text);
+    *content_out = arena_take(&call->arena, &writer.text);
+    *type_out = row_writer_media_type(&writer);
+    row_writer_done(&writer);
     if (error == PAWL_E_INVALID)
         return call_refuse(call, "configuration", "in %s, %s", what, diag.text);
     return content_out->data != NULL ? error : PAWL_E_NO_MEMORY;
@@ -106,12 +107,10 @@ static enum pawl_error content_get(struct call *call, struct bytes value, const 
                                    struct upload *upload)
 {
     struct bytes name = KEY("file"), type = {0};
-    TRY(shape_check(call, value, what));
 
     if (has(value, "rows")) {
         name = KEY("rows.csv");
-        type = KEY("text/csv; charset=utf-8");
-        TRY(rows_encode(call, value, what, &upload->content));
+        TRY(rows_encode(call, value, what, &upload->content, &type));
     } else if (has(value, "text")) {
         name = KEY("text.txt");
         type = KEY("text/plain; charset=utf-8");
@@ -136,6 +135,7 @@ static enum pawl_error stored_check(struct call *call, struct bytes value, struc
 {
     struct pawl_diag diag = {0};
     struct file_reader *reader = NULL;
+    upload->is_stored = true;
     enum pawl_error error = file_reference_read(value, &upload->file, &diag);
     if (error == PAWL_OK)
         error = file_reader_open(call->connector->store, upload_space(call), &upload->file, 0,
@@ -155,9 +155,22 @@ enum pawl_error upload_read(struct call *call, struct bytes value, const char *w
         return PAWL_E_NO_MEMORY;
 
     *upload_out = upload;
-    upload->is_stored = file_reference_is(value);
-    return upload->is_stored ? stored_check(call, value, upload)
-                             : content_get(call, value, what, upload);
+    if (file_reference_is(value))
+        return stored_check(call, value, upload);
+
+    TRY(shape_check(call, value, what));
+    const struct bytes content =
+        value_map_part(value, has(value, "text") ? KEY("text") : KEY("$base64"));
+    if (!file_reference_is(content))
+        return content_get(call, value, what, upload);
+
+    TRY(stored_check(call, content, upload));
+    const struct file_reference stored = upload->file;
+    struct bytes name = bytes_string(stored.name), type = bytes_string(stored.type);
+    (void)value_string(value_map_part(value, KEY("name")), &name);
+    (void)value_string(value_map_part(value, KEY("type")), &type);
+    file_reference_label(&upload->file, name, type);
+    return PAWL_OK;
 }
 
 enum pawl_error uploads_read(struct call *call, struct bytes value, const char *what,
@@ -180,17 +193,17 @@ enum pawl_error uploads_read(struct call *call, struct bytes value, const char *
     return PAWL_OK;
 }
 
-enum pawl_error upload_load(struct call *call, const struct upload *upload,
-                            struct bytes *content_out)
+enum pawl_error upload_append(struct call *call, const struct upload *upload, struct buffer *out)
 {
-    *content_out = upload->content;
-    if (!upload->is_stored)
-        return PAWL_OK;
+    if (!upload->is_stored) {
+        buffer_append(out, upload->content.data, upload->content.size);
+        return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    }
 
     struct pawl_diag diag = {0};
     struct file_reader *reader = NULL;
     const size_t capacity = upload->file.size + 1;
-    uint8_t *data = arena_room(&call->arena, capacity);
+    uint8_t *data = buffer_extend(out, capacity);
     if (data == NULL)
         return PAWL_E_NO_MEMORY;
 
@@ -201,6 +214,16 @@ enum pawl_error upload_load(struct call *call, const struct upload *upload,
         error = file_reader_read(reader, data + size, capacity - size, &count, &diag);
     file_reader_close(reader);
 
-    *content_out = bytes_of(data, size);
+    out->size -= capacity - size;
     return store_check(call, error, &diag);
+}
+
+enum pawl_error upload_load(struct call *call, const struct upload *upload,
+                            struct bytes *content_out)
+{
+    struct buffer content = {0};
+    const enum pawl_error error = upload_append(call, upload, &content);
+
+    *content_out = arena_take(&call->arena, &content);
+    return error == PAWL_OK && content_out->data == NULL ? PAWL_E_NO_MEMORY : error;
 }

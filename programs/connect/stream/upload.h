@@ -2,6 +2,8 @@
  *
  *   { name, type, text }   { name, type, $base64 }   { name, type, rows, columns, delimiter }
  *
+ * `text` and `$base64` also take a reference.
+ *
  * Only arguments that are meant for files are read this way. Elsewhere a reference is data. */
 #ifndef PAWL_CONNECT_STREAM_UPLOAD_H
 #define PAWL_CONNECT_STREAM_UPLOAD_H
@@ -29,7 +31,10 @@ MUST_USE enum pawl_error upload_read(struct call *call, struct bytes value, cons
  * comes from missing data. */
 MUST_USE enum pawl_error uploads_read(struct call *call, struct bytes value, const char *what,
                                       struct uploads *uploads_out);
-/* Returns its bytes in the call's arena. The caller has checked the size. */
+/* Appends its bytes. The caller has checked the size. */
+MUST_USE enum pawl_error upload_append(struct call *call, const struct upload *upload,
+                                       struct buffer *out);
+/* The same, in the call's arena. */
 MUST_USE enum pawl_error upload_load(struct call *call, const struct upload *upload,
                                      struct bytes *content_out);
 

@@ -1,7 +1,7 @@
 #include "programs/connect/table/header.h"
 
 /* A title has a text in each row, or a label with its value. */
-enum { TITLE_CELLS_MAX = 2, TITLE_ROWS_MAX = 10 };
+enum { TITLE_CELLS_MAX = 2, TITLE_ROWS_MAX = 10, HEADING_ROWS_MAX = 3 };
 
 /* ---- the shape ---- */
 
@@ -64,18 +64,20 @@ static size_t count_below(const struct sample *sample, size_t at, size_t column,
     return count;
 }
 
-/* Returns true if a row has only words, one of them above a column of numbers: units, or the
- * names below a row of groups. */
-static bool heads_numbers(const struct sample *sample, size_t at)
+/* For a row that has only words, returns how many of them are above a column of numbers, as units
+ * are, or the names below a row of groups. */
+static size_t headed_number_count(const struct sample *sample, size_t at)
 {
+    size_t count = 0;
     if (at + 2 >= sample->count || count_in_row(sample, at, CELL_NUMBER) > 0)
-        return false;
+        return 0;
 
-    for (size_t column = 0; column < SAMPLE_COLUMNS; column++)
-        if (sample->rows[at].kinds[column] != CELL_EMPTY &&
-            count_below(sample, at, column, CELL_NUMBER) == sample->count - at - 1)
-            return true;
-    return false;
+    for (size_t column = 0; column < SAMPLE_COLUMNS; column++) {
+        const enum cell_kind kind = sample->rows[at].kinds[column];
+        count += kind != CELL_EMPTY && kind != CELL_MISSING &&
+                 count_below(sample, at, column, CELL_NUMBER) == sample->count - at - 1;
+    }
+    return count;
 }
 
 /* Returns true if a row has the last name of a column, above several other values. */
@@ -99,30 +101,100 @@ static bool starts_block(const struct sample *sample, size_t at)
            !sample->rows[at + 1].follows_gap;
 }
 
-/* Returns true if there is a sign that the row `at` is a header, and `header` starts its title. */
-static bool follows_title(const struct sample *sample, size_t header, size_t at)
+static struct doubt doubt_of(const struct sample *sample, enum doubt_level level, size_t first,
+                             size_t last)
 {
-    if (count_in_row(sample, at, CELL_NAME) != TITLE_CELLS_MAX)
-        return false;
-    if (count_in_row(sample, header, CELL_LABEL) == 1) /* "Account:;Main" */
-        return true;
-
-    /* The empty row may be only a gap in the data, but nothing tells that from a title's end. */
-    if (starts_block(sample, at))
-        return true;
-    return at == header + 1 && heads_values(sample, at);
+    return (struct doubt){level, sample->rows[first].start.count + 1,
+                          sample->rows[last].start.count + 1};
 }
 
-uint64_t header_rival_line(const struct sample *sample, size_t header)
+/* Weighs the signs that the row `at` is a header, and that `header` starts its title. */
+static enum doubt_level rival_level(const struct sample *sample, size_t header, size_t at)
 {
-    if (heads_numbers(sample, header + 1))
-        return sample->rows[header + 1].start.count + 1;
+    if (count_in_row(sample, at, CELL_NAME) != TITLE_CELLS_MAX)
+        return DOUBT_NONE;
+    if (count_in_row(sample, header, CELL_LABEL) == 1) /* "Account:;Main" */
+        return DOUBT_STRONG;
+    if (at == header + 1)
+        return starts_block(sample, at) || heads_values(sample, at) ? DOUBT_STRONG : DOUBT_NONE;
+    if (!starts_block(sample, at))
+        return DOUBT_NONE;
+
+    /* Among rows of words, nothing tells a gap in the data from the end of a title. */
+    return count_in_row(sample, at + 1, CELL_NUMBER) > 0 || heads_values(sample, at) ? DOUBT_STRONG
+                                                                                     : DOUBT_SLIGHT;
+}
+
+struct doubt header_rival_doubt(const struct sample *sample, size_t header)
+{
+    const uint32_t width = width_of(sample);
+    const size_t next = header + 1, headed_count = headed_number_count(sample, next);
+    if (headed_count > 0) {
+        /* In a full row of a wider table, one word for a number is more likely "pending". */
+        const bool is_like_data = headed_count == 1 && width > TITLE_CELLS_MAX &&
+                                  sample->rows[header].size.filled == width &&
+                                  sample->rows[next].size.filled == width;
+        return doubt_of(sample, is_like_data ? DOUBT_SLIGHT : DOUBT_STRONG, next, next);
+    }
 
     /* A title has the shape of a header only above a table that is as narrow. */
-    if (width_of(sample) > TITLE_CELLS_MAX)
-        return 0;
-    for (size_t at = header + 1; at < sample->count && at <= header + TITLE_ROWS_MAX; at++)
-        if (follows_title(sample, header, at))
-            return sample->rows[at].start.count + 1;
-    return 0;
+    struct doubt doubt = {0};
+    for (size_t at = next;
+         width <= TITLE_CELLS_MAX && at < sample->count && at <= header + TITLE_ROWS_MAX; at++) {
+        const enum doubt_level level = rival_level(sample, header, at);
+        if (level > doubt.level)
+            doubt = doubt_of(sample, level, at, at);
+    }
+    return doubt;
+}
+
+/* ---- the title ---- */
+
+/* Returns true if at least half of the rows below `header` end within `extent` columns. */
+static bool rows_are_within(const struct sample *sample, size_t header, uint32_t extent)
+{
+    size_t count = 0;
+    for (size_t at = header + 1; at < sample->count; at++)
+        count += sample->rows[at].size.extent <= extent;
+    return count > 0 && 2 * count >= sample->count - header - 1;
+}
+
+/* Returns true if the row `at` looks like the header of a narrow table, in which `header` is only a
+ * row with remarks beside it. */
+static bool heads_narrow_table(const struct sample *sample, size_t at, size_t header)
+{
+    const struct record_size size = sample->rows[at].size;
+    const bool stands_alone = sample->rows[header].follows_gap;
+    if (count_in_row(sample, at, CELL_LABEL) + count_in_row(sample, at, CELL_NUMBER) > 0 ||
+        size.extent >= sample->rows[header].size.extent || (stands_alone && at + 1 == header))
+        return false;
+
+    if (header + 1 == sample->count)
+        return size.filled > 1 && !stands_alone && at + 1 < header;
+    return (size.filled > 1 || (!stands_alone && at + 1 < header)) &&
+           rows_are_within(sample, header, size.extent);
+}
+
+struct doubt header_title_doubt(const struct sample *sample, size_t header)
+{
+    if (header == 0)
+        return (struct doubt){0};
+
+    /* Only a short heading, or labels with their values, cannot be rows of a table. */
+    size_t text_count = 0;
+    bool may_be_data = false;
+    for (size_t at = 0; at < header; at++) {
+        const struct record_size size = sample->rows[at].size;
+        if (heads_narrow_table(sample, at, header))
+            return doubt_of(sample, DOUBT_STRONG, at, header - 1);
+        if (count_in_row(sample, at, CELL_LABEL) > 0 && size.filled <= TITLE_CELLS_MAX)
+            continue;
+
+        text_count++;
+        may_be_data |= size.filled > 1 || header + 1 == sample->count ||
+                       rows_are_within(sample, header, size.extent);
+    }
+
+    may_be_data |= text_count > (sample->rows[header].follows_gap ? HEADING_ROWS_MAX : 1);
+    return doubt_of(sample, may_be_data ? DOUBT_SLIGHT : DOUBT_NONE, 0, header - 1);
 }

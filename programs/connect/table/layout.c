@@ -1,6 +1,7 @@
 #include "programs/connect/table/layout.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "programs/connect/table/header.h"
 #include "proto/base/utf8.h"
@@ -15,9 +16,9 @@ enum { COLUMNS_MAX = 2000 };
 struct reading {
     char delimiter;
     struct line_position header;
-    uint64_t second_header_line; /* 0: none */
-    size_t score;                /* the header, and the rows that fit it; 0: this is no reading */
-    bool is_doubtful;            /* the header may be a title, or the row above it the header */
+    struct doubt title, rival;
+    size_t score;     /* the header, and the rows that fit it; 0: this is no reading */
+    bool is_doubtful; /* the header may be a title, or the row above it the header */
 };
 
 /* ---- the delimiter and the header's line ---- */
@@ -75,7 +76,8 @@ static struct reading reading_of(const struct sample *sample, char delimiter, in
         reading.score = 0;
 
     reading.header = sample->rows[at].start;
-    reading.second_header_line = header_rival_line(sample, at);
+    reading.title = header_title_doubt(sample, at);
+    reading.rival = header_rival_doubt(sample, at);
     reading.is_doubtful =
         at > 0 && sample->rows[at - 1].size.count == 1 && !sample->rows[at].follows_gap;
     return reading;
@@ -229,6 +231,48 @@ static enum pawl_error doubt_check(struct lines *lines, const struct reading *re
                      number);
 }
 
+static enum pawl_error guess_check(struct lines *lines, const struct reading *reading,
+                                   struct pawl_diag *warning, struct pawl_diag *diag)
+{
+    const struct doubt title = reading->title, rival = reading->rival;
+    const uint64_t header_line = reading->header.count + 1;
+    char skipped[64];
+    if (reading->is_doubtful)
+        TRY(doubt_check(lines, reading, diag));
+
+    if (title.first_line == title.last_line)
+        snprintf(skipped, sizeof skipped, "line %" PRIu64, title.first_line);
+    else
+        snprintf(skipped, sizeof skipped, "lines %" PRIu64 " to %" PRIu64, title.first_line,
+                 title.last_line);
+
+    if (title.level == DOUBT_STRONG)
+        return diag_fail(
+            diag, PAWL_E_INVALID,
+            "line %" PRIu64 " has more cells than %s, which may be part of the table; remove the "
+            "extra cells or name their columns, or set 'header: %" PRIu64 "' if that is the header",
+            header_line, skipped, header_line);
+    if (rival.level == DOUBT_STRONG)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " looks like a second header; set 'header' to the line of "
+                         "the columns' names, and all lines below it are rows",
+                         rival.first_line);
+
+    if (title.level == DOUBT_SLIGHT)
+        (void)diag_fail(warning, PAWL_E_INVALID,
+                        "the step took line %" PRIu64
+                        " for the header and skipped %s, which may be data; set 'header' to the "
+                        "name of the first column",
+                        header_line, skipped);
+    else if (rival.level == DOUBT_SLIGHT)
+        (void)diag_fail(
+            warning, PAWL_E_INVALID,
+            "line %" PRIu64
+            " was read as a row, but may be a header; set 'header' to the name of the first column",
+            rival.first_line);
+    return PAWL_OK;
+}
+
 static enum pawl_error header_read(struct lines *lines, int64_t wish, struct record *header,
                                    struct layout *layout, struct pawl_diag *diag)
 {
@@ -267,13 +311,8 @@ enum pawl_error layout_find(struct lines *lines, struct layout_wishes wishes,
     TRY(reading_find(lines, wishes, &reading, diag));
     layout_out->delimiter = reading.delimiter;
     lines->next = reading.header;
-    if (reading.is_doubtful && wishes.header == HEADER_UNKNOWN)
-        TRY(doubt_check(lines, &reading, diag));
-    if (reading.second_header_line > 0 && wishes.header == HEADER_UNKNOWN)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "line %" PRIu64 " looks like a second header; set 'header' to the line of "
-                         "the columns' names, and all lines below it are rows",
-                         reading.second_header_line);
+    if (wishes.header == HEADER_UNKNOWN)
+        TRY(guess_check(lines, &reading, &layout_out->doubt, diag));
 
     struct record header = {0};
     const enum pawl_error error = header_read(lines, wishes.header, &header, layout_out, diag);

@@ -1,5 +1,5 @@
 /* Finds the delimiter and the header of a CSV file in its first rows. Where these allow two
- * readings, it fails and names the argument that decides. */
+ * readings, it fails or warns, and names the argument that decides. */
 #ifndef PAWL_CONNECT_TABLE_LAYOUT_H
 #define PAWL_CONNECT_TABLE_LAYOUT_H
 
@@ -19,7 +19,8 @@ struct layout {
     /* A string value for each column. An empty one has no name, and can have no values. */
     struct buffer names;
     uint32_t count;
-    uint32_t padded_count; /* with the empty cells after the last name; 0: unknown */
+    uint32_t padded_count;  /* with the empty cells after the last name; 0: unknown */
+    struct pawl_diag doubt; /* a warning, unless its text is empty */
 };
 
 /* Leaves `lines` at the first row. Free `names` whatever the result. */

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-#include "programs/connect/http/charset.h"
+#include "programs/common/formats/charset.h"
 #include "programs/connect/table/western.h"
 #include "proto/base/utf8.h"
 

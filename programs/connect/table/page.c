@@ -6,9 +6,11 @@
 #include "programs/common/rules/numbers.h"
 #include "programs/connect/call/values.h"
 #include "proto/base/limits.h"
+#include "proto/base/utf8.h"
 
 /* A definition can hold a page twice in one value, and add to it. */
 enum { PAGE_BYTES_MAX = VALUE_BYTES_MAX / 4, PAGE_NODES_MAX = VALUE_NODES_MAX / 4 };
+enum { MESSAGE_CELLS_MAX = 2 }; /* a sentence can have a comma */
 
 struct row_width {
     uint64_t line;
@@ -38,14 +40,16 @@ struct reader {
 static enum pawl_error ragged_reject(const struct reader *reader, uint64_t line, uint32_t count)
 {
     const struct layout *layout = &reader->layout;
+    const char *remedy = count < layout->count ? "; 'shortRows: true' accepts such a row" : "";
     if (layout->header_line == 0)
         return diag_fail(reader->diag, PAWL_E_INVALID,
-                         "line %" PRIu64 " has %u cells, but the first row has %u", line, count,
-                         layout->count);
+                         "line %" PRIu64 " has %u cells, but the first row has %u%s", line, count,
+                         layout->count, remedy);
     return diag_fail(reader->diag, PAWL_E_INVALID,
                      "line %" PRIu64 " has %u cell%s, but the header in line %" PRIu64 " has %u; "
-                     "correct the row, or set 'header' or 'delimiter'",
-                     line, count, count == 1 ? "" : "s", layout->header_line, layout->count);
+                     "correct the row, or set 'header' or 'delimiter'%s",
+                     line, count, count == 1 ? "" : "s", layout->header_line, layout->count,
+                     remedy);
 }
 
 /* Some programs end every row with a delimiter. If only some rows are wider than the header, a
@@ -71,9 +75,14 @@ static enum pawl_error csv_row_read(struct reader *reader)
         return PAWL_OK;
 
     const uint64_t line = reader->record.start.count + 1;
-    if (size.count < layout->count || size.extent > layout->count)
-        return ragged_reject(reader, line, size.count < layout->count ? size.count : size.extent);
-    TRY(shift_check(reader, (struct row_width){line, size.count}));
+    const bool is_short = size.count < layout->count;
+    const bool is_checked = value_kind_of(reader->request->after) != VALUE_NULL; /* by page 1 */
+    if (is_short && !reader->request->takes_short_rows && !is_checked)
+        return ragged_reject(reader, line, size.count);
+    if (size.extent > layout->count)
+        return ragged_reject(reader, line, size.extent);
+    if (!is_short)
+        TRY(shift_check(reader, (struct row_width){line, size.count}));
 
     struct value_cursor names = value_cursor_of(buffer_bytes(&layout->names));
     struct value_cursor cells = value_cursor_of(buffer_bytes(&reader->record.cells));
@@ -86,10 +95,14 @@ static enum pawl_error csv_row_read(struct reader *reader)
                              "%" PRIu64 "; set 'header' to the line of the names, and such a "
                              "column is named by its letter",
                              line, i + 1, layout->header_line);
-        if (name.size > 0) {
-            pack_string(&reader->row, name);
+        if (name.size == 0)
+            continue;
+
+        pack_string(&reader->row, name);
+        if (i < size.count)
             pack_string(&reader->row, cell);
-        }
+        else
+            pack_null(&reader->row);
     }
     reader->row_nodes = 1 + 2 * (size_t)reader->named_count;
     return PAWL_OK;
@@ -278,6 +291,23 @@ static void result_pack(const struct reader *reader, struct buffer *out)
     pack_pair_string(out, "encoding", bytes_string(reader->lines.encoding));
 }
 
+/* A service's message, such as "Report is not ready yet", has the shape of a header. */
+static void doubt_report(const struct reader *reader, struct pawl_diag *doubt)
+{
+    const struct layout_wishes wishes = reader->request->wishes;
+    struct value_cursor names = value_cursor_of(buffer_bytes(&reader->layout.names));
+    const struct bytes name = utf8_cut(cell_next(&names), 60);
+    *doubt = reader->layout.doubt;
+
+    if (doubt->text[0] == '\0' && reader->total == 0 && wishes.header == HEADER_UNKNOWN &&
+        wishes.first_column.size == 0 && reader->layout.count > 0 &&
+        reader->layout.count <= MESSAGE_CELLS_MAX)
+        (void)diag_fail(doubt, PAWL_E_INVALID,
+                        "there are no rows, and \"%.*s\" may be a message instead of a header; set "
+                        "'header' to the name of the first column",
+                        (int)name.size, (const char *)name.data);
+}
+
 enum pawl_error page_read(const struct page_request *request, struct buffer *out,
                           struct pawl_diag *diag)
 {
@@ -288,6 +318,8 @@ enum pawl_error page_read(const struct page_request *request, struct buffer *out
                                       : later_page_read(&reader);
     if (error == PAWL_OK)
         result_pack(&reader, out);
+    if (error == PAWL_OK && request->doubt != NULL)
+        doubt_report(&reader, request->doubt);
 
     lines_done(&reader.lines);
     buffer_done(&reader.layout.names);

@@ -15,7 +15,9 @@ struct page_request {
     const char *encoding; /* NULL: UTF-8, or else the fallback */
     const char *fallback; /* NULL: Windows-1252, if the text looks like it */
     uint32_t rows_max;
-    struct bytes after; /* the cursor of the previous page; empty or null: this is the first */
+    bool takes_short_rows;   /* their missing cells are null */
+    struct pawl_diag *doubt; /* optional: gets a warning about the layout */
+    struct bytes after;      /* the cursor of the previous page; empty or null: this is the first */
 };
 
 /* Appends { rows, after, total, columns, encoding }. Returns PAWL_E_INVALID with the cause and its

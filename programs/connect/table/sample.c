@@ -1,12 +1,27 @@
 #include "programs/connect/table/sample.h"
 
 #include <ctype.h>
+#include <strings.h>
+
+static bool is_missing(struct bytes text)
+{
+    static const char *const marks[] = {"null", "\\N",  "n/a", "#n/a", "na",
+                                        "nan",  "none", "-",   "?"};
+
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++)
+        if (text.size == strlen(marks[i]) &&
+            strncasecmp((const char *)text.data, marks[i], text.size) == 0)
+            return true;
+    return false;
+}
 
 enum cell_kind cell_kind_of(struct bytes text)
 {
     bool has_digit = false, has_text = false;
     if (text.size == 0)
         return CELL_EMPTY;
+    if (is_missing(text))
+        return CELL_MISSING;
 
     for (size_t i = 0; i < text.size; i++) {
         has_digit |= isdigit(text.data[i]) != 0;

@@ -8,9 +8,10 @@ enum { SAMPLE_ROWS = 100, SAMPLE_COLUMNS = 64 };
 
 enum cell_kind {
     CELL_EMPTY,
-    CELL_NUMBER, /* or a date, in any country's spelling */
-    CELL_LABEL,  /* ends with a colon */
-    CELL_CODE,   /* any other text with a digit or an @ */
+    CELL_NUMBER,  /* or a date, in any country's spelling */
+    CELL_LABEL,   /* ends with a colon */
+    CELL_CODE,    /* any other text with a digit or an @ */
+    CELL_MISSING, /* stands for no value, as NULL does */
     CELL_NAME,
 };
 

@@ -39,6 +39,20 @@ struct written_parameters {
 
 struct cell;
 
+/* Takes the rows of a statement as they arrive, so that they need no memory. */
+struct row_sink {
+    /* Called once before the rows, even if there are none. Only the cells' names are set. */
+    bool (*begin)(struct row_sink *sink, const struct cell *cells, size_t count,
+                  struct failure *failure);
+    bool (*add)(struct row_sink *sink, struct bytes row, struct failure *failure);
+};
+
+/* A parameter that the server accepts, but whose shape is probably a mistake. */
+struct parameter_doubt {
+    size_t number;    /* from 1; 0: none */
+    const char *text; /* follows "parameter N" */
+};
+
 struct statement {
     const char *sql; /* with the dialect's placeholders: $1 or ? */
     const struct parameter *parameters;
@@ -48,6 +62,8 @@ struct statement {
      * PostgreSQL, and raw from MariaDB. */
     bool (*row_take)(void *user, const struct cell *cells, size_t count, struct failure *failure);
     void *user;
+    struct row_sink *sink;         /* optional: takes each row instead of `rows`, as a map */
+    struct parameter_doubt *doubt; /* optional: gets a warning */
     /* Has parameters from a workflow, so it fails if the server would misread one. */
     bool is_checked;
     bool is_strict; /* only in MariaDB: ignores the session's sql_mode, and a warning is an error */

@@ -379,6 +379,20 @@ static bool cell_read(MYSQL_STMT *prepared, unsigned index, enum enum_field_type
     return column->large != NULL && mysql_stmt_fetch_column(prepared, &bind, index, 0) == 0;
 }
 
+static bool sink_begin(struct mariadb *self, struct row_sink *sink, struct cell *cells,
+                       size_t count, struct failure *failure)
+{
+    /* Converting a local time takes a query, which cannot run while the rows arrive. */
+    for (size_t i = 0; i < count && self->connection.zone != NULL; i++)
+        if (cells[i].kind == CELL_TIMESTAMP_UTC)
+            cells[i].kind = CELL_TIMESTAMP;
+
+    if (sink->begin(sink, cells, count, failure))
+        return true;
+    connection_interrupt(&self->connection, FAILURE_TOO_LARGE); /* drops the rows */
+    return false;
+}
+
 static bool rows_fetch(struct mariadb *self, MYSQL_STMT *prepared, struct batch *batch,
                        struct column *columns, struct failure *failure)
 {
@@ -399,6 +413,8 @@ static bool rows_fetch(struct mariadb *self, MYSQL_STMT *prepared, struct batch 
                                 .is_null = &columns[i].is_null,
                                 .error = &columns[i].is_truncated};
     }
+    if (statement->sink != NULL && !sink_begin(self, statement->sink, cells, count, failure))
+        return false;
     int status = mysql_stmt_bind_result(prepared, binds) == 0 ? mysql_stmt_fetch(prepared) : 1;
     for (; status == 0 || status == MYSQL_DATA_TRUNCATED; status = mysql_stmt_fetch(prepared)) {
         bool is_read = true;

@@ -1,6 +1,7 @@
 #include "programs/sql/database/mariadb_lists.h"
 
 #include "programs/sql/database/placeholders.h"
+#include "programs/sql/database/shapes.h"
 #include "workflow/definition/read/node.h"
 
 enum { PLACEHOLDERS_MAX = 65535 }; /* of the protocol */
@@ -65,17 +66,18 @@ static bool expansion_fill(struct expansion *expansion, const struct statement *
     return !expansion->sql.is_failed || failure_no_memory(failure);
 }
 
-static bool has_list(const struct statement *statement)
+static bool has_list_or_map(const struct statement *statement)
 {
     for (size_t i = 0; i < statement->parameter_count; i++)
-        if (value_kind_of(statement->parameters[i].value) == VALUE_ARRAY)
+        if (value_kind_of(statement->parameters[i].value) == VALUE_ARRAY ||
+            value_kind_of(statement->parameters[i].value) == VALUE_MAP)
             return true;
     return false;
 }
 
 bool lists_expand(struct statement *statement, struct arena *arena, struct failure *failure)
 {
-    if (!has_list(statement))
+    if (!has_list_or_map(statement))
         return true;
     const struct placeholder *found = placeholders_find(DIALECT_MARIADB, statement, arena);
     if (found == NULL)
@@ -84,6 +86,9 @@ bool lists_expand(struct statement *statement, struct arena *arena, struct failu
     size_t count = 0;
     for (size_t i = 0; i < statement->parameter_count; i++) {
         const struct parameter *parameter = &statement->parameters[i];
+        if ((is_expanded(parameter, &found[i]) || value_kind_of(parameter->value) == VALUE_MAP) &&
+            !shape_check(statement, i, found[i].use, TARGET_TEXT, failure))
+            return false;
         count += is_expanded(parameter, &found[i]) ? node_elements_of(parameter->value).left : 1;
     }
     if (count > PLACEHOLDERS_MAX)

@@ -300,6 +300,16 @@ bool list_check(enum dialect dialect, const struct statement *statement, size_t 
                                                   : "= any($N) or <> all($N)");
 }
 
+bool statement_casts_to_json(const struct statement *statement)
+{
+    const char *at = statement->sql;
+
+    for (struct bytes token; (token = token_take(DIALECT_POSTGRESQL, &at)).size > 0;)
+        if (is_among(token, "json jsonb"))
+            return true;
+    return false;
+}
+
 bool statement_is_insert_ignore(const struct statement *statement)
 {
     const char *at = statement->sql;

@@ -27,6 +27,8 @@ bool list_check(enum dialect dialect, const struct statement *statement, size_t 
                 enum placeholder_use use, bool is_json, struct failure *failure);
 /* Skips white space and comments, but stops at a comment that MariaDB executes. */
 const char *blanks_skip(enum dialect dialect, const char *at);
+/* Only for PostgreSQL. */
+bool statement_casts_to_json(const struct statement *statement);
 bool statement_is_insert_ignore(const struct statement *statement);
 
 #endif

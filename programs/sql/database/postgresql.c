@@ -10,6 +10,7 @@
 #include "programs/sql/database/parameters.h"
 #include "programs/sql/database/placeholders.h"
 #include "programs/sql/database/rows.h"
+#include "programs/sql/database/shapes.h"
 #include "programs/sql/database/times.h"
 #include "proto/value/value.h"
 
@@ -214,11 +215,26 @@ static bool cell_read(const PGresult *result, int row, int column, bool is_raw, 
     return true;
 }
 
+static bool sink_begin(struct pipeline *pipeline, const PGresult *result, struct row_sink *sink)
+{
+    const int count = PQnfields(result);
+    struct cell *cells = arena_array(&pipeline->connection->arena, count + 1, sizeof *cells);
+    if (cells == NULL)
+        return failure_no_memory(pipeline->failure);
+
+    for (int i = 0; i < count; i++)
+        cells[i].name = PQfname(result, i);
+    return sink->begin(sink, cells, count, pipeline->failure);
+}
+
 static bool rows_take(struct pipeline *pipeline, const PGresult *result,
                       struct statement *statement)
 {
     const int columns = PQnfields(result);
     const bool is_raw = statement->row_take != NULL;
+    if (statement->sink != NULL && statement->returned == 0 &&
+        !sink_begin(pipeline, result, statement->sink))
+        return false;
     for (int row = 0; row < PQntuples(result); row++) {
         if (statement->returned == 0)
             pipeline->cells =
@@ -414,20 +430,53 @@ static const char *conversion_of(const struct connection *connection,
                : NULL;
 }
 
+/* Asks the server only about a parameter with maps whose type is not JSON or text, which is rare. */
+static bool target_find(struct pipeline *pipeline, struct bytes value, Oid described,
+                        enum shape_target *target_out, struct failure *failure)
+{
+    *target_out = TARGET_OTHER;
+    if (described == 0 || kind_of(described) == CELL_JSON)
+        return true;
+
+    *target_out = described == OID_TEXT || described == OID_VARCHAR ? TARGET_TEXT : TARGET_ARRAY;
+    if (*target_out == TARGET_TEXT || described == OID_JSON_ARRAY || described == OID_JSONB_ARRAY ||
+        !shape_contains(value, VALUE_MAP))
+        return true;
+
+    char oid[16];
+    snprintf(oid, sizeof oid, "%u", described);
+    struct bytes categories = bytes_string(oid);
+    if (!value_query(pipeline,
+                     "select concat(t.typcategory, e.typcategory) from pg_type t "
+                     "left join pg_type e on e.oid = t.typelem where t.oid = $1",
+                     &categories, failure))
+        return false;
+
+    if (bytes_equal(categories, BYTES_LITERAL("AS")))
+        *target_out = TARGET_TEXT_ARRAY;
+    else if (!bytes_have_prefix(categories, BYTES_LITERAL("A")))
+        *target_out =
+            bytes_have_prefix(categories, BYTES_LITERAL("S")) ? TARGET_TEXT : TARGET_OTHER;
+    return true;
+}
+
 static bool lists_check(struct pipeline *pipeline, const struct statement *statement,
                         const PGresult *description, struct failure *failure)
 {
     const struct placeholder *found = NULL;
     for (size_t i = 0; i < statement->parameter_count; i++) {
-        if (value_kind_of(statement->parameters[i].value) != VALUE_ARRAY)
+        const struct bytes value = statement->parameters[i].value;
+        const Oid described = description != NULL ? PQparamtype(description, (int)i) : 0;
+        enum shape_target target;
+        if (value_kind_of(value) != VALUE_ARRAY && value_kind_of(value) != VALUE_MAP)
             continue;
         if (found == NULL)
             found = placeholders_find(DIALECT_POSTGRESQL, statement, &pipeline->connection->arena);
         if (found == NULL)
             return failure_no_memory(failure);
-        if (!compared_list_check(pipeline, statement, i, found[i].use,
-                                 description != NULL ? PQparamtype(description, (int)i) : 0,
-                                 failure))
+        if (!compared_list_check(pipeline, statement, i, found[i].use, described, failure) ||
+            !target_find(pipeline, value, described, &target, failure) ||
+            !shape_check(statement, i, found[i].use, target, failure))
             return false;
     }
     return true;
@@ -495,7 +544,9 @@ static bool statement_send(struct pipeline *pipeline, const struct statement *st
     if (!bindings.types || !bindings.values || !bindings.sizes || !bindings.formats)
         return failure_no_memory(&failure) || statement_reject(pipeline, &failure);
     for (int i = 0; i < count; i++) {
-        is_described |= is_ambiguous(&statement->parameters[i]);
+        const struct parameter *parameter = &statement->parameters[i];
+        is_described |= is_ambiguous(parameter) || (parameter->type == PARAMETER_AUTO &&
+                                                    value_kind_of(parameter->value) == VALUE_MAP);
         bindings.types[i] =
             type_of(&statement->parameters[i], 0) == PARAMETER_BYTES ? OID_BYTEA : 0;
     }

@@ -225,9 +225,18 @@ bool row_append(struct batch *batch, struct statement *statement, const struct c
             return false;
     }
     statement->returned++;
-    batch->bytes += rows->size - before;
+    batch->bytes += statement->sink == NULL ? rows->size - before : 0;
     if (!fits || batch->bytes > bytes_max)
         return failure_set(failure, FAILURE_TOO_LARGE,
-                           "the result exceeds %zu bytes; return fewer rows or columns", bytes_max);
-    return !rows->is_failed || failure_no_memory(failure);
+                           "the result exceeds %zu bytes; return fewer rows or columns%s",
+                           bytes_max,
+                           statement->sink == NULL ? ", or set the statement's 'file'" : "");
+    if (rows->is_failed)
+        return failure_no_memory(failure);
+    if (statement->sink == NULL)
+        return true;
+
+    const bool is_added = statement->sink->add(statement->sink, buffer_bytes(rows), failure);
+    buffer_reset(rows);
+    return is_added;
 }

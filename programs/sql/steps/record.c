@@ -7,7 +7,7 @@
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
 
-enum { LINE_BYTES = 1 + 64, STORED_BYTES_MAX = 8 * VALUE_BYTES_MAX, MSGPACK_BIN_8 = 0xc4 };
+enum { LINE_BYTES = 1 + 64, STORED_BYTES_MAX = RECORD_BYTES_MAX + 1024, MSGPACK_BIN_8 = 0xc4 };
 
 struct record_key record_key_of(struct bytes first, struct bytes second)
 {
@@ -104,7 +104,9 @@ static bool record_parse(struct transaction *transaction, struct bytes row, stru
 
 bool record_result(const struct record *record, struct buffer *result, struct failure *failure)
 {
-    return json_read(record->json, NULL, result, NULL) == PAWL_OK ||
+    static const struct value_limits limits = {BUFFER_BYTES_MAX, VALUE_STACK_MAX, RECORD_BYTES_MAX};
+
+    return json_read(record->json, &limits, result, NULL) == PAWL_OK ||
            failure_set(failure, FAILURE_OTHER, "the step's result in pawl_steps is not JSON");
 }
 

@@ -9,6 +9,8 @@
 
 #include "programs/sql/database/database.h"
 
+enum { RECORD_BYTES_MAX = 8 << 20 }; /* of the column `result` */
+
 struct transaction;
 
 /* SHA-256, as a binary value. Keys are long, and a collation may ignore their case. */

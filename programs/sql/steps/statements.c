@@ -1,6 +1,7 @@
 #include "programs/sql/steps/statements.h"
 
 #include "programs/sql/steps/business.h"
+#include "programs/sql/steps/export.h"
 #include "programs/sql/steps/keyword.h"
 #include "proto/value/value_sum.h"
 
@@ -8,13 +9,16 @@ enum { PARAMETERS_MAX = 65535, ANY_ROW_COUNT = -1 };
 
 struct statements {
     struct statement *at;
-    int64_t *expected; /* row counts */
+    int64_t *expected;                           /* row counts */
+    struct file_export *exports[STATEMENTS_MAX]; /* NULL: the statement returns its rows */
     size_t count;
 };
 
 /* ---- running ---- */
 
-static void result_pack(const struct statements *statements, struct buffer *result)
+/* A file is durable before the transaction commits, so a stored result never lacks its file. */
+static bool result_pack(const struct statements *statements, struct buffer *result,
+                        struct failure *failure)
 {
     pack_map(result, 1);
     pack_text(result, "results");
@@ -23,10 +27,27 @@ static void result_pack(const struct statements *statements, struct buffer *resu
         const struct statement *statement = &statements->at[i];
         pack_map(result, 2);
         pack_pair_unsigned(result, "rowCount", statement->row_count);
+        if (statements->exports[i] != NULL) {
+            pack_text(result, "file");
+            if (!export_commit(statements->exports[i], result, failure))
+                return failure_prefix(failure, "statement %zu", i + 1);
+            continue;
+        }
+
         pack_text(result, "rows");
         pack_array(result, statement->returned);
         buffer_append(result, statement->rows.data, statement->rows.size);
     }
+    return true;
+}
+
+static bool exports_open(const struct statements *statements, struct transaction *transaction)
+{
+    for (size_t i = 0; i < statements->count; i++)
+        if (statements->exports[i] != NULL &&
+            !export_open(statements->exports[i], transaction, &statements->at[i]))
+            return failure_prefix(&transaction->failure, "statement %zu", i + 1);
+    return true;
 }
 
 /* Later statements have run by now. An unmet expectation takes precedence over their errors. */
@@ -48,16 +69,18 @@ static size_t expectations_check(const struct statements *statements, size_t com
 static bool statements_run(struct transaction *transaction, struct buffer *result)
 {
     const struct statements *statements = transaction->user;
-    size_t completed;
+    size_t completed = SIZE_MAX;
     bool has_succeeded =
+        exports_open(statements, transaction) &&
         transaction_execute(transaction, statements->at, statements->count, &completed);
     if (completed != SIZE_MAX)
         completed = expectations_check(statements, completed, &transaction->failure);
     if (completed < statements->count)
         has_succeeded = failure_prefix(&transaction->failure, "statement %zu", completed + 1);
     if (has_succeeded)
-        result_pack(statements, result);
+        has_succeeded = result_pack(statements, result, &transaction->failure);
     for (size_t i = 0; i < statements->count; i++) {
+        export_close(statements->exports[i]);
         buffer_done(&statements->at[i].rows);
         statements->at[i].returned = 0;
     }
@@ -146,8 +169,8 @@ static bool statement_read(struct bytes node, enum dialect dialect, struct arena
                            struct statement *statement, struct failure *failure)
 {
     struct bytes sql;
-    if (!keys_check(node, NAMES("sql", "parameters", "types", "expect"),
-                    "sql, parameters, types and expect", failure))
+    if (!keys_check(node, NAMES("sql", "parameters", "types", "expect", "file"),
+                    "sql, parameters, types, expect and file", failure))
         return false;
     if (!value_string(member_of(node, "sql"), &sql) || sql.size == 0 ||
         memchr(sql.data, 0, sql.size))
@@ -193,12 +216,16 @@ bool statements_read(struct bytes arguments, struct arena *arena, struct transac
     int64_t *expected = arena_array(arena, elements.left, sizeof *expected);
     if (statements == NULL || at == NULL || expected == NULL)
         return failure_no_memory(failure);
-    *statements = (struct statements){at, expected, elements.left};
+    *statements = (struct statements){.at = at, .expected = expected, .count = elements.left};
     struct bytes node;
-    for (size_t i = 0; node_element_next(&elements, &node); i++)
+    for (size_t i = 0; node_element_next(&elements, &node); i++) {
+        const struct bytes file = member_of(node, "file");
+        at[i].doubt = &transaction->doubts[i];
         if (!statement_read(node, transaction->pool->dialect, arena, &at[i], failure) ||
-            !expect_read(member_of(node, "expect"), &expected[i], failure))
+            !expect_read(member_of(node, "expect"), &expected[i], failure) ||
+            (file.size > 0 && (statements->exports[i] = export_read(file, arena, failure)) == NULL))
             return failure_prefix(failure, "statement %zu", i + 1);
+    }
     transaction->digest = value_sum(member_of(arguments, "statements"));
     transaction->body = statements_run;
     transaction->user = statements;

@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "programs/common/results/reduction.h"
 #include "programs/common/shell/session.h"
 #include "programs/sql/steps/business.h"
 #include "programs/sql/steps/keys.h"
@@ -36,6 +37,8 @@ bool transaction_execute(struct transaction *transaction, struct statement *stat
                           .is_read_only = transaction->is_read_only,
                           .statements = list,
                           .count = first + count};
+    if (transaction->output_filter.size > 0)
+        batch.bytes_max = UNREDUCED_BYTES_MAX;
     if (first > 0)
         list[0] = keyed_init(&claim, sql_of(transaction)->claim, transaction->row, NULL);
     for (size_t i = 0; i < count; i++)
@@ -147,16 +150,23 @@ static bool barrier_raise(struct transaction *transaction, bool *is_skipped_out)
 
 /* ---- one attempt ---- */
 
-static bool result_check(const struct buffer *result, struct failure *failure)
+static bool result_fit(struct transaction *transaction, struct buffer *result)
 {
+    struct failure *failure = &transaction->failure;
     struct pawl_diag diag = {0};
-    const enum pawl_error error =
+    enum pawl_error error =
         result->is_failed ? PAWL_E_NO_MEMORY : value_check(buffer_bytes(result), NULL, &diag);
+    if (error == PAWL_E_LIMIT)
+        error = reduction_apply(transaction->output_filter, result, &diag);
+    if (error == PAWL_E_EXPRESSION)
+        return failure_set(failure, FAILURE_TOO_LARGE, "'output.as' cannot reduce the result: %s",
+                           diag.text);
     if (error == PAWL_E_NO_MEMORY)
         return failure_no_memory(failure);
     return error == PAWL_OK ||
            failure_set(failure, error == PAWL_E_LIMIT ? FAILURE_TOO_LARGE : FAILURE_DATA,
-                       "pawl cannot accept the result: %s; return fewer rows or columns",
+                       "pawl cannot accept the result: %s; return fewer rows or columns, or set "
+                       "the statement's 'file'",
                        diag.text);
 }
 
@@ -194,13 +204,28 @@ static bool result_commit(struct transaction *transaction, const struct buffer *
     return batch.completed == 0 ? record_fail(failure) : failure_prefix(failure, "cannot commit");
 }
 
-static bool commit(struct transaction *transaction, const struct buffer *result)
+static bool stored_check(const struct buffer *stored, struct failure *failure)
+{
+    return stored->size <= RECORD_BYTES_MAX ||
+           failure_set(failure, FAILURE_TOO_LARGE,
+                       "the result exceeds the %d MiB that pawl_steps keeps; set 'readOnly', or "
+                       "the statement's 'file'",
+                       RECORD_BYTES_MAX >> 20);
+}
+
+/* The stored result is not reduced, because a step with another filter can find it. */
+static bool commit(struct transaction *transaction, struct buffer *result)
 {
     struct buffer stored = {0};
+    if (result->is_failed)
+        return failure_no_memory(&transaction->failure);
     record_pack(buffer_bytes(result), transaction->digest, transaction->work, transaction->owner,
                 &stored);
-    const bool has_committed = stored.is_failed ? failure_no_memory(&transaction->failure)
-                                                : result_commit(transaction, &stored);
+    const bool has_committed = stored.is_failed
+                                   ? failure_no_memory(&transaction->failure)
+                                   : result_fit(transaction, result) &&
+                                         stored_check(&stored, &transaction->failure) &&
+                                         result_commit(transaction, &stored);
     buffer_done(&stored);
     return has_committed;
 }
@@ -246,7 +271,10 @@ static enum step_outcome attempt_run(struct transaction *transaction, struct buf
     const enum step_outcome outcome = body_run(transaction, result);
     if (transaction->is_duplicate) {
         buffer_reset(result);
-        return replay(transaction, result) ? OUTCOME_REPLAYED : OUTCOME_FAILED;
+        if (!replay(transaction, result))
+            return OUTCOME_FAILED;
+        transaction->is_unreadable = !result_fit(transaction, result);
+        return transaction->is_unreadable ? OUTCOME_FAILED : OUTCOME_REPLAYED;
     }
     if (outcome == OUTCOME_SKIPPED) {
         pack_map(result, 2);
@@ -255,10 +283,10 @@ static enum step_outcome attempt_run(struct transaction *transaction, struct buf
         pack_text(result, "skipped");
         pack_bool(result, true);
     }
-    if (outcome == OUTCOME_FAILED || !result_check(result, &transaction->failure))
+    if (outcome == OUTCOME_FAILED)
         return OUTCOME_FAILED;
     if (outcome == OUTCOME_READ || (outcome == OUTCOME_REPLAYED && transaction->work == 0))
-        return outcome;
+        return result_fit(transaction, result) ? outcome : OUTCOME_FAILED;
     return commit(transaction, result) ? outcome : OUTCOME_FAILED;
 }
 

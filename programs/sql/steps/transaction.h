@@ -17,6 +17,8 @@
 
 enum { STATEMENTS_MAX = 100 };
 
+struct file_store;
+
 enum step_outcome {
     OUTCOME_COMMITTED,
     OUTCOME_REPLAYED,
@@ -29,6 +31,8 @@ enum step_outcome {
 
 struct transaction {
     struct pool *pool;
+    struct file_store *store;
+    struct bytes output_filter; /* reduces a result that is too large; empty: none */
     const char *namespace, *key;
     uint64_t digest;           /* of the arguments that determine the effect */
     struct bytes business_key; /* encoded with the namespace; empty: none */
@@ -41,6 +45,7 @@ struct transaction {
     void *user;
 
     struct failure failure;
+    struct parameter_doubt doubts[STATEMENTS_MAX]; /* by statement */
     uint32_t restarts;
     bool is_locked_out; /* it was cancelled because the database rejects the login */
 

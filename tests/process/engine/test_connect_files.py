@@ -310,6 +310,6 @@ def case_files_are_read_and_written(test):
             ('rows', damaged_wide, {}, 'runtime', ''),
             ('rows', written, {'encoding': 'ansi'}, 'configuration', "unknown encoding 'ansi'"),
             ('read', store.plant(b'\xe4'), {}, 'validation', 'not UTF-8'),
-            ('read', store.plant(b'<!DOCTYPE a><a/>'), {'format': 'xml'}, 'validation', 'DTD')):
+            ('read', store.plant(b'<a>'), {'format': 'xml'}, 'validation', 'incomplete')):
         error = shop.error(call(f'pawl.file.{step}', file='${ . }', **arguments), file)
         assert (kind_of(error), text in error['detail']) == (kind, True), error

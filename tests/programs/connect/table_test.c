@@ -1,7 +1,7 @@
 /* Pages of CSV and JSON Lines files, and rows as CSV. */
+#include "programs/common/formats/charset.h"
+#include "programs/common/results/row_writer.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/charset.h"
-#include "programs/connect/stream/csv_write.h"
 #include "programs/connect/table/page.h"
 #include "proto/text/json.h"
 #include "tests/programs/texts.h"
@@ -202,8 +202,11 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {",a,b\n1,2,3", "column 1, which has no name"},
         {"item,weight\n,kg\na,1\nb,2", "line 2 looks like a second header"},
         {"Report;Staff\n;\nname;city\nAnn;Rome", "line 3 looks like a second header"},
-        {"Report;Staff\nBy;Bob\n;\nname;city\nAnn;Rome", "line 4 looks like a second header"},
-        {"Report;Staff\nBy;Bob\nFor;Eve\n\na;b\nc;d", "line 5 looks like a second header"},
+        {"name,team,,\nAnn,A,,\nBo,B,,\nCy,C,left,ask\nDi,D,,",
+         "line 4 has more cells than lines 1 to 3"},
+        {"name,team,,\nAnn,A,left,ask\nBo,B,,", "line 2 has more cells than line 1,"},
+        {"Staff,,,\n,,,\nname,team,,\nAnn,A,,\nBo,B,left,ask", "than lines 3 to 4"},
+        {"name,,\nAnn,,\nBo,left,ask\nCy,,", "line 3 has more cells than lines 1 to 2"},
         {"Report;Staff\nYear;2024\n\nid;name\n1;Ann", "line 4 looks like a second header"},
         {"Report:;Staff\nBy:;Bob\nname;city\nAnn;Rome", "line 3 looks like a second header"},
         {"Report;Staff\nname;mail\nAnn;a@b.c\nBob;\nEve;e@b.c", "line 2 looks like a second"},
@@ -219,6 +222,49 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
     rejection_check("a,b", NULL, (struct page_request){.wishes.header = 3},
                     "line 3, which is empty");
     rejection_check("a,b", NULL, (struct page_request){.after = value_empty_map}, "not the cursor");
+}
+
+static void test_a_layout_that_clean_files_have_too_gives_a_warning(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text;
+        int64_t total;
+        const char *warning;
+    } cases[] = {{"Sales\n" SHEET, 2, NULL},
+                 {"Sales\nMarch\nAccount:;17\n\n" SHEET, 2, NULL},
+                 {"name,age\nAnn,NULL\nBo,3\nCy,4", 3, NULL},
+                 {"id,name,sum\n", 0, NULL},
+                 {"Bank;Main\nOwner;Ann\n\na;b;c;d\n1;2;3;4", 1, "skipped lines 1 to 2"},
+                 {"name,team,,\nAnn,A,,\nBo,B,left,ask\nCy,C,left,ask", 1, "skipped lines 1 to 2"},
+                 {"name,,\nAnn,left,ask\nBo,,", 1, "skipped line 1,"},
+                 {"name,team,age\nAnn,A,unknown\nBo,B,3\nCy,C,4", 3, "line 2 was read as a row"},
+                 {"name,team\nAnn,A\n,\nBo,B\nCy,C", 3, "line 4 was read as a row"},
+                 {"Report is not ready yet", 0, "\"Report is not ready yet\" may be a message"}};
+
+    FOR_EACH (at, cases) {
+        struct memory memory = {bytes_string(at->text), SIZE_MAX, 0};
+        struct pawl_diag diag = {0}, doubt = {0};
+        struct buffer rows = {0};
+        uint32_t count;
+        const struct page_request request = {.rows_max = 10, .doubt = &doubt};
+
+        assert_int_equal(pages_read(&memory, request, &rows, &count, &diag), PAWL_OK);
+        assert_int_equal(count, at->total);
+        assert_verdict(at->text, doubt.text[0] == '\0', doubt.text, at->warning);
+        buffer_done(&rows);
+    }
+}
+
+static void test_the_missing_cells_of_a_short_row_are_null_on_request(void **state)
+{
+    (void)state;
+    const struct page_request request = {.takes_short_rows = true};
+
+    assert_string_equal(outcome_of("a;b\n1;;\nEnd", NULL, request),
+                        "[{\"a\":\"1\",\"b\":\"\"},{\"a\":\"End\",\"b\":null}]");
+    rejection_check("a;b\n1;2\n3;4;5", NULL, request, "line 3 has 3 cells");
+    rejection_check("a;b\n1;2\nEnd", NULL, (struct page_request){0}, "shortRows");
 }
 
 static void test_only_western_text_is_taken_for_windows_1252(void **state)
@@ -294,18 +340,22 @@ static void test_rows_are_written_for_a_spreadsheet(void **state)
         {"null", "null", "'rows' must be a list"}};
 
     FOR_EACH (at, cases) {
-        struct buffer rows = {0}, columns = {0}, text = {0};
+        struct buffer rows = {0}, options = {0};
+        struct row_writer writer;
         struct pawl_diag diag = {0};
         assert_int_equal(json_read(bytes_string((*at)[0]), NULL, &rows, NULL), PAWL_OK);
-        assert_int_equal(json_read(bytes_string((*at)[1]), NULL, &columns, NULL), PAWL_OK);
+        assert_int_equal(
+            json_read(bytes_string(formatted("{\"columns\":%s}", (*at)[1])), NULL, &options, NULL),
+            PAWL_OK);
 
-        const enum pawl_error error =
-            csv_rows_write(buffer_bytes(&rows), buffer_bytes(&columns), ',', &text, &diag);
-        buffer_append(&text, "", 1);
-        assert_string_equal(error == PAWL_OK ? (const char *)text.data : diag.text, (*at)[2]);
+        assert_int_equal(row_writer_init(&writer, buffer_bytes(&options), &diag), PAWL_OK);
+        const enum pawl_error error = row_writer_add_all(&writer, buffer_bytes(&rows), &diag);
+        buffer_append(&writer.text, "", 1);
+        assert_string_equal(error == PAWL_OK ? (const char *)writer.text.data : diag.text,
+                            (*at)[2]);
         buffer_done(&rows);
-        buffer_done(&columns);
-        buffer_done(&text);
+        buffer_done(&options);
+        row_writer_done(&writer);
     }
 }
 
@@ -318,6 +368,8 @@ int main(void)
         TEST(test_the_first_page_names_what_is_wrong_anywhere),
         TEST(test_only_western_text_is_taken_for_windows_1252),
         TEST(test_json_lines),
+        TEST(test_a_layout_that_clean_files_have_too_gives_a_warning),
+        TEST(test_the_missing_cells_of_a_short_row_are_null_on_request),
         TEST(test_all_pages_together_read_the_file_a_few_times),
         TEST(test_rows_are_written_for_a_spreadsheet)};
     return cmocka_run_group_tests(tests, NULL, NULL);

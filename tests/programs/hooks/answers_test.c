@@ -475,6 +475,7 @@ static void test_xml_and_multipart_are_read_on_request(void **state)
 {
     (void)state;
     assert_string_equal(call_of(BODY("xml"), "<a>1</a>").json, "{\"a\":\"1\"}");
+    assert_string_equal(call_of(BODY("xml, localNames: true"), "<p:a/>").json, "{\"a\":\"\"}");
     assert_int_equal(deliver(BODY("xml"), "{}", PAWL_OK).status, 400);
     assert_int_equal(deliver(START(""), "<a/>", PAWL_OK).status, 400);
     assert_non_null(strstr(log_text, "set 'body: xml'"));

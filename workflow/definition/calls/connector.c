@@ -132,7 +132,8 @@ SHAPE(http, .takes = SHAPE_MAP,
       FIELDS(NEEDED("method", text), NEEDED("endpoint", endpoint), MAYBE("headers", computed_texts),
              MAYBE("body", anything), MAYBE("query", computed_texts), MAYBE("output", output),
              MAYBE("redirect", truth), MAYBE("exact", truth), MAYBE("file", computed_map),
-             MAYBE("files", computed_map)),
+             MAYBE("files", computed_map), MAYBE("embedFiles", truth), MAYBE("store", text),
+             MAYBE("localNames", truth)),
       .check = http_check);
 
 SHAPE(openapi, .takes = SHAPE_MAP,
@@ -197,14 +198,16 @@ SHAPE(row_format, .takes = SHAPE_WORD, WORDS("csv", "jsonl"));
 SHAPE(file_rows, .takes = SHAPE_MAP,
       FIELDS(NEEDED("file", computed_map), MAYBE("after", anything), MAYBE("limit", anything),
              MAYBE("format", row_format), MAYBE("header", anything), MAYBE("delimiter", text),
-             MAYBE("encoding", text)));
-SHAPE(value_format, .takes = SHAPE_WORD, WORDS("text", "json", "xml"));
+             MAYBE("encoding", text), MAYBE("shortRows", truth)));
+SHAPE(value_format, .takes = SHAPE_WORD, WORDS("text", "json", "xml", "base64"));
 SHAPE(file_read, .takes = SHAPE_MAP,
-      FIELDS(NEEDED("file", computed_map), MAYBE("format", value_format)));
+      FIELDS(NEEDED("file", computed_map), MAYBE("format", value_format), MAYBE("store", text),
+             MAYBE("localNames", truth)));
 SHAPE(file_write, .takes = SHAPE_MAP,
       FIELDS(NEEDED("name", text), MAYBE("type", text), MAYBE("text", text), MAYBE("$base64", text),
-             MAYBE("rows", anything), MAYBE("columns", anything), MAYBE("delimiter", text)),
-      .apart = {APART("rows", "text", "$base64")});
+             MAYBE("rows", anything), MAYBE("columns", anything), MAYBE("delimiter", text),
+             MAYBE("from", anything), MAYBE("exact", truth)),
+      .apart = {APART("rows", "text", "$base64", "from")});
 
 /* ---- programs ---- */
 
@@ -321,6 +324,19 @@ static bool has_file_arguments(struct bytes node)
     return bytes_equal(form, BYTES_LITERAL("file")) || bytes_equal(form, BYTES_LITERAL("xml"));
 }
 
+/* Returns true for arguments that a node of cluster version 13 would reject. */
+static bool has_large_result_arguments(const struct connector *connector, struct bytes node)
+{
+    static const char *const keys[] = {"store", "from", "embedFiles", "localNames", "shortRows"};
+    struct bytes part;
+
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
+        if (node_get(node, keys[i], &part))
+            return true;
+    return (connector->arguments == &file_write && node_get(node, "exact", &part)) ||
+           bytes_equal(value_map_string(node, BYTES_LITERAL("format")), BYTES_LITERAL("base64"));
+}
+
 enum pawl_error compile_connector(struct compile *compile, struct bytes type, struct bytes node,
                                   enum expression_place place, const struct template **template_out)
 {
@@ -332,6 +348,8 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     const bool is_file_step = bytes_have_prefix(type, BYTES_LITERAL("pawl.file."));
     if (is_file_step || has_file_arguments(node))
         compile_need_level(compile, LEVEL_EFFECTS);
+    if (has_large_result_arguments(connector, node))
+        compile_need_level(compile, LEVEL_LARGE_RESULTS);
     compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */
     const enum pawl_error error =
         compile_shape(compile, node, connector->arguments, connector->is_called ? "with" : "run",

@@ -3,7 +3,7 @@
 {{- /* The annotation restarts the pods when the file changes. */}}
 {{- $checksum := dict (print "checksum/" .file) (sha256sum $file) }}
 {{- $values := merge (dict "podAnnotations" $checksum) .values }}
-{{- if eq .program "hooks" }}
+{{- if has .program (list "hooks" "sql") }}
 {{- $values = include "pawl.withFiles" (list $ $values) | fromJson }}
 {{- end }}
 {{- $this := list $ $component $values }}

@@ -1,6 +1,6 @@
 /* Character encodings of HTTP content (RFC 9110, 8.3.2), converted by iconv. */
-#ifndef PAWL_CONNECT_CHARSET_H
-#define PAWL_CONNECT_CHARSET_H
+#ifndef PAWL_FORMATS_CHARSET_H
+#define PAWL_FORMATS_CHARSET_H
 
 #include "proto/base/bytes.h"
 
@@ -15,5 +15,8 @@ bool charset_is_utf8(struct bytes charset);
  * charset is unknown or the text is not valid in it. */
 bool charset_decode(struct bytes text, struct bytes charset, struct buffer *out);
 bool charset_encode(struct bytes text, struct bytes charset, struct buffer *out);
+/* Appends a field of a form in UTF-8. Text that already is UTF-8 stays as it is, because libraries
+ * label it with their default. Returns false for other text that is not valid in `charset`. */
+bool charset_decode_field(struct bytes text, struct bytes charset, struct buffer *out);
 
 #endif

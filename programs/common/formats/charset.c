@@ -1,10 +1,10 @@
-#include "programs/connect/http/charset.h"
+#include "programs/common/formats/charset.h"
 
 #include <errno.h>
 #include <iconv.h>
 #include <strings.h>
 
-#include "programs/connect/call/values.h"
+#include "proto/base/utf8.h"
 
 static struct bytes skip(struct bytes text, size_t size)
 {
@@ -42,17 +42,19 @@ struct bytes charset_of_type(struct bytes media_type)
 
 struct bytes charset_of_body(struct bytes body, struct bytes media_type)
 {
-    if (bytes_have_prefix(body, KEY("\xef\xbb\xbf")))
-        return KEY("UTF-8");
-    if (bytes_have_prefix(body, KEY("\xff\xfe\0\0")) ||
-        bytes_have_prefix(body, KEY("\0\0\xfe\xff")))
-        return KEY("UTF-32");
-    if (bytes_have_prefix(body, KEY("\xff\xfe")) || bytes_have_prefix(body, KEY("\xfe\xff")))
-        return KEY("UTF-16");
+    if (bytes_have_prefix(body, BYTES_LITERAL("\xef\xbb\xbf")))
+        return BYTES_LITERAL("UTF-8");
+    if (bytes_have_prefix(body, BYTES_LITERAL("\xff\xfe\0\0")) ||
+        bytes_have_prefix(body, BYTES_LITERAL("\0\0\xfe\xff")))
+        return BYTES_LITERAL("UTF-32");
+    if (bytes_have_prefix(body, BYTES_LITERAL("\xff\xfe")) ||
+        bytes_have_prefix(body, BYTES_LITERAL("\xfe\xff")))
+        return BYTES_LITERAL("UTF-16");
     const struct bytes declared = charset_of_type(media_type);
     if (declared.size == 6 && strncasecmp((const char *)declared.data, "utf-16", 6) == 0)
-        return KEY("UTF-16BE"); /* RFC 2781, 4.3; iconv would assume this machine's byte order */
-    if (declared.size > 0 || !bytes_have_prefix(body, KEY("<?xml ")))
+        return BYTES_LITERAL(
+            "UTF-16BE"); /* RFC 2781, 4.3; iconv would assume this machine's byte order */
+    if (declared.size > 0 || !bytes_have_prefix(body, BYTES_LITERAL("<?xml ")))
         return declared;
     const uint8_t *end = memchr(body.data, '>', body.size);
     return parameter_find(bytes_of(body.data, end != NULL ? (size_t)(end - body.data) : 0),
@@ -112,4 +114,20 @@ bool charset_decode(struct bytes text, struct bytes charset, struct buffer *out)
 bool charset_encode(struct bytes text, struct bytes charset, struct buffer *out)
 {
     return convert(text, charset, false, out);
+}
+
+bool charset_decode_field(struct bytes text, struct bytes charset, struct buffer *out)
+{
+    /* UTF-16 and ISO-2022 pass for UTF-8, but have these control characters. */
+    const bool has_controls = text.size > 0 && (memchr(text.data, '\0', text.size) != NULL ||
+                                                memchr(text.data, '\x1b', text.size) != NULL);
+    const bool is_utf8 = utf8_is_valid(text);
+    const size_t start = out->size;
+
+    if ((!is_utf8 || has_controls) &&
+        charset_decode(text, charset, out)) /* iconv allows more code points */
+        return out->size == start || utf8_is_valid(bytes_of(out->data + start, out->size - start));
+    if (is_utf8)
+        buffer_append(out, text.data, text.size);
+    return is_utf8;
 }

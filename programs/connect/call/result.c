@@ -1,0 +1,43 @@
+#include "programs/connect/call/result.h"
+
+#include "client/worker/assignment.h"
+#include "programs/common/results/reduction.h"
+#include "programs/connect/call/values.h"
+#include "proto/text/callback_token.h"
+
+struct bytes result_filter(const struct call *call)
+{
+    const char *type = pawl_task_type(call->task);
+
+    if (strcmp(type, "http") == 0 || strcmp(type, "openapi") == 0)
+        return value_map_string(call->arguments, KEY("outputFilter"));
+    return bytes_string(assignment_output_filter(call->task));
+}
+
+static const char *remedy_of(const char *type)
+{
+    const bool can_store = strcmp(type, "http") == 0 || strcmp(type, "pawl.file.read") == 0 ||
+                           bytes_have_prefix(bytes_string(type), KEY("api."));
+    return can_store ? ", or move a list into a file with 'store'" : "";
+}
+
+enum pawl_error result_fit(struct call *call, struct buffer *result)
+{
+    const char *type = pawl_task_type(call->task);
+    struct pawl_diag diag = {0};
+
+    /* A service can return the URL of another step, which a filter could encode. */
+    callback_tokens_mask(result);
+
+    const enum pawl_error error = reduction_apply(result_filter(call), result, &diag);
+    if (error == PAWL_E_EXPRESSION)
+        return call_refuse(call, "expression", "'output.as' failed on the response: %s", diag.text);
+    if (error != PAWL_E_LIMIT)
+        return error;
+
+    /* A file that is too large is a validation error, wherever the limit is. */
+    return call_refuse(
+        call, strcmp(type, "pawl.file.read") == 0 ? "validation" : "runtime",
+        "the answer cannot be taken: %s; reduce it with an 'output.as' that reads only '.'%s",
+        diag.text, remedy_of(type));
+}

@@ -1,0 +1,13 @@
+/* Reduces a result that is too large to store. The result of every step passes through here. */
+#ifndef PAWL_CONNECT_CALL_RESULT_H
+#define PAWL_CONNECT_CALL_RESULT_H
+
+#include "programs/connect/call/call.h"
+
+/* Returns the task's `output.as` as a jq program, or an empty view. */
+struct bytes result_filter(const struct call *call);
+/* Leaves a result that is within the limits of a value as it is. Fails the call if a larger one
+ * has no filter, if the filter fails, or if its output is still too large. */
+MUST_USE enum pawl_error result_fit(struct call *call, struct buffer *result);
+
+#endif

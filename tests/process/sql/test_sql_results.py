@@ -1,0 +1,92 @@
+"""Results that exceed a value, and parameters of the wrong shape."""
+import json
+
+import pytest
+from databases import DIALECTS, SqlService, server_start, sql_task
+from stored_files import StoredFiles
+
+pytestmark = [pytest.mark.shared, pytest.mark.parametrize('dialect', DIALECTS)]
+
+
+def start(test, dialect):
+    server = server_start(test, dialect)
+    test.use_node()
+    server.create_schema()
+    server.script("create table items (sku varchar(20));\ninsert into items values ('a'), ('b')")
+    files = StoredFiles(test, maxFileBytes=3_000_000)
+    service = SqlService(test, {'shop': {'url': server.url()},
+                                'local': {'url': server.url(), 'timeZone': 'database'}})
+    service.program = test.spawn('connect', test.words('connect', '--resources', service.resources))
+    return server, service, files
+
+
+def report(server, count):
+    return f"select seq as n, repeat('ü,', 70) as note, null as gap from {server.numbers(count)}"
+
+
+def case_a_query_becomes_a_file(test, dialect):
+    server, service, files = start(test, dialect)
+    server.script("create table times (t timestamp);\n"
+                  "insert into times values ('2026-03-01 10:00')")
+
+    large, empty, lines, times = service.result(sql_task(
+        {'sql': report(server, 7000), 'file': {'name': 'a.csv'}},
+        {'sql': report(server, 1) + ' where seq < 0',
+         'file': {'name': 'b.csv', 'delimiter': ';', 'exact': True}},
+        {'sql': 'select 1 as n', 'file': {'name': 'c.jsonl'}},
+        {'sql': 'select t from times', 'file': {'name': 'd.csv'}},
+        resource='local', readOnly=True))['results']
+
+    assert large['rowCount'] == 7000
+    assert files.rows(large['file']) == [{'n': str(k + 1), 'note': 'ü,' * 70, 'gap': ''}
+                                         for k in range(7000)]
+    assert files.read(empty['file']) == b'n;note;gap\r\n'
+    assert json.loads(files.read(lines['file'])) == {'n': 1}
+    assert files.rows(times['file']) == [{'t': '2026-03-01T10:00:00'}]
+
+    before = sorted(path for path in files.folder.rglob('*') if path.is_file())
+    for sql, file, kind in ((report(server, 20_000), {'name': 'e.csv'}, 'validation'),
+                            ('delete from items', {'name': 'e.csv'}, 'configuration'),
+                            ('select 1', 'e.csv', 'configuration')):
+        error = service.error(sql_task('delete from items', {'sql': sql, 'file': file}))
+        assert error['type'] == kind, error
+    assert len(server.query('select * from items')) == 2
+    assert sorted(path for path in files.folder.rglob('*') if path.is_file()) == before
+
+
+def case_a_large_result_is_reduced_before_the_commit(test, dialect):
+    server, service, _ = start(test, dialect)
+    write = sql_task("insert into items values ('c')", report(server, 7000), businessKey='${ .k }')
+
+    def reduced(task, program):
+        return {**task, 'output': {'as': f'.results[-1].rows | {program}'}}
+
+    assert service.result(reduced(sql_task(report(server, 7000), readOnly=True), 'length')) == 7000
+    assert service.error(reduced(write, '.'), {'k': 1})['title'] == 'Result too large'
+    assert len(server.query('select * from items')) == 2
+
+    assert service.result(reduced(write, 'length'), {'k': 1}) == 7000
+    assert service.result(reduced(write, '.[0].n'), {'k': 1}) == 1
+    assert len(server.query('select * from items')) == 3
+
+
+def case_rows_in_place_of_values_delete_nothing(test, dialect):
+    server, service, _ = start(test, dialect)
+    is_postgresql = dialect == 'postgresql'
+    prune = 'delete from items where sku ' + ('<> all($1)' if is_postgresql else 'not in (?)')
+    rows = [{'sku': 'a'}]
+
+    for wrong in (rows, ['a', *rows], [rows], rows[0], {}):
+        assert service.error(sql_task((prune, wrong)))['type'] == 'validation'
+    service.result(sql_task((prune, [None])))
+    assert 'parameter 1 is a list with a null' in service.program.log()
+    service.result(sql_task(('delete from items where sku = ' + ('$1' if is_postgresql else '?'),
+                             rows[0])))
+    assert 'parameter 1 is a map' in service.program.log()
+    assert len(server.query('select * from items')) == 2
+
+    if is_postgresql:
+        for condition in ('to_jsonb(items) = any($1)',
+                          "sku in (select x::jsonb ->> 'sku' from unnest($1::text[]) x)"):
+            result = service.result(sql_task((f'select sku from items where {condition}', rows)))
+            assert result['results'][0]['rows'] == rows
