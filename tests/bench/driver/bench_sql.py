@@ -159,11 +159,16 @@ def part_measure(part: str, options: argparse.Namespace) -> dict[str, float]:
     return {**figures, 'ratio': figures['steps_per_s'] / baseline}
 
 
-def main(options: argparse.Namespace) -> None:
+def interpreter_select() -> None:
+    """Restarts the benchmark under the Python that has the database client, if necessary."""
     if not (ROOT / 'build' / 'tools' / 'postgresql').exists():
         raise BenchError('PostgreSQL is not unpacked; run scripts/install --tests')
     if importlib.util.find_spec('psycopg2') is None and sys.executable != SYSTEM_PYTHON:
         os.execv(SYSTEM_PYTHON, [SYSTEM_PYTHON, f'{ROOT}/scripts/bench', *sys.argv[1:]])
+
+
+def main(options: argparse.Namespace) -> None:
+    interpreter_select()
     build('programs')
     figures: dict[str, float] = {}
     for part in [options.only] if options.only else HEADS:
