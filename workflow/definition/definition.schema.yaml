@@ -968,7 +968,8 @@ $defs:
   fileWrite:
     type: object
     required: [name]
-    oneOf: [{ required: [rows] }, { required: [text] }, { required: [$base64] }, { required: [from] }]
+    oneOf:
+      [{ required: [rows] }, { required: [text] }, { required: [$base64] }, { required: [from] }]
     additionalProperties: false
     properties:
       name: { type: string }

@@ -72,9 +72,11 @@ static size_t headed_number_count(const struct sample *sample, size_t at)
     if (at + 2 >= sample->count || count_in_row(sample, at, CELL_NUMBER) > 0)
         return 0;
 
+    /* A row of units can consist of dashes, but a row of data has some value. */
+    const bool has_value = count_in_row(sample, at, CELL_MISSING) < sample->rows[at].size.filled;
     for (size_t column = 0; column < SAMPLE_COLUMNS; column++) {
         const enum cell_kind kind = sample->rows[at].kinds[column];
-        count += kind != CELL_EMPTY && kind != CELL_MISSING &&
+        count += kind != CELL_EMPTY && !(kind == CELL_MISSING && has_value) &&
                  count_below(sample, at, column, CELL_NUMBER) == sample->count - at - 1;
     }
     return count;

@@ -430,7 +430,7 @@ static const char *conversion_of(const struct connection *connection,
                : NULL;
 }
 
-/* Asks the server only about a parameter with maps whose type is not JSON or text, which is rare. */
+/* Asks the server only about a parameter with maps whose type is not JSON or text. */
 static bool target_find(struct pipeline *pipeline, struct bytes value, Oid described,
                         enum shape_target *target_out, struct failure *failure)
 {

@@ -2,7 +2,6 @@
 
 #include "programs/common/results/row_file.h"
 #include "programs/sql/database/rows.h"
-#include "programs/sql/steps/statements.h"
 
 struct file_export {
     struct row_sink sink; /* the first member */
@@ -48,9 +47,6 @@ static bool row_take(struct row_sink *sink, struct bytes row, struct failure *fa
 
 struct file_export *export_read(struct bytes options, struct arena *arena, struct failure *failure)
 {
-    if (!keys_check(options, NAMES("name", "type", "delimiter", "exact"),
-                    "name, type, delimiter and exact in 'file'", failure))
-        return NULL;
     if (value_map_string(options, BYTES_LITERAL("name")).size == 0) {
         (void)failure_set(failure, FAILURE_INVALID, "'file' needs a 'name', such as report.csv");
         return NULL;

@@ -165,6 +165,16 @@ static bool expect_read(struct bytes expect, int64_t *rows_out, struct failure *
            failure_set(failure, FAILURE_INVALID, "'expect' must be { rows: NUMBER }");
 }
 
+static bool file_option_read(struct bytes file, struct arena *arena,
+                             struct file_export **export_out, struct failure *failure)
+{
+    if (file.size == 0)
+        return true;
+    return keys_check(file, NAMES("name", "type", "delimiter", "exact"),
+                      "name, type, delimiter and exact in 'file'", failure) &&
+           (*export_out = export_read(file, arena, failure)) != NULL;
+}
+
 static bool statement_read(struct bytes node, enum dialect dialect, struct arena *arena,
                            struct statement *statement, struct failure *failure)
 {
@@ -219,11 +229,10 @@ bool statements_read(struct bytes arguments, struct arena *arena, struct transac
     *statements = (struct statements){.at = at, .expected = expected, .count = elements.left};
     struct bytes node;
     for (size_t i = 0; node_element_next(&elements, &node); i++) {
-        const struct bytes file = member_of(node, "file");
         at[i].doubt = &transaction->doubts[i];
         if (!statement_read(node, transaction->pool->dialect, arena, &at[i], failure) ||
             !expect_read(member_of(node, "expect"), &expected[i], failure) ||
-            (file.size > 0 && (statements->exports[i] = export_read(file, arena, failure)) == NULL))
+            !file_option_read(member_of(node, "file"), arena, &statements->exports[i], failure))
             return failure_prefix(failure, "statement %zu", i + 1);
     }
     transaction->digest = value_sum(member_of(arguments, "statements"));

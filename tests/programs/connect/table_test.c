@@ -200,6 +200,7 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {"a,b\n1,\"2\" x\n3,\"4\"\n", "line 2 has text after a closing quote"},
         {"a,a\n1,2", "two columns named \"a\""},
         {",a,b\n1,2,3", "column 1, which has no name"},
+        {"item,count\n,-\na,1\nb,2", "line 2 looks like a second header"},
         {"item,weight\n,kg\na,1\nb,2", "line 2 looks like a second header"},
         {"Report;Staff\n;\nname;city\nAnn;Rome", "line 3 looks like a second header"},
         {"name,team,,\nAnn,A,,\nBo,B,,\nCy,C,left,ask\nDi,D,,",

@@ -1,6 +1,6 @@
 /* Lets a connector apply `output.as` to a response that is too large to be the result of a step.
  *
- * 1. If `output.as` of a connector's step reads nothing but `.`, the assignment carries it as one jq
+ * 1. If `output.as` of a connector's step reads only `.`, the assignment carries it as one jq
  *    program. For HTTP and OpenAPI calls it is the argument `outputFilter` instead, as released.
  *    Other arguments stay as they are, because a user's worker may serve a type such as `api.crm`.
  * 2. A connector that had to apply the program reports {"outputFilter": PROGRAM, "output": VALUE}.
