@@ -88,7 +88,7 @@ pawl_test(workflow_renewal_test SOURCES recovery/renewal_test.c recovery/steps.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
-foreach(part turns operations entities)
+foreach(part turns operations entities cancel width)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)
 endforeach()
@@ -277,6 +277,8 @@ foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})
 endforeach()
+add_test(NAME workflow_fork_of_abandoned_children_test
+         COMMAND workflow_repair_test --families --seed 7310563)
 
 pawl_heavy(workflow_batch_renewal_test workflow_greed_test workflow_heavy_test
   workflow_human_random_test workflow_renewal_test workflow_soundness_test)
