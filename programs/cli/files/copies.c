@@ -41,18 +41,24 @@ static void absence_warn(const struct walk *walk, const char *backup)
             is_stream ? "it" : walk->from, is_stream ? "is a stream" : "does not exist");
 }
 
-static enum pawl_error mentions_list(struct walk *walk, const char *backup)
+static enum pawl_error mentions_list(struct walk *walk, const char *backup, const char *store)
 {
     struct buffer answer = {0};
     struct bytes element, key;
     const enum pawl_error error = pawld_read("--mentions", backup, &answer, walk->diag);
 
-    EACH_ELEMENT (element, member_of(buffer_bytes(&answer), "files"))
-        if (value_string(element, &key)) {
+    EACH_ELEMENT (element, member_of(buffer_bytes(&answer), "files")) {
+        char text[PATH_MAX];
+        if (!value_string(element, &key))
+            continue;
+
+        snprintf(text, sizeof text, "%.*s", (int)key.size, (const char *)key.data);
+        if (!folder_has_erased(store, text)) {
             buffer_append(&walk->list, "0 ", 2);
             buffer_append(&walk->list, key.data, key.size);
             buffer_append(&walk->list, "\n", 1);
         }
+    }
     buffer_done(&answer);
     return error;
 }
@@ -98,7 +104,7 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
         const bool is_stored_file = file_path_split(bytes_string(key), &space, &id);
         count += is_stored_file;
         if (!folder_has_intact(store, key, size)) {
-            fprintf(stderr, "missing or damaged: %s\n", key);
+            fprintf(stderr, "missing or corrupt: %s\n", key);
             missing_count += is_stored_file;
             if (is_stored_file || example == NULL)
                 example = key;
@@ -109,10 +115,10 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
         return PAWL_OK;
     if (missing_count == 0)
         return diag_fail(walk->diag, PAWL_E_CORRUPT,
-                         "hidden files of the backup are missing or damaged, such as %s", example);
+                         "hidden files of the backup are missing or corrupt, such as %s", example);
     return diag_fail(walk->diag, PAWL_E_CORRUPT,
                      "%" PRIu64 " of the backup's %" PRIu64
-                     " files are missing or damaged, such as %s",
+                     " files are missing or corrupt, such as %s",
                      missing_count, count, example);
 }
 
@@ -122,7 +128,7 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
 {
     buffer_reset(&walk->list);
     walk->list.limit = FOLDER_LIST_BYTES_MAX;
-    TRY(layout_is_incomplete(backup) ? mentions_list(walk, backup)
+    TRY(layout_is_incomplete(backup) ? mentions_list(walk, backup, store)
                                      : list_read(walk, backup, summary));
 
     buffer_append(&walk->list, "", 1);

@@ -53,11 +53,11 @@ class Shop:
 
 
 def named(ran: Any) -> list[str]:
-    return re.findall(r'^missing or damaged: (.*)', ran.err, re.M)
+    return re.findall(r'^missing or corrupt: (.*)', ran.err, re.M)
 
 
 @pytest.mark.parametrize('outage', ['absent', 'hung'])
-def test_a_backup_without_the_store_names_what_it_lacks(test: Any, outage: str) -> None:
+def test_a_backup_without_the_store_names_the_missing_files(test: Any, outage: str) -> None:
     own_mounts()
     shop = Shop(test).open()
     early = shop.hold('early')
@@ -67,11 +67,11 @@ def test_a_backup_without_the_store_names_what_it_lacks(test: Any, outage: str) 
     release = hang(test, shop.store) if outage == 'hung' else cover(test, shop.store, 'tmpfs')
     created = shop.pawl('backup', 'create', shop.manual)
     release()
-    assert created.code != 0 and 'lacks 1 of the 2 files' in created.err
+    assert created.code != 0 and 'missing 1 of the 2 files' in created.err
     assert shop.manual.read_bytes() == complete
     assert not test.pawl_ok('backup', 'verify', shop.manual).err
 
-    incomplete = Path(f'{shop.manual}.lacks-files')
+    incomplete = Path(f'{shop.manual}.missing-files')
     assert test.pawl('backup', 'inspect', incomplete).code != 0
     assert named(test.pawl('backup', 'verify', incomplete)) == [late]
     assert shop.restore(incomplete).code == 0, 'the store has survived'
@@ -92,13 +92,13 @@ def test_scheduled_backups_continue_and_keep_the_complete_one(test: Any) -> None
     wait_until('a copy', lambda: list(shop.backups.glob(f'*.files/{key}')))
 
     def incomplete() -> set[Path]:
-        return set(shop.backups.glob('*.lacks-files'))
+        return set(shop.backups.glob('*.missing-files'))
     [mark] = shop.store.glob('.store-*')
     mark.unlink()
-    shop.machine.wait_log('lacks 0 of the 1 files')
+    shop.machine.wait_log('missing 0 of the 1 files')
     first = wait_until('an incomplete backup', incomplete)
     wait_until('its successor', lambda: not incomplete() & first)
-    wait_until('the problem', lambda: 'lacks stored files' in shop.problem())
+    wait_until('the problem', lambda: 'is missing stored files' in shop.problem())
     test.pawl_ok('backup', 'verify', max(shop.backups.glob('*.backup')))
 
     mark.touch()
@@ -124,7 +124,7 @@ def test_a_changed_byte_is_found_and_never_copied(test: Any) -> None:
     restored = shop.restore(shop.manual)
     assert restored.code != 0 and named(restored) == [key] and not stored.exists()
 
-    # An intact file repairs a damaged one, in either direction.
+    # An intact file repairs a corrupt one, in either direction.
     stored.write_text('pay100')
     assert shop.pawl('backup', 'create', shop.manual).code == 0
     stored.write_text('pay900')
@@ -168,11 +168,51 @@ def test_the_copy_of_a_deleted_file_expires(test: Any) -> None:
     assert not copy.exists()
 
 
-def test_references_without_a_file_are_named_and_fail_nothing(test: Any) -> None:
+def test_backups_are_incomplete_until_a_loss_is_accepted(test: Any) -> None:
     shop = Shop(test).open()
-    shop.hold('kept')
-    lost, typed = shop.hold('lost'), [f'other/{number:064x}' for number in range(11)]
+    lost, deleted = shop.hold('lost'), shop.hold('deleted')
+    for key in (lost, deleted):
+        assert shop.pawl('file', 'rm', key).code == 0
+    assert shop.machine.pawl('file', 'put', test.write('again', 'lost'))['$file'] == lost
     (shop.store / lost).unlink()
+
+    created = shop.pawl('backup', 'create', shop.manual)
+    assert created.code != 0 and lost in created.err and not shop.manual.exists()
+    assert named(test.pawl('backup', 'verify', f'{shop.manual}.missing-files')) == [lost]
+
+    assert shop.pawl('file', 'rm', lost).code == 3
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    assert not test.pawl_ok('backup', 'verify', shop.manual).err
+
+    (shop.store / 'default').rename(test.path('away'))
+    assert shop.pawl('backup', 'create', shop.backups / 'tuesday').code != 0
+
+    # The restored store knows which files were deleted, and notices the next loss.
+    assert shop.restore(shop.manual).code == 0
+    assert shop.pawl('backup', 'create', shop.backups / 'wednesday').code == 0
+    (shop.store / shop.hold('next')).unlink()
+    assert shop.pawl('backup', 'create', shop.backups / 'thursday').code != 0
+
+
+def test_a_deletion_fails_without_its_note(test: Any) -> None:
+    shop = Shop(test).open()
+    key = shop.hold('scan')
+    note = shop.store / key.replace('/', '/.erased-')
+    note.mkdir()
+    failed = shop.pawl('file', 'rm', key)
+    assert failed.code != 0 and 'delete it again' in failed.err
+
+    note.rmdir()
+    shop.pawl('file', 'rm', key)
+    assert note.is_file()
+
+
+def test_a_namespace_with_unrecorded_deletions_fails_no_backup(test: Any) -> None:
+    shop = Shop(test).open()
+    lost, typed = shop.hold('lost'), [f'default/{"f" * 63}{number:x}' for number in range(11)]
+    (shop.store / lost).unlink()
+    (shop.store / 'default/.records-erasures').unlink()
+    shop.hold('kept')
     shop.machine.pawl('wf', 'start', 'hold', '-i', json.dumps([{'$file': key} for key in typed]))
 
     def warned(ran: Any) -> list[str]:
