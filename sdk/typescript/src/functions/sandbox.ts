@@ -8,7 +8,6 @@ import {
   type Ending,
   failed,
   reportText,
-  stoppedReport,
   type WorkerHandler,
   type WorkerStep,
 } from '../worker/step.js';
@@ -312,7 +311,8 @@ export class Sandbox {
       : await this.#execute(assigned, signal);
     let answer: { turn?: string } | undefined;
     try {
-      const report = reportText(assigned, signal.aborted ? stoppedReport() : ending);
+      // A revoked step reports too, because its function may wait until it has stopped.
+      const report = reportText(assigned, ending);
       answer = (await this.#simulator.send(`{"request":"report","report":${report}}`)) as Json;
     } catch (error) {
       if (!(error instanceof PawlError) || error.code === 'INVALID') throw error;

@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { ForeignResponse, isPoll, isResultOf, type Recogniser } from '../answers.js';
 import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
-import { RULES } from '../functions/protocol.js';
+import { type Assignment, RULES } from '../functions/protocol.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
@@ -182,7 +182,9 @@ export class Session {
     const steps = response.steps.filter(
       ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
     );
-    for (const { fence, run, step, type, workflowId, rules } of steps) {
+    for (const assigned of steps) {
+      const { fence, run, step, type, workflowId } = assigned;
+      const { rules }: Assignment = assigned;
       this.#held.set(fence, { fence, run, step, type, workflowId, rules });
     }
 
