@@ -251,8 +251,9 @@ static void add_keyed_schedules(struct workload *workload, const struct random *
 
             asked.after = workload->intent_count;
             asked.at_us += random_below(&random, SECONDS(5));
-            asked.schedule_act =
-                left == 2 ? SCHEDULE_DELETE : acts[random_below(&random, sizeof acts / sizeof *acts)];
+            asked.schedule_act = SCHEDULE_DELETE;
+            if (left != 2)
+                asked.schedule_act = acts[random_below(&random, sizeof acts / sizeof *acts)];
         }
     }
 }
