@@ -380,7 +380,9 @@ static enum pawl_error render_text(struct decide *decide, struct run *run,
         TRY(text_add(decide, run, out, value));
         TRY(part_check(decide, out, begin));
     }
-    TRY(wf_scratch_take(decide, begin, &text));
+    text = BYTES_LITERAL("");
+    if (out->size > begin) /* taking no bytes would count as a lack of memory */
+        TRY(wf_scratch_take(decide, begin, &text));
     pack_string(out, text);
     return PAWL_OK;
 }
