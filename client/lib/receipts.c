@@ -32,8 +32,20 @@ enum pawl_error cluster_resume_ask(struct pawl *pawl, struct pawl_answer **answe
 enum pawl_error serve_record_ask(struct pawl *pawl, uint64_t version, struct bytes value,
                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    const struct msg_serve_record message = {version, value};
+    const struct msg_serve_record message = {.version = version, .value = value};
     const struct question question = {
         .kind = REQUEST_SERVE_RECORD, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
+enum pawl_error login_record_ask(struct pawl *pawl, const struct msg_serve_record *record,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    enum { TIMEOUT_MS = 3000 };
+    struct msg_serve_record message = *record;
+    message.namespace_name = question_namespace(pawl);
+
+    const struct question question = {
+        .kind = REQUEST_LOGIN_RECORD, .message = &message, .timeout_ms = TIMEOUT_MS};
     return question_wait(pawl, &question, answer_out, diag);
 }

@@ -28,4 +28,10 @@ enum pawl_error serve_record_ask(struct pawl *pawl, uint64_t version, struct byt
 enum pawl_error credential_extend_ask(struct pawl *pawl, const struct pawl_credential *credential,
                                       struct pawl_diag *diag);
 
+struct msg_serve_record;
+/* Reads or replaces a login record of the handle's namespace, with a short timeout. Answer:
+ * version, ageMs, value. It has the errors of serve_record_ask, and needs cluster version 14. */
+enum pawl_error login_record_ask(struct pawl *pawl, const struct msg_serve_record *record,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 #endif

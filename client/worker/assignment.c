@@ -1,6 +1,8 @@
 #include "client/worker/assignment.h"
 
 #include "client/worker/task.h"
+#include "proto/base/utf8.h"
+#include "proto/text/callback_token.h"
 
 bool assignment_is_at_most_once(const struct pawl_task *task)
 {
@@ -20,6 +22,38 @@ bool assignment_is_compensation(const struct pawl_task *task)
 bool assignment_is_in_doubt(const struct pawl_task *task)
 {
     return task->handout.is_in_doubt;
+}
+
+bool assignment_has_completed_before(const struct pawl_task *task)
+{
+    return task->handout.has_completed_before;
+}
+
+enum empty_segment assignment_empty_segment(const struct pawl_task *task)
+{
+    return (enum empty_segment)task->handout.empty_segment;
+}
+
+void assignment_warn(struct pawl_task *task, const char *text)
+{
+    struct buffer *all = &task->warning, line = {0};
+    utf8_repair(bytes_string(text), &line);
+    callback_tokens_mask(&line);
+    for (size_t i = 0; i < line.size; i++)
+        line.data[i] = line.data[i] == '\n' ? ' ' : line.data[i];
+
+    if (line.size > 0 &&
+        (all->size == 0 || memmem(all->data, all->size, line.data, line.size) == NULL)) {
+        buffer_append(all, "\n", all->size > 0);
+        buffer_append(all, line.data, line.size);
+        all->size = utf8_cut(buffer_bytes(all), WARNING_BYTES_MAX).size;
+    }
+    buffer_done(&line);
+}
+
+void assignment_note_keyless(struct pawl_task *task)
+{
+    task->is_keyless = true;
 }
 
 const char *assignment_output_filter(const struct pawl_task *task)

@@ -3,6 +3,7 @@
 #define PAWL_CLIENT_ASSIGNMENT_H
 
 #include "client/pawl.h"
+#include "proto/messages/client_messages.h"
 
 /* Returns true if the step is marked atMostOnce. Its handler must not repeat a request that may
  * have had an effect, and reports an unanswered one as a final "outcome-unknown". */
@@ -11,6 +12,13 @@ bool assignment_has_compensation(const struct pawl_task *task);
 bool assignment_is_compensation(const struct pawl_task *task);
 /* Returns true if an earlier attempt under the same key may have had an effect. */
 bool assignment_is_in_doubt(const struct pawl_task *task);
+/* Returns true if an earlier attempt of a `try` has completed the step as keyless. */
+bool assignment_has_completed_before(const struct pawl_task *task);
+enum empty_segment assignment_empty_segment(const struct pawl_task *task);
+/* These two add to the task's report. Call them on the thread that reports it. A warning is omitted
+ * if the report has it already, and is truncated to what is left of WARNING_BYTES_MAX. */
+void assignment_warn(struct pawl_task *task, const char *text);
+void assignment_note_keyless(struct pawl_task *task);
 /* Returns the jq program that reduces a result that is too large, or "". */
 const char *assignment_output_filter(const struct pawl_task *task);
 /* Returns the time until the cluster times the attempt out; UINT64_MAX if it has no limit. */

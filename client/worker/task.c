@@ -96,6 +96,8 @@ void task_release(struct pawl_task *task)
     buffer_done(&task->input_json);
     if (task->checkpoint_json.size > 0)
         buffer_done(&task->checkpoint_json);
+    if (task->warning.data != NULL)
+        buffer_done(&task->warning);
     if (task->progress != NULL)
         free(task->progress);
     if (task->values != NULL)
@@ -199,9 +201,14 @@ static enum pawl_error task_end(struct pawl_task *task, const struct msg_report 
 
 static struct msg_report report_of(const struct pawl_task *task, enum report_outcome outcome)
 {
+    /* The library's thread can give a step back while its handler adds to the report. */
+    const bool has_outcome = outcome != REPORT_RETURNED && outcome != REPORT_HANDED_OVER;
     return (struct msg_report){.run = task->handout.run,
                                .step = task->handout.step,
                                .fence = task->handout.fence,
+                               .is_keyless = has_outcome && task->is_keyless,
+                               .warning =
+                                   has_outcome ? buffer_bytes(&task->warning) : bytes_of(NULL, 0),
                                .outcome = (uint8_t)outcome};
 }
 

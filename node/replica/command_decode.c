@@ -159,6 +159,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
         return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
     case REQUEST_RECEIPT:
     case REQUEST_SERVE_RECORD:
+    case REQUEST_LOGIN_RECORD:
     case REQUEST_QUOTA:
         return stored_value_decode(request, arena, out);
     case REQUEST_RETENTION_SET:
@@ -235,6 +236,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_CODE;
     if (command->verb == VERB_ISSUE)
         return LEVEL_ISSUED_CREDENTIALS;
+    if (command->kind == CMD_SERVE_RECORD && command->verb == VERB_SERVE)
+        return LEVEL_CONNECTOR_FACTS;
     if (command->kind == CMD_SERVE_RECORD ||
         (command->kind == CMD_CREDENTIAL && command->credential.is_extension))
         return LEVEL_SERVE_RECORD;

@@ -237,6 +237,10 @@ static const struct field report_fields[] = {
           .meaning = "of a failed step"),
     FIELD(struct msg_report, turn, 20, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "of a function, with a completed step"),
+    FIELD(struct msg_report, warning, 30, FIELD_STRING, .max = WARNING_BYTES_MAX,
+          .meaning = "for the history, one on each line"),
+    FIELD(struct msg_report, is_keyless, 31, FIELD_BOOL,
+          .meaning = "the service cannot recognise a repetition"),
 };
 SCHEMA_LOOPS(report)
 const struct schema schema_report = SCHEMA_LOOPED("report", struct msg_report, report);
@@ -376,6 +380,12 @@ static const struct field serve_record_fields[] = {
     FIELD(struct msg_serve_record, version, 1, FIELD_U64, .meaning = "that is replaced"),
     FIELD(struct msg_serve_record, value, 2, FIELD_VALUE, .max = SERVE_RECORD_BYTES_MAX,
           .meaning = "absent: only read the record"),
+    FIELD(struct msg_serve_record, namespace_name, 3, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of a login record; empty: default"),
+    FIELD(struct msg_serve_record, type, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of a login record: a step type of the caller"),
+    FIELD(struct msg_serve_record, name, 5, FIELD_BINARY, .max = 32,
+          .meaning = "of a login record; empty: the problem of the type"),
 };
 const struct schema schema_serve =
     SCHEMA("serve record", struct msg_serve_record, serve_record_fields);
@@ -560,6 +570,10 @@ static const struct field handout_fields[] = {
           .meaning = "it compensates another step"),
     FIELD(struct msg_handout, output_filter, 24, FIELD_STRING, .max = EXPRESSION_BYTES_MAX,
           .meaning = "the jq program that reduces a result that is too large"),
+    FIELD(struct msg_handout, has_completed_before, 25, FIELD_BOOL,
+          .meaning = "without a key, in an earlier attempt of a try"),
+    FIELD(struct msg_handout, empty_segment, 26, FIELD_U8,
+          .meaning = "of its path: 1 an inner one, 2 the last"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

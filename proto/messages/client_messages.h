@@ -214,14 +214,17 @@ struct msg_fault {
     bool is_retryable;       /* a retry can help, whatever the status; is_final overrides it */
 };
 
+enum { WARNING_BYTES_MAX = 2048 };
 struct msg_report {
     struct id128 run;
     uint32_t step;
     struct msg_fence fence;
     uint8_t outcome;     /* enum report_outcome */
+    bool is_keyless;     /* the service cannot recognise a repetition of the step */
     struct bytes output; /* value */
     struct msg_fault fault;
-    struct bytes turn; /* value; empty: none */
+    struct bytes warning; /* one on each line */
+    struct bytes turn;    /* value; empty: none */
 };
 
 /* The outcome of a step, from a client that does not hold its assignment. */
@@ -403,9 +406,14 @@ struct msg_receipt {
 /* Reads or replaces the one value in which the supervisors of `pawl serve` record what they have
  * agreed on. The cluster does not interpret it. */
 enum { SERVE_RECORD_BYTES_MAX = 512 << 10 };
+enum { LOGIN_RECORD_BYTES_MAX = 16 << 10, LOGIN_RECORDS_MAX = 256 /* in a namespace */ };
 struct msg_serve_record {
     uint64_t version;   /* that is replaced; 0: there is no record yet */
     struct bytes value; /* empty: only read it */
+    /* REQUEST_LOGIN_RECORD does the same with a value that the connectors of a namespace share: */
+    struct bytes namespace_name;
+    struct bytes type; /* that the caller may serve */
+    struct bytes name; /* empty: the value is a string, the reason why `type` is not served */
 };
 extern const struct schema schema_serve;
 
@@ -537,6 +545,9 @@ struct msg_compact {
     uint64_t node; /* that is meant; others refuse */
 };
 
+/* Where an expression has left a segment of an HTTP path empty. The numbers are stored. */
+enum empty_segment { EMPTY_SEGMENT_NONE = 0, EMPTY_SEGMENT_INNER = 1, EMPTY_SEGMENT_LAST = 2 };
+
 struct msg_handout {
     struct msg_fence fence;
     struct id128 run;
@@ -547,6 +558,8 @@ struct msg_handout {
     struct bytes idempotency_key; /* the same over all attempts of the step */
     struct bytes input;           /* value */
     uint64_t deadline_ms;         /* since 1970 UTC, cluster clock; 0: none */
+    bool has_completed_before;    /* without a key, in an earlier attempt of a `try` */
+    uint8_t empty_segment;        /* enum empty_segment */
     bool is_at_most_once;
     bool has_compensation;
     bool is_compensation;

@@ -103,6 +103,7 @@ enum {
     LEVEL_HANDLED_FAILURES = 14, /* of repeatable steps; they do not hold back retention */
     LEVEL_EFFECT_FACTS = 14,     /* accepted and abandoned work is listed; late reports are kept */
     LEVEL_LARGE_RESULTS = 14,    /* an assignment has `output.as`; lists go to files */
+    LEVEL_CONNECTOR_FACTS = 14,  /* warnings, login records, and run/recovery/http_step.h */
     LEVEL_FUNCTION_RULES = 14,   /* a run of a function records the rules that it began under */
     LEVEL_NAMED_SCHEDULES = 14,  /* schedules that a program creates */
     RELEASE_LEVEL = 14,

@@ -47,6 +47,8 @@
     /* For pawl serve. The first answers with {version, value}, the second like CREDENTIAL. */     \
     X(DECIDED, SERVE_RECORD, 170, &schema_serve, RANDOM, ADMIN)                                    \
     X(DECIDED, CREDENTIAL_EXTEND, 171, &schema_credential, RANDOM, ADMIN)                          \
+    /* For connectors. It answers with {version, ageMs, value}. */                                 \
+    X(DECIDED, LOGIN_RECORD, 172, &schema_serve, RANDOM, SERVE)                                    \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
     /* CONTROL with `renews_compensations`, likewise. */                                           \

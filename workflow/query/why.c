@@ -17,6 +17,7 @@
 #include "workflow/query/scan/loops.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
+#include "workflow/rows/derived/login_row.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
@@ -224,8 +225,14 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
             return PAWL_OK;
         return wf_idempotency_key(search->query->arena, search->run->id, step, &wait->detail);
     }
-    return wait->cause == WAIT_FOR_CHILD ? child_tell(search, step->session, wait)
-                                         : limit_tell(search, step, wait);
+    if (wait->cause == WAIT_FOR_CHILD)
+        return child_tell(search, step->session, wait);
+
+    TRY(limit_tell(search, step, wait));
+    if (wait->cause != WAIT_FOR_WORKER)
+        return PAWL_OK;
+    return login_problem_find(&search->query->rows, search->run->row.namespace_name, step->type,
+                              &wait->detail);
 }
 
 static enum pawl_error time_tell(struct search *search, const struct token_row *token,

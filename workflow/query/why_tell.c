@@ -75,7 +75,10 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
     say(teller, "no worker serves ");
     say_type(teller, wait);
     say(teller, " in namespace %.*s", (int)space.size, (const char *)space.data);
-    if (past != NULL) {
+    if (wait->cause == WAIT_FOR_WORKER && wait->detail.size > 0) {
+        say(teller, "; its connector last reported: ");
+        say_bytes(teller, wait->detail);
+    } else if (past != NULL) {
         say(teller, " (last seen ");
         say_time(teller, since(teller, past->at_us));
         say(teller, " ago on host %.*s)", (int)past->host.size,

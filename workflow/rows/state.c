@@ -96,6 +96,8 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
     FIELD(struct step_row, output_filter, 55, FIELD_STRING),
+    FIELD(struct step_row, has_completed_before, 56, FIELD_BOOL),
+    FIELD(struct step_row, empty_segment, 57, FIELD_U8),
     FIELD(struct step_row, assigned_s, 60, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)
@@ -630,6 +632,7 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, effect, 27, FIELD_U8),
     FIELD(struct journal_event, is_retryable, 28, FIELD_BOOL),
     FIELD(struct journal_event, is_inferred, 29, FIELD_BOOL),
+    FIELD(struct journal_event, warning, 30, FIELD_STRING),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

@@ -173,11 +173,13 @@ struct step_row {
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     bool has_compensation;    /* its own task had one when it was scheduled; from LEVEL_EFFECTS */
     bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
-    bool is_workless;         /* its child has failed without leaving any work */
-    struct task_name name;    /* of its task */
-    struct bytes human;       /* struct human_task, encoded, while it has rows in the inbox */
-    struct bytes items;       /* as in struct journal_event; gone once the step has ended */
-    struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
+    bool has_completed_before; /* like the next: see run/recovery/http_step.h */
+    uint8_t empty_segment;
+    bool is_workless;      /* its child has failed without leaving any work */
+    struct task_name name; /* of its task */
+    struct bytes human;    /* struct human_task, encoded, while it has rows in the inbox */
+    struct bytes items;    /* as in struct journal_event; gone once the step has ended */
+    struct bytes queued;   /* struct queued, encoded: of a type that has limits; empty: of none */
     struct bytes output_filter; /* for its assignments; gone once the step has ended */
 };
 
@@ -613,6 +615,7 @@ struct journal_event {
     uint32_t value_number; /* output, fault or input: a value that lives as long as the run */
     struct bytes value;    /* any other */
     struct bytes detail;   /* of EV_WORKFLOW_STARTED: the caller's traceparent */
+    struct bytes warning;  /* of a step's report */
     struct bytes items;    /* an array: the index in each enclosing `for`; empty outside loops */
     uint64_t due_us;
 };

@@ -14,6 +14,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
+#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
@@ -186,6 +187,10 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_output_filter_offer(decide, task, &step, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
+    if (wf_type_is_http(step.type)) {
+        TRY(wf_empty_segment_find(decide, task->spec, arguments, &step));
+        TRY(wf_keyless_recall(decide, run, token, &step));
+    }
     step.has_callback = task->callback_secret.size > 0;
     step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;
     return wf_step_schedule(decide, run, token, arguments, &step);

@@ -241,6 +241,9 @@ components:
             that keeps a `try` from replacing it.
         retryable: {type: boolean, description: Another attempt can help after this failure.}
         inferred: {type: boolean, description: The worker did not state `effect`.}
+        warning:
+          type: string
+          description: The warnings of a connector about this attempt, one on each line.
     History:
       type: object
       required: [workflowId, run, status, events, previous, next, truncated]

@@ -248,7 +248,9 @@ type FeedEvent struct {
 	// The value did not fit; read the history.
 	ValueOmitted bool `json:"valueOmitted,omitempty"`
 	// Present at the start and the end of a run.
-	Version    string `json:"version,omitempty"`
+	Version string `json:"version,omitempty"`
+	// The warnings of a connector about this attempt, one on each line.
+	Warning    string `json:"warning,omitempty"`
 	WorkflowID string `json:"workflowId,omitempty"`
 }
 
@@ -380,6 +382,8 @@ type HistoryEvent struct {
 	Type string `json:"type,omitempty"`
 	// The input, output, error, event, recorded arguments or changed attributes.
 	Value json.RawMessage `json:"value,omitempty"`
+	// The warnings of a connector about this attempt, one on each line.
+	Warning string `json:"warning,omitempty"`
 }
 
 // HistoryEventType is a schema of the HTTP API.
@@ -949,6 +953,8 @@ type Workflow struct {
 	Omitted *OmittedCounts `json:"omitted,omitempty"`
 	// The output, once the run has completed.
 	Output json.RawMessage `json:"output,omitempty"`
+	// Replaces "state" while that exceeds 16 KiB, and gives its size in bytes.
+	OversizedState int64 `json:"oversizedState,omitempty"`
 	// The run that started this child.
 	ParentRun string `json:"parentRun,omitempty"`
 	// The delivered events that no task has consumed.

@@ -261,6 +261,9 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.definition = {.namespace_name = space, .name = one}};
     if (kind == REQUEST_UNDEPLOY || kind == REQUEST_WITHDRAW || kind == REQUEST_RESTORE)
         return (union body){.definition = {space, one, BYTES_LITERAL("9.0.0")}};
+    if (kind == REQUEST_LOGIN_RECORD)
+        return (union body){
+            .serve_record = {.namespace_name = space, .type = BYTES_LITERAL("http")}};
     if (kind == REQUEST_RECEIPT)
         return (union body){.receipt = {.namespace_name = space, .answer = value_empty_map}};
     return cluster_body_of(kind, run);

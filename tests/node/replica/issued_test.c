@@ -332,8 +332,8 @@ static void test_an_issuer_that_gains_a_permission_keeps_what_it_issued(void **s
 static int64_t record_ask(uint64_t version, struct bytes value, struct bytes expected)
 {
     int64_t answered = -1;
-    if (ask(LOCAL, REQUEST_SERVE_RECORD, &(struct msg_serve_record){version, value}) ==
-        PAWL_E_CONFLICT)
+    if (ask(LOCAL, REQUEST_SERVE_RECORD,
+            &(struct msg_serve_record){.version = version, .value = value}) == PAWL_E_CONFLICT)
         return -1;
 
     const struct bytes answer = bytes_of(single->value, single->value_size);

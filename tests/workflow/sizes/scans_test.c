@@ -336,8 +336,8 @@ static void a_dry_run_counts_each_run_once_over_all_pages(void **state)
 
 static enum pawl_error record_replace(uint32_t version, struct bytes value)
 {
-    return driver_decide(
-        (struct command){.kind = CMD_SERVE_RECORD, .serve_record = {version, value}});
+    return driver_decide((struct command){.kind = CMD_SERVE_RECORD,
+                                          .serve_record = {.version = version, .value = value}});
 }
 
 static void the_serve_record_is_replaced_only_at_its_current_version(void **state)
@@ -357,6 +357,32 @@ static void the_serve_record_is_replaced_only_at_its_current_version(void **stat
     }
 }
 
+/* Returns whether the record exists afterwards. */
+static bool login_exchange(const char *owner, uint32_t number, struct bytes value)
+{
+    const struct msg_serve_record record = {.value = value,
+                                            .namespace_name = bytes_string(owner),
+                                            .type = BYTES_LITERAL("api.books"),
+                                            .name = bytes_of(&number, sizeof number)};
+    const struct command command = {
+        .kind = CMD_SERVE_RECORD, .verb = VERB_SERVE, .serve_record = record};
+
+    assert_int_equal(driver_decide(command), PAWL_OK);
+    return integer_at(driven.decision.answer, "version") != 0;
+}
+
+static void a_namespace_keeps_its_newest_login_records(void **state)
+{
+    (void)state;
+    assert_true(login_exchange("other", 0, value_empty_map));
+    for (uint32_t i = 0; i < LOGIN_RECORDS_MAX + 2; i++)
+        assert_true(login_exchange("shop", i, value_empty_map));
+
+    for (uint32_t i = 0; i < LOGIN_RECORDS_MAX + 2; i++)
+        assert_int_equal(login_exchange("shop", i, bytes_of(NULL, 0)), i >= 2);
+    assert_true(login_exchange("other", 0, bytes_of(NULL, 0)));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -369,6 +395,7 @@ int main(void)
         TEST(pieces_of_large_headers_are_bounded_and_omit_no_run),
         TEST(a_dry_run_counts_each_run_once_over_all_pages),
         TEST(the_serve_record_is_replaced_only_at_its_current_version),
+        TEST(a_namespace_keeps_its_newest_login_records),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -146,6 +146,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
     struct msg_report report = {.run = replay->run->id,
                                 .step = event->step,
                                 .fence = event->fence,
+                                .warning = event->warning,
                                 .outcome = is_failure ? REPORT_FAILED : REPORT_COMPLETED};
     if (is_failure) {
         struct problem problem;

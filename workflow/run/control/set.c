@@ -110,6 +110,9 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
         return wf_value_add(decide, run, value, data->number);
     if (data->number != NULL)
         return wf_input_put(decide, run, wf_token_top(data->token), value);
+    struct step_row *changed = data->step != NULL ? data->step : data->undone;
+    if (changed != NULL) /* no expression has computed these arguments */
+        changed->empty_segment = EMPTY_SEGMENT_NONE;
     if (data->step != NULL)
         return wf_step_give(decide, run, value, data->step);
     data->undo.arguments = value;

@@ -124,8 +124,8 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
     if (!ARENA_RESERVE(decide->arena, &run->events, &run->event_capacity, run->event_count + 1))
         return PAWL_E_NO_MEMORY;
     run->events[run->event_count++] = *event;
-    run->event_bytes +=
-        EVENT_BYTES + event->task.size + event->type.size + event->value.size + event->detail.size;
+    run->event_bytes += EVENT_BYTES + event->task.size + event->type.size + event->value.size +
+                        event->detail.size + event->warning.size;
     return PAWL_OK;
 }
 

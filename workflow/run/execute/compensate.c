@@ -17,6 +17,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
@@ -113,6 +114,20 @@ static const struct pending_undo *undo_choose(const struct run *run, const struc
     return unknown;
 }
 
+static enum pawl_error arguments_give(struct decide *decide, struct run *run,
+                                      const struct undo_row *undo, struct step_row *step)
+{
+    step->empty_segment = EMPTY_SEGMENT_NONE;
+    for (size_t i = run->undo_count; wf_type_is_http(step->type) && i-- > 0;) {
+        const struct task *task = run->definition->tasks[run->undos[i].task];
+        if (task->compensation == NULL || !bytes_equal(task->pointer, undo->pointer))
+            continue;
+        TRY(wf_empty_segment_find(decide, task->compensation->with, undo->arguments, step));
+        break;
+    }
+    return wf_step_give(decide, run, undo->arguments, step);
+}
+
 static enum pawl_error undo_schedule(struct decide *decide, struct run *run, struct token *token,
                                      const struct pending_undo *pending)
 {
@@ -138,7 +153,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                             .outcome = pending->is_in_doubt ? OUTCOME_UNKNOWN : OUTCOME_UNRECORDED,
                             .attempt = 1,
                             .name = undo.name};
-    TRY(wf_step_give(decide, run, undo.arguments, &step));
+    TRY(arguments_give(decide, run, &undo, &step));
     token->row.undoing.retries = 0;
     token->row.undoing.began_us = decide->context->now_us;
     token->row.step = ++run->row.step_last;
@@ -412,7 +427,7 @@ enum pawl_error wf_undo_again(struct decide *decide, struct run *run, struct tok
     step.type = undo.type;
     step.name = undo.name;
     step.items = undo.items;
-    TRY(wf_step_give(decide, run, undo.arguments, &step));
+    TRY(arguments_give(decide, run, &undo, &step));
     step.attempt++;
     step.losses = 0;
     wf_token_wait(token, BRANCH_CALLING);

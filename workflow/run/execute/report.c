@@ -22,6 +22,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
@@ -135,6 +136,13 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
     return PAWL_OK;
 }
 
+static struct bytes warning_of(const struct decide *decide)
+{
+    const bool is_recorded =
+        decide->command->kind == CMD_STEP_REPORT && decide->context->level >= LEVEL_CONNECTOR_FACTS;
+    return is_recorded ? report_of(decide)->warning : bytes_of(NULL, 0);
+}
+
 static struct journal_event event_of(const struct decide *decide, const struct step_row *step,
                                      enum event_kind kind)
 {
@@ -146,6 +154,7 @@ static struct journal_event event_of(const struct decide *decide, const struct s
                                   .attempt = step->attempt,
                                   .fence = report_of(decide)->fence,
                                   .session = decide->command->session,
+                                  .warning = warning_of(decide),
                                   .by = decide->finished_by};
 }
 
@@ -166,6 +175,8 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         output = value_null;
     struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
     event.value = output;
+    if (report_of(decide)->is_keyless)
+        TRY(wf_keyless_remember(decide, run, token, step));
     TRY(step_end(decide, run, token, step, STEP_COMPLETED));
     if ((run->row.work | run->row.unknown_count) != 0 || token->frame_count > 2) {
         if (!step->is_child)
@@ -281,6 +292,7 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
                                         .step = token->row.step,
                                         .attempt = step->attempt,
                                         .fence = step->fence,
+                                        .warning = warning_of(decide),
                                         .session = step->session};
     TRY(wf_step_withdraw(decide, run, token, step));
     wf_step_become(step, STEP_DETACHED);

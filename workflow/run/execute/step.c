@@ -143,6 +143,8 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
         .attempt = step->attempt,
         .deadline_ms = step->deadline_us / 1000,
         .is_at_most_once = step->is_at_most_once,
+        .has_completed_before = step->has_completed_before,
+        .empty_segment = step->empty_segment,
         .has_compensation = step->has_compensation,
         .is_compensation = step->is_undo,
         .is_in_doubt =
@@ -507,7 +509,10 @@ static enum pawl_error corrected_give(struct decide *decide, struct run *run,
                                       const struct token *token, struct bytes arguments,
                                       struct step_row *step)
 {
+    const struct bytes computed = arguments;
     TRY(wf_correct_arguments(decide, run, token, &arguments));
+    if (!bytes_equal(arguments, computed))
+        step->empty_segment = EMPTY_SEGMENT_NONE;
     return wf_step_give(decide, run, arguments, step);
 }
 

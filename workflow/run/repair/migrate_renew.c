@@ -38,6 +38,7 @@ static enum pawl_error step_renew(struct decide *decide, struct run *run, struct
         return reject(decide, BYTES_LITERAL("queued"),
                       BYTES_LITERAL("one of them is queued under another step type; let it "
                                     "finish or fail, or skip it"));
+    step->empty_segment = EMPTY_SEGMENT_NONE;
     TRY(wf_step_give(decide, run, undo->arguments, step));
 
     struct queues queues;

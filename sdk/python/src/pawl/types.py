@@ -242,6 +242,7 @@ class FeedEvent(TypedDict):
     effect: NotRequired[str]
     retryable: NotRequired[bool]
     inferred: NotRequired[bool]
+    warning: NotRequired[str]
     valueOmitted: NotRequired[bool]
 
 
@@ -269,6 +270,7 @@ class HistoryEvent(TypedDict):
     effect: NotRequired[str]
     retryable: NotRequired[bool]
     inferred: NotRequired[bool]
+    warning: NotRequired[str]
 
 
 class RequestDecision(TypedDict):
@@ -455,6 +457,7 @@ class Workflow(TypedDict):
     nextRun: NotRequired[str]
     continuedAs: NotRequired[str]
     state: NotRequired[Any]
+    oversizedState: NotRequired[int]
     priority: NotRequired[int]
     position: str
     dueAt: str | None

@@ -119,7 +119,8 @@ public final class Api {
       @Nullable Long attempt, @Nullable String actor, @Nullable String detail,
       @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
       @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
-      @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
+      @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
+      @Nullable String warning) {
     /** Sets the components of later releases to null or false. */
     public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
         @Nullable String run, @Nullable String definition, @Nullable String version,
@@ -130,7 +131,7 @@ public final class Api {
         @Nullable String traceparent, @Nullable String fence, boolean valueOmitted) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, null, null, false, false);
+          valueOmitted, null, null, false, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -144,7 +145,21 @@ public final class Api {
         @Nullable List<Long> items) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, items, null, false, false);
+          valueOmitted, items, null, false, false, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
+        @Nullable String run, @Nullable String definition, @Nullable String version,
+        @Nullable Map<String, Object> attributes, @Nullable Instant startedAt, String event,
+        Instant time, @Nullable String task, @Nullable String type, @Nullable Long step,
+        @Nullable Long attempt, @Nullable String actor, @Nullable String detail,
+        @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
+        @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
+        @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
+      this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
+          task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
+          valueOmitted, items, effect, retryable, inferred, null);
     }
   }
 
@@ -171,14 +186,15 @@ public final class Api {
       @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
       @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
       @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
-      @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
+      @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
+      @Nullable String warning) {
     /** Sets the components of later releases to null or false. */
     public HistoryEvent(String event, Instant time, @Nullable String task, @Nullable String type,
         @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
         @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
         @Nullable String assignee, @Nullable String traceparent, @Nullable String fence) {
       this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
-          traceparent, fence, null, null, false, false);
+          traceparent, fence, null, null, false, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -188,7 +204,17 @@ public final class Api {
         @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
         @Nullable List<Long> items) {
       this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
-          traceparent, fence, items, null, false, false);
+          traceparent, fence, items, null, false, false, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public HistoryEvent(String event, Instant time, @Nullable String task, @Nullable String type,
+        @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
+        @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
+        @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
+        @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
+      this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
+          traceparent, fence, items, effect, retryable, inferred, null);
     }
   }
 
@@ -380,7 +406,8 @@ public final class Api {
       List<Compensation> compensations, List<WorkflowIncident> incidents,
       @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
-      @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request) {
+      @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
+      @Nullable Long oversizedState) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -395,7 +422,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null, null, null);
+          incidents, omitted, null, null, null, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -413,7 +440,27 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null);
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Workflow(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable String parentRun,
+        @Nullable String queuedBehind, @Nullable String nextRun, @Nullable Long priority,
+        String position, @Nullable Instant dueAt, @Nullable List<Position> positions,
+        @Nullable Object input, @Nullable Object output, @Nullable WorkflowError error,
+        @Nullable Object variables, boolean variablesOmitted,
+        @Nullable List<PendingEvent> pendingEvents, List<WorkflowStep> steps,
+        List<Compensation> compensations, List<WorkflowIncident> incidents,
+        @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
+        @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
+        @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
+          output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
+          null);
     }
   }
 

@@ -1,0 +1,174 @@
+#include "workflow/run/recovery/http_step.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/expression/outline.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/sum.h"
+#include "workflow/run/state/visit.h"
+
+/* ---- an empty value in a path ---- */
+
+/* Returns NULL unless the template is a map that has the member. */
+static const struct template *template_member(const struct template *map, struct bytes key)
+{
+    while (map != NULL && map->kind == TEMPLATE_WITHIN)
+        map = &map->parts[1];
+
+    for (size_t i = 0; map != NULL && map->kind == TEMPLATE_MAP && i < map->count; i++)
+        if (bytes_equal(map->keys[i], key))
+            return &map->parts[i];
+    return NULL;
+}
+
+static void template_outline(const struct template *template, struct buffer *out)
+{
+    if (template->kind == TEMPLATE_EXPRESSION) {
+        expression_outline(template->expression, out);
+        return;
+    }
+    if (template->kind != TEMPLATE_TEXT && template->kind != TEMPLATE_ARRAY) {
+        buffer_append(out, &(char){OUTLINE_COMPUTED}, 1);
+        return;
+    }
+
+    for (const struct template *part = template->parts; part < template->parts + template->count;
+         part++)
+        if (template->kind == TEMPLATE_TEXT && part->kind == TEMPLATE_VALUE)
+            buffer_append(out, part->value.data, part->value.size);
+        else
+            template_outline(part, out);
+}
+
+/* A string with secrets is a list of parts, and no secret is empty. */
+static void rendered_append(struct bytes value, struct buffer *out)
+{
+    struct bytes part, text;
+
+    if (value_string(value, &text))
+        buffer_append(out, text.data, text.size);
+    else if (value_kind_of(value) != VALUE_ARRAY)
+        buffer_append(out, "*", 1);
+    for (struct node_elements parts = node_elements_of(value); node_element_next(&parts, &part);)
+        rendered_append(part, out);
+}
+
+static struct bytes without_query(struct bytes uri)
+{
+    size_t size = 0;
+
+    while (size < uri.size && uri.data[size] != '?' && uri.data[size] != '#')
+        size++;
+    return bytes_of(uri.data, size);
+}
+
+/* Removes the last segment and its slash. Returns false if the path has no slash. */
+static bool segment_take(struct bytes *path, struct bytes *segment_out)
+{
+    size_t at = path->size;
+    while (at > 0 && path->data[at - 1] != '/')
+        at--;
+    if (at == 0)
+        return false;
+
+    *segment_out = bytes_of(path->data + at, path->size - at);
+    path->size = at - 1;
+    return true;
+}
+
+/* Pairs the segments from the right. A value such as "7/" shifts the pairs, so an empty segment
+ * counts only once an equal literal, or the start of both paths, confirms their alignment. */
+static enum empty_segment segments_compare(struct bytes outline, struct bytes path)
+{
+    enum empty_segment found = EMPTY_SEGMENT_NONE;
+    struct bytes written, actual;
+
+    for (bool is_last = true; segment_take(&outline, &written) && segment_take(&path, &actual);
+         is_last &= actual.size == 0) {
+        const bool is_literal = memchr(written.data, OUTLINE_COMPUTED, written.size) == NULL;
+        if (is_literal && !bytes_equal(written, actual))
+            return EMPTY_SEGMENT_NONE;
+        if (is_literal && written.size > 0 && found != EMPTY_SEGMENT_NONE)
+            return found;
+        if (!is_literal && actual.size == 0 && found == EMPTY_SEGMENT_NONE)
+            found = is_last ? EMPTY_SEGMENT_LAST : EMPTY_SEGMENT_INNER;
+    }
+    return bytes_equal(outline, path) ? found : EMPTY_SEGMENT_NONE;
+}
+
+enum pawl_error wf_empty_segment_find(struct decide *decide, const struct template *with,
+                                      struct bytes arguments, struct step_row *step)
+{
+    const bool is_named = !bytes_equal(step->type, BYTES_LITERAL("http"));
+    const struct bytes key = is_named ? BYTES_LITERAL("path") : BYTES_LITERAL("endpoint");
+    const struct template *template = template_member(with, key);
+    struct bytes value = value_map_part(arguments, key), both;
+    if (value_kind_of(value) == VALUE_MAP) {
+        template = template_member(template, BYTES_LITERAL("uri"));
+        value = value_map_part(value, BYTES_LITERAL("uri"));
+    }
+    if (template == NULL || template->kind == TEMPLATE_VALUE ||
+        decide->context->level < LEVEL_CONNECTOR_FACTS)
+        return PAWL_OK;
+
+    const size_t begin = decide->scratch->size;
+    template_outline(template, decide->scratch);
+    const size_t size = decide->scratch->size - begin;
+    rendered_append(value, decide->scratch);
+    buffer_append(decide->scratch, "?", 1); /* so that there is always something to take */
+    TRY(wf_scratch_take(decide, begin, &both));
+
+    step->empty_segment =
+        (uint8_t)segments_compare(without_query(bytes_of(both.data, size)),
+                                  without_query(bytes_of(both.data + size, both.size - size)));
+    return PAWL_OK;
+}
+
+/* ---- a request that a `try` repeats ---- */
+
+static bool is_in_try(const struct run *run, const struct token *token, uint32_t retries_min)
+{
+    for (uint32_t i = 1; i + 1 < token->frame_count; i++)
+        if (wf_run_task(run, &token->frames[i])->catch_spec != NULL &&
+            token->frames[i].retries >= retries_min)
+            return true;
+    return false;
+}
+
+/* The row is in TABLE_TAKEN, which is deleted with its run. All attempts of a `try` visit a task
+ * under the same name, unless a compensation has reversed its work. */
+static struct bytes keyless_key(struct decide *decide, const struct run *run, struct bytes pointer,
+                                struct bytes visit)
+{
+    const uint64_t sum[2] = {0x73656e74 /* "sent" */, wf_sum(wf_sum(0, pointer), visit)};
+
+    return key_taken(decide->arena, run->id, sum);
+}
+
+enum pawl_error wf_keyless_remember(struct decide *decide, const struct run *run,
+                                    const struct token *token, const struct step_row *step)
+{
+    if (step->is_undo || decide->context->level < LEVEL_CONNECTOR_FACTS ||
+        !is_in_try(run, token, 0))
+        return PAWL_OK;
+
+    return changes_put(&decide->changes, TABLE_TAKEN,
+                       keyless_key(decide, run, step->pointer, step->visit), bytes_of(NULL, 0));
+}
+
+enum pawl_error wf_keyless_recall(struct decide *decide, const struct run *run,
+                                  const struct token *token, struct step_row *step)
+{
+    struct bytes visit, row;
+    if (run->reliving != NULL || !bytes_have_prefix(step->type, BYTES_LITERAL("api.")) ||
+        !is_in_try(run, token, 1))
+        return PAWL_OK;
+
+    TRY(wf_visit(decide, run, token, &visit));
+    const struct bytes pointer = wf_run_task(run, wf_token_top(token))->pointer;
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_TAKEN, keyless_key(decide, run, pointer, visit), &row);
+
+    step->has_completed_before = error == PAWL_OK;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}

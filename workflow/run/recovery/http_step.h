@@ -1,0 +1,26 @@
+/* What a connector cannot see in the arguments of an HTTP request. The engine only passes these
+ * facts on with the assignment; the connector decides what follows from them. */
+#ifndef PAWL_WORKFLOW_RUN_RECOVERY_HTTP_STEP_H
+#define PAWL_WORKFLOW_RUN_RECOVERY_HTTP_STEP_H
+
+#include "workflow/run/eval/run.h"
+
+static inline bool wf_type_is_http(struct bytes type)
+{
+    return bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
+           bytes_equal(type, BYTES_LITERAL("http"));
+}
+
+/* Sets `empty_segment`, by comparing the arguments with their template, which may be NULL. */
+MUST_USE enum pawl_error wf_empty_segment_find(struct decide *decide, const struct template *with,
+                                               struct bytes arguments, struct step_row *step);
+
+/* Remembers that the token's step has completed without a key, if a `try` can repeat it. */
+MUST_USE enum pawl_error wf_keyless_remember(struct decide *decide, const struct run *run,
+                                             const struct token *token,
+                                             const struct step_row *step);
+/* Sets `has_completed_before` of the step that the token is about to schedule. */
+MUST_USE enum pawl_error wf_keyless_recall(struct decide *decide, const struct run *run,
+                                           const struct token *token, struct step_row *step);
+
+#endif
