@@ -17,7 +17,7 @@ import { Data } from './Data';
 import { hasEarlier, type History, type HistoryEvent } from './history';
 import { HistoryList } from './HistoryList';
 import { HumanTasks } from './HumanTasks';
-import { useHistory } from './live';
+import type { useHistory } from './live';
 import { alignHistory, targetVersionOf } from './migrations';
 import { isWithin, overlayOf, spansOf, type Span } from './progress';
 import { Timeline } from './Timeline';
@@ -26,6 +26,7 @@ interface ActivityProps {
   workflow: Schemas['Workflow'];
   definition: { data: Schemas['Definition'] | undefined; error: unknown };
   current: readonly string[];
+  history: ReturnType<typeof useHistory>;
 }
 
 const NO_EVENTS: HistoryEvent[] = [];
@@ -55,9 +56,8 @@ function omissionOf(history: History | undefined): string | undefined {
 }
 
 /** The diagram, and next to it the timeline, history and data. Selecting a task filters them. */
-export function Activity({ workflow, definition, current }: ActivityProps) {
+export function Activity({ workflow, definition, current, history }: ActivityProps) {
   const { namespace, run, status } = workflow;
-  const history = useHistory({ namespace, run }, status);
   const hasTurns = isFunction(definition.data?.definition);
   const firstTab = hasTurns ? 'operations' : 'timeline';
   const [wantedTab, setTab] = useSearchParam('tab', firstTab);

@@ -25,7 +25,8 @@ function nameOf(event: HistoryEvent): string {
   return typeof title === 'string' ? `Outcome: ${title}` : 'Outcome';
 }
 
-function toneOf({ event, detail }: HistoryEvent): Tone {
+function toneOf({ event, detail, warning }: HistoryEvent): Tone {
+  if (warning && event === 'step-completed') return 'warning';
   if (isExit({ event, detail })) return 'accent';
   if (/failed|faulted|raised|rejected|lost/.test(event)) return 'danger';
   if (/completed|resolved|consumed/.test(event)) return 'success';
@@ -54,6 +55,7 @@ function Details({ event }: { event: HistoryEvent }) {
           ['Attempt', event.attempt],
           ['Actor', event.actor],
           ['Detail', detailOf(event)],
+          ['Warning', event.warning],
           ['Due', event.dueAt],
           ['Assignee', event.assignee],
           ['Fence', event.fence],

@@ -24,11 +24,12 @@ import { StartDialog } from '../definitions/StartDialog';
 import { literal } from '../search/completion';
 import { Activity } from './Activity';
 import { ControlDialog } from './actions/ControlDialog';
-import { useLiveUpdates, useRun, type RunState } from './live';
+import { useHistory, useLiveUpdates, useRun, type RunState } from './live';
 import { loopFacts } from './loops';
 import { hasIncident, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
 import { SignalDialog } from './actions/SignalDialog';
 import { UnknownOutcomes } from './UnknownOutcomes';
+import { Warnings } from './Warnings';
 import { Why } from './Why';
 import './workflow.css';
 
@@ -139,6 +140,7 @@ function RunView({ state }: { state: RunState }) {
   const [dialog, setDialog] = useState<OpenDialog & { opened: RunState }>();
   const open = (wanted: OpenDialog) => setDialog({ ...wanted, opened: state });
   const close = () => setDialog(undefined);
+  const history = useHistory({ namespace, run }, status);
   useLiveUpdates({ namespace, run }, workflow.definition, status);
 
   return (
@@ -163,8 +165,9 @@ function RunView({ state }: { state: RunState }) {
           onSignal={(wait) => open({ kind: 'signal', wait })}
         />
         <UnknownOutcomes workflow={workflow} />
+        <Warnings events={history.data?.events} />
         <Summary workflow={workflow} />
-        <Activity workflow={workflow} definition={definition} current={current} />
+        <Activity workflow={workflow} definition={definition} current={current} history={history} />
       </Page>
       {dialog?.kind === 'control' && (
         <ControlDialog
