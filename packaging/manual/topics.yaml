@@ -366,7 +366,7 @@ guides/searching.html:
 guides/services.html:
   top: Reusable connections; configure the base URL and authentication of an API once, per
     environment
-  errors-with-status-200: Call Slack or GraphQL
+  errors-with-status-200: Call Slack, GraphQL or Salesforce
   logins: Call an API that needs OAuth2 client credentials, basic authentication or a bearer token;
     refresh an expired token
 

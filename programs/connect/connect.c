@@ -204,6 +204,15 @@ static bool can_serve(void *user, const char *type)
                                               &(struct pawl_diag){0});
 }
 
+static void session_change(void *user, struct pawl *pawl)
+{
+    struct service *service = user;
+
+    if (pawl == NULL) /* their threads use the session */
+        logins_stop(service->logins, service->resources.count, &service->connector);
+    service->connector.pawl = pawl;
+}
+
 static enum exit_code types_check(const struct service *service, const struct arguments *arguments)
 {
     char known[200] = "";
@@ -310,24 +319,31 @@ static enum exit_code check_finish(struct service *service, const struct argumen
                             : error_print(arguments, error, diag.text, NULL);
 }
 
+static uint32_t concurrency_of(const struct arguments *arguments)
+{
+    const uint32_t given = option_number(arguments, OPTION_CONCURRENCY);
+
+    return given > 0 ? given : CONCURRENCY;
+}
+
 static enum exit_code service_run(struct service *service, const struct arguments *arguments)
 {
     struct connector *connector = &service->connector;
     const char *path = arguments->values[OPTION_RESOURCES];
     const char *address = arguments->values[OPTION_LISTEN];
     struct metrics *metrics = &service->metrics;
-    const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
     const struct serving serving = {.types = service->types,
                                     .handler = task_execute,
                                     .user = service,
                                     .can_serve = can_serve,
+                                    .session_change = session_change,
                                     .share_of = share_of,
                                     .is_one_share = share_is_whole_type,
                                     .waiting_count = &metrics->waiting_count,
                                     .running = &connector->running,
                                     .cluster_error =
                                         address != NULL ? &metrics->cluster_error : NULL,
-                                    .concurrency = concurrency > 0 ? concurrency : CONCURRENCY};
+                                    .concurrency = concurrency_of(arguments)};
     struct pawl_diag diag = {.line = 0};
     enum pawl_error error =
         path != NULL ? resources_read(path, "mail", &service->arena, &service->resources, &diag)

@@ -107,6 +107,16 @@ static enum pawl_error namespace_check(const struct arguments *arguments, const 
                      path_name(path), (int)actual.size, (const char *)actual.data, wanted);
 }
 
+/* The cluster does not compute this finding, and its mistake can pay twice. */
+static void repeated_requests_print(const char *path, const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++) {
+        const struct finding *finding = &findings->finding[i];
+        if (finding->code != NULL && strcmp(finding->code, "repeated-request") == 0)
+            finding_print(path_name(path), finding);
+    }
+}
+
 /* Functions that stand elsewhere come into the text; false: one cannot, or is wrong, and that was
  * told. What else is wrong the cluster says. */
 static bool source_complete(const struct arguments *arguments, const char *path,
@@ -126,6 +136,8 @@ static bool source_complete(const struct arguments *arguments, const char *path,
         *error_out = document_write(&document, source);
     if (*error_out == PAWL_OK && document.definition != NULL)
         *error_out = namespace_check(arguments, path, document.definition, diag);
+    if (*error_out == PAWL_OK && !wants_json(arguments))
+        repeated_requests_print(path, &document.findings);
     definition_free(document.definition);
     arena_done(&arena);
     return !is_wrong;

@@ -51,6 +51,7 @@ static void summary_write(struct bytes event, struct buffer *out)
         part_append(out, "attempt=", attempt);
     part_append(out, "dueAt=", value_map_part(event, BYTES_LITERAL("dueAt")));
     part_append(out, "detail=", value_map_part(event, BYTES_LITERAL("detail")));
+    part_append(out, "warning=", value_map_part(event, BYTES_LITERAL("warning")));
     part_append(out, "actor=", value_map_part(event, BYTES_LITERAL("actor")));
     const bool is_exit =
         bytes_equal(value_map_string(event, BYTES_LITERAL("detail")), BYTES_LITERAL("exit"));

@@ -226,9 +226,13 @@ enum exit_code serving_run(const struct arguments *arguments, const struct servi
     enum exit_code code = session_open(&server.session, arguments);
     if (code != EXIT_OK)
         return code;
+    if (serving->session_change != NULL)
+        serving->session_change(serving->user, server.session.pawl);
     const enum pawl_error error = worker_make(&server, &worker);
     code = error == PAWL_OK ? serve(&server, worker) : session_fail(&server.session, error, NULL);
     pawl_worker_free(worker);
+    if (serving->session_change != NULL)
+        serving->session_change(serving->user, NULL);
     session_close(&server.session);
     return code;
 }

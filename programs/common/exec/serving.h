@@ -22,6 +22,8 @@ struct serving {
     assignment_sharing share_of;
     bool (*is_one_share)(const char *type);
     _Atomic uint32_t *waiting_count;
+    /* Optional: gets the session before the first step, and NULL before the session closes. */
+    void (*session_change)(void *user, struct pawl *pawl);
     void *user;
     struct running_list *running; /* what the handler runs */
     uint32_t concurrency;

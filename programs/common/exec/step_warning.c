@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <stdio.h>
 
+#include "client/worker/assignment.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -36,6 +37,7 @@ static bool is_due(const char *text)
 
 void step_warn(struct pawl_task *task, const char *text)
 {
+    assignment_warn(task, text);
     if (is_due(text))
         log_print("warn", "in the run %s of the workflow %s, %s", pawl_task_run(task),
                   pawl_task_workflow_id(task), text);

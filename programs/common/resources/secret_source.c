@@ -48,9 +48,16 @@ enum pawl_error secret_source_parse(const struct document *document, struct byte
                                     const char *what, struct secret_source *source_out,
                                     const char **value_out)
 {
+    TRY(document_keys(document, node, what, NAMES("file", "env")));
+    return secret_source_take(document, node, what, source_out, value_out);
+}
+
+enum pawl_error secret_source_take(const struct document *document, struct bytes node,
+                                   const char *what, struct secret_source *source_out,
+                                   const char **value_out)
+{
     struct secret_source source = {0};
     struct pawl_diag diag = {0};
-    TRY(document_keys(document, node, what, NAMES("file", "env")));
     TRY(document_member(document, node, "file", &source.path));
     TRY(document_member(document, node, "env", &source.variable));
     if ((source.path == NULL) == (source.variable == NULL))

@@ -13,6 +13,10 @@ struct secret_source {
 MUST_USE enum pawl_error secret_source_parse(const struct document *document, struct bytes node,
                                              const char *what, struct secret_source *source_out,
                                              const char **value_out);
+/* The same for a node whose keys the caller has checked. */
+MUST_USE enum pawl_error secret_source_take(const struct document *document, struct bytes node,
+                                            const char *what, struct secret_source *source_out,
+                                            const char **value_out);
 /* Reads the current value, without a byte order mark or a file's final line breaks. Returns
  * PAWL_E_INVALID if it is missing or empty. */
 MUST_USE enum pawl_error secret_source_read(const struct secret_source *source, struct arena *arena,

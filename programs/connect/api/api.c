@@ -24,11 +24,11 @@ struct reader {
 
 static bool is_secret(struct bytes node)
 {
-    return node_pairs_of(node).left == 1 &&
+    return node_pairs_of(node).left == 1u + (member_of(node, "public").size > 0) &&
            (member_of(node, "env").size > 0 || member_of(node, "file").size > 0);
 }
 
-static enum pawl_error secret_read(const struct reader *reader, struct bytes node,
+static enum pawl_error source_read(const struct reader *reader, struct bytes node,
                                    struct bytes name, const char **value_out)
 {
     struct api *api = reader->api;
@@ -37,7 +37,12 @@ static enum pawl_error secret_read(const struct reader *reader, struct bytes nod
         return document_fail(reader->document, node,
                              "'%.*s' must be { file: PATH } or { env: NAME }", TEXT_OF(name));
 
-    TRY(secret_source_parse(reader->document, node, "a secret", &secret.source, value_out));
+    const struct bytes declared = member_of(node, "public");
+    TRY(document_keys(reader->document, node, "a secret", NAMES("file", "env", "public")));
+    if (declared.size > 0 && !value_boolean(declared, &secret.is_public))
+        return document_fail(reader->document, declared, "'public' must be true or false");
+
+    TRY(secret_source_take(reader->document, node, "a secret", &secret.source, value_out));
     if (!ARENA_RESERVE(reader->document->arena, &api->secrets, &api->secret_capacity,
                        api->secret_count + 1))
         return PAWL_E_NO_MEMORY;
@@ -46,12 +51,21 @@ static enum pawl_error secret_read(const struct reader *reader, struct bytes nod
     return PAWL_OK;
 }
 
+static enum pawl_error secret_read(const struct reader *reader, struct bytes node,
+                                   struct bytes name, const char **value_out)
+{
+    if (value_map_is_true(node, KEY("public")))
+        return document_fail(reader->document, node_key(node, "public"),
+                             "'%.*s' is a credential, so it cannot be public", TEXT_OF(name));
+    return source_read(reader, node, name, value_out);
+}
+
 /* Reads a string or a secret. */
 static enum pawl_error text_or_secret_read(const struct reader *reader, struct bytes node,
                                            struct bytes name, const char **value_out)
 {
     if (value_kind_of(node) == VALUE_MAP)
-        return secret_read(reader, node, name, value_out);
+        return source_read(reader, node, name, value_out);
     if (value_kind_of(node) != VALUE_STRING) /* YAML reads 007 as 7 */
         return document_fail(reader->document, node,
                              "'%.*s' must be a quoted string, { file: PATH } or { env: NAME }",
@@ -118,6 +132,7 @@ static enum pawl_error url_read(const struct reader *reader, struct bytes node)
         return document_fail(document, node, "'url' must be like https://HOST/v1");
 
     size_t length = strlen(text);
+    reader->api->has_final_slash = text[length - 1] == '/';
     while (text[length - 1] == '/')
         length--;
     reader->api->url = arena_string(document->arena, bytes_of(text, length));
@@ -205,7 +220,7 @@ static enum pawl_error body_read(const struct reader *reader, struct bytes node)
     struct bytes element;
     const char *value;
     if (is_secret(node))
-        return secret_read(reader, node, KEY("body"), &value);
+        return source_read(reader, node, KEY("body"), &value);
 
     EACH_PAIR (pair, node)
         TRY(body_read(reader, pair.value));
@@ -407,12 +422,11 @@ static enum pawl_error error_condition_read(const struct reader *reader, struct 
     struct pawl_diag diag = {0};
     struct bytes text;
     bool truth;
-    if (node.size == 0 && !is_slack(reader))
+    reader->api->is_slack = node.size == 0 && is_slack(reader);
+    if (node.size == 0)
         return PAWL_OK;
 
-    if (node.size == 0)
-        text = KEY(".ok == false");
-    else if (value_boolean(node, &truth) && !truth)
+    if (value_boolean(node, &truth) && !truth)
         text = KEY("false");
     else if (!value_string(node, &text) || text.size == 0)
         return document_fail(reader->document, node, "'errorIf' must be a condition, or false");
@@ -426,6 +440,30 @@ static enum pawl_error error_condition_read(const struct reader *reader, struct 
                          diag.text);
 }
 
+static enum pawl_error classify_read(const struct reader *reader, struct bytes settings)
+{
+    static const struct expression_names no_names = {0};
+    const struct document *document = reader->document;
+    const struct bytes node = member_of(settings, "classify");
+    const struct expression *expression;
+    struct pawl_diag diag = {0};
+    if (node.size == 0)
+        return PAWL_OK;
+    if (member_of(settings, "errorIf").size > 0)
+        return document_fail(document, node_key(settings, "errorIf"),
+                             "set either 'classify' or 'errorIf'");
+
+    struct bytes text;
+    if (!value_string(node, &text) || text.size == 0)
+        return document_fail(document, node, "'classify' must be a jq expression in a string");
+    if (expression_compile(text, &no_names, document->arena, &expression, &diag) != PAWL_OK)
+        return document_fail(document, node, "'classify' must be a jq expression without ${ }: %s",
+                             diag.text);
+
+    reader->api->classify = arena_string(document->arena, text);
+    return reader->api->classify != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 /* ---- the resource ---- */
 
 enum pawl_error api_read(const struct document *document, const struct resource *resource,
@@ -435,9 +473,9 @@ enum pawl_error api_read(const struct document *document, const struct resource 
     const struct bytes settings = resource->settings;
     *api_out = (struct api){.type = resource->type, .settings = settings};
     TRY(document_keys(document, settings, resource->type,
-                      NAMES("url", "headers", "query", "idempotency", "errorIf", "openapi", "key",
-                            "user", "password", "oauth", "login", "serviceAccount", "scopes",
-                            "subject", "aws")));
+                      NAMES("url", "headers", "query", "idempotency", "classify", "errorIf",
+                            "openapi", "key", "user", "password", "oauth", "login",
+                            "serviceAccount", "scopes", "subject", "aws")));
     TRY(document_require(document, settings, resource->type, "url"));
 
     TRY(url_read(&reader, member_of(settings, "url")));
@@ -448,6 +486,7 @@ enum pawl_error api_read(const struct document *document, const struct resource 
     const struct bytes description = member_of(settings, "openapi");
     if (description.size > 0)
         TRY(description_read(&reader, description));
+    TRY(classify_read(&reader, settings));
     return error_condition_read(&reader, member_of(settings, "errorIf"));
 }
 
@@ -471,6 +510,8 @@ static enum pawl_error node_fill(struct filling *filling, struct bytes node)
             continue;
         TRY(secret_source_read(&api->secrets[i].source, filling->arena, &value, filling->diag));
         pack_text(&filling->out, value);
+        if (api->secrets[i].is_public)
+            return PAWL_OK;
         return masks_add(filling->masks, filling->arena, bytes_string(value));
     }
 

@@ -21,18 +21,22 @@ enum api_login {
 struct api_secret {
     struct bytes node; /* of the settings */
     struct secret_source source;
+    bool is_public; /* it is not masked */
 };
 
 struct api {
     const char *type;       /* "api.billing" */
     struct bytes settings;  /* checked; a node of the resource file */
     const char *url;        /* without a final slash */
+    bool has_final_slash;   /* as it is configured */
     const char *key_header; /* the idempotency header that the service honours; NULL: none */
     enum api_login login_kind;
     struct api_secret *secrets;
     size_t secret_count, secret_capacity;
     struct bytes description;          /* the OpenAPI document; empty: none */
     const struct expression *error_if; /* NULL: unset */
+    const char *classify;              /* NULL: unset */
+    bool is_slack;                     /* and it has no `errorIf` */
     struct login *login;
 };
 

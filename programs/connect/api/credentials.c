@@ -35,9 +35,14 @@ static enum pawl_error carry(struct call *call, struct credentials *credentials,
     return masks_add(&credentials->service.carried, &call->arena, secret);
 }
 
+static bool is_private(struct bytes setting)
+{
+    return value_kind_of(setting) == VALUE_MAP && !value_map_is_true(setting, KEY("public"));
+}
+
 static bool is_secret(const struct api *api, const char *map, struct bytes name)
 {
-    return value_kind_of(value_map_part(member_of(api->settings, map), name)) == VALUE_MAP;
+    return is_private(value_map_part(member_of(api->settings, map), name));
 }
 
 static enum pawl_error headers_add(struct call *call, struct credentials *credentials,
@@ -186,6 +191,7 @@ static enum pawl_error credentials_add(struct call *call, struct request *reques
     TRY(api_token_get(call, credentials->api, settings, &token));
     request->token = token.text;
     request->is_token_cached = token.is_cached;
+    request->is_token_adopted = token.is_adopted;
     return token_add(call, credentials, request, token.text);
 }
 
@@ -207,6 +213,9 @@ enum pawl_error credentials_read(struct call *call, const struct api *api,
 {
     struct pawl_diag diag = {0};
     *credentials_out = (struct credentials){.service = {.type = api->type,
+                                                        .url = api->url,
+                                                        .classify = api->classify,
+                                                        .is_slack = api->is_slack,
                                                         .key_header = api->key_header,
                                                         .error_if = api->error_if,
                                                         .verdict_check = verdict_check,
@@ -222,7 +231,7 @@ enum pawl_error credentials_read(struct call *call, const struct api *api,
     TRY(error);
 
     /* The URL is read only at the start, and is used without its final slash. */
-    const bool is_url_secret = value_kind_of(member_of(api->settings, "url")) == VALUE_MAP;
+    const bool is_url_secret = is_private(member_of(api->settings, "url"));
     return is_url_secret ? url_mask(call, credentials_out) : PAWL_OK;
 }
 

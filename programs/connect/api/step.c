@@ -5,6 +5,7 @@
 #include "client/worker/assignment.h"
 #include "programs/connect/api/credentials.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/http.h"
 #include "programs/connect/http/kept.h"
@@ -107,6 +108,11 @@ static enum pawl_error endpoint_make(struct call *call, const struct api *api,
     const bool is_below =
         !has_argument(call, "path") || url_strip(api->url, &path) ||
         (bytes_have_prefix(path, KEY("/")) && !bytes_have_prefix(path, KEY("//")));
+    if (bytes_have_prefix(path, KEY("***")))
+        return call_refuse(call, "configuration",
+                           "the path '%s' has a redacted address; no request was sent; if the "
+                           "'url' of %s holds no token, declare it as { env: NAME, public: true }",
+                           call_quote(call, path), api->type);
     if (!is_below)
         return call_refuse(call, "configuration",
                            "the path '%s' must begin with one '/', or with the 'url' of %s; no "
@@ -122,6 +128,7 @@ static enum pawl_error endpoint_make(struct call *call, const struct api *api,
                                call_quote(call, path), path.data[i]);
 
     buffer_append(&joined, api->url, strlen(api->url));
+    buffer_append(&joined, "/", api->has_final_slash && !has_argument(call, "path"));
     buffer_append(&joined, path.data, path.size);
     *endpoint_out = arena_take(&call->arena, &joined);
     return endpoint_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
@@ -247,6 +254,21 @@ static enum pawl_error repetition_check(struct call *call, const struct api *api
     return PAWL_OK;
 }
 
+/* Only the connector knows that the request has no key, and only the cluster that it has run. */
+static void repetition_note(struct call *call, const struct api *api, const struct request *request)
+{
+    assignment_note_keyless(call->task);
+
+    if (assignment_has_completed_before(call->task) &&
+        effect_total(&call->effect) != PAWL_EFFECT_NONE)
+        call_warn(call,
+                  "a retried 'try' has sent %s %s again after it had succeeded, and %s names no "
+                  "'idempotency' header; check the service for a duplicate from the workflow %s, "
+                  "and give the call a 'try' of its own",
+                  request->method, request_place(call, request), api->type,
+                  pawl_task_workflow_id(call->task));
+}
+
 enum pawl_error api_run(struct call *call, const struct api *api, struct buffer *output)
 {
     struct credentials credentials;
@@ -265,5 +287,8 @@ enum pawl_error api_run(struct call *call, const struct api *api, struct buffer 
     TRY(repetition_check(call, api, &request));
 
     call->is_resource = true;
-    return http_send(call, &request, bytes_of(NULL, 0), output);
+    const enum pawl_error error = http_send(call, &request, bytes_of(NULL, 0), output);
+    if (call->is_unrepeatable)
+        repetition_note(call, api, &request);
+    return error;
 }

@@ -2,6 +2,7 @@
 
 #include "programs/connect/call/values.h"
 #include "programs/connect/call/warning.h"
+#include "programs/connect/http/classify.h"
 #include "workflow/expression/expression.h"
 
 enum { CONDITION_FUEL = 1000000 };
@@ -47,17 +48,21 @@ static enum pawl_error condition_evaluate(struct call *call, const struct named_
 enum pawl_error verdict_check(struct call *call, const struct request *request,
                               const struct answer *answer, struct bytes result)
 {
-    const struct bytes form = value_map_string(call->arguments, KEY("output"));
-    const bool is_parsed_body =
-        form.size == 0 || bytes_equal(form, KEY("content")) || bytes_equal(form, KEY("xml"));
+    const struct named_service *service = request->service;
     bool has_failed = false;
-    if (!is_parsed_body || value_kind_of(result) != VALUE_MAP)
+    if (service->classify != NULL || !result_is_parsed_body(call))
         return PAWL_OK;
 
-    if (request->service->error_if == NULL)
+    if (service->error_if == NULL)
         suspicion_warn(call, request, result);
-    else
-        TRY(condition_evaluate(call, request->service, result, &has_failed));
+    else if (value_kind_of(result) == VALUE_MAP)
+        TRY(condition_evaluate(call, service, result, &has_failed));
+    else if (element_count(result) > 0 &&
+             !bytes_equal(expression_text(service->error_if), KEY("false")))
+        call_warn(call,
+                  "%s answered with a list, which 'errorIf' does not check, and the step has "
+                  "succeeded; replace 'errorIf' with 'classify', which sees every response",
+                  service->type);
     if (!has_failed)
         return PAWL_OK;
 

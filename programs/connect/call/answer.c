@@ -1,12 +1,12 @@
 #include "programs/connect/call/answer.h"
 
+#include <ctype.h>
 #include <strings.h>
 
 enum {
     SEE_OTHER = 303,
     TEMPORARY_REDIRECT = 307,
     PERMANENT_REDIRECT = 308,
-    BAD_REQUEST = 400,
     REQUEST_TIMEOUT = 408,
     CONFLICT = 409,
     TOO_EARLY = 425,
@@ -85,17 +85,43 @@ static bool may_be_key_in_use(const struct answer *answer, enum key_use key)
            suggests_key_in_use(answer->body);
 }
 
+/* Finds a name of a login that ends a word, as in wp-login.php and LoginPage, but not in signing.
+ * With `is_last`, it must end the path. */
+static bool address_names_login(const char *uri, bool is_last)
+{
+    static const char *const names[] = {"login",  "loginform", "loginpage", "logon",
+                                        "signin", "sign-in",   "sign_in",   "/authorize",
+                                        "/saml",  "/sso",      NULL};
+    const char *end = uri + strcspn(uri, "?#");
+    end -= end > uri && end[-1] == '/';
+
+    for (const char *const *name = names; *name != NULL; name++)
+        for (const char *at = uri; (at = strcasestr(at, *name)) != NULL && at < end; at++) {
+            const char *next = at + strlen(*name);
+            const unsigned char last = (unsigned char)next[-1], after = (unsigned char)*next;
+            if (is_last ? next == end : !isalpha(after) || (isupper(after) && islower(last)))
+                return true;
+        }
+    return false;
+}
+
 bool answer_is_login_page(const struct answer *answer)
 {
-    static const char *const places[] = {"login",      "logon", "signin", "sign-in", "sign_in",
-                                         "/authorize", "/saml", "/sso",   NULL};
     static const char *const fields[] = {"type=\"password", "type='password", "type=password",
                                          NULL};
-    if (answer->uri == NULL || mentions(answer->type, "json"))
+    const char *disposition = answer_header(answer, "Content-Disposition");
+    const struct bytes page = start_of(answer->body, PAGE_BYTES_SEARCHED);
+    const bool is_html = mentions(answer->type, "html");
+    const bool is_plain = answer->type.size == 0 || mentions(answer->type, "text/plain");
+    const bool is_attachment =
+        disposition != NULL && strncasecmp(disposition, "attachment", strlen("attachment")) == 0;
+    if (answer->uri == NULL || is_attachment || (!is_html && !is_plain))
         return false;
 
-    return mentions_any(bytes_of(answer->uri, strcspn(answer->uri, "?#")), places) ||
-           mentions_any(start_of(answer->body, PAGE_BYTES_SEARCHED), fields);
+    if (is_html || (answer->type.size == 0 && bytes_have_prefix(page, BYTES_LITERAL("<"))))
+        return address_names_login(answer->uri, false) || mentions_any(page, fields);
+    /* A response that is no success, or is empty, is not a file with such a name. */
+    return address_names_login(answer->uri, answer->status / 100 == 2 && page.size > 0);
 }
 
 enum pawl_effect answer_effect(const struct answer *answer, enum key_use key)
@@ -116,17 +142,6 @@ enum pawl_effect answer_effect(const struct answer *answer, enum key_use key)
     return PAWL_EFFECT_UNKNOWN;
 }
 
-/* DynamoDB, Kinesis and other services of AWS answer with 400 and one of these codes, not 429. */
-static bool is_throttled_by_aws(const struct answer *answer)
-{
-    static const char *const codes[] = {"ThrottlingException",
-                                        "ProvisionedThroughputExceededException",
-                                        "RequestLimitExceeded", NULL};
-
-    return answer->status == BAD_REQUEST && mentions(answer->type, "x-amz-json") &&
-           mentions_any(start_of(answer->body, ERROR_BYTES_SEARCHED), codes);
-}
-
 bool answer_is_retryable(const struct answer *answer, enum pawl_effect effect)
 {
     const long status = answer->status;
@@ -135,6 +150,5 @@ bool answer_is_retryable(const struct answer *answer, enum pawl_effect effect)
         return true;
     if (status == REQUEST_TIMEOUT || status == TOO_EARLY || status == TOO_MANY_REQUESTS)
         return true;
-    return status >= 500 || (status >= 400 && asks_for_retry(answer)) ||
-           is_throttled_by_aws(answer);
+    return status >= 500 || (status >= 400 && asks_for_retry(answer));
 }

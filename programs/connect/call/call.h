@@ -37,6 +37,7 @@ struct connector {
     bool serves_mcp_stdio;
     const struct http_settings *http; /* NULL: none */
     struct file_store *store;
+    _Atomic(struct pawl *) pawl; /* the session; NULL: it is not open yet */
     _Atomic uint64_t http_results[HTTP_RESULT_COUNT];
     struct running_list running;
     pthread_mutex_t mutex;   /* over what follows */
@@ -56,6 +57,7 @@ struct connector {
 struct call {
     struct connector *connector;
     struct pawl_task *task; /* NULL: no step asks, but a person */
+    const char *probed_type; /* without a task: the type whose login is checked, or NULL */
     struct running running;
     struct arena arena; /* of all that is taken for it */
     struct masks masks;

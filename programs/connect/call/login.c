@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "programs/connect/call/login_record.h"
 #include "proto/base/limits.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
@@ -87,18 +88,37 @@ static void probe_run(struct login *login, struct call *call)
     pthread_mutex_unlock(&login->connector->mutex);
 }
 
+/* The first publication also clears what an earlier connector has left. */
+static void problem_publish(struct login *login)
+{
+    struct pawl_diag problem = {0};
+    pthread_mutex_lock(&login->connector->mutex);
+    if (!login->is_usable)
+        problem = login->problem;
+    pthread_mutex_unlock(&login->connector->mutex);
+    if (login->is_published && strcmp(problem.text, login->published.text) == 0)
+        return;
+
+    login->published = problem;
+    login->is_published = login_problem_publish(login->connector, login->type, problem.text);
+}
+
 static void *login_watch(void *self)
 {
     const struct timespec tick = clock_timespec(TICK_MS);
     struct login *login = self;
     for (; !login->is_stopping; (void)nanosleep(&tick, NULL)) {
-        struct call call = {.connector = login->connector, .arena = {.limit = HEAVY_ARENA_MAX}};
+        struct call call = {.connector = login->connector,
+                            .probed_type = login->type,
+                            .arena = {.limit = HEAVY_ARENA_MAX}};
         if (!login->is_usable && is_due(login, &call.arena) &&
             running_begin(&call.connector->running, &call.running, NULL)) {
             probe_run(login, &call);
             running_end(&call.connector->running, &call.running);
         }
         arena_done(&call.arena);
+        if (!login->is_stopping)
+            problem_publish(login);
     }
     return NULL;
 }
@@ -124,7 +144,9 @@ void logins_stop(struct login *logins, size_t count, struct connector *connector
     for (size_t i = 0; i < count; i++)
         logins[i].is_stopping = true;
     running_end_by(&connector->running, ending_now_ms());
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         if (logins[i].has_thread)
             pthread_join(logins[i].thread, NULL);
+        logins[i].has_thread = false;
+    }
 }

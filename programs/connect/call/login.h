@@ -21,6 +21,8 @@ struct login {
     struct connector *connector;
     pthread_t thread;
     bool has_thread;
+    bool is_published; /* the cluster has `published`; only the thread uses these two */
+    struct pawl_diag published;
     _Atomic bool is_stopping, is_usable;
     /* The connector's mutex protects the rest. */
     struct pawl_diag problem;

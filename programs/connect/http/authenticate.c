@@ -64,6 +64,7 @@ static enum pawl_error authenticate(struct call *call, struct bytes policy, stru
     TRY(oauth_token_get(call, part, is_open_id, &access));
     request->token = access.text;
     request->is_token_cached = access.is_cached;
+    request->is_token_adopted = access.is_adopted;
     return bearer_set(call, request, access.text);
 }
 
@@ -82,16 +83,21 @@ enum pawl_error authenticate_and_send(struct call *call, struct bytes policy,
                                       struct answer *answer_out)
 {
     enum { UNAUTHORIZED = 401 };
-    struct request first = *request, second = *request;
-    const enum pawl_error error = send_once(call, policy, &first, keeps_redirects, answer_out);
 
-    /* A service with sessions can answer an expired one with a redirect to its login page. */
-    const bool is_sent_to_login = request->service != NULL && answer_out->is_redirected &&
-                                  (error != PAWL_OK || answer_is_login_page(answer_out));
-    const bool is_rejected =
-        is_sent_to_login || (error == PAWL_OK && answer_out->status == UNAUTHORIZED);
-    if (!is_rejected || !authenticate_anew(call, &first) || error != PAWL_OK ||
-        !call_can_repeat(call))
-        return error;
-    return send_once(call, policy, &second, keeps_redirects, answer_out);
+    /* The replacement of a rejected token can be that of another connector, and as outdated. */
+    for (unsigned count = 1;; count++) {
+        struct request sent = *request;
+        const enum pawl_error error = send_once(call, policy, &sent, keeps_redirects, answer_out);
+        if (count >= (sent.is_token_adopted ? 3 : 2))
+            return error;
+
+        /* A service with sessions can answer an expired one with a redirect to its login page. */
+        const bool is_sent_to_login = request->service != NULL && answer_out->is_redirected &&
+                                      (error != PAWL_OK || answer_is_login_page(answer_out));
+        const bool is_rejected =
+            is_sent_to_login || (error == PAWL_OK && answer_out->status == UNAUTHORIZED);
+        if (!is_rejected || !authenticate_anew(call, &sent) || error != PAWL_OK ||
+            !call_can_repeat(call))
+            return error;
+    }
 }

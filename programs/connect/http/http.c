@@ -4,6 +4,7 @@
 #include "programs/connect/call/warning.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/body.h"
+#include "programs/connect/http/classify.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/stream/download.h"
@@ -135,10 +136,12 @@ static enum pawl_error redaction_check(struct call *call, const struct named_ser
     if (value_map_is_true(call->arguments, BYTES_LITERAL("redact")))
         return PAWL_OK;
 
-    return call_refuse(call, "communication",
-                       "the response has a secret of %s in its %s, which must not be recorded; set "
-                       "'redact: true' to get it with *** in that place",
-                       service->type, part);
+    return call_refuse(
+        call, "communication",
+        "the response has a secret of %s in its %s, which must not be recorded; if "
+        "that setting is no credential, such as an address or an account ID, declare it as { env: "
+        "NAME, public: true }; otherwise set 'redact: true' to get *** in its place",
+        service->type, part);
 }
 
 /* A service can repeat its token, or send a new one as a cookie. */
@@ -184,13 +187,13 @@ static enum pawl_error request_send(struct call *call, struct request *request,
                           effect_total(&call->effect) == PAWL_EFFECT_DONE;
     call->has_succeeded &= !call->is_unconfirmed;
     TRY(error);
-    if (!is_success)
-        return exchange_refused(call, request, &answer);
-    if (request->service != NULL && answer.is_redirected && answer_is_login_page(&answer)) {
+    if (is_success && request->service != NULL && answer.is_redirected &&
+        answer_is_login_page(&answer)) {
         call->has_succeeded = false;
         return call_fail(call, "authentication", "%s %s is redirected to a login page",
                          request->method, request_place(call, request));
     }
+    TRY(response_classify(call, request, &answer, is_success));
     if (request->service != NULL)
         TRY(answer_mask(call, request->service, &answer));
     TRY(answer_pack(call, request, &answer, output));

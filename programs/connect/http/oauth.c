@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "programs/common/transfer/url.h"
+#include "programs/connect/call/shared_login.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
@@ -27,6 +28,7 @@ struct grant {
     bool is_open_id;
     struct bytes refresh_token; /* the current one; empty for other grant types */
     struct bytes refresh_key;   /* under which a rotated one is cached */
+    struct bytes response;      /* its JSON, also that of an error; empty: none */
     struct request request;
     struct buffer members; /* of the body */
     uint32_t member_count;
@@ -314,35 +316,18 @@ uint64_t oauth_lifetime_ms(struct call *call, struct bytes response)
     return ms - (ms / 2 < EXPIRY_MARGIN_MS ? ms / 2 : EXPIRY_MARGIN_MS);
 }
 
-/* RFC 6749, 6. If the server rejects a rotated token, the configured one is tried next. */
-static void refresh_token_update(const struct grant *grant, struct bytes response)
-{
-    struct connector *connector = grant->call->connector;
-    const struct bytes rotated = value_map_string(response, KEY("refresh_token"));
-    if (rotated.size > 0)
-        kept_put(connector, grant->refresh_key, rotated, KEPT_PERMANENTLY);
-    else if (bytes_equal(value_map_string(response, KEY("error")), KEY("invalid_grant")))
-        kept_drop(connector, grant->refresh_token);
-}
-
 static enum pawl_error token_request(struct grant *grant, struct bytes key, struct bytes *token_out)
 {
     struct call *call = grant->call;
-    struct bytes response = {0};
     const bool is_refresh = bytes_equal(grant->type, KEY("refresh_token"));
-    if (is_refresh)
-        grant->refresh_token = kept_get(call, grant->refresh_key);
-    if (is_refresh && grant->refresh_token.data == NULL)
-        grant->refresh_token =
-            value_map_string(value_map_part(grant->policy, KEY("subject")), KEY("token"));
     /* The response may hold the only valid refresh token, so it outlives a cancelled step. */
-    grant->request = (struct request){.method = "POST", .is_uninterruptible = is_refresh};
+    grant->request.method = "POST";
+    grant->request.is_uninterruptible = is_refresh;
     TRY(request_build(grant));
-    TRY(endpoint_find(grant, &grant->request.uri));
-    const enum pawl_error error = server_ask(call, &grant->request, &response);
-    if (is_refresh)
-        refresh_token_update(grant, response);
-    TRY(error);
+    if (grant->request.uri == NULL)
+        TRY(endpoint_find(grant, &grant->request.uri));
+    TRY(server_ask(call, &grant->request, &grant->response));
+    const struct bytes response = grant->response;
     const struct bytes token = value_map_string(response, KEY("access_token"));
     if (token.size == 0)
         return call_fail(call, "authentication", "%s gives no access_token",
@@ -356,7 +341,102 @@ static enum pawl_error token_request(struct grant *grant, struct bytes key, stru
     return PAWL_OK;
 }
 
-/* Policies that differ only in their scopes or audiences share a refresh token. */
+/* ---- refresh tokens ---- */
+
+static struct bytes configured_token(const struct grant *grant)
+{
+    return value_map_string(value_map_part(grant->policy, KEY("subject")), KEY("token"));
+}
+
+static void loss_explain(struct call *call)
+{
+    const struct pawl_problem problem = call->problem;
+
+    (void)call_fail(call, problem.type,
+                    "the login is lost: its refresh token has expired, was revoked, or was already "
+                    "used, as after a restore; authorize again, and put the new refresh token into "
+                    "the secret; %s",
+                    call->detail);
+    call->problem = problem;
+}
+
+/* RFC 6749, 6. While the server rejects them, the rotated and the configured token take turns. */
+static enum pawl_error refresh_request(struct grant *grant, struct bytes key,
+                                       struct login_tokens *tokens)
+{
+    const bool offers_rotated = tokens->refresh.size > 0 && !tokens->is_rejected;
+    struct bytes access = {0};
+    grant->refresh_token = offers_rotated ? tokens->refresh : configured_token(grant);
+
+    const enum pawl_error error = token_request(grant, key, &access);
+    tokens->access = error == PAWL_OK ? access : bytes_of(NULL, 0);
+    tokens->life_ms = oauth_lifetime_ms(grant->call, grant->response);
+
+    const struct bytes rotated = value_map_string(grant->response, KEY("refresh_token"));
+    if (rotated.size > 0 && !bytes_equal(rotated, grant->refresh_token)) {
+        tokens->refresh = rotated;
+        tokens->rotation_count++;
+        tokens->is_rejected = false;
+    } else if (error == PAWL_E_EXPRESSION &&
+               bytes_equal(value_map_string(grant->response, KEY("error")), KEY("invalid_grant"))) {
+        tokens->is_rejected = offers_rotated;
+        loss_explain(grant->call);
+    }
+    return error;
+}
+
+static enum pawl_error tokens_renew(struct grant *grant, struct bytes key, struct bytes digest,
+                                    struct shared_login *login)
+{
+    struct call *call = grant->call;
+    struct login_tokens *tokens = &login->tokens;
+
+    /* A token from a workflow's data is in its history, and would protect no record. */
+    const bool is_shared = masks_occur(&call->masks, configured_token(grant));
+    if (is_shared) {
+        TRY(endpoint_find(grant, &grant->request.uri)); /* a discovery could outlast the lease */
+        TRY(shared_login_open(login, grant->refresh_key, digest));
+    }
+    if (login->state == SHARED_LOGIN_CURRENT) {
+        kept_put(call->connector, key, tokens->access, tokens->life_ms);
+        return PAWL_OK;
+    }
+
+    const uint64_t rotation_count = tokens->rotation_count;
+    const enum pawl_error error = refresh_request(grant, key, tokens);
+    tokens->policy = digest;
+    if (is_shared)
+        shared_login_store(login, tokens->rotation_count > rotation_count);
+    return error;
+}
+
+static enum pawl_error refresh(struct grant *grant, struct bytes key,
+                               struct access_token *token_out)
+{
+    struct call *call = grant->call;
+    struct shared_login login = {.call = call};
+    const struct bytes remembered = kept_get(call, grant->refresh_key);
+    if (remembered.data != NULL)
+        TRY(codec_decode(&schema_login_tokens, remembered, &call->arena, &login.tokens, NULL));
+
+    uint8_t digest[crypto_generichash_BYTES_MIN];
+    crypto_generichash(digest, sizeof digest, key.data, key.size, NULL, 0);
+    const enum pawl_error error = tokens_renew(grant, key, bytes_of(digest, sizeof digest), &login);
+
+    struct buffer encoded = {0};
+    codec_encode(&schema_login_tokens, &login.tokens, &encoded);
+    if (!encoded.is_failed && (login.tokens.refresh.size > 0 || login.state != SHARED_LOGIN_LOCAL))
+        kept_put(call->connector, grant->refresh_key, buffer_bytes(&encoded), KEPT_PERMANENTLY);
+    buffer_done(&encoded);
+
+    token_out->text = login.tokens.access;
+    token_out->is_cached = token_out->is_adopted = login.state == SHARED_LOGIN_CURRENT;
+    shared_login_close(&login);
+    return error;
+}
+
+/* Stored logins are encrypted under this text, so it must never change. Policies that differ only
+ * in their scopes or audiences share a refresh token. */
 static struct bytes refresh_key_of(struct call *call, struct bytes policy)
 {
     struct buffer key = {0};
@@ -388,12 +468,14 @@ enum pawl_error oauth_token_get(struct call *call, struct bytes policy, bool is_
     *token_out = (struct access_token){.text = kept_get(call, key), .is_cached = true};
     if (token_out->text.data != NULL)
         return PAWL_OK;
-    TRY(kept_lock(call, bytes_equal(grant.type, KEY("refresh_token")) ? grant.refresh_key : key,
-                  &lock));
+    const bool is_refresh = bytes_equal(grant.type, KEY("refresh_token"));
+    TRY(kept_lock(call, is_refresh ? grant.refresh_key : key, &lock));
     token_out->text = kept_get(call, key);
     token_out->is_cached = token_out->text.data != NULL;
-    const enum pawl_error error =
-        token_out->is_cached ? PAWL_OK : token_request(&grant, key, &token_out->text);
+    enum pawl_error error = PAWL_OK;
+    if (!token_out->is_cached)
+        error = is_refresh ? refresh(&grant, key, token_out)
+                           : token_request(&grant, key, &token_out->text);
     kept_unlock(call->connector, &lock);
     buffer_done(&grant.members);
     return error;

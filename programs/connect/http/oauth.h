@@ -2,7 +2,8 @@
  *
  * 1. A token is cached until shortly before it expires or until a service rejects it.
  * 2. Concurrent calls with the same policy make one token request.
- * 3. A refresh token in a response replaces the configured one for the life of this process.
+ * 3. A refresh token in a response replaces the configured one. If that is a secret, the
+ *    cluster stores the replacement (shared_login.h), and otherwise only this process does.
  */
 #ifndef PAWL_CONNECT_OAUTH_H
 #define PAWL_CONNECT_OAUTH_H
@@ -12,6 +13,7 @@
 struct access_token {
     struct bytes text; /* in the call's arena */
     bool is_cached;    /* another call requested it */
+    bool is_adopted;   /* this call got it from another connector */
 };
 
 /* Returns a token for `policy`, the value under `oauth2` or `oidc`. */

@@ -8,6 +8,7 @@
 #include "client/worker/assignment.h"
 #include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "programs/connect/http/style.h"
 #include "proto/base/array.h"
 
@@ -145,10 +146,30 @@ enum pawl_error request_uri(struct call *call, struct request *request, struct b
     return PAWL_OK;
 }
 
+/* An optional segment can be meant, except where it turns one deletion into that of all items. */
+static enum pawl_error empty_segment_check(struct call *call, const struct request *request)
+{
+    const enum empty_segment empty =
+        call->task != NULL ? assignment_empty_segment(call->task) : EMPTY_SEGMENT_NONE;
+    if (empty == EMPTY_SEGMENT_LAST && strcmp(request->method, "DELETE") == 0)
+        return call_refuse(call, "configuration",
+                           "the value at the end of the path is empty, so DELETE %s would address "
+                           "the whole collection; no request was sent; check the ID, or write that "
+                           "path without an expression",
+                           request_place(call, request));
+
+    if (empty != EMPTY_SEGMENT_NONE)
+        call_warn(call,
+                  "a value in the path of %s %s is empty, which can select another resource; check "
+                  "the ID, or if it is optional, choose the whole path with 'if'",
+                  request->method, request_place(call, request));
+    return PAWL_OK;
+}
+
 enum pawl_error request_path_check(struct call *call, const struct request *request)
 {
     if (!url_has_dot_segment(request->uri))
-        return PAWL_OK;
+        return empty_segment_check(call, request);
     return call_refuse(call, "configuration",
                        "the path of %s has a '.' or '..' segment, which would select another "
                        "resource; no request was sent",

@@ -21,6 +21,9 @@ struct request;
 /* The resource to which a request goes. */
 struct named_service {
     const char *type;                  /* "api.billing" */
+    const char *url;                   /* without a final slash */
+    const char *classify;              /* a jq program; NULL: unset */
+    bool is_slack;                     /* and it has no `errorIf` */
     const char *key_header;            /* the idempotency header that it honours; NULL: none */
     const struct expression *error_if; /* holds for a body that reports a failure; NULL: unset */
     /* Fails the call if the result of a successful response reports a failure. */
@@ -51,6 +54,7 @@ struct request {
     bool is_digest;
     enum key_use key;          /* before the first transmission of this attempt */
     bool is_token_cached;      /* its access token is older than this call */
+    bool is_token_adopted;     /* another connector has requested it */
     bool is_write;             /* it carries out the step, and counts towards call->effect */
     bool is_at_most_once;      /* it is never sent a second time */
     bool is_uninterruptible;   /* it runs to its end even if the step is cancelled */
@@ -83,7 +87,8 @@ MUST_USE enum pawl_error request_method(struct call *call, struct request *reque
 MUST_USE enum pawl_error request_uri(struct call *call, struct request *request,
                                      struct bytes endpoint, struct bytes query);
 /* Fails the call if the path has a "." or ".." segment. The engine has resolved those that the
- * definition spells out, so such a segment comes from data and would select another resource. */
+ * definition spells out, so such a segment comes from data and would select another resource.
+ * An empty value in place of a segment fails the call or gets a warning. */
 MUST_USE enum pawl_error request_path_check(struct call *call, const struct request *request);
 /* Add the `headers` of `arguments`, or set the URI to `endpoint` with their `query`. */
 MUST_USE enum pawl_error request_headers_read(struct call *call, struct bytes arguments,

@@ -1,0 +1,185 @@
+#include "programs/connect/http/classify.h"
+
+#include "programs/common/transfer/url.h"
+#include "programs/connect/call/judgement.h"
+#include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
+#include "programs/connect/http/content.h"
+#include "programs/connect/http/exchange.h"
+
+enum { ACCEPTED = 202, MULTI_STATUS = 207, SEE_OTHER = 303, CONFLICT = 409 };
+enum { AWS_ERROR_BYTES_MAX = 64 << 10 };
+
+/* ---- the input of an expression ---- */
+
+/* An expression's error can quote a part of a value, and a part of a secret is not masked. */
+static void masked_pack(const struct call *call, struct bytes text, struct buffer *out)
+{
+    struct buffer masked = {0};
+
+    masks_write(&call->masks, text, &masked);
+    pack_string(out, buffer_bytes(&masked));
+    out->is_failed |= masked.is_failed;
+    buffer_done(&masked);
+}
+
+/* Errors often have the wrong Content-Type, so the syntax decides. */
+static void body_pack(struct bytes body, struct bytes type, struct buffer *out)
+{
+    const size_t begin = out->size;
+    struct pawl_diag diag = {0};
+    if (content_read_exact(body, content_is_json(type) ? type : KEY("application/json"), out,
+                           &diag) == PAWL_OK)
+        return;
+
+    out->size = begin;
+    if (!content_is(type, "text/html") &&
+        content_read_xml(body, type, (struct xml_options){0}, out, &diag) == PAWL_OK)
+        return;
+
+    out->size = begin;
+    pack_null(out);
+}
+
+static void response_pack(const struct call *call, const struct request *request,
+                          const struct answer *answer, struct buffer *out)
+{
+    static const struct named_service unnamed = {.url = ""};
+    const struct named_service *service = request->service != NULL ? request->service : &unnamed;
+    const bool is_below = bytes_have_prefix(bytes_string(request->uri), bytes_string(service->url));
+    struct buffer body = {0}, text = {0};
+
+    pack_map(out, 6);
+    pack_pair_string(out, "method", bytes_string(request->method));
+    pack_text(out, "path");
+    masked_pack(call, url_without_query(request->uri + (is_below ? strlen(service->url) : 0)), out);
+    pack_pair_unsigned(out, "status", (uint64_t)answer->status);
+
+    pack_text(out, "headers");
+    pack_map(out, (uint32_t)answer->header_count);
+    for (size_t i = 0; i < answer->header_count; i++) {
+        const struct header *header = &answer->headers[i];
+        const bool is_cookie = strcmp(header->name, "Set-Cookie") == 0;
+        pack_text(out, header->name);
+        masked_pack(call, bytes_string(is_cookie ? "***" : header->value), out);
+    }
+
+    masks_write(&service->carried, answer->body, &body);
+    pack_text(out, "body");
+    body_pack(buffer_bytes(&body), answer->type, out);
+    if (!content_decode(buffer_bytes(&body), answer->type, true, &text))
+        text.size = 0;
+    pack_pair_string(out, "text", buffer_bytes(&text));
+
+    out->is_failed |= body.is_failed || text.is_failed;
+    buffer_done(&body);
+    buffer_done(&text);
+}
+
+/* ---- the judgement ---- */
+
+bool result_is_parsed_body(const struct call *call)
+{
+    const struct bytes form = value_map_string(call->arguments, KEY("output"));
+
+    return form.size == 0 || bytes_equal(form, KEY("content")) || bytes_equal(form, KEY("xml"));
+}
+
+/* Returns NULL if no built-in expression applies. */
+static const char *built_in_of(const struct call *call, const struct request *request,
+                               const struct answer *answer)
+{
+    if (answer->status >= 400)
+        return answer->body.size <= AWS_ERROR_BYTES_MAX ? judgement_of_aws : NULL;
+
+    const bool is_slack = request->service != NULL && request->service->is_slack;
+    return is_slack && result_is_parsed_body(call) ? judgement_of_slack : NULL;
+}
+
+/* Returns the error of the resource's expression. */
+static enum pawl_error expressions_apply(const struct call *call, const struct request *request,
+                                         const struct answer *answer, struct judgement *judgement,
+                                         struct pawl_diag *diag)
+{
+    const char *own = request->service != NULL ? request->service->classify : NULL;
+    const char *built_in = built_in_of(call, request, answer);
+    struct buffer response = {0};
+    if (own == NULL && built_in == NULL)
+        return PAWL_OK;
+
+    response_pack(call, request, answer, &response);
+    enum pawl_error error = response.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    if (own != NULL && !response.is_failed)
+        error = judgement_make(own, buffer_bytes(&response), judgement, diag);
+
+    if (built_in != NULL && !response.is_failed && !judgement->is_stated &&
+        judgement_make(built_in, buffer_bytes(&response), judgement, &(struct pawl_diag){0}) ==
+            PAWL_E_NO_MEMORY)
+        error = PAWL_E_NO_MEMORY;
+    buffer_done(&response);
+    return error;
+}
+
+/* Returns true if HTTP itself reports work that is in progress, or at least partly done. */
+static bool has_begun_work(const struct call *call, const struct answer *answer)
+{
+    return answer->status == ACCEPTED || answer->status == MULTI_STATUS ||
+           (answer->status == CONFLICT && call->effect.latest == PAWL_EFFECT_UNKNOWN) ||
+           (call->acceptance != NULL && call->acceptance->status == SEE_OTHER);
+}
+
+static void effect_state(struct call *call, const struct request *request,
+                         const struct answer *answer, enum pawl_effect effect)
+{
+    if (effect == PAWL_EFFECT_NONE && has_begun_work(call, answer))
+        effect = PAWL_EFFECT_UNKNOWN;
+    if (request->is_write)
+        effect_answer(&call->effect, effect);
+
+    call->has_succeeded = effect_total(&call->effect) == PAWL_EFFECT_DONE;
+}
+
+enum pawl_error response_classify(struct call *call, const struct request *request,
+                                  const struct answer *answer, bool is_accepted)
+{
+    struct pawl_diag diag = {0};
+    if (call->is_unconfirmed) /* the response is not about the write */
+        return exchange_refused(call, request, answer);
+
+    /* A failure with a successful status can follow a part of the work. */
+    struct judgement judgement = {
+        .is_success = is_accepted, .effect = PAWL_EFFECT_UNKNOWN, .retry = RETRY_NEVER};
+    if (!is_accepted) {
+        judgement.effect = request->is_write ? call->effect.latest : PAWL_EFFECT_NONE;
+        judgement.retry = answer->is_retryable ? RETRY_BY_DEFAULT : RETRY_BY_POLICY;
+    }
+
+    const enum pawl_error error = expressions_apply(call, request, answer, &judgement, &diag);
+    if (error == PAWL_E_NO_MEMORY)
+        return error;
+    if (error != PAWL_OK && is_accepted) {
+        effect_state(call, request, answer, PAWL_EFFECT_UNKNOWN);
+        return call_refuse(call, "configuration",
+                           "'classify' of %s fails: %s; the response was: %s",
+                           request->service->type, diag.text, answer_excerpt(call, answer));
+    }
+    if (error != PAWL_OK) /* the error page of a proxy must not end the retries */
+        call_warn(call, "'classify' of %s fails on a response with status %ld, and is ignored: %s",
+                  request->service->type, answer->status, diag.text);
+
+    effect_state(call, request, answer, judgement.is_success ? PAWL_EFFECT_DONE : judgement.effect);
+    call->has_succeeded |= judgement.is_success;
+    if (judgement.is_success)
+        return PAWL_OK;
+
+    if (is_accepted)
+        (void)call_fail(call, "communication", "%s %s answers %ld with an error: %s",
+                        request->method, request_place(call, request), answer->status,
+                        answer_excerpt(call, answer));
+    else
+        (void)exchange_refused(call, request, answer);
+    call->problem.is_final = judgement.retry == RETRY_NEVER;
+    call->problem.is_retryable = judgement.retry == RETRY_BY_DEFAULT;
+    call->problem.retry_after_ms = answer->retry_after_ms;
+    return PAWL_E_EXPRESSION;
+}

@@ -1,0 +1,16 @@
+/* Decides whether a complete response is a success. The first of these that states anything
+ * applies: the resource's `classify`, a built-in expression, and the status. */
+#ifndef PAWL_CONNECT_CLASSIFY_H
+#define PAWL_CONNECT_CLASSIFY_H
+
+#include "programs/connect/http/request.h"
+
+/* Sets the effect of the latest transmission, and fails the call unless the response is a success.
+ * `is_accepted` is true if its status alone makes it one. */
+MUST_USE enum pawl_error response_classify(struct call *call, const struct request *request,
+                                           const struct answer *answer, bool is_accepted);
+
+/* Returns true if the step's result is the parsed body, which is the scope of `errorIf`. */
+bool result_is_parsed_body(const struct call *call);
+
+#endif

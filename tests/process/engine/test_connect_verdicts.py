@@ -1,0 +1,244 @@
+"""How a connector judges a path and a response, and where its warnings go."""
+import json
+import pathlib
+import re
+
+import pytest
+import yaml
+from cluster import wait_until
+from connector import echo, http, only
+from named_services import SECRET, call, connect, history, serve
+from stub import raw
+
+GUIDE = pathlib.Path(__file__).parents[3] / 'docs/guides/services.md'
+RETRY = {'retry': {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 2}}}}
+SUCCESS = 'success'
+THROTTLED, REJECTED, DOUBTED = ('none', True), ('none', False), ('unknown', False)
+
+
+def events_of(shop):
+    return json.loads(history(shop))['events']
+
+
+def warnings_of(shop):
+    return [event['warning'] for event in events_of(shop) if 'warning' in event]
+
+
+def replying(test, services):
+    """Each service answers with the status, headers and body that the request lists."""
+    stub = serve(test, {'/reply': lambda asked: json.loads(asked.body)})
+    return connect(test, {name: {**more, 'url': stub.at('')} for name, more in services.items()})
+
+
+def assert_verdicts(shop, service, *rows, **more):
+    """A row is a status, a body, optionally headers, and the effect with its retry."""
+    shop.result([{f'row{at}': {'catch': {}, 'try': call(
+        service, 'post', '/reply', body=[status, dict(*headers), body], repeatable=True, **more)}}
+        for at, (status, body, *headers, _) in enumerate(rows)])
+    reports = sorted((event for event in events_of(shop)
+                      if event['event'] in ('step-completed', 'step-failed')),
+                     key=lambda event: event['step'])
+    assert [(event['effect'], event['retryable']) if 'effect' in event else SUCCESS
+            for event in reports] == [row[-1] for row in rows]
+
+
+@pytest.mark.shared
+def case_the_examples_of_the_guide_classify_their_services(test):
+    shop = replying(test, {
+        name: settings for block in re.findall(r'```yaml\n(.*?)```', GUIDE.read_text(), re.DOTALL)
+        if 'classify:' in block for name, settings in yaml.safe_load(block)['api'].items()})
+    good, bad = {'success': True}, {'success': False}
+    slow = {'errors': [{'extensions': {'code': 'THROTTLED'}}]}
+
+    assert_verdicts(shop, 'salesforce', (200, [good, good], SUCCESS), (200, [], SUCCESS),
+                    (200, [bad, bad], REJECTED), (200, [good, bad], DOUBTED),
+                    (200, [bad, good, bad], DOUBTED), (200, {'records': []}, SUCCESS),
+                    (200, [{'Id': 1}, None], SUCCESS), (400, [{'errorCode': 'X'}], REJECTED))
+    assert_verdicts(shop, 'tracker', (200, {'data': {}}, SUCCESS), (200, slow, THROTTLED),
+                    (200, {**slow, 'data': {'a': 1}}, DOUBTED), (200, {'errors': [{}]}, DOUBTED),
+                    (200, {'errors': []}, SUCCESS), (502, '<html>', ('unknown', True)),
+                    output='response')
+    assert_verdicts(shop, 'drive', (200, 'text', SUCCESS), (403, 'Forbidden', REJECTED), *(
+        (403, {'error': {'errors': [{'reason': reason}]}}, verdict) for reason, verdict in (
+            ('userRateLimitExceeded', THROTTLED), ('insufficientFilePermissions', REJECTED))))
+    assert not warnings_of(shop)
+
+
+@pytest.mark.shared
+def case_an_expression_cannot_deny_work_or_hide_its_mistake(test):
+    shop = replying(test, {'told': {'classify': '.body.verdict'}, 'all': {'classify': (
+        '{ success: ([.method, .path, .headers["X-A"], .body.a, .text] == '
+        '["POST", "/reply", "1", "b", "<a>b</a>"]) }')}})
+    none = {'verdict': {'effect': 'none'}}
+
+    assert_verdicts(shop, 'all', (500, '<a>b</a>', {'x-a': '1'}, SUCCESS), (200, '', DOUBTED))
+    assert_verdicts(shop, 'told', (200, none, REJECTED), (503, none, THROTTLED),
+                    (202, none, DOUBTED), (207, none, DOUBTED),
+                    (409, {**none, 'error': 'in progress'}, ('unknown', True)),
+                    (429, {'verdict': {'retryable': False}}, REJECTED),
+                    (400, {'verdict': {'effect': 'done'}}, ('done', False)),
+                    (404, {'verdict': {'success': True}}, SUCCESS),
+                    *((200, {'verdict': wrong}, DOUBTED)
+                      for wrong in (True, {'succes': True}, {'effect': 'no'}, {'success': None})),
+                    (429, [], THROTTLED))
+    [warning] = warnings_of(shop)
+    assert "'classify' of api.told fails on a response with status 429" in warning
+
+
+@pytest.mark.shared
+def case_an_expression_clears_no_earlier_doubt(test):
+    statuses = iter((504, 200))
+    stub = serve(test, {'/pay': lambda _: (next(statuses), {}, {}), '/result': echo,
+                        '/see': lambda _: (303, {'Location': '/result'}, '')})
+    shop = connect(test, {'bank': {'url': stub.at(''), 'idempotency': 'Key',
+                                   'classify': 'select(.status == 200) | { effect: "none" }'}})
+
+    for path in ('/pay', '/see'):
+        shop.error(only({'try': call('bank', 'post', path), 'catch': RETRY}))
+        assert any(event.get('detail') == 'unknown outcomes' for event in events_of(shop))
+    assert len(stub.of('/pay')) == 2
+
+
+@pytest.mark.shared
+def case_slack_and_aws_have_built_in_expressions(test):
+    test.write('slack.json', json.dumps({'swagger': '2.0', 'host': 'slack.com', 'paths': {}}))
+    shop = replying(test, {'slack': {'openapi': 'slack.json'}, 'aws': {}})
+    error = '<Error><Code>Throttling</Code></Error>'
+
+    assert_verdicts(shop, 'slack', (200, {'ok': True}, SUCCESS), *(
+        (200, {'ok': False, 'error': code}, verdict) for code, verdict in (
+            ('already_in_channel', REJECTED), ('ratelimited', THROTTLED),
+            ('internal_error', DOUBTED), (None, DOUBTED))))
+    assert_verdicts(shop, 'slack', (200, {'ok': False}, SUCCESS), output='response')
+    assert_verdicts(
+        shop, 'aws', (400, {'__type': 'com.amazon#TooManyRequestsException'}, THROTTLED),
+        (400, '', {'x-amzn-ErrorType': 'ThrottlingException:http://a.test/'}, THROTTLED),
+        (400, f'<ErrorResponse xmlns="urn:a">{error}</ErrorResponse>', THROTTLED),
+        (403, f'<Response><Errors>{error}</Errors></Response>', THROTTLED), (400, error, THROTTLED),
+        (400, {'__type': 'TransactionInProgressException'}, ('unknown', True)),
+        (400, {'__type': 'ItemCollectionSizeLimitExceededException'}, REJECTED),
+        (400, {'__type': 'ValidationException', 'message': 'ThrottlingException'}, REJECTED))
+
+
+@pytest.mark.shared
+def case_error_if_warns_when_it_skips_a_list(test):
+    shop = replying(test, {'crm': {'errorIf': '.success == false'}, 'off': {'errorIf': False}})
+
+    for name, count in (('crm', 1), ('crm', 1), ('off', 0)):
+        assert_verdicts(shop, name, (200, [{'success': False}], SUCCESS))
+        assert len(warnings_of(shop)) == count
+    assert len(re.findall('level=warn .*answered with a list', shop.connector.log())) == 1
+
+
+@pytest.mark.shared
+def case_a_file_is_no_login_page(test):
+    html, form = 'text/html', b'<input type="password">'
+    files = {'/Signing-bonus.pdf': raw(b'%PDF', 'application/pdf'), '/signing/7': raw(b'a', html),
+             '/login.csv': raw(form, 'text/csv'), '/sso/login.txt': raw(form, 'text/plain'),
+             '/login.html': raw(form, html, {'Content-Disposition': 'attachment'})}
+    pages = {'/wp-login.php': raw(b'a', html), '/LoginView': raw(b'a', html), '/a': raw(form, html)}
+    stub = serve(test, {**files, **pages, '/to': lambda asked: (303, asked.query, '')})
+    shop = connect(test, {'drive': {'url': stub.at('')}})
+
+    for path in (*files, *pages):
+        outcome = shop.run(call('drive', 'post', '/to', query={'Location': path}))
+        assert (outcome.code == 0) == (path in files), path
+
+
+@pytest.mark.shared
+def case_only_a_declared_setting_is_public(test):
+    stub = serve(test, {'/v1/': echo, '/v1/orders': lambda asked: (
+        200, {'Link': stub.at('/v1/orders?page=2')}, [asked.headers.get('account'), asked.query])})
+    url = {'file': test.write('url', stub.at('/v1/'))}
+    account = {'file': test.write('account', 'acct_12345678'), 'public': True}
+    shop = connect(test, {'hidden': {'url': url}, 'open': {
+        'url': {**url, 'public': True}, 'headers': {'Account': account}, 'key': {'env': 'SECRET'}}})
+
+    def pages(name, redact):
+        return [{'first': {'do': call(name, 'get', '/orders', output='response', redact=redact)}},
+                *call(name, 'get', '${ .headers.Link }', redact=redact)]
+
+    assert shop.result(pages('open', None)) == ['acct_12345678', {'page': '2'}]
+    for redact in (None, True):
+        assert 'public: true' in shop.error(pages('hidden', redact))['detail']
+        assert stub.at('/v1') not in history(shop)
+
+    root = only({'call': 'api.open', 'with': {'method': 'post', 'redact': True}})
+    assert shop.result(root)['target'] == '/v1/'
+    assert SECRET not in history(shop)
+
+
+@pytest.mark.shared
+def case_an_empty_id_deletes_nothing(test):
+    stub = serve(test, dict.fromkeys(('/users/', '/users/7/', '/users//tags'), echo))
+    test.environment['PAWL_SECRET_BASE'] = stub.at('')
+    shop = connect(test, {'crm': {'url': stub.at('')}}, '--allow', '127.0.0.1', types=('http',))
+    data = {'id': '', 'rest': '7/', 'link': 'users/7/', 'base': stub.at('')}
+
+    for tasks in (*(call('crm', 'delete', path) for path in (
+                      '/users/${ .id | @uri }', '/users/${ .id }/?a=/b', '/${ .id }',
+                      '${ "/users/" + .missing }', r'${ @uri "/users/\(.id)" }')),
+                  *(only(http('delete', endpoint)) for endpoint in (
+                      stub.at('/users/{id}'), {'uri': '${ .base }/users/${ .id }'},
+                      '${ $secrets.base }/users/${ .id }'))):
+        assert 'whole collection' in shop.error(tasks, data, {'secrets': ['base']})['detail'], tasks
+    assert not stub.asked
+
+    for method, path, count in (
+            ('delete', '/users/', 0), ('delete', '/users/${ .rest }', 0),
+            ('delete', '${ .base }/${ .link }', 0), ('delete', '/users/${ .id }/tags', 1),
+            ('get', '/users/${ .id }', 1)):
+        shop.result(call('crm', method, path), data)
+        assert len(warnings_of(shop)) == count, path
+
+
+@pytest.mark.parametrize('is_compensation', [False, True])
+@pytest.mark.shared
+def case_an_operator_supplies_the_missing_id(test, is_compensation):
+    stub = serve(test, {'/users/7/': echo, '/users': echo})
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+    tasks = call('crm', 'delete', '/users/${ .id }/')
+    if is_compensation:
+        tasks = [{'add': {**call('crm', 'post', '/users')[0]['only'],
+                          'metadata': {'pawl': {'compensate': tasks[0]['only']}}}},
+                 {'undo': {'call': 'pawl.compensate'}}]
+    name = shop.deploy(tasks)
+
+    test.pawl_ok('wf', 'start', name, '--id', name, '-i', '{"id": ""}')
+    wait_until('the failure', lambda: 'whole collection' in history(shop))
+    test.pawl_ok('wf', 'set', name, '--input', '{"method": "delete", "path": "/users/7/"}')
+    test.pawl_ok('wf', 'retry', name)
+    test.pawl_ok('wf', 'result', name)
+    assert [asked.path for asked in stub.asked if asked.method == 'DELETE'] == ['/users/7/']
+
+
+@pytest.mark.shared
+def case_a_retried_try_warns_of_each_post_that_it_repeats(test):
+    stub = serve(test, {'/0': echo, '/2': echo,
+                        '/1': lambda _: (429 if len(stub.of('/1')) % 2 else 200, {}, {})})
+    shop = connect(test, {'bank': {'url': stub.at('')},
+                          'keyed': {'url': stub.at(''), 'idempotency': 'Key'}})
+
+    for name, repeated in (('keyed', []), ('bank', [stub.at('/0')])):
+        loop = {'for': {'in': '${ [0, 1, 2] }'}, 'do': call(name, 'post', '/${ $item }')}
+        shop.result(only({'try': only(loop), 'catch': RETRY}))
+        assert re.findall(r'sent POST (\S+) again', str(warnings_of(shop))) == repeated
+    assert "a retried 'try'" in shop.connector.log()
+    assert 'repeated-request' in test.pawl_ok('def', 'deploy', test.path(f'd{shop.count}.json')).err
+
+
+def case_pawl_dev_prints_a_warning(test):
+    stub = serve(test, {'/post': lambda _: (200, {}, {'ok': False})})
+    settings = {'resources': {'api': {'chat': {'url': stub.at('')}}}}
+    dev = test.spawn('dev', [
+        test.pawl_path, 'dev', '--listen', '127.0.0.1:0', '--data', test.path('d'),
+        test.write('pawl.yaml', json.dumps({'namespaces': {'default': settings}}))])
+    wait_until('the banner', lambda: 'Ctrl-C to stop' in dev.log())
+    test.environment['PAWL_CONNECTION'] = test.path('d', 'connection')
+
+    test.pawl_ok('def', 'deploy', test.write('a.json', json.dumps({
+        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'a', 'version': '1.0.0'},
+        'do': call('chat', 'post', '/post')})))
+    test.pawl_ok('wf', 'start', 'a', '--id', 'one', '--wait')
+    wait_until('the warning', lambda: re.search(
+        "warning: .* workflow one, api.chat answered with 'ok: false'", dev.log()))
