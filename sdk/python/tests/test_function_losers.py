@@ -1,4 +1,4 @@
-"""A run lists the loser of a race, but no work that its function waits for."""
+"""A run lists the work of the tasks that its function has cancelled or left unread."""
 import asyncio
 import contextlib
 import gc
@@ -6,7 +6,7 @@ import gc
 import pytest
 
 import pawl
-from pawl._function.losers import Branch, Contender
+from pawl._function.tasks import Branch, Task
 from pawl.testing import Sandbox
 
 hold = pawl.step("hold", compensate="free")
@@ -63,7 +63,7 @@ def count_listed(flow):
 
 @pytest.mark.parametrize(("before", "after", "listed"), [
     (race, ignore, 3),
-    (take_first, ignore, 3),
+    (take_first, ignore, 0),
     (race, await_each, 0),
     (race, gather, 0),
     (race, asyncio.wait, 0),
@@ -93,35 +93,24 @@ def test_only_the_work_of_a_forgotten_loser_is_listed(before, after, listed):
     assert count_listed(flow) == listed
 
 
-@pytest.mark.parametrize("wrap", [lambda group: group, asyncio.gather, asyncio.shield])
-@pytest.mark.parametrize(("before", "after", "listed"), [
-    (race, ignore, 3),
-    (take_first, ignore, 3),
-    (race, await_each, 0),
-    (race, gather, 0),
-    (take_all, ignore, 0),
-    (asyncio.wait, ignore, 0),
-])
-def test_a_gather_can_lose(wrap, before, after, listed):
+@pytest.mark.parametrize(("after", "listed"), [(ignore, 1), (gather, 0), (await_each, 0)])
+def test_an_operation_that_nothing_awaits_is_listed(after, listed):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
-        group = asyncio.gather(hold(0), hold_after(2), asyncio.create_task(hold_after(3)))
-        futures = [asyncio.gather(hold(1), hold_after(1)), wrap(group)]
-        await before(futures)
+        tasks = [asyncio.create_task(hold(1))]
         await ctx.sleep(60)
-        await after(futures)
+        await after(tasks)
 
     assert count_listed(flow) == listed
 
 
-@pytest.mark.parametrize(("wrap", "before", "after", "listed"), [
-    (lambda group: group, time_out, ignore, 2),
-    (lambda group: group, race, cancel, 2),
-    (asyncio.gather, time_out, cancel, 2),
-    (asyncio.shield, time_out, ignore, 3),
+@pytest.mark.parametrize("wrap", [lambda group: group, asyncio.gather])
+@pytest.mark.parametrize(("before", "after", "listed"), [
+    (race, cancel, 2),
+    (race, gather, 0),
+    (time_out, ignore, 0),
 ])
-@pytest.mark.parametrize("read", [0, 1])
-def test_a_cancelled_gather_loses_the_results_that_it_has(wrap, before, after, listed, read):
+def test_a_cancelled_gather_loses_the_results_that_it_has(wrap, before, after, listed):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
         members = [asyncio.create_task(hold_after(seconds)) for seconds in (0, 0, 2)]
@@ -129,9 +118,8 @@ def test_a_cancelled_gather_loses_the_results_that_it_has(wrap, before, after, l
         await before(futures)
         await after(futures)
         await ctx.sleep(60)
-        await await_each(members[:read])
 
-    assert count_listed(flow) == listed - read
+    assert count_listed(flow) == listed
 
 
 @pytest.mark.parametrize(("compensates", "after", "warned", "listed"), [
@@ -186,9 +174,9 @@ async def cancel_and_await_each(tasks):
     (hold_and_sleep, race, cancel, 2),
     (hold_and_sleep, race, cancel_and_await_each, 2),
     (hold_and_sleep, take_first, cancel, 2),
-    (hold_and_sleep, time_out, ignore, 2),
+    (hold_and_sleep, time_out, ignore, 0),
     (hold_and_sleep, race, gather, 0),
-    (hold_and_sleep, ignore, cancel, 0),
+    (hold_and_sleep, ignore, cancel, 2),
     (catch_cancellation, race, cancel, 0),
     (catch_cancellation, race, only_cancel, 2),
 ])
@@ -282,7 +270,7 @@ def test_pending_gathers_have_the_same_order_in_every_replay():
 def test_a_task_does_not_keep_the_tasks_that_led_to_it():
     def count_alive():
         gc.collect()
-        return sum(type(each) is Branch or issubclass(type(each), Contender)
+        return sum(type(each) is Branch or issubclass(type(each), Task)
                    for each in gc.get_objects())
 
     @pawl.function("flow", "1.0.0")

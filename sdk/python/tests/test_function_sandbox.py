@@ -266,7 +266,7 @@ def test_an_error_that_escapes_after_finally_names_the_remedy():
             await note(2)
 
     with sandbox(flow, mocks={book: failing(status=400)}) as box:
-        with pytest.raises(pawl.WorkflowCodeError, match="book failed: no; .* fork or cancel"):
+        with pytest.raises(pawl.WorkflowCodeError, match="book failed: no; .* pause_on_error"):
             box.start("flow")
 
 

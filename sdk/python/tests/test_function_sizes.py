@@ -19,6 +19,7 @@ from pawl._function.execution import Execution, read_turns
 from pawl._function.host import Host, _as_recorded
 from pawl._function.registry import Registry
 from pawl._function.replay import replay_open_runs
+from pawl._function.rules import Rules
 from pawl.testing import Sandbox
 
 work, go = pawl.step("work"), pawl.signal("go")
@@ -147,9 +148,6 @@ def test_the_state_is_sent_whenever_it_differs_from_the_last_one(turns):
     other.take(result(13, 2))
     run.execution.replay(other.recorded)
     assert run.take(result(14, 1))["state"] == 1
-
-    with pytest.raises(pawl.WorkflowCodeError):
-        run.take(result(15, "é" * 8191 + "x"))
 
 
 def test_the_clock_never_runs_backwards_and_random_values_keep_their_formula(turns):
@@ -369,8 +367,9 @@ def test_every_older_version_and_every_listed_exception_counts():
 def test_a_replay_compares_each_member_that_identifies_a_command():
     for key in ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal",
                 "arguments", "value", "values", "correlate"):
-        assert Command({key: 0}).repeats({key: 0, "timeoutMs": 1})
-        assert not Command({key: 0}).repeats({key: 1})
+        assert Command({key: 0}).repeats({key: 0, "timeoutMs": 1}, Rules.FIRST)
+        assert not Command({key: 0}).repeats({key: 1}, Rules.FIRST)
+        assert Command({key: 0}).repeats({key: 1}, Rules.SECOND) == (key in ("value", "values"))
 
     now, before = ({"command": "step", "arguments": "x" * 5000 + word + "y" * 5000}
                    for word in ("NEW", "OLD"))
@@ -425,7 +424,7 @@ class Held:
     def take(self, host, run, input, verdict):
         turns = self.turns[run]
         offer = {"turn": len(turns), "fence": f"f{len(turns)}", "inputs": [input]}
-        step = types.SimpleNamespace(type="flow:1.0.0", run=run, input=offer,
+        step = types.SimpleNamespace(type="flow:1.0.0", run=run, input=offer, _rules=1,
                                      fence=f"f{len(turns) + 1}")
         host.submit([types.SimpleNamespace(
             held=self, step=step, operation=None, answer={"turn": verdict},

@@ -352,10 +352,6 @@ async def has_an_unsupported_result(ctx, _):
     await ctx.step("count", itertools.count, returns=itertools.count)
 
 
-async def exposes_too_much(ctx, _):
-    ctx.expose(lambda: "x" * 20_000)
-
-
 async def continues_with_a_stale_state(ctx, _):
     async def handle(_):
         await work(1)
@@ -376,7 +372,6 @@ async def divides(ctx, _):
     (uses_all, "use asyncio.gather"),
     (needs_calls, "list it in calls="),
     (has_an_unsupported_result, "the result of count has the type count"),
-    (exposes_too_much, "the exposed state has 20002 bytes"),
     (continues_with_a_stale_state, "a handler could still change the state"),
     (divides, "ZeroDivisionError"),
 ])

@@ -56,6 +56,7 @@ class Job:
 
         # These concern only the steps of a function.
         self.operation: int | None = step.get("operation")
+        self.step._rules = step.get("rules", 1)
         self.now: int = step.get("now", 0)  # the cluster's milliseconds at `received_at`
         self.received_at = time.monotonic()
         timeout_ms = step.get("timeoutMs")
@@ -64,6 +65,11 @@ class Job:
         self.report_alone = b""  # `report` without its turn
         self.on_result: Callable[[Job, bytes], None] | None = None  # must call `finish`
         self.on_release: list[Callable[[], None]] = []  # must not call HeldSteps
+
+    @property
+    def reports_its_stop(self) -> bool:
+        """A function may wait until this step has stopped, which any report tells the cluster."""
+        return self.operation is not None and self.step._rules > 1
 
     def encode_report(self, outcome: str, **members: Any) -> bytes:
         step = self.step

@@ -14,6 +14,7 @@ from collections.abc import Callable
 from typing import Any
 
 from pawl._errors import PawlError
+from pawl._function.rules import known_rules
 from pawl._gateways import Attempt, Gateways, Request, segment
 from pawl._handlers import invalid_result
 from pawl._held import HeldSteps, Job
@@ -119,7 +120,8 @@ class Session:
         self._request("checkpoint", body)
 
     def _read_turns(self, step: Step[Any], after: int) -> Any:
-        body = encode({"fence": step.fence, "run": step.run, "step": step._number, "after": after})
+        body = encode({"fence": step.fence, "run": step.run, "step": step._number, "after": after,
+                       **known_rules(step._rules)})
         return self._request("turns", body, having("turns", "count"))
 
     def _request(self, route: str, body: bytes, form: Form | None = None) -> Any:

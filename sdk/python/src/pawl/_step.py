@@ -68,6 +68,7 @@ class Step(Generic[Input]):
         default=None, init=False, repr=False
     )
     _number: int = field(default=0, init=False, repr=False)
+    _rules: int = field(default=1, init=False, repr=False)  # of the function that has started it
     _cancellation: _Cancellation = field(default_factory=_Cancellation, init=False, repr=False)
     _is_detached: bool = field(default=False, init=False, repr=False)
 

@@ -21,6 +21,7 @@ from pawl._code.workflow import WorkflowFunction
 from pawl._declared.declarations import DeclaredStep
 from pawl._errors import PawlError
 from pawl._function.declaration import Function as _Function
+from pawl._function.host import TURN_TIMEOUT
 from pawl._function.host import Host as FunctionHost
 from pawl._function.registry import Registry
 from pawl._gateways import Gateways, Settings
@@ -36,7 +37,7 @@ from pawl._typed import Input, Output, Registration, StepType, name_of, types_of
 
 Function = TypeVar("Function", bound=Callable[[Step[Any]], Any])
 _Middleware = TypeVar("_Middleware", bound=Middleware[Step[Any]])
-State = Literal["starting", "serving", "reconnecting", "draining", "stopped", "failed"]
+State = Literal["starting", "serving", "stalled", "reconnecting", "draining", "stopped", "failed"]
 
 _CONCURRENCY_MAX = 4096
 _TOKEN_INTERVAL = 1.0
@@ -74,7 +75,8 @@ class _Run:
             handlers, tuple(worker._middleware), lambda: sum(len(s.held) for s in self._sessions),
             worker._concurrency, loop,
         )
-        self._functions = FunctionHost(registry, worker._cache_size, self._executor.submit, loop)
+        self._functions = FunctionHost(registry, worker._cache_size, self._executor.submit, loop,
+                                       worker._turn_timeout)
         types = [*handlers, *registry.functions]
         self._description = {
             "types": types, "slots": worker._concurrency, "program": worker._name,
@@ -93,11 +95,15 @@ class _Run:
             return "stopped" if self.is_finished else "draining"
         if not session.has_served:
             return "starting"
-        return "reconnecting" if session.error else "serving"
+        if session.error:
+            return "reconnecting"
+        return "stalled" if self._functions.watchdog.error else "serving"
 
     @property
     def error(self) -> Exception | None:
-        return self._error or (None if self._stops else self._sessions[-1].error)
+        if self._error or self._stops:
+            return self._error
+        return self._sessions[-1].error or self._functions.watchdog.error
 
     def stop(self, *, hurry: bool = False) -> None:
         """Start the drain. With `hurry`, end a drain that has already started."""
@@ -218,7 +224,8 @@ class Worker:
 
     The worker deploys and serves `workflows`, and keeps up to `cache_size` suspended functions. Its
     start then waits until the cluster is reachable. It serves the declared `steps` and those in any
-    `uses`, with their compensations.
+    `uses`, with their compensations. It is `"stalled"` while a function has run for more than
+    `turn_timeout` seconds without waiting.
 
     As a context manager, the worker runs in the background and drains at the end of the block.
     It installs no signal handlers then. With `async with`, coroutines run on the current loop.
@@ -243,7 +250,10 @@ class Worker:
         ) = (),
         steps: Sequence[DeclaredStep[Any, Any]] = (),
         cache_size: int = 2000,
+        turn_timeout: float = TURN_TIMEOUT,
     ) -> None:
+        if not turn_timeout > 0:
+            raise ValueError(f"turn_timeout must be more than 0, not {turn_timeout}")
         if not 1 <= concurrency <= _CONCURRENCY_MAX:
             raise ValueError(f"concurrency must be 1 to {_CONCURRENCY_MAX}, not {concurrency}")
         self._settings = Settings(url, token, namespace, tls, headers, http_client)
@@ -260,6 +270,7 @@ class Worker:
         self._early_signals = 0
         self._is_deploying = False
         self._cache_size = cache_size
+        self._turn_timeout = turn_timeout
         self._connect = lambda: Client(
             url, token=token, namespace=namespace, tls=tls, headers=headers, http_client=http_client
         )
@@ -286,7 +297,7 @@ class Worker:
 
     @property
     def error(self) -> Exception | None:
-        """Why the worker has failed, or why it cannot poll."""
+        """Why the worker has failed, is stalled or cannot poll."""
         return self._start_error or (self._run.error if self._run else None)
 
     def use(self, middleware: _Middleware) -> _Middleware:

@@ -7,7 +7,7 @@ from typing import Any, NoReturn
 from pawl._declared.guards import CoroutineWatch, Guarded, caller
 
 FOREIGN = ("a workflow function can await only its operations; use ctx.all, ctx.race or "
-           "ctx.sleep instead of asyncio, and do I/O in a step")
+           "ctx.sleep instead of asyncio, and do I/O in a step; asyncio works with @pawl.function")
 
 
 class _Loop(Guarded):

@@ -5,14 +5,24 @@ import inspect
 import json
 import types
 from collections.abc import Callable, Coroutine, Sequence
-from typing import Any, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from pawl._code.definition import PREFIX, RESERVED, generate
 from pawl._declared.declarations import Declaration, hint
 from pawl._declared.guards import source_line
+from pawl._declared.operations import USE_FUNCTION
 from pawl._function.context import Context
 from pawl._typed import Definition, Input, Output
 
+if TYPE_CHECKING:
+    from typing_extensions import deprecated
+else:
+
+    def deprecated(_message: str) -> Callable[[Any], Any]:
+        """Only type checkers and editors report the deprecation."""
+        return lambda function: function
+
+_FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId"}
 A = TypeVar("A")
 B = TypeVar("B")
 
@@ -22,8 +32,8 @@ def _check(declaration: Declaration) -> None:
         kind, name = use["kind"], use["name"]
         if name in RESERVED or name.startswith(PREFIX):
             raise ValueError(f"a {kind} cannot be named {name!r}; pass another name as name=")
-        if kind in ("update", "event") or "retry" in use:
-            raise ValueError(f"the {kind} {name!r} works only with @pawl.function")
+        if kind in ("update", "event") or use.keys() & _FUNCTION_OPTIONS:
+            raise ValueError(f"the {kind} {name!r} {USE_FUNCTION}")
 
 
 class WorkflowFunction(Definition[Input, Output]):
@@ -66,11 +76,14 @@ class _Decorator(Protocol):
     ) -> WorkflowFunction[A, B]: ...
 
 
+@deprecated("use pawl.function, which needs no uses=")
 def workflow(
     name: str, version: str, *, uses: Sequence[Declaration] = (), also: Sequence[str] = (),
     secrets: Sequence[str] = (),
 ) -> _Decorator:
     """Declare an `async def` function as a workflow that can await the items of `uses`.
+
+    Deprecated: use `pawl.function`. Existing workflows keep working.
 
     The function also serves the runs of the older versions in `also`. `secrets` names the secrets
     in the `arguments` of its steps.

@@ -132,6 +132,8 @@ class InlineOptions(typing.TypedDict, total=False):
     compensate: str | DeclaredStep[Any, Any] | None
     compensate_unknown: bool
     at_most_once: bool
+    wait_for_stop: Duration | None
+    pause_on_error: bool
 
 
 class _StepOptions(InlineOptions, total=False):
@@ -152,25 +154,35 @@ def step(
     timeout: Duration | None = None, compensate: str | DeclaredStep[Any, Any] | None = None,
     at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
     compensate_unknown: bool = False, retry: Retry | None = None,
+    wait_for_stop: Duration | None = None, pause_on_error: bool = False,
 ) -> DeclaredStep[Any, Any]:
     """Declare a step. Any worker can serve one that has no handler.
 
     The step `compensate` receives `{"input": ..., "output": ...}`. `arguments` is the `with` of the
     task, in whose expressions `.` is the value that the function passes. With
     `compensate_unknown`, a step that may have taken effect is compensated too, with output None.
+
+    With `wait_for_stop`, a cancelled call waits up to that long for the handler to stop before it
+    raises CancelledError. With `pause_on_error`, the step's error pauses the run at the step, and
+    does not reach the function.
     """
     if retry and retries is not None:
         raise ValueError(f"the step {name_of(type)!r} has both retry and retries; keep one")
+    if isinstance(wait_for_stop, bool):
+        raise TypeError(f"wait_for_stop of the step {name_of(type)!r} must be a duration")
     if compensate_unknown and not compensate:
         raise ValueError(f"the step {name_of(type)!r} has compensate_unknown, but no compensate")
     other = step(compensate) if isinstance(compensate, str) else compensate
-    if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry"}:
+    if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry",
+                                      "waitForStopMs", "pauseOnError"}:
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
     declared: DeclaredStep[Any, Any] = DeclaredStep(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
         **_timeout(timeout), arguments=arguments,
         compensate=other and other._use, atMostOnce=at_most_once or None,
         compensateUnknown=compensate_unknown or None, retry=retry and retry._policy(),
+        waitForStopMs=None if wait_for_stop is None else max(milliseconds(wait_for_stop), 1),
+        pauseOnError=pause_on_error or None,
     )
     declared._type, declared._compensation = type, other
     return declared
@@ -383,28 +395,30 @@ class DeclaredChild(Declaration, Generic[Input, Output]):
 
 @overload
 def child(
-    workflow: Definition[A, B], *, name: str | None = None, version: str = "latest"
+    workflow: Definition[A, B], *, name: str | None = None, version: str = "latest",
+    id: str | None = None,
 ) -> DeclaredChild[A, B]: ...
 
 
 @overload
 def child(
     workflow: str | Definition[Any, Any], *, name: str | None = None, version: str = "latest",
-    wait: bool = True,
+    wait: bool = True, id: str | None = None,
 ) -> DeclaredChild[Any, Any]: ...
 
 
 def child(
     workflow: str | Definition[Any, Any], *, name: str | None = None, version: str = "latest",
-    wait: bool = True,
+    wait: bool = True, id: str | None = None,
 ) -> DeclaredChild[Any, Any]:
     """Declare a child workflow. Without `wait`, it is independent.
 
-    Starting an independent child returns its workflow ID, or None in a `pawl.workflow`.
+    Starting an independent child returns its workflow ID, or None in a `pawl.workflow`. `id` chooses
+    that ID; if an open run has it, the call raises StepFailed with the status 409.
     """
     declared: DeclaredChild[Any, Any] = DeclaredChild(
         "child", name or name_of(workflow), types_of(workflow)[1] if wait else types.NoneType,
-        workflow=name_of(workflow), version=version, wait=wait,
+        workflow=name_of(workflow), version=version, wait=wait, workflowId=id,
     )
     declared._workflow = workflow
     return declared

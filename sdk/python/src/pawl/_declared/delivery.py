@@ -39,7 +39,7 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
     data = to_json(value, target)
     try:
         arrived = convert(data if target is Any else to_json(data), target, "value")
-        found = list(changes(value, arrived, "value"))
+        found = list(changes(value, arrived, "value", is_exact=True))
     except Exception:
         return data  # The receiver reports a value that it cannot convert.
 

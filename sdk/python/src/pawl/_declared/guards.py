@@ -29,7 +29,10 @@ def is_library(path: str) -> bool:
 
 def caller() -> str:
     """Return the innermost line of the stack that is outside pawl and the standard library."""
-    frame: FrameType | None = sys._getframe(1)
+    return own_line(sys._getframe(1))
+
+
+def own_line(frame: FrameType | None) -> str:
     while frame and is_library(frame.f_code.co_filename):
         frame = frame.f_back
     return source_line(frame.f_code.co_filename, frame.f_lineno) if frame else "unknown:0"

@@ -26,6 +26,9 @@ created: contextvars.ContextVar[list["Operation[Any]"]] = contextvars.ContextVar
 converter: contextvars.ContextVar[Callable[[Any, Any], Any]] = contextvars.ContextVar("pawl.read")
 """While an operation reads its result, returns JSON as a value of the given type."""
 
+USE_FUNCTION = ("works only with @pawl.function; @pawl.workflow is deprecated, so import "
+                "`function` from pawl instead, and omit uses=")
+
 
 class StepFailed(Exception):
     """A step or a child workflow has failed, after its retries.
@@ -119,6 +122,6 @@ class Operation(Coroutine[Any, Any, Result], Generic[Result]):
 
     def _started(self) -> Coroutine[Any, Any, Result]:
         if not self._performer:
-            raise TypeError(f"{self.name} can run as a task only in a @pawl.function")
+            raise TypeError(f"running {self.name} as a task {USE_FUNCTION}")
         self._coroutine = self._coroutine or self._performer.perform(self)
         return self._coroutine

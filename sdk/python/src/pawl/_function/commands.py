@@ -7,11 +7,14 @@ from dataclasses import dataclass
 from typing import Any
 
 from pawl._declared.operations import Json, Operation, given
+from pawl._function.rules import Rules
 from pawl._values.comparison import is_compatible
 
 # Options, durations, messages and source lines can change while a run is open.
-_IDENTIFYING = ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal")
+_IDENTIFYING = ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal",
+                "operation")
 _DATA = ("arguments", "value", "values", "correlate")
+_ANSWERS = ("reply", "reject")
 _SHOWN_CHARACTERS_MAX = 200
 
 
@@ -21,10 +24,16 @@ class Command:
     passed: Any = None
     """Its data as the function passed it."""
 
-    def repeats(self, recorded: Json) -> bool:
+    def repeats(self, recorded: Json, rules: Rules) -> bool:
         now = self.members
+        data: tuple[str, ...] = _DATA
+        if rules >= Rules.SECOND:
+            if now.get("command") in _ANSWERS and recorded.get("command") in _ANSWERS:
+                return bool(now["signal"] == recorded["signal"])
+            data = () if now.get("command") == "human" else ("arguments", "correlate")
+
         return all(now.get(key) == recorded.get(key) for key in _IDENTIFYING) and all(
-            is_compatible(now.get(key), recorded.get(key), self.passed) for key in _DATA
+            is_compatible(now.get(key), recorded.get(key), self.passed) for key in data
         )
 
 
@@ -41,7 +50,7 @@ def shown(command: Json, other: Json | None = None) -> str:
     return f"{name}({'...' * (start > 0)}{data[start:end]}{'...' * (len(data) > end)})"
 
 
-def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
+def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Rules) -> Json:
     retry = {"retries": use["retries"]} if "retries" in use else use.get("retry")
     command = given(command="step", timeoutMs=use.get("timeoutMs"), retry=retry)
     is_declared = use["kind"] == "step"
@@ -54,21 +63,29 @@ def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
                          "it with pawl.step, and list it in calls= of a new version")
     if is_declared:
         command |= {"type": use["type"], "arguments": operation.arguments}
+    elif operation.declaration.has_input and rules >= Rules.SECOND:
+        command["arguments"] = operation.arguments
     return command | given(atMostOnce=use.get("atMostOnce"), compensate=compensation.get("type"),
                            compensateUnknown=use.get("compensateUnknown"))
 
 
-def describe(operation: Operation[Any], calls: Container[str], started_by: str) -> Json:
+def describe(
+    operation: Operation[Any], calls: Container[str], started_by: str, rules: Rules
+) -> Json:
     """Return the members of an operation's command, without `id`. Raises ValueError."""
     use, arguments = operation.use or {}, operation.arguments
     command: Json
     match use.get("kind"), operation.name:
         case "step" | "inline", _:
-            command = _step(operation, use, calls)
+            command = _step(operation, use, calls, rules)
         case "child", _:
+            if "workflowId" in use and rules < Rules.SECOND:
+                raise ValueError("a run that has started under pawl 0.5.0 cannot choose the ID of "
+                                 "a child; upgrade the cluster, and use id= in a new version")
             version = None if use["version"] == "latest" else use["version"]
             command = {"command": "child", "workflow": use["workflow"], "arguments": arguments}
-            command |= given(version=version, detach=not use["wait"] or None)
+            command |= given(version=version, detach=not use["wait"] or None,
+                             workflowId=use.get("workflowId"))
         case "event", _:
             command = {"command": "listen", "type": use["type"],
                        "correlate": arguments["correlate"]}

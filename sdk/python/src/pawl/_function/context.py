@@ -3,6 +3,7 @@
 import asyncio
 import datetime
 import hashlib
+import logging
 import typing
 import uuid
 from collections.abc import Awaitable, Callable, Mapping
@@ -10,8 +11,9 @@ from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, Unpack, overload
 
 from pawl._code.context import Combinators
 from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, InlineOptions, signal_of
-from pawl._declared.operations import Duration, Operation, milliseconds
-from pawl._function.inline import Inline
+from pawl._declared.operations import USE_FUNCTION, Duration, Operation, milliseconds
+from pawl._function.inline import NO_INPUT, Inline
+from pawl._function.logger import FunctionLogger
 from pawl._step import Step
 
 if TYPE_CHECKING:
@@ -77,8 +79,20 @@ class Context(Combinators):
         returns: Any = ..., **options: Unpack[InlineOptions],
     ) -> Operation[A]: ...
 
+    @overload
     def step(
-        self, name: str, closure: Callable[..., Any], *, returns: Any = Any,
+        self, name: str, closure: Callable[[], Awaitable[A]] | Callable[[Step[B]], Awaitable[A]], *,
+        input: B, returns: Any = ..., **options: Unpack[InlineOptions],
+    ) -> Operation[A]: ...
+
+    @overload
+    def step(
+        self, name: str, closure: Callable[[], A] | Callable[[Step[B]], A], *, input: B,
+        returns: Any = ..., **options: Unpack[InlineOptions],
+    ) -> Operation[A]: ...
+
+    def step(
+        self, name: str, closure: Callable[..., Any], *, input: Any = NO_INPUT, returns: Any = Any,
         **options: Unpack[InlineOptions],
     ) -> Operation[Any]:
         """Run a closure as a step. It takes no argument, or the `Step`.
@@ -86,12 +100,33 @@ class Context(Combinators):
         The result is converted to `returns`, or else to the closure's return annotation. A replay
         skips the closure, so it must not change the function's variables.
 
-        The options are `retries`, `retry`, `timeout`, `compensate`, `compensate_unknown` and
-        `at_most_once`, as for `pawl.step`.
+        The closure receives a copy of `input` as `Step.input`. The history records the input, so a
+        replay can tell the step from others with its name.
+
+        The options are those of `pawl.step`, except for `name` and `arguments`.
         """
         self._running("step")
-        inline = Inline(name, closure, returns, options)
-        return Operation(name, None, inline._read, inline._use, declaration=inline)
+        inline = Inline(name, closure, returns, input, options)
+        return Operation(name, input if inline.has_input else None, inline._read, inline._use,
+                         target=object, declaration=inline)
+
+    @property
+    def is_replaying(self) -> bool:
+        """Whether this code has run before, or is leaving the cache. Use it only for telemetry."""
+        program = self._own_program("is_replaying")
+        is_in_function = typing.cast(object, asyncio._get_running_loop()) is program.loop
+        return is_in_function and (program.is_replaying or program.loop.is_evicted)
+
+    @property
+    def logger(self) -> logging.LoggerAdapter[logging.Logger]:
+        """Writes to the logger `pawl.function`, names the workflow, and is silent in replays."""
+        self._own_program("logger")
+        return FunctionLogger(self.workflow_id, self._seed, lambda: self.is_replaying)
+
+    async def shield(self, work: Awaitable[A]) -> A:
+        """Await work that no cancel or timeout interrupts. A cancellation is raised after it."""
+        result: A = await self._running("shield").shield(work)
+        return result
 
     async def until(self, condition: Callable[[], object], timeout: Duration | None = None) -> bool:
         """Wait until a handler or another task makes the condition true. False means a timeout."""
@@ -125,7 +160,10 @@ class Context(Combinators):
         self._running("on").add_handler(message, handler)
 
     def expose(self, state: Callable[[], object]) -> None:
-        """Store the result of `state`, up to 16 KiB, whenever the function waits or finishes."""
+        """Store the result of `state`, up to 16 KiB, whenever the function waits or finishes.
+
+        While the state is larger, reading it fails, and the run continues.
+        """
         if not callable(state):
             raise TypeError("ctx.expose takes a function, as in ctx.expose(lambda: total)")
         self._running("expose").exposed = state
@@ -154,9 +192,13 @@ class Context(Combinators):
         self._count += 1
         return hashlib.sha256(f"{self._seed}:{self._count}".encode()).digest()
 
-    def _running(self, method: str) -> "Program":
+    def _own_program(self, method: str) -> "Program":
         if self._program is None:
-            raise RuntimeError(f"ctx.{method} works only with @pawl.function")
-        if typing.cast(object, asyncio._get_running_loop()) is not self._program.loop:
-            raise RuntimeError(f"a step cannot call ctx.{method}; call it in the function")
+            raise RuntimeError(f"ctx.{method} {USE_FUNCTION}")
         return self._program
+
+    def _running(self, method: str) -> "Program":
+        program = self._own_program(method)
+        if typing.cast(object, asyncio._get_running_loop()) is not program.loop:
+            raise RuntimeError(f"a step cannot call ctx.{method}; call it in the function")
+        return program

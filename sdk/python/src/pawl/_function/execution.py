@@ -1,7 +1,9 @@
 """Takes the turns of one run, and replays those that the cluster has recorded."""
 
+import threading
+import time
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Json, WorkflowCodeError
@@ -10,6 +12,7 @@ from pawl._function.declaration import Function
 from pawl._function.errors import Uncaught, defect
 from pawl._function.inline import Inline
 from pawl._function.program import Program
+from pawl._function.rules import LATEST, Rules
 from pawl._values import encode, to_json
 
 _COMMANDS_MAX = 512
@@ -17,6 +20,14 @@ _TURN_BYTES_MAX = 900_000
 _STATE_BYTES_MAX = 16384
 _NAMES_OF_INPUT = ("input", "id", "signal", "at")
 _REMEDY = "restore the code or make it deterministic, and retry"
+
+
+class Activity(NamedTuple):
+    """The function's own code is running."""
+
+    workflow_id: str
+    thread: int
+    started_at: float
 
 
 class Execution:
@@ -29,6 +40,9 @@ class Execution:
         self.number = 0
         self.fence = ""
         self.is_usable = True
+        self.activity: Activity | None = None
+        self._workflow_id = ""
+        self._warnings = warnings
         self._source = function._source
         self._program = Program(function, version, warnings, check_served)
         self._operations = self._program.operations
@@ -56,20 +70,24 @@ class Execution:
         declaration = entry and entry.operation and entry.operation.declaration
         return declaration if isinstance(declaration, Inline) else None
 
-    def take_turn(self, offered_at: int, inputs: Sequence[Json], fence: str) -> Json | None:
+    def take_turn(
+        self, offered_at: int, inputs: Sequence[Json], fence: str, rules: int = Rules.FIRST
+    ) -> Json | None:
         """Deliver the inputs that were pending after turn `offered_at`. None means that none is.
 
-        Raises WorkflowCodeError.
+        `rules` are the latest that the cluster offers to a new run. Raises WorkflowCodeError.
         """
+        if self.number == 0:
+            self._program.rules = Rules(min(rules, LATEST))
         if self._gained_at > offered_at:
             return None  # An older signal may now have to come first.
         turn = _Turn(self.number + 1, self.fence)
         members = None
-        if self._operations.outbox and not any(input["input"] == "cancel" for input in inputs):
+        if self._operations.outbox and not any(map(self._discards_commands, inputs)):
             self._add_commands(turn)
 
         for input in inputs:
-            if turn.is_full and input["input"] != "cancel":
+            if turn.is_full and not self._discards_commands(input):
                 break
             if not self._program.accepts(input):
                 continue
@@ -88,11 +106,18 @@ class Execution:
             return None
         return self._close_turn(turn, members, fence)
 
+    def _discards_commands(self, input: Json) -> bool:
+        return input["input"] == "cancel" and self._program.rules is Rules.FIRST
+
     def _close_turn(self, turn: "_Turn", members: Json | None, fence: str) -> Json:
         if members is None:
             members = self._members() | ({"more": True} if self._operations.outbox else {})
         if defaults := self._program.defaults.take_unrecorded():
             members["memo"] = {"defaults": defaults}
+        if turn.number == 1 and self._program.rules > Rules.FIRST:
+            members["rules"] = int(self._program.rules)
+        if "oversizedState" in members:
+            self._recorded.pop("state", None)
         for key in members.keys() & {"signals", "state"}:
             # As values, a state of 1 would equal one of true.
             current = encode(members[key]) if key == "state" else members[key]
@@ -106,11 +131,19 @@ class Execution:
     def _deliver(self, input: Json, number: int) -> bool:
         """Return whether the function now wants another type of signal."""
         wanted = self._program.wanted_signals()
-        self._program.deliver(input)
+        self._workflow_id = self._workflow_id or input["workflowId"]
+        self._watched(self._program.deliver, input)
         has_gained = not self._program.wanted_signals() <= wanted
         if has_gained:
             self._gained_at = number
         return has_gained
+
+    def _watched(self, code: Callable[..., Any], *arguments: Any) -> Any:
+        self.activity = Activity(self._workflow_id, threading.get_ident(), time.monotonic())
+        try:
+            return code(*arguments)
+        finally:
+            self.activity = None
 
     def _add_commands(self, turn: "_Turn") -> None:
         outbox = self._operations.outbox
@@ -123,12 +156,15 @@ class Execution:
             return members
 
         try:
-            members["state"] = to_json(self._program.exposed(), object)
+            members["state"] = to_json(self._watched(self._program.exposed), object)
         except Exception as error:
             raise defect(error, self._source, " (in ctx.expose)") from error
         if (size := len(encode(members["state"]))) > _STATE_BYTES_MAX:
-            raise WorkflowCodeError(f"{self._source}: the exposed state has {size} bytes, and the "
-                                    f"limit is {_STATE_BYTES_MAX}; expose less, and retry")
+            self._warnings.add(f"the state at {self._source}", f"it has {size} bytes, and clients "
+                               f"can read only {_STATE_BYTES_MAX}; expose less")
+            if self._program.rules >= Rules.SECOND:
+                del members["state"]
+                members["oversizedState"] = size
         return members
 
     def replay(self, turns: Sequence[Json]) -> None:
@@ -141,6 +177,8 @@ class Execution:
             if turn["number"] != self.number + 1:
                 raise WorkflowCodeError(f"{self._source}: the history lacks turn {self.number + 1}")
             self.number, self.fence = turn["number"], turn["fence"]
+            if self.number == 1:
+                self._follow_rules(turn.get("rules", Rules.FIRST))
             for event in turn["events"]:
                 if "command" in event:
                     self._repeat_command(event)
@@ -151,8 +189,14 @@ class Execution:
             self._recorded = {}
         self._program.is_replaying = False
 
+    def _follow_rules(self, rules: int) -> None:
+        if rules > LATEST:
+            raise WorkflowCodeError(f"{self._source}: the run follows rules {rules}, which this "
+                                    "SDK does not know; upgrade the SDK, and retry")
+        self._program.rules = Rules(rules)
+
     def _repeat_input(self, input: Json) -> None:
-        if input["input"] != "cancel":
+        if not self._discards_commands(input):
             self._check_sent()
         if not self._program.accepts(input):
             subject = input.get("type") or f"operation {input.get('id')}"
@@ -165,7 +209,7 @@ class Execution:
 
     def _repeat_command(self, recorded: Json) -> None:
         issued = self._operations.outbox.popleft() if self._operations.outbox else None
-        if issued and issued.repeats(recorded):
+        if issued and issued.repeats(recorded, self._program.rules):
             return
         now = issued.members if issued else None
         origin = f" from {recorded['source']}" if "source" in recorded else ""

@@ -13,9 +13,10 @@ from typing import Any
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._errors import PawlError, StepCancelled, StepError
 from pawl._function.errors import CODE_ERROR_TYPE, defect, incident
-from pawl._function.execution import Execution, read_turns
+from pawl._function.execution import Activity, Execution, read_turns
 from pawl._function.registry import Registry
 from pawl._function.threads import TurnThreads
+from pawl._function.watchdog import Watchdog
 from pawl._handlers import failed
 from pawl._held import REPORT_BYTES_MAX, Job
 from pawl._logs import current_step, log
@@ -26,6 +27,7 @@ from pawl._values import encode
 _CARRY_SECONDS_MAX = 1.0
 _OVERDUE_CHECK_SECONDS = 0.025
 _LONG_RUN_TURNS = 10_000
+TURN_TIMEOUT = 10.0
 
 
 class _Run:
@@ -106,7 +108,7 @@ class Host:
 
     def __init__(
         self, registry: Registry, cache_size: int, run_handlers: Callable[[list[Job]], None],
-        loop: asyncio.AbstractEventLoop | None,
+        loop: asyncio.AbstractEventLoop | None, turn_timeout: float = TURN_TIMEOUT,
     ) -> None:
         self._registry = registry
         self._cache_size = cache_size
@@ -118,8 +120,10 @@ class Host:
         self._idle: collections.OrderedDict[str, _Run] = collections.OrderedDict()
         self._threads = TurnThreads()
         self._results: queue.SimpleQueue[_Result | None] = queue.SimpleQueue()
+        self.watchdog = Watchdog(turn_timeout, self._activities, self._threads.replace_stuck)
         if registry.functions:
             self._threads.start()
+            self.watchdog.start()
             threading.Thread(target=self._send_overdue, name="pawl-turn", daemon=True).start()
 
     def submit(self, jobs: list[Job]) -> None:
@@ -149,6 +153,12 @@ class Host:
             self._cache_size = 0
             self._evict()
             self._threads.close()
+        self.watchdog.close()
+
+    def _activities(self) -> list[Activity]:
+        with self._lock:
+            cached = [run.execution for run in self._runs.values() if run.is_busy]
+        return [activity for each in cached if each and (activity := each.execution.activity)]
 
     def _send_overdue(self) -> None:
         waiting: list[_Result] = []
@@ -250,7 +260,8 @@ class Host:
         try:
             offer = job.step.input
             execution = self._catch_up(run, job, offer["turn"], offer["fence"]).execution
-            turn = execution.take_turn(offer["turn"], offer["inputs"], job.step.fence)
+            turn = execution.take_turn(offer["turn"], offer["inputs"], job.step.fence,
+                                       job.step._rules)
             report = job.encode_report("completed", **({"turn": turn} if turn else {}))
             if len(report) > REPORT_BYTES_MAX:
                 raise WorkflowCodeError(f"the function has sent {len(report)} bytes at once; pass "

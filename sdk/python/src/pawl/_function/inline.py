@@ -1,5 +1,6 @@
 """Steps whose handler is a closure of the function."""
 
+import copy
 import functools
 import inspect
 import re
@@ -16,6 +17,7 @@ from pawl._values.comparison import changes
 
 _NAME = re.compile(r"[^/~\x00-\x1f\x7f]+")
 _NAME_BYTES_MAX = 128
+NO_INPUT: Any = ...
 
 
 def _annotated_result(closure: Callable[..., Any]) -> Any:
@@ -37,7 +39,8 @@ def _takes_step(closure: Callable[..., Any]) -> bool:
 
 class Inline(Declaration):
     def __init__(
-        self, name: str, closure: Callable[..., Any], returns: Any, options: InlineOptions
+        self, name: str, closure: Callable[..., Any], returns: Any, input: Any,
+        options: InlineOptions,
     ) -> None:
         if not _NAME.fullmatch(name) or len(name.encode()) > _NAME_BYTES_MAX:
             raise ValueError(f"a step cannot be named {name!r}; use 1 to {_NAME_BYTES_MAX} bytes "
@@ -46,6 +49,9 @@ class Inline(Declaration):
             raise TypeError(f"the step {name!r} needs a function, not a {type(closure).__name__}; "
                             "put `lambda:` before the call")
         self.name = name
+        self.has_input = input is not NO_INPUT
+        # The function can change its value before an attempt, and so can an earlier attempt.
+        self._input = copy.deepcopy(input) if self.has_input else None
         self._closure = closure
         self._use = (step("inline", **options)._use if options else {}) | {"kind": "inline"}
         self._result_type = _annotated_result(closure) if returns is Any else hint(closure, returns)
@@ -53,6 +59,7 @@ class Inline(Declaration):
     def handler(self, wait: Callable[[Awaitable[Any]], Any], warnings: Warnings) -> Handler:
         """`wait` runs an awaitable. Only its result shows that a lambda is asynchronous."""
         def call(step: Step[Any]) -> Any:
+            step.input = copy.deepcopy(self._input)
             result = self._closure(step) if _takes_step(self._closure) else self._closure()
             return wait(result) if inspect.isawaitable(result) else result
 

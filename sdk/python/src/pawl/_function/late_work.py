@@ -5,13 +5,17 @@ running code has a generation: the number of compensations that it follows. A wa
 generation on to the code that it resumes, so a branch that was already waiting keeps an older one.
 A task that has compensated is never behind that compensation, whatever resumes it. The function is
 no branch of its handlers, so it also follows their compensations that finish while it waits.
+
+If newer code wakes an older task, as through a queue or a lock, the order cannot tell whether the
+work of that task is wanted. Such work is doubtful.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from typing import Any, ParamSpec, TypeVar
 
 from pawl._declared.operations import Operation, WorkflowCodeError
+from pawl._function.tasks import Branch, current_lineage
 
 _Parameters = ParamSpec("_Parameters")
 _Result = TypeVar("_Result")
@@ -31,6 +35,8 @@ class LateWork:
         self._last_finished = 0
         self._last_outside_handlers = 0
         self._first: Operation[Any] | None = None
+        self._older: set[Branch] = set()
+        self.doubtful: Operation[Any] | None = None
 
     def begin_input(self) -> None:
         """Code follows all compensations, unless a wait then restores its own generation."""
@@ -68,9 +74,10 @@ class LateWork:
         """Note that the current task runs a handler."""
         _is_in_handler.set(True)
 
-    def note_compensation(self) -> None:
+    def note_compensation(self, running: Iterable[Branch]) -> None:
         self._compensations += 1
-        self._first = None
+        self._first = self.doubtful = None
+        self._older = set(running).difference(current_lineage())
         _task_generation.set(self._compensations)
         if not _is_in_handler.get():
             self._last_outside_handlers = self._compensations
@@ -80,12 +87,15 @@ class LateWork:
         self._last_finished = max(self._last_finished, _task_generation.get())
 
     def note_commit(self) -> None:
-        self._first = None
+        self._first = self.doubtful = None
 
     def note_operation(self, operation: Operation[Any]) -> None:
-        is_late = self._current() < self._compensations
-        if is_late and is_reversible(operation) and self._first is None:
-            self._first = operation
+        if not (self._compensations and is_reversible(operation)):
+            return
+        if self._current() < self._compensations:
+            self._first = self._first or operation
+        elif not self._older.isdisjoint(current_lineage()):
+            self.doubtful = self.doubtful or operation
 
     def check_return(self) -> None:
         """A return discards the pending compensations, and would keep late work in silence."""

@@ -3,86 +3,44 @@
 import asyncio
 import collections
 import contextvars
-import functools
 import sys
 from collections.abc import Callable
-from types import AsyncGeneratorType, FrameType
+from types import AsyncGeneratorType
 from typing import Any, NoReturn
 
 from pawl._declared.guards import CoroutineWatch, Guarded, caller
-from pawl._function.losers import AS_COMPLETED, Contender, Group, Losers
+from pawl._function.asyncio_support import NumberingLoop, is_called_by_as_completed, number_gathers
+from pawl._function.tasks import Task
 from pawl._logs import log
 
 _CALLBACKS_MAX = 1_000_000
-_CANCELS_MAX = 100
-# The tasks of functions that ignore every cancellation. The collector would resume them inside
-# another run.
+_THROWS_MAX = 100
+# The coroutines that catch every exception. The collector would resume them inside another run.
 _unclosable: list[object] = []
-_GatheringFuture: Any = vars(asyncio.tasks)["_GatheringFuture"]
 
 
-class _Numbered:
-    """asyncio iterates over sets of futures, so their hashes must not depend on addresses."""
-
-    number: int
-
-    def __hash__(self) -> int:
-        return self.number
-
-
-class _Future(_Numbered, asyncio.Future[Any]):
-    pass
-
-
-class _Task(_Numbered, Contender):
-    def __init__(self, number: int, coroutine: Any, **options: Any) -> None:
-        self.number = number  # The constructor already adds the task to a set.
-        super().__init__(coroutine, **options)
-
-
-class _Shield(_Numbered, Group):
-    pass
-
-
-class _Gathering(_Numbered, Group, _GatheringFuture):  # type: ignore[misc]
-    def __init__(self, children: list[object], *, loop: "Loop") -> None:
-        _GatheringFuture.__init__(self, children, loop=loop)
-        self.number = loop._number
-        self.watch(children)
-
-
-@functools.cache
-def _watch_gather() -> None:
-    """`gather` does not ask the loop for its future. On other loops, it keeps its own class."""
-    def create(kind: Any, *_arguments: Any, **options: Any) -> Any:
-        return asyncio.Future.__new__(_Gathering if isinstance(options.get("loop"), Loop) else kind)
-
-    _GatheringFuture.__new__ = staticmethod(create)
+class _Evicted(BaseException):
+    """Unwinds a function that leaves the cache. Its run is not cancelled."""
 
 
 class _Timer(asyncio.TimerHandle):
     stop: Callable[[], None] | None = None
 
 
-def _asyncio_caller(frame: FrameType | None) -> str:
-    """Return the name of the function of asyncio through which the user's code has come."""
-    name = ""
-    while frame and frame.f_globals.get("__name__") == "asyncio.tasks":
-        name, frame = frame.f_code.co_qualname, frame.f_back
-    return name
+def _unwind_coroutine(coroutine: Any) -> None:
+    for _ in range(_THROWS_MAX):  # Each `await` in a `finally` suspends it again.
+        try:
+            coroutine.throw(_Evicted())
+        except BaseException:  # The run has not met this error, so it is not logged.
+            return
+    _unclosable.append(coroutine)
 
 
 def _ignore_timer(_duration_ms: int, _action: Callable[[], None]) -> Callable[[], None]:
     return lambda: None
 
 
-@functools.cache
-def _warn_of_wait_for(source: str) -> None:
-    log.warning("%s: asyncio.wait_for orders tasks differently from Python 3.12 on, so open runs "
-                "may not replay after an upgrade; use asyncio.timeout", source)
-
-
-class Loop(Guarded, asyncio.AbstractEventLoop):
+class Loop(Guarded, NumberingLoop):
     """Runs the tasks of one call of a function.
 
     `start_timer` receives the milliseconds and an action, and returns a way to stop the timer.
@@ -91,24 +49,23 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
     def __init__(
         self, start_timer: Callable[[int, Callable[[], None]], Callable[[], None]]
     ) -> None:
-        _watch_gather()
+        number_gathers()
         self.defects = []
-        self.losers = Losers()
+        self.unread_errors: dict[int, BaseException] = {}  # by the number of their task
         self.now_ms = 0
         self.is_evicted = False
         self._start_timer = start_timer
-        self._number = 0
         self._budget = 0
         self._ready: collections.deque[asyncio.Handle] = collections.deque()
         # These references keep the collector from running a `finally` at a time of its choice.
-        self._tasks: dict[_Task, None] = {}
+        self._tasks: dict[Task, None] = {}
         self._generators: list[AsyncGeneratorType[Any, Any]] = []
 
     def seed(self, salt: int) -> None:
         """`salt` should differ between runs: asyncio keeps the tasks of all loops in one set."""
-        self._number = salt << 20
+        self.last_number = salt << 20
 
-    def tasks(self) -> list[asyncio.Task[Any]]:
+    def tasks(self) -> list[Task]:
         return list(self._tasks)
 
     def run_inside(self, action: Callable[..., None], *args: Any) -> None:
@@ -132,7 +89,9 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
                 return
             handle = self._ready.popleft()
             if not handle.cancelled():
+                self.is_timing_out = isinstance(handle, _Timer)
                 handle._run()
+                self.is_timing_out = False
 
     def evict(self) -> None:
         """Unwind every task. The caller must discard what they ask for meanwhile."""
@@ -142,8 +101,10 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
             self.run_inside(self._unwind)
 
     def _unwind(self) -> None:
-        for _ in range(_CANCELS_MAX):  # Each `await` in a `finally` suspends a task again.
+        """Throw into the coroutines themselves: a task can raise only CancelledError in its own."""
+        for _ in range(_THROWS_MAX):  # A `finally` can start further tasks.
             if not self._tasks:
+                self._ready.clear()
                 generators, self._generators = self._generators, []
                 if not generators:
                     return
@@ -151,13 +112,11 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
                     self.create_task(generator.aclose())
                 self.run_until_idle()
 
-            tasks = self.tasks()
-            for task in tasks:
-                task.cancel()
-            self.run_until_idle()
-            for task in tasks:
-                if task.done() and not task.cancelled():
-                    task.exception()  # The run has not met this error, so it is not logged.
+            tasks, self._tasks = self._tasks, {}
+            for task in reversed(tasks):
+                asyncio._enter_task(self, task)
+                task.variables.run(_unwind_coroutine, task.get_coro())
+                asyncio._leave_task(self, task)
         _unclosable.append(self)
 
     def _keep_generator(self, generator: Any) -> None:
@@ -197,37 +156,25 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
             timer.stop()
             timer.stop = None
 
-    def create_future(self) -> asyncio.Future[Any]:
-        future: _Future | _Shield
-        if (frame := sys._getframe(1)).f_code is asyncio.shield.__code__:
-            future = _Shield(loop=self)
-            future.watch([frame.f_locals["inner"]])
-        else:
-            future = _Future(loop=self)
-
-        future.number = self._number = self._number + 1
-        return future
-
-    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
-        through = _asyncio_caller(sys._getframe(1))
-        if through == "wait_for" and sys.version_info < (3, 12):
-            _warn_of_wait_for(caller())
-        if through.startswith(AS_COMPLETED):
+    def create_task(self, coro: Any, **options: Any) -> Task:
+        if is_called_by_as_completed():
             coro.close()
             self.reject("asyncio.as_completed starts coroutines in a random order; pass it tasks "
                         "from asyncio.create_task")
 
-        self._number += 1
-        task = _Task(self._number, coro, loop=self, name=options.get("name"),
-                     context=options.get("context"))
+        self.last_number += 1
+        variables = options.get("context")
+        task = Task(self, coro, options.get("name"),
+                    contextvars.copy_context() if variables is None else variables)
         self._tasks[task] = None
-        task.watch(self.losers)
         asyncio.Task.add_done_callback(task, self._remove)  # The loop is not one of its waiters.
         return task
 
-    def _remove(self, task: _Task) -> None:
-        del self._tasks[task]
-        task.note_done()
+    def _remove(self, task: Task) -> None:
+        self._tasks.pop(task, None)
+        error = task.finish()
+        if isinstance(error, Exception) and not task.is_error_read:
+            self.unread_errors[task.number] = error
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
         if "handle" in context:  # A callback has raised an error.
@@ -235,8 +182,11 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
         elif "exception" in context:
             log.warning("%s", context["message"], exc_info=context["exception"])
 
-    def get_debug(self) -> bool:
-        return False
+    def get_task_factory(self) -> None:
+        return None
+
+    def get_exception_handler(self) -> None:
+        return None
 
     def is_running(self) -> bool:
         return True
@@ -254,5 +204,5 @@ class Loop(Guarded, asyncio.AbstractEventLoop):
 
 
 for _name in vars(asyncio.AbstractEventLoop):
-    if _name not in vars(Loop) and not _name.startswith("_"):
+    if _name not in {*vars(Loop), *vars(NumberingLoop)} and not _name.startswith("_"):
         setattr(Loop, _name, Loop._reject_io)

@@ -10,7 +10,7 @@ from typing import Any
 from pawl._declared.operations import Json, Operation
 from pawl._function.commands import Command
 
-# The cluster allows a run 190 open waits. Later timers stay here until earlier ones have fired.
+# Later timers stay here until earlier ones have fired. Open runs depend on this number.
 _ARMED_TIMERS_MAX = 128
 
 
@@ -57,6 +57,14 @@ class Operations:
         """End an operation, unless it has ended."""
         if self.open.pop(id, None):
             self.send({"command": "cancel", "id": id})
+
+    def stop(self, id: int, timeout_ms: int, finish: Callable[[Json], None]) -> None:
+        """End an open step, and call `finish` when its handler has stopped."""
+        operation = self.open.pop(id).operation
+        assert operation
+        command = {"command": "stop", "operation": id, "timeoutMs": timeout_ms,
+                   "source": operation.source}
+        self.start(command, Open(finish, operation))
 
     def forget_all(self) -> list[Open]:
         """Return the open operations, which the cluster has ended. The timers start again."""

@@ -6,8 +6,9 @@ import contextvars
 import functools
 import hashlib
 import inspect
+import typing
 import weakref
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, NoReturn
 
 from pawl._declared.declarations import Declaration, DeclaredUpdate, check_supported
@@ -22,17 +23,21 @@ from pawl._declared.operations import (
     performer,
 )
 from pawl._errors import Rejected, StepError
+from pawl._function.asyncio_support import Scope
+from pawl._function.checks import Checks, check_losses
 from pawl._function.commands import describe
 from pawl._function.context import Context
 from pawl._function.declaration import Function
 from pawl._function.errors import CODE_ERROR_TYPE, Uncaught, defect, leaves, problem_of
 from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
-from pawl._function.losers import Work
+from pawl._function.losers import Losers, Work
 from pawl._function.operations import Open, Operations
-from pawl._logs import log
+from pawl._function.rules import Rules
+from pawl._function.tasks import Task, current_lineage, outlast_cancels
 from pawl._values import convert, to_json
 from pawl._values.defaults import Defaults
+from pawl._values.sets import has_sets, with_sorted_sets
 
 _CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
 _MESSAGE_CHARACTERS_MAX = 256
@@ -57,11 +62,6 @@ def _takes_data(handler: Callable[..., Any]) -> bool:
         return True
 
 
-@functools.lru_cache(maxsize=4096)
-def _check_result(target: Any, name: str) -> None:
-    check_supported(target, f"the result of {name}")
-
-
 class Program:
     """Close it after any error. `check_served` receives each declared step that it calls."""
 
@@ -69,6 +69,8 @@ class Program:
         self, function: Function[Any, Any], version: str, warnings: Warnings,
         check_served: Callable[[Any], None],
     ) -> None:
+        self.rules = Rules.FIRST
+        self.checks = Checks(function.name, warnings, check_served)
         self.operations = Operations()
         self.defaults = Defaults()
         self.exposed: Callable[[], object] | None = None
@@ -78,14 +80,13 @@ class Program:
         self._function = function
         self._version = version
         self._warnings = warnings
-        self._check_served = check_served
         self._context = Context(version, "", "")
         self._started_by = ""
         self._place = ""  # identifies the current input, for its generated defaults
 
-        self._root: asyncio.Task[Any] | None = None
+        self._root: Task | None = None
         self._handlers: dict[str, tuple[Declaration, Callable[..., Any]]] = {}
-        self._running_handlers: dict[asyncio.Task[Any], None] = {}
+        self._running_handlers: dict[Task, None] = {}
         self._waiters: dict[str, collections.deque[_Waiter]] = {}
         self._conditions: dict[asyncio.Future[Any], Callable[[], object]] = {}
 
@@ -94,6 +95,8 @@ class Program:
         self._delivered_error: tuple[StepFailed, int] | None = None  # by the current input
         self._uncompensated: weakref.WeakSet[StepFailed] = weakref.WeakSet()
         self._late_work = LateWork()
+        self._losers = Losers()
+        self._open_without_input: collections.Counter[str] = collections.Counter()  # inline steps
 
         self._variables = contextvars.Context()
         self._variables.run(performer.set, self)
@@ -120,7 +123,7 @@ class Program:
             case "start":
                 return self._root is None
             case "cancel":
-                return not self._is_cancelled
+                return not (self._is_cancelled or (self.is_finished and self.rules >= Rules.SECOND))
             case "signal":
                 return input["type"] in self.wanted_signals()
         return input["id"] in self.operations.open and not self.is_finished
@@ -148,6 +151,8 @@ class Program:
         match input["input"]:
             case "start":
                 self._start(input)
+            case "cancel" if self.rules is Rules.FIRST:
+                self._cancel_after_drain()
             case "cancel":
                 self._cancel()
             case "signal":
@@ -160,6 +165,7 @@ class Program:
 
     def _start(self, input: Json) -> None:
         self._context._program = self
+        self.checks.workflow_id = input["workflowId"]
         self._started_by = input.get("startedBy", "")
         self.loop.seed(int.from_bytes(hashlib.sha256(input["run"].encode()).digest()[:4]))
         target = self._function._input_type
@@ -173,8 +179,29 @@ class Program:
             ) from None
         coroutine = self._function.function(self._context, value)
         self._root = self.loop.create_task(coroutine, context=self._variables.copy())
+        self._root.is_error_read = True  # `_finish_if_done` reads it.
 
     def _cancel(self) -> None:
+        """Cancel every task outside a shield once. Each task then cancels its own operation."""
+        assert self._root
+        self._is_cancelled = True
+        waiters = {task: task.waiters for task in self.loop.tasks()}
+        for task in waiters:
+            task.note_run_cancelled()
+
+        for task in (self._root, *self._running_handlers):
+            task.cancel()
+        self._run_until_idle()
+
+        # The cancellation has not reached the tasks in the background.
+        for task, before in waiters.items():
+            is_part_of_clean_up = task.waiters > before and not task.has_open_operation
+            if not (task.done() or task.has_met_cancel or task.is_protected or is_part_of_clean_up):
+                task.cancel_once()
+                self._run_until_idle()
+
+    def _cancel_after_drain(self) -> None:
+        """Under the first rules, the cluster has already ended all operations."""
         assert self._root
         self._is_cancelled, self.is_finished = True, False
         ended = self.operations.forget_all()
@@ -199,8 +226,7 @@ class Program:
         except _CONVERSION_ERRORS as error:
             self._refuse(input, f"the data of {input['type']} is invalid: {error}")
             if not self.is_replaying:
-                log.warning("workflow %r has rejected a message %s: %s", self._context.workflow_id,
-                            input["type"], error)
+                self.checks.warn(f"has rejected a message {input['type']}: {error}")
             return
 
         if queue:
@@ -265,24 +291,10 @@ class Program:
             raise WorkflowCodeError(f"{self._function._source}: the function has raised "
                                     "CancelledError, but its run is not cancelled")
 
-        # As in asyncio.run, the remaining tasks may clean up.
-        if self._is_cancelled or not root.done():
-            for task in self.loop.tasks():
-                if not task.cancelling() and task not in self._running_handlers:
-                    task.cancel()
-            self._run_until_idle()
-        if self._running_handlers and not (self.operations.has_open or self._waiters):
-            # No further input arrives, so the conditions of these handlers cannot come true.
-            for task in self._running_handlers:
-                task.cancel()
-            self._run_until_idle()
-        if self._running_handlers or any(task.cancelling() for task in self.loop.tasks()):
+        if not self._wind_down():
             return
-
-        if not error and not self._is_cancelled:
-            self._late_work.check_return()
-        if not self.is_replaying and not self._is_cancelled:
-            self._warn_of_committed_losers()
+        if not self.is_replaying:
+            self._check_end(error)
 
         self.is_finished = True
         try:
@@ -290,17 +302,69 @@ class Program:
         except Exception as cause:
             raise defect(cause, self._function._source) from cause
 
-    def _warn_of_committed_losers(self) -> None:
-        for work in self.loop.losers.committed():
-            log.warning("%s: workflow %r keeps the effect of %s (operation %d), which has lost a "
-                        "race: ctx.commit() has discarded its compensation; await the loser's "
-                        "result, or race children and cancel the loser", work.source,
-                        self._context.workflow_id, work.name, work.id)
+    def _wind_down(self) -> bool:
+        """Cancel the tasks that must not outlive the function. Return whether all have ended."""
+        assert self._root
+        is_interrupted = self._is_cancelled or not self._root.done()
+
+        def is_spared(task: Task) -> bool:
+            return is_interrupted and self.rules >= Rules.SECOND and task.is_protected
+
+        if is_interrupted:  # As in asyncio.run, the remaining tasks may clean up.
+            for task in self._tasks_to_cancel():
+                if not (task.cancelling() or task in self._running_handlers or is_spared(task)):
+                    task.cancel()
+            self._run_until_idle()
+        if self._running_handlers and not (self.operations.has_open or self._waiters):
+            # No further input arrives, so the conditions of these handlers cannot come true.
+            for task in self._running_handlers:
+                task.cancel()
+            self._run_until_idle()
+
+        return not (self._running_handlers
+                    or any(task.cancelling() or is_spared(task) for task in self.loop.tasks()))
+
+    def _tasks_to_cancel(self) -> list[Task]:
+        tasks = self.loop.tasks()
+        if self.rules is Rules.FIRST:
+            return tasks
+
+        # The tasks that a clean-up starts are part of that clean-up.
+        cleaning = {task.branch for task in tasks if task.cancelling()}
+        return [task for task in tasks if cleaning.isdisjoint(task.branch.lineage())]
+
+    def _check_end(self, error: BaseException | None) -> None:
+        if not error or isinstance(error, _Continuation):
+            self._check_unread_errors()
+            self.checks.warn_of_dropped(
+                entry.operation for entry in self.operations.open.values() if entry.operation
+            )
+        if self._is_cancelled:
+            return
+
+        if not error:
+            self._late_work.check_return()
+            if self._late_work.doubtful:
+                self.checks.warn_of_late_work(self._late_work.doubtful)
+        for work in self._losers.committed():
+            self.checks.warn_of_committed(work)
+
+    def _check_unread_errors(self) -> None:
+        for error in self.loop.unread_errors.values():
+            described = defect(error, self._function._source, "; nothing has awaited the task "
+                               "that raised this; await it before the end, and retry")
+            if self.rules is Rules.FIRST:
+                self.checks.warn(f"ends with an unread error: {described}")
+            elif self._delivered_error and self._delivered_error[0] is error:
+                raise Uncaught(self._delivered_error[1])
+            else:
+                raise described
 
     def _send_end(self, error: BaseException | None) -> None:
         assert self._root
         function = self._function
-        if self._is_cancelled:
+        has_failed = error and not isinstance(error, _Continuation)
+        if self._is_cancelled and not (has_failed and self.rules >= Rules.SECOND):
             self.operations.send({"command": "return", "value": None})
         elif isinstance(error, _Continuation):
             input = error.input() if callable(error.input) else error.input
@@ -311,7 +375,7 @@ class Program:
         else:
             output = self._root.result()
             value = self._sent(output, function._output_type, f"the output of {function.name}")
-            command = {"command": "return", "value": value, **self.loop.losers.members()}
+            command = {"command": "return", "value": value, **self._losers.members()}
             self.operations.send(command, output)
 
     def _check_failure(self, group: BaseException) -> None:
@@ -325,7 +389,8 @@ class Program:
                 raise Uncaught(self._delivered_error[1])
             if error in self._uncompensated:
                 raise defect(error, self._function._source, "; retry does not repeat the step, "
-                             "because other operations followed it: fork or cancel the run")
+                             "because other operations followed it: correct the function or "
+                             "cancel the run; with pause_on_error=True, a run pauses at the step")
 
     # Operations
 
@@ -340,14 +405,16 @@ class Program:
                                     operation.source)
         if not use and operation.name == "commit":
             self._late_work.note_commit()
-            self.loop.losers.note_commit()
+            self._losers.note_commit()
             return self.operations.send({"command": "commit"})
 
         is_compensation = not use and operation.name == "compensate"
         if is_compensation:
             self._uncompensated.clear()
-            self._late_work.note_compensation()
-            self.loop.losers.note_compensation()
+            self._late_work.note_compensation(
+                task.branch for task in self.loop.tasks() if task is not self._root
+            )
+            self._losers.note_compensation()
         self._late_work.note_operation(operation)
 
         command, deadline = self._checked_command(operation), None
@@ -358,26 +425,52 @@ class Program:
             complete = functools.partial(self._complete, operation, future)
             finish = complete if is_compensation else self._late_work.bind(complete)
             id = self.operations.start(command, Open(finish, operation))
-            try:
-                timeout_ms = deadline and deadline - self.loop.now_ms
-                result = await self._wait(future, timeout_ms, operation.source)
-            finally:
-                self.operations.cancel(id)
+            timeout_ms = deadline and deadline - self.loop.now_ms
+            result = await self._await_operation(id, operation, future, timeout_ms)
             if is_compensation:
                 self._late_work.note_compensated()
             elif is_reversible(operation):
-                self.loop.losers.note_result(Work(id, operation.name, operation.source))
+                work = Work(id, operation.name, operation.source, current_lineage())
+                self._losers.note_result(work)
             if result is not _MALFORMED:
                 return result
 
+    async def _await_operation(
+        self, id: int, operation: Operation[Any], future: "asyncio.Future[Any]",
+        timeout_ms: int | None,
+    ) -> Any:
+        use, task = operation.use or {}, typing.cast(Task, asyncio.current_task())
+        lacks_input = use.get("kind") == "inline" and not operation.declaration.has_input
+        if lacks_input:
+            if self._open_without_input[operation.name] and not self.is_replaying:
+                self.checks.warn_of_twins(operation)
+            self._open_without_input[operation.name] += 1
+
+        task.has_open_operation = True
+        try:
+            return await self._wait(future, timeout_ms, operation.source)
+        except asyncio.CancelledError:
+            if "waitForStopMs" in use and self.rules >= Rules.SECOND and id in self.operations.open:
+                stopped = self.loop.create_future()
+                finish = self._late_work.bind(stopped.set_result)
+                self.operations.stop(id, use["waitForStopMs"], finish)
+                await outlast_cancels(stopped)
+            raise
+        finally:
+            self.operations.cancel(id)
+            task.has_open_operation = False
+            if lacks_input:
+                self._open_without_input[operation.name] -= 1
+
     def _checked_command(self, operation: Operation[Any]) -> Json:
         try:
-            command = describe(operation, self._function._calls, self._started_by)
+            command = describe(operation, self._function._calls, self._started_by, self.rules)
             if operation.declaration and not self.is_replaying:
-                _check_result(operation.declaration._result_type, operation.name)
-                if operation.target is not Any:
+                if self.rules >= Rules.SECOND:
+                    check_losses(operation)
+                self.checks.check_declaration(operation)
+                if operation.target not in (Any, object):
                     self._sent(operation.value, operation.target, f"the input of {operation.name}")
-                self._check_served(operation.declaration)
         except (ValueError, TypeError) as error:
             self.loop.defects.append(f"{operation.source}: {error}")
             raise
@@ -389,7 +482,8 @@ class Program:
         if input["input"] == "cancel":
             future.cancel()
         elif input["input"] == "error":
-            if input["error"].get("type") == CODE_ERROR_TYPE:
+            pauses = "pauseOnError" in (operation.use or {}) and not self.is_replaying
+            if pauses or input["error"].get("type") == CODE_ERROR_TYPE:
                 raise Uncaught(input["id"])
             error = StepFailed(operation.name, input["error"])
             self._delivered_error = error, input["id"]
@@ -412,8 +506,7 @@ class Program:
                     "correct its declared type and retry, or fork the run"
                 ) from None
             if not self.is_replaying:
-                log.warning("workflow %r has ignored an event %s: %s", self._context.workflow_id,
-                            operation.name, error)
+                self.checks.warn(f"has ignored an event {operation.name}: {error}")
             return _MALFORMED
 
     async def _wait_for_signal(self, operation: Operation[Any]) -> Any:
@@ -436,7 +529,7 @@ class Program:
     ) -> Any:
         """Return the result of the future, or None after the timeout."""
         if timeout_ms is None:
-            stop = self._late_work.begin_wait()
+            stop = self._begin_wait()
         else:
             stop = self._start_timer(timeout_ms, functools.partial(_resolve, future), source)
         try:
@@ -444,13 +537,26 @@ class Program:
         finally:
             stop()
 
+    def _begin_wait(self) -> Callable[[], None]:
+        """Return a function to call when the wait of the current task ends."""
+        branches, restore_generation = current_lineage(), self._late_work.begin_wait()
+        for branch in branches:
+            branch.waits += 1
+
+        def end_wait() -> None:
+            restore_generation()
+            for branch in branches:
+                branch.waits -= 1
+
+        return end_wait
+
     def _start_timer(
         self, duration_ms: int, action: Callable[[], None], source: str | None = None
     ) -> Callable[[], None]:
         until_ms = self.loop.now_ms + max(duration_ms, 0)
         resume = self._late_work.bind(action)
         stop_timer = self.operations.start_timer(until_ms, resume, source or caller())
-        end_wait = self._late_work.begin_wait()
+        end_wait = self._begin_wait()
 
         def stop() -> None:
             stop_timer()
@@ -463,6 +569,20 @@ class Program:
                                  "or pass it to asyncio.create_task")
 
     # The other methods of Context
+
+    async def shield(self, work: Awaitable[Any]) -> Any:
+        if self.rules is Rules.FIRST and not self.is_replaying:
+            self._warnings.add(f"ctx.shield in {self._function.name}", "a cancel still ends the "
+                               "open operations of a run that has started under pawl 0.5.0")
+        inner = asyncio.ensure_future(work)
+        if isinstance(inner, Scope):
+            inner.shield()
+
+        cancellation = await outlast_cancels(inner)
+        result = inner.result()
+        if cancellation:
+            raise cancellation
+        return result
 
     async def until(self, condition: Callable[[], object], timeout_ms: int | None) -> bool:
         if condition():
@@ -501,7 +621,9 @@ class Program:
         if target is Any:
             return value
         read = functools.partial(convert, target=target, path="value")
-        return self.defaults.read(value, read, self._place)
+        result = self.defaults.read(value, read, self._place)
+        is_sorted = self.rules >= Rules.SECOND and has_sets(target)
+        return with_sorted_sets(result) if is_sorted else result
 
     def _sent(self, value: Any, target: Any, subject: str) -> Any:
         try:

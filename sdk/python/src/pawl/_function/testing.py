@@ -26,6 +26,7 @@ from pawl._errors import PawlError, WorkflowFailed
 from pawl._function.declaration import Function
 from pawl._function.execution import Execution, read_turns
 from pawl._function.registry import Registry
+from pawl._function.rules import known_rules
 from pawl._handlers import Handler, completed, failed
 from pawl._held import HeldSteps, Job
 from pawl._responses import error_class
@@ -73,6 +74,7 @@ class Sandbox:
         self._registry = Registry(functions, steps, self._handlers, runtime_warnings())
         self._held = HeldSteps(lambda: None)
         self._assignments: collections.deque[Json] = collections.deque()
+        self._revoked: list[Json] = []
         self._tasks: list[Json] = []
         self._commands: dict[tuple[str, int], Json] = {}
         self._compensations: set[str] = set()
@@ -169,6 +171,7 @@ class Sandbox:
         self._tasks += response["tasks"]
         self._assignments += response["steps"]
         if revoked := response["revoked"]:
+            self._revoked += [step for step in self._assignments if step["fence"] in revoked]
             self._assignments = collections.deque(
                 step for step in self._assignments if step["fence"] not in revoked
             )
@@ -200,7 +203,11 @@ class Sandbox:
         return "; ".join(wait["says"] for wait in self._ask("why", workflowId=id).get("waits", []))
 
     def _serve_all(self) -> None:
-        while self._assignments:
+        while self._assignments or self._revoked:
+            if self._revoked:
+                self._report_stopped(Job(self._held, self._revoked.pop()))
+                continue
+
             self._steps_left -= 1
             job = Job(self._held, self._assignments.popleft())
             if self._steps_left < 0:
@@ -210,6 +217,14 @@ class Sandbox:
             report = self._take_turn(job) if is_turn else self._run_step(job)
             assert report
             self._ask("report", report=json.loads(report))
+
+    def _report_stopped(self, job: Job) -> None:
+        try:
+            if job.reports_its_stop:
+                self._ask("report", report=json.loads(job.encode_report("returned")))
+        except PawlError as error:
+            if error.code != "STALE":
+                raise
 
     def _replayed(self, job: Job) -> Execution:
         """Replay from the start, to expose nondeterminism. A long run does so only at times."""
@@ -225,13 +240,14 @@ class Sandbox:
         self._executions[step.run] = replayed
         if not execution:
             read = functools.partial(self._ask, "turns", fence=step.fence, run=step.run,
-                                     step=job.number)
+                                     step=job.number, **known_rules(step._rules))
             replayed.replay(read_turns(lambda after: read(after=after), 0))
         return replayed
 
     def _take_turn(self, job: Job) -> bytes:
         offer = job.step.input
-        turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence)
+        turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence,
+                                             job.step._rules)
         for event in turn["events"] if turn else ():
             if event.get("command") == "step":
                 self._commands[job.step.run, event["id"]] = event
@@ -240,12 +256,13 @@ class Sandbox:
 
     def _run_step(self, job: Job) -> bytes | None:
         step = job.step
-        name = self._commands.get((step.run, job.operation or 0), {}).get("name", step.type)
+        command = self._commands.get((step.run, job.operation or 0), {})
+        name = command.get("name", step.type)
         handler = self._mock(name) or self._mock(step.type) or self._handlers.get(step.type)
         if step.type in self._registry.functions:
             if not handler and (inline := self._replayed(job).inline(step.input["inline"])):
                 handler = inline.handler(_wait, self._registry.warnings)
-            step.input = None
+            step.input = to_json(command.get("arguments"))
         elif not handler and job.operation is None and step.type in self._compensations:
             handler = Handler(lambda _step: None)
         if not handler:
@@ -310,7 +327,11 @@ class SandboxWorkflow(Generic[Output]):
         return output
 
     def state(self, type: Any = Any) -> Any:
-        state = self._sandbox._ask("show", workflowId=self.id).get("state")
+        shown = self._sandbox._ask("show", workflowId=self.id)
+        if size := shown.get("oversizedState"):
+            raise PawlError(f"the state of workflow {self.id!r} has {size} bytes, and the limit is "
+                            "16 KiB; expose less", code="LIMIT")
+        state = shown.get("state")
         return None if state is None else convert(state, type, "state")
 
     def signal(self, signal: DeclaredSignal[Any] | str, data: Any = None) -> None:

@@ -33,10 +33,16 @@ class TurnThreads:
         self._is_vacant = threading.Event()
         self._next_in_line = threading.Lock()
         self._is_closed = False
+        self._count = 0
 
     def start(self) -> None:
         self._is_vacant.set()
-        for _ in range(_THREADS):
+        self.replace_stuck(0)
+
+    def replace_stuck(self, stuck: int) -> None:
+        """Keep enough threads in addition to this number of stuck ones."""
+        while self._count < _THREADS + stuck:
+            self._count += 1
             threading.Thread(target=self._serve, name="pawl-turn", daemon=True).start()
 
     def post(self, work: Callable[[], None]) -> None:

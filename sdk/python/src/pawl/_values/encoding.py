@@ -7,12 +7,16 @@ import dataclasses
 import datetime
 import decimal
 import enum
+import functools
 import json
+import logging
 import math
 import re
 import uuid
 from collections.abc import Collection, Mapping, Set
 from typing import Any
+
+from pawl._values.losses import SECRET_REMEDY, masked_secrets
 
 _INTEGERS = range(-(2**63), 2**64)
 # Together, these find 19 digits in a row several times faster than a regular expression.
@@ -34,11 +38,18 @@ def _check_nulls(dumped: Any, original: Any) -> None:
             _check_nulls(*pair)
 
 
+@functools.lru_cache(maxsize=1024)
+def _warn_of_mask(path: str) -> None:
+    logging.getLogger("pawl").warning("the secret %s is sent as asterisks; %s", path, SECRET_REMEDY)
+
+
 def _replacement(value: Any) -> Any:
     if hasattr(value, "model_dump"):
         dumped = value.model_dump(mode="json", by_alias=True)
         with contextlib.suppress(TypeError):  # A set of models can be dumped only as JSON.
             _check_nulls(dumped, value.model_dump(by_alias=True, warnings=False))
+        for path in masked_secrets(value, dumped, type(value).__name__):
+            _warn_of_mask(path)
         return dumped
     if dataclasses.is_dataclass(value):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}

@@ -1,0 +1,91 @@
+"""Checks what a function is about to do. A replay skips these checks."""
+
+import functools
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from pawl._declared.declarations import check_supported
+from pawl._declared.delivery import Warnings
+from pawl._declared.operations import Operation
+from pawl._function.inline import Inline
+from pawl._function.losers import Work
+from pawl._logs import log
+from pawl._values.losses import SECRET_REMEDY, certain_losses, masked_secrets
+
+_SHOWN_OPERATIONS_MAX = 10
+
+
+@functools.lru_cache(maxsize=4096)
+def _check_result(target: Any, name: str) -> None:
+    check_supported(target, f"the result of {name}")
+
+
+@functools.lru_cache(maxsize=4096)
+def _certain_loss(target: Any) -> str | None:
+    return next(certain_losses(target, "value"), None)
+
+
+def check_losses(operation: Operation[Any]) -> None:
+    """Raise ValueError if the input or the result of an operation cannot arrive intact."""
+    declaration = operation.declaration
+    is_inline = isinstance(declaration, Inline)
+
+    # A handler in another program may send the plain string that a SecretStr reads.
+    has_handler = is_inline or getattr(declaration, "handler", None)
+    if has_handler and (loss := _certain_loss(declaration._result_type)):
+        raise ValueError(f"{operation.name} has not run, because in its result, {loss}")
+
+    if is_inline:  # Its closure receives the value itself.
+        return
+    for path in masked_secrets(operation.value, operation.arguments, "value"):
+        raise ValueError(f"{operation.name} has not run, because in its input, the secret {path} "
+                         f"would arrive as asterisks; {SECRET_REMEDY}")
+
+
+def _has_effect(operation: Operation[Any]) -> bool:
+    if operation.use:
+        return operation.use["kind"] in ("step", "inline", "child")
+    return operation.name == "signal"
+
+
+class Checks:
+    """`check_served` receives each declared step that the function calls."""
+
+    def __init__(
+        self, function_name: str, warnings: Warnings, check_served: Callable[[Any], None]
+    ) -> None:
+        self.workflow_id = ""
+        self._function_name = function_name
+        self._warnings = warnings
+        self._check_served = check_served
+
+    def check_declaration(self, operation: Operation[Any]) -> None:
+        _check_result(operation.declaration._result_type, operation.name)
+        self._check_served(operation.declaration)
+
+    def warn_of_twins(self, operation: Operation[Any]) -> None:
+        self._warnings.add(
+            f"the step {operation.name} of {self._function_name}",
+            f"{operation.source} starts it concurrently and without an input, so a replay in "
+            "another order would run the wrong closures; pass what differs as input=",
+        )
+
+    def warn_of_dropped(self, operations: Iterable[Operation[Any]]) -> None:
+        dropped = [f"{each.name} ({each.source})" for each in operations if _has_effect(each)]
+        if dropped:
+            shown = ", ".join(list(dict.fromkeys(dropped))[:_SHOWN_OPERATIONS_MAX])
+            self.warn(f"ends without waiting for {shown}; await or cancel each task")
+
+    def warn_of_late_work(self, operation: Operation[Any]) -> None:
+        self.warn(f"keeps the effect of {operation.name} ({operation.source}), which a task from "
+                  "before ctx.compensate() has started after it; before the return, call "
+                  "ctx.compensate() to reverse that work, or ctx.commit() to keep it")
+
+    def warn_of_committed(self, work: Work) -> None:
+        self.warn(f"keeps the effect of {work.name} ({work.source}, operation {work.id}), which "
+                  "has lost a race: ctx.commit() has discarded its compensation; await the "
+                  "loser's result, or race children and cancel the loser")
+
+    def warn(self, message: str) -> None:
+        """Log what concerns this run. A warning about the code appears only once."""
+        log.warning("workflow %r %s", self.workflow_id, message)

@@ -1,0 +1,153 @@
+"""The tasks of a function. Each records whether it was awaited, cancelled or shielded."""
+
+import asyncio
+import contextvars
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from pawl._declared.operations import Operation
+from pawl._function.asyncio_support import Numbered, Scope
+
+if TYPE_CHECKING:
+    from pawl._function.loop import Loop
+
+
+@dataclass(eq=False, slots=True)
+class Branch:
+    """What remains of a task after its end. It keeps no task or result alive."""
+
+    parent: "Branch | None"
+    is_unread: bool
+    """The task is one operation that nothing has awaited, or its last waiter has left it."""
+    is_cancelled: bool = False
+    """The function has cancelled the task in the middle of its work, and it has ended that way."""
+    is_shielded: bool = False
+    is_finished: bool = False
+    waits: int = 0
+    """The open operations and timers of the task, and of the tasks that it has started."""
+
+    def lineage(self) -> list["Branch"]:
+        """Return this branch, and those of the running or cancelled tasks that have led to it."""
+        found = [self]
+        while parent := found[-1].parent:
+            if parent.is_finished and not parent.is_cancelled:
+                # Tasks that each start the next one would form an endless chain.
+                found[-1].parent = parent.parent
+            else:
+                found.append(parent)
+        return found
+
+
+def current_lineage() -> list[Branch]:
+    task = asyncio.current_task()
+    return task.branch.lineage() if isinstance(task, Task) else []
+
+
+class Task(Numbered, Scope, asyncio.Task[Any]):
+    waiters = 0
+    is_error_read = False
+    has_open_operation = False
+    has_met_cancel = False  # Unlike `cancelling`, it stays set after `uncancel`.
+    _is_error_owed = False
+    _is_interrupted = False
+    _ignores_next_cancel = False
+
+    def __init__(
+        self, loop: "Loop", coroutine: Any, name: str | None, variables: contextvars.Context
+    ) -> None:
+        self.number = loop.last_number  # The constructor already adds the task to a set.
+        self.variables = variables
+        self.branch = Branch(next(iter(current_lineage()), None), isinstance(coroutine, Operation))
+        self._own_loop = loop
+        super().__init__(coroutine, loop=loop, name=name, context=variables)
+
+    @property
+    def is_protected(self) -> bool:
+        return any(branch.is_shielded for branch in self.branch.lineage())
+
+    def shield(self) -> None:
+        self.branch.is_shielded = True
+
+    def discard(self) -> None:
+        if self.done() and self._is_cancel_explicit():
+            self.branch.is_cancelled = True
+
+    def cancel(self, msg: Any = None) -> bool:
+        if self.done():
+            return False
+        if self._ignores_next_cancel and not self._own_loop.is_timing_out:
+            self._ignores_next_cancel = False
+            return True
+
+        # An idle consumer of a queue has no open wait, and the function has used all of its work.
+        if (self.branch.waits or self.branch.is_unread) and self._is_cancel_explicit():
+            self._is_interrupted = True
+        self.has_met_cancel = True
+        return super().cancel(msg)
+
+    def _is_cancel_explicit(self) -> bool:
+        """A timeout is not, and neither is a cancel that a cancelled task passes on."""
+        sender = asyncio.current_task(self._own_loop)
+        is_passed_on = sender and sender.cancelling()
+        return not (self._own_loop.is_timing_out or is_passed_on)
+
+    def cancel_once(self) -> None:
+        """Cancel the task before its owner does. A second error would interrupt its clean-up."""
+        self.cancel()
+        self._ignores_next_cancel = True
+
+    def note_run_cancelled(self) -> None:
+        self.has_met_cancel = self.cancelling() > 0
+
+        # A cancelled `gather` or `shield` discards errors, so from now on a task must read them.
+        self._is_error_owed = not any(each.is_shielded for each in self.branch.lineage()[1:])
+
+    def finish(self) -> BaseException | None:
+        """Note the end of the task, and return its error."""
+        self.branch.is_finished = True
+        if self.cancelled():
+            self.branch.is_cancelled = self._is_interrupted
+            return None
+        return super().exception()
+
+    def add_done_callback(self, callback: Callable[[Any], object], /, **options: Any) -> None:
+        super().add_done_callback(callback, **options)
+        self.waiters += 1
+        self.branch.is_unread = False
+
+    def remove_done_callback(self, callback: Callable[[Any], object], /) -> int:
+        count = super().remove_done_callback(callback)
+        self.waiters -= count
+        if count and not self.waiters and not self.branch.is_shielded:
+            self.branch.is_unread = True
+        return count
+
+    def result(self) -> Any:
+        self._note_read()
+        return super().result()
+
+    def exception(self) -> BaseException | None:
+        self._note_read()
+        return super().exception()
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        self._note_read()
+        return super().__await__()
+
+    def _note_read(self) -> None:
+        self.branch.is_unread = False
+        if not self._is_error_owed or asyncio.current_task(self._own_loop):
+            self.is_error_read = True
+            self._own_loop.unread_errors.pop(self.number, None)
+
+
+async def outlast_cancels(future: "asyncio.Future[Any]") -> asyncio.CancelledError | None:
+    """Wait until the future is done. Return the cancellation that has arrived meanwhile."""
+    cancellation = None
+    while not future.done():
+        try:
+            await asyncio.wait([future])
+        except asyncio.CancelledError as error:
+            cancellation = error
+    return cancellation

@@ -1,0 +1,71 @@
+"""Finds what Pydantic leaves out of JSON: secrets and excluded fields. No text has a value."""
+
+import typing
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from pawl._values.records import aliased, fields, hints, is_model, is_record, unwrapped
+
+SECRET_REMEDY = "pass the name of the secret, and look it up in the step that needs it"
+_MASK = "**********"
+
+
+def _is_secret(kind: Any) -> bool:
+    return hasattr(kind, "get_secret_value")
+
+
+def masked_secrets(value: Any, written: Any, path: str) -> Iterator[str]:
+    """Yield the paths of the secrets within `value` for which its JSON has only asterisks."""
+    value = unwrapped(value)
+    if isinstance(written, str):
+        if written == _MASK and _is_secret(type(value)):
+            yield path
+    elif isinstance(written, dict) and is_record(type(value)):
+        for field in fields(type(value)):
+            yield from masked_secrets(getattr(value, field.name, None),
+                                      written.get(field.written_key), f"{path}.{field.name}")
+    elif isinstance(written, dict) and isinstance(value, Mapping):
+        yield from masked_secrets(value.values(), list(written.values()), path)
+    elif isinstance(written, list) and isinstance(value, Collection):
+        for item, written_item in zip(value, written, strict=False):
+            yield from masked_secrets(item, written_item, f"{path}[]")
+
+
+def _lost_fields(model: Any, path: str, outer: tuple[Any, ...]) -> Iterator[str]:
+    """A serializer of the user's, as one that encrypts, may keep a secret."""
+    decorators = model.__pydantic_decorators__
+    if decorators.model_serializers or model.model_config.get("json_encoders"):
+        return
+    serialized = {name for each in decorators.field_serializers.values()
+                  for name in each.info.fields}
+
+    for name, info in model.model_fields.items():
+        if not info.is_required():
+            continue
+        if info.exclude:
+            if not decorators.model_validators:  # A validator could supply the field.
+                yield f"{path}.{name} is required, but excluded from JSON; give it a default"
+        elif not (info.metadata or serialized & {name, "*"}):
+            yield from certain_losses(info.annotation, f"{path}.{name}", outer)
+
+
+def certain_losses(target: Any, path: str, outer: tuple[Any, ...] = ()) -> Iterator[str]:
+    """Describe the parts that every value of a type loses, unless it is an empty collection."""
+    kind = typing.get_origin(target) or target
+    if target in outer:
+        return
+    outer = (*outer, target)
+
+    if is_model(kind):
+        yield from _lost_fields(kind, path, outer)
+    elif _is_secret(kind) and kind.__module__.startswith("pydantic"):
+        yield f"{path} is a {kind.__name__}, which would arrive as asterisks; {SECRET_REMEDY}"
+    elif is_record(kind):
+        for field in fields(kind):
+            if field.is_required:
+                yield from certain_losses(hints(kind)[field.name], f"{path}.{field.name}", outer)
+    elif inner := aliased(target):
+        yield from certain_losses(inner, path, outer)
+    elif isinstance(kind, type) and issubclass(kind, Collection):
+        for item in typing.get_args(target):
+            yield from certain_losses(item, f"{path}[]", outer)
