@@ -178,6 +178,7 @@ struct step_row {
     struct bytes human;       /* struct human_task, encoded, while it has rows in the inbox */
     struct bytes items;       /* as in struct journal_event; gone once the step has ended */
     struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
+    struct bytes output_filter; /* for its assignments; gone once the step has ended */
 };
 
 static inline bool step_was_out(const struct step_row *step)
@@ -545,6 +546,7 @@ struct schedule_row {
     uint64_t served_sum;    /* of the timetable that `served` refers to */
     /* Of the running backfill; `fill_from_us` is 0 if an earlier release has written the row. */
     uint64_t fill_from_us, fill_total, fill_done;
+    struct bytes settings; /* of a schedule with a key, as they were set; otherwise empty */
 };
 
 struct handout_row {
