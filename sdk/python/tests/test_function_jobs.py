@@ -283,7 +283,8 @@ def test_a_model_calls_tools_until_it_answers(client):
         messages = [question]
         while not isinstance(reply := await think(messages), Answer):
             messages += await asyncio.gather(*(
-                ctx.step(call.tool, lambda call=call: tools[call.tool](call.city)) for call in reply
+                ctx.step("tool", lambda step: tools[step.input.tool](step.input.city), input=call)
+                for call in reply
             ))
         return reply.text
 
@@ -296,23 +297,24 @@ class Chat:
     lines: list[str] = field(default_factory=list)
 
 
-def test_an_endless_chat_loses_no_message(client, wait_until):
+def test_an_endless_chat_loses_no_message(client):
+    lines = [f"message {number} ".ljust(1024, "x") for number in range(40)]
     say = pawl.signal("say", str)
 
     @pawl.function("chat", "1.0.0")
-    async def chat(ctx, state: Chat) -> None:
+    async def chat(ctx, state: Chat) -> Chat:
         ctx.expose(lambda: state)
-        for _ in range(2):
-            line = await say()
+        for _ in range(8):
+            if (line := await say()) == "bye":
+                return state
             state.lines.append(await ctx.step("answer", line.upper))
         ctx.continue_with(state)
 
     with serving(chat):
         handle = client.workflow("room")
-        for line in "abcdefghi":
+        for line in [*lines, "bye"]:
             handle.signal_with_start(say, line, definition=chat, input=Chat())
-        wait_until(lambda: len((handle.state(Chat) or Chat()).lines) == 9)
-    assert handle.state(Chat).lines == list("ABCDEFGHI")
+        assert handle.result() == {"lines": [line.upper() for line in lines]}
 
 
 def test_a_step_is_replaced_while_runs_are_open(client, wait_until):

@@ -104,22 +104,21 @@ def test_an_operation_that_nothing_awaits_is_listed(after, listed):
     assert count_listed(flow) == listed
 
 
-@pytest.mark.parametrize("wrap", [lambda group: group, asyncio.gather])
-@pytest.mark.parametrize(("before", "after", "listed"), [
-    (race, cancel, 2),
-    (race, gather, 0),
-    (time_out, ignore, 0),
-])
-def test_a_cancelled_gather_loses_the_results_that_it_has(wrap, before, after, listed):
+async def within_timeout(work, seconds):
+    async with asyncio.timeout(seconds):
+        await work
+
+
+@pytest.mark.parametrize("limit", [asyncio.wait_for, within_timeout])
+def test_a_timeout_makes_no_loser_but_a_cancel_after_it_does(limit):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
-        members = [asyncio.create_task(hold_after(seconds)) for seconds in (0, 0, 2)]
-        futures = [asyncio.create_task(ctx.sleep(1)), wrap(asyncio.gather(*members))]
-        await before(futures)
-        await after(futures)
-        await ctx.sleep(60)
+        other = asyncio.create_task(hold_and_sleep())
+        with contextlib.suppress(TimeoutError):
+            await limit(hold_and_sleep(), 1)
+        other.cancel()
 
-    assert count_listed(flow) == listed
+    assert count_listed(flow) == 2
 
 
 @pytest.mark.parametrize(("compensates", "after", "warned", "listed"), [
@@ -193,16 +192,6 @@ def test_a_loser_includes_its_earlier_work(caplog, branch, before, after, lost, 
 
     assert count_listed(flow) == (0 if commits else lost)
     assert caplog.text.count("keeps the effect of hold") == (lost if commits else 0)
-
-
-def test_a_block_that_times_out_is_no_loser():
-    @pawl.function("flow", "1.0.0")
-    async def flow(ctx, _):
-        with contextlib.suppress(TimeoutError):
-            async with asyncio.timeout(1):
-                await hold_and_sleep()
-
-    assert count_listed(flow) == 0
 
 
 def test_a_cancelled_run_does_not_warn_of_its_committed_branches(caplog):

@@ -6,7 +6,6 @@ import hashlib
 import itertools
 import json
 import random
-import sys
 import uuid
 import weakref
 from dataclasses import dataclass, field
@@ -160,14 +159,6 @@ def test_random_programs_replay_in_the_recorded_order(start):
     assert turns > 1000
     # Open runs depend on this order, in every release and in every version of Python.
     assert digest.hexdigest()[:16] == "f61212892b805596"
-
-
-def test_wait_for_warns_where_it_differs_from_later_versions(start, caplog):
-    async def flow(ctx, _):
-        return await asyncio.wait_for(work(1), 5)
-
-    assert start(flow).finish(1, "done")[-1] == {"command": "return", "value": "done"}
-    assert ("use asyncio.timeout" in caplog.text) == (sys.version_info < (3, 12))
 
 
 def test_an_evicted_function_sends_nothing_to_another_run(start):
@@ -335,11 +326,6 @@ async def uses_a_thread(ctx, _):
     await other(1)
 
 
-async def orders_randomly(ctx, _):
-    for each in asyncio.as_completed([work(1)]):
-        await each
-
-
 async def uses_all(ctx, _):
     await ctx.all(work(1))
 
@@ -368,7 +354,6 @@ async def divides(ctx, _):
     (forgets_await, "work is not awaited"),
     (forgets_a_helper, "recorded is not awaited"),
     (uses_a_thread, "cannot do I/O or use threads"),
-    (orders_randomly, "pass it tasks"),
     (uses_all, "use asyncio.gather"),
     (needs_calls, "list it in calls="),
     (has_an_unsupported_result, "the result of count has the type count"),

@@ -9,7 +9,7 @@ from types import AsyncGeneratorType
 from typing import Any, NoReturn
 
 from pawl._declared.guards import CoroutineWatch, Guarded, caller
-from pawl._function.asyncio_support import NumberingLoop, is_called_by_as_completed, number_gathers
+from pawl._function.asyncio_support import NumberingLoop, number_gathers, shield_callbacks
 from pawl._function.tasks import Task
 from pawl._logs import log
 
@@ -25,6 +25,7 @@ class _Evicted(BaseException):
 
 class _Timer(asyncio.TimerHandle):
     stop: Callable[[], None] | None = None
+    has_cancelled = False
 
 
 def _unwind_coroutine(coroutine: Any) -> None:
@@ -50,12 +51,14 @@ class Loop(Guarded, NumberingLoop):
         self, start_timer: Callable[[int, Callable[[], None]], Callable[[], None]]
     ) -> None:
         number_gathers()
+        shield_callbacks()  # If this fails, no function may start.
         self.defects = []
         self.unread_errors: dict[int, BaseException] = {}  # by the number of their task
         self.now_ms = 0
         self.is_evicted = False
         self._start_timer = start_timer
         self._budget = 0
+        self._expired: _Timer | None = None
         self._ready: collections.deque[asyncio.Handle] = collections.deque()
         # These references keep the collector from running a `finally` at a time of its choice.
         self._tasks: dict[Task, None] = {}
@@ -89,9 +92,25 @@ class Loop(Guarded, NumberingLoop):
                 return
             handle = self._ready.popleft()
             if not handle.cancelled():
-                self.is_timing_out = isinstance(handle, _Timer)
-                handle._run()
-                self.is_timing_out = False
+                self._run(handle)
+        self._expired = None
+
+    def _run(self, handle: asyncio.Handle) -> None:
+        if isinstance(handle, _Timer):
+            self._expired = handle
+        handle._run()
+        if self._expired and self._expired.has_cancelled:
+            self._expired = None
+
+    def note_cancel(self) -> bool:
+        """Return whether a cancel is a timeout: the first after a timer that its owner still holds.
+
+        A sleep is none, because it releases its timer before it returns.
+        """
+        if self._expired is None or self._expired.cancelled():
+            return False
+        self._expired.has_cancelled = True
+        return True
 
     def evict(self) -> None:
         """Unwind every task. The caller must discard what they ask for meanwhile."""
@@ -157,11 +176,6 @@ class Loop(Guarded, NumberingLoop):
             timer.stop = None
 
     def create_task(self, coro: Any, **options: Any) -> Task:
-        if is_called_by_as_completed():
-            coro.close()
-            self.reject("asyncio.as_completed starts coroutines in a random order; pass it tasks "
-                        "from asyncio.create_task")
-
         self.last_number += 1
         variables = options.get("context")
         task = Task(self, coro, options.get("name"),

@@ -23,7 +23,7 @@ from pawl._declared.operations import (
     performer,
 )
 from pawl._errors import Rejected, StepError
-from pawl._function.asyncio_support import Scope
+from pawl._function.asyncio_support import Shieldable
 from pawl._function.checks import Checks, check_losses
 from pawl._function.commands import describe
 from pawl._function.context import Context
@@ -575,7 +575,7 @@ class Program:
             self._warnings.add(f"ctx.shield in {self._function.name}", "a cancel still ends the "
                                "open operations of a run that has started under pawl 0.5.0")
         inner = asyncio.ensure_future(work)
-        if isinstance(inner, Scope):
+        if isinstance(inner, Shieldable):
             inner.shield()
 
         cancellation = await outlast_cancels(inner)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from pawl._declared.operations import Operation
-from pawl._function.asyncio_support import Numbered, Scope
+from pawl._function.asyncio_support import Numbered, Shieldable
 
 if TYPE_CHECKING:
     from pawl._function.loop import Loop
@@ -44,7 +44,7 @@ def current_lineage() -> list[Branch]:
     return task.branch.lineage() if isinstance(task, Task) else []
 
 
-class Task(Numbered, Scope, asyncio.Task[Any]):
+class Task(Numbered, Shieldable, asyncio.Task[Any]):
     waiters = 0
     is_error_read = False
     has_open_operation = False
@@ -69,28 +69,23 @@ class Task(Numbered, Scope, asyncio.Task[Any]):
     def shield(self) -> None:
         self.branch.is_shielded = True
 
-    def discard(self) -> None:
-        if self.done() and self._is_cancel_explicit():
-            self.branch.is_cancelled = True
-
     def cancel(self, msg: Any = None) -> bool:
         if self.done():
             return False
-        if self._ignores_next_cancel and not self._own_loop.is_timing_out:
+        is_timeout = self._own_loop.note_cancel()
+        if self._ignores_next_cancel and not is_timeout:
             self._ignores_next_cancel = False
             return True
 
-        # An idle consumer of a queue has no open wait, and the function has used all of its work.
-        if (self.branch.waits or self.branch.is_unread) and self._is_cancel_explicit():
-            self._is_interrupted = True
-        self.has_met_cancel = True
-        return super().cancel(msg)
-
-    def _is_cancel_explicit(self) -> bool:
-        """A timeout is not, and neither is a cancel that a cancelled task passes on."""
         sender = asyncio.current_task(self._own_loop)
         is_passed_on = sender and sender.cancelling()
-        return not (self._own_loop.is_timing_out or is_passed_on)
+        # An idle consumer of a queue has no open wait, and the function has used all of its work.
+        is_at_work = self.branch.waits or self.branch.is_unread
+        if is_at_work and not (is_timeout or is_passed_on):
+            self._is_interrupted = True
+
+        self.has_met_cancel = True
+        return super().cancel(msg)
 
     def cancel_once(self) -> None:
         """Cancel the task before its owner does. A second error would interrupt its clean-up."""

@@ -31,6 +31,10 @@ def masked_secrets(value: Any, written: Any, path: str) -> Iterator[str]:
             yield from masked_secrets(item, written_item, f"{path}[]")
 
 
+def _changes_schema(annotation: object) -> bool:
+    return hasattr(annotation, "__get_pydantic_core_schema__")
+
+
 def _lost_fields(model: Any, path: str, outer: tuple[Any, ...]) -> Iterator[str]:
     """A serializer of the user's, as one that encrypts, may keep a secret."""
     decorators = model.__pydantic_decorators__
@@ -45,7 +49,7 @@ def _lost_fields(model: Any, path: str, outer: tuple[Any, ...]) -> Iterator[str]
         if info.exclude:
             if not decorators.model_validators:  # A validator could supply the field.
                 yield f"{path}.{name} is required, but excluded from JSON; give it a default"
-        elif not (info.metadata or serialized & {name, "*"}):
+        elif not (serialized & {name, "*"} or any(map(_changes_schema, info.metadata))):
             yield from certain_losses(info.annotation, f"{path}.{name}", outer)
 
 

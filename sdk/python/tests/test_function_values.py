@@ -1,0 +1,159 @@
+"""A value reaches a function or a step as it was sent, or the user is told."""
+import asyncio
+import datetime
+import zoneinfo
+from dataclasses import dataclass
+from typing import Annotated
+
+import pydantic
+import pytest
+
+import pawl
+from pawl._values import to_json
+from pawl._values.comparison import is_compatible
+from pawl.testing import Sandbox
+
+pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
+NAMES = [f"seller {number:02}" for number in range(30)]
+
+
+def result_of(body, input=None, **options):
+    with Sandbox(pawl.function("flow", "1.0.0")(body), **options) as box:
+        return box.start("flow", input).result()
+
+
+def model(kind, default=...):
+    return pydantic.create_model("Login", password=(kind, default))
+
+
+class Market(pydantic.BaseModel, frozen=True):
+    sellers: frozenset[str]
+
+
+@dataclass(frozen=True)
+class Region:
+    markets: dict[str, list[Market]]
+    sellers: set[str] | None
+
+
+def test_declared_sets_and_those_derived_from_them_are_sorted():
+    async def flow(ctx, region: Region):
+        sellers = region.sellers
+        assert isinstance(sellers, set) and sellers == set(NAMES)
+        loaded = await ctx.step("load", lambda: set(NAMES), returns=set[str])
+        found = [sellers, region.markets["a"][0].sellers, sellers - {"x"}, set(NAMES) & sellers,
+                 sellers.copy(), [loaded.pop() for _ in NAMES]]
+        return [list(each) for each in found]
+
+    given = {"sellers": NAMES[::-1]}
+    assert result_of(flow, given | {"markets": {"a": [given]}}) == [NAMES] * 6
+
+
+def test_the_set_of_a_model_replays_in_any_order():
+    market = Market(sellers=NAMES)
+    assert is_compatible(to_json(market), {"sellers": NAMES}, market)
+    assert not is_compatible(to_json(market), {"sellers": ["x", *NAMES[1:]]}, market)
+
+
+def test_each_attempt_gets_the_input_as_it_was_passed():
+    def count(step):
+        step.input.sellers.add(step.attempt)
+        if step.attempt == 1:
+            raise ConnectionError
+        return len(step.input.sellers)
+
+    async def flow(ctx, _):
+        region = Region({}, {"a"})
+        counting = ctx.step("count", count, input=region)
+        region.sellers.add("b")
+        return await counting, await ctx.step("mocked", int, input=7)
+
+    assert result_of(flow, mocks={"mocked": str}) == [2, "7"]
+
+
+def test_the_sandbox_warns_only_of_concurrent_steps_without_an_input():
+    async def flow(ctx, width):
+        for _ in range(2):
+            await asyncio.gather(*(ctx.step("pay", int) for _ in range(width)))
+
+    result_of(flow, 1)
+    with pytest.warns(RuntimeWarning, match="the step pay of flow: .* input="):
+        result_of(flow, 2)
+
+
+@pytest.mark.parametrize("target", [
+    pydantic.SecretStr, model(pydantic.SecretStr), model(pydantic.SecretBytes),
+    model(pydantic.Secret[int]), dict[str, list[model(model(pydantic.SecretStr))]],
+    model(pydantic.SecretStr, pydantic.Field(min_length=3)),
+    model(str, pydantic.Field(exclude=True)),
+])
+def test_a_result_that_would_be_lost_is_rejected_before_its_step(target):
+    async def flow(ctx, _):
+        await ctx.step("generate", lambda: pytest.fail("it has run"), returns=target)
+
+    with pytest.raises(pawl.WorkflowCodeError, match="generate has not run"):
+        result_of(flow)
+
+
+def test_an_optional_secret_gets_a_warning_and_reaches_no_step_as_asterisks(caplog):
+    login, add = model(pydantic.SecretStr | None, None), pawl.step("add")
+
+    async def flow(ctx, has_secret):
+        made = login(password="sesame" if has_secret else None)
+        return await add([await ctx.step("generate", lambda: made, returns=login)])
+
+    assert result_of(flow, False, mocks={add: len}) == 1
+    with pytest.warns(RuntimeWarning, match="value.password") as warned:
+        with pytest.raises(pawl.WorkflowCodeError, match="add has not run") as caught:
+            result_of(flow, True)
+    assert "sesame" not in f"{warned[0].message}{caught.value}{caplog.text}"
+
+
+def test_any_sender_of_a_secret_gets_a_warning(caplog):
+    class Vault(pydantic.BaseModel):
+        keys: dict[str, pydantic.SecretStr]
+
+    assert "sesame" not in f"{to_json(Vault(keys={'door': 'sesame'}))}{caplog.text}"
+    assert "the secret Vault.keys[] is sent as asterisks" in caplog.text
+
+
+def test_a_secret_with_its_own_serializer_arrives():
+    reveal = pydantic.PlainSerializer(lambda secret: secret.get_secret_value())
+    login = model(Annotated[pydantic.SecretStr, reveal])
+
+    async def flow(ctx, _):
+        made = await ctx.step("generate", lambda: login(password="sesame"), returns=login)
+        return made.password.get_secret_value()
+
+    assert result_of(flow) == "sesame"
+
+
+class Session(pydantic.BaseModel):
+    _cookie: str = ""
+
+
+def test_a_loss_that_no_field_shows_gets_a_warning():
+    session = Session()
+    session._cookie = "c"
+    noon = datetime.datetime(2030, 1, 1, 12, tzinfo=zoneinfo.ZoneInfo("Europe/Oslo"))
+    values = {"_cookie": session, "tzinfo": noon}
+
+    async def flow(ctx, part):
+        await ctx.step("load", lambda: values[part], returns=type(values[part]))
+
+    for part in values:
+        with pytest.warns(RuntimeWarning, match=f"value.{part}"):
+            result_of(flow, part)
+
+
+def test_an_oversized_state_fails_only_its_reader():
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx, _):
+        ctx.expose(lambda: "é" * 8191 + "x")
+
+    with Sandbox(flow) as box:
+        with pytest.warns(RuntimeWarning, match="16385 bytes"):
+            run = box.start(flow)
+        with pytest.raises(pawl.PawlError) as caught:
+            run.state()
+        assert (caught.value.code, run.status) == ("LIMIT", "completed")
