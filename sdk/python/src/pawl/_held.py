@@ -16,6 +16,7 @@ from pawl._values import encode
 
 REPORTS_MAX = 256
 REPORT_BYTES_MAX = 4 * 1024 * 1024
+_STOPPED = {"type": "runtime", "status": 500, "title": "Step cancelled"}
 
 
 class State(enum.Enum):
@@ -143,6 +144,8 @@ class HeldSteps:
                     if held.state is State.RUNNING:
                         held.cancel()
                         interrupted.append(held.step)
+                    elif held.state is State.QUEUED and held.reports_its_stop:
+                        self._return(held)
                     elif held.state in (State.QUEUED, State.ABANDONED):
                         self._release(held)
             ready = [job for job in received if job.state is State.QUEUED and not job.is_revoked]
@@ -176,9 +179,12 @@ class HeldSteps:
             job.interrupt = None
             # The cluster rejects a late result, but keeps it as evidence.
             has_result = report is not None and job.has_succeeded and not job.step.detached
+            if job.is_revoked and job.reports_its_stop and report is None:
+                report = job.encode_report("failed", error=_STOPPED)
+
             if self.is_closed:
                 self._notify_release(job)
-            elif job.is_revoked and not has_result:
+            elif job.is_revoked and not (has_result or job.reports_its_stop):
                 self._release(job)
             elif report is None:
                 job.state = State.ABANDONED
