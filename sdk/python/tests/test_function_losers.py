@@ -194,6 +194,21 @@ def test_a_loser_includes_its_earlier_work(caplog, branch, before, after, lost, 
     assert caplog.text.count("keeps the effect of hold") == (lost if commits else 0)
 
 
+def test_an_idle_consumer_is_no_loser_after_a_timeout_of_its_own():
+    async def consume():
+        with contextlib.suppress(TimeoutError):
+            await within_timeout(hold_and_sleep(), 1)
+        await asyncio.Queue().get()
+
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx, _):
+        consumer = asyncio.create_task(consume())
+        await ctx.sleep(60)
+        consumer.cancel()
+
+    assert count_listed(flow) == 0
+
+
 def test_a_cancelled_run_does_not_warn_of_its_committed_branches(caplog):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):

@@ -152,8 +152,7 @@ def test_an_oversized_state_fails_only_its_reader():
         ctx.expose(lambda: "é" * 8191 + "x")
 
     with Sandbox(flow) as box:
-        with pytest.warns(RuntimeWarning, match="16385 bytes"):
-            run = box.start(flow)
+        run = box.start(flow)
         with pytest.raises(pawl.PawlError) as caught:
             run.state()
         assert (caught.value.code, run.status) == ("LIMIT", "completed")

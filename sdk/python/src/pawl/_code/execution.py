@@ -315,8 +315,8 @@ class Execution:
             if not unused.pop(operation, False):
                 raise self._defect(f"{name} is awaited twice; call it again", operation.source)
             if operation.use and not (declared and declared._use == operation.use):
-                raise self._defect(f"{name} is not in the workflow's uses; add it in a new version, "
-                                   "or use @pawl.function, which needs no uses", operation.source)
+                raise self._defect(f"{name} is not in the workflow's uses; add it in a new "
+                                   "version, or use @pawl.function", operation.source)
         for operation in unused:
             raise self._defect(f"{operation.name} is not awaited; add await, or pass it to ctx.all",
                                operation.source)

@@ -413,8 +413,8 @@ def child(
 ) -> DeclaredChild[Any, Any]:
     """Declare a child workflow. Without `wait`, it is independent.
 
-    Starting an independent child returns its workflow ID, or None in a `pawl.workflow`. `id` chooses
-    that ID; if an open run has it, the call raises StepFailed with the status 409.
+    Starting an independent child returns its workflow ID, or None in a `pawl.workflow`. `id`
+    chooses that ID; if an open run has it, the call raises StepFailed with the status 409.
     """
     declared: DeclaredChild[Any, Any] = DeclaredChild(
         "child", name or name_of(workflow), types_of(workflow)[1] if wait else types.NoneType,

@@ -42,7 +42,6 @@ class Execution:
         self.is_usable = True
         self.activity: Activity | None = None
         self._workflow_id = ""
-        self._warnings = warnings
         self._source = function._source
         self._program = Program(function, version, warnings, check_served)
         self._operations = self._program.operations
@@ -159,12 +158,11 @@ class Execution:
             members["state"] = to_json(self._watched(self._program.exposed), object)
         except Exception as error:
             raise defect(error, self._source, " (in ctx.expose)") from error
-        if (size := len(encode(members["state"]))) > _STATE_BYTES_MAX:
-            self._warnings.add(f"the state at {self._source}", f"it has {size} bytes, and clients "
-                               f"can read only {_STATE_BYTES_MAX}; expose less")
-            if self._program.rules >= Rules.SECOND:
-                del members["state"]
-                members["oversizedState"] = size
+
+        size = len(encode(members["state"]))
+        if size > _STATE_BYTES_MAX and self._program.rules >= Rules.SECOND:
+            del members["state"]
+            members["oversizedState"] = size
         return members
 
     def replay(self, turns: Sequence[Json]) -> None:

@@ -34,7 +34,7 @@ from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
 from pawl._function.operations import Open, Operations
 from pawl._function.rules import Rules
-from pawl._function.tasks import Task, current_lineage, outlast_cancels
+from pawl._function.tasks import Task, count_wait, current_lineage, outlast_cancels
 from pawl._values import convert, to_json
 from pawl._values.defaults import Defaults
 from pawl._values.sets import has_sets, with_sorted_sets
@@ -529,38 +529,33 @@ class Program:
     ) -> Any:
         """Return the result of the future, or None after the timeout."""
         if timeout_ms is None:
-            stop = self._begin_wait()
+            stop = self._late_work.begin_wait()
         else:
             stop = self._start_timer(timeout_ms, functools.partial(_resolve, future), source)
+        uncount = count_wait()
         try:
             return await future
         finally:
             stop()
-
-    def _begin_wait(self) -> Callable[[], None]:
-        """Return a function to call when the wait of the current task ends."""
-        branches, restore_generation = current_lineage(), self._late_work.begin_wait()
-        for branch in branches:
-            branch.waits += 1
-
-        def end_wait() -> None:
-            restore_generation()
-            for branch in branches:
-                branch.waits -= 1
-
-        return end_wait
+            uncount()
 
     def _start_timer(
         self, duration_ms: int, action: Callable[[], None], source: str | None = None
     ) -> Callable[[], None]:
         until_ms = self.loop.now_ms + max(duration_ms, 0)
-        resume = self._late_work.bind(action)
-        stop_timer = self.operations.start_timer(until_ms, resume, source or caller())
-        end_wait = self._begin_wait()
+        resume, uncount = self._late_work.bind(action), count_wait()
+
+        def fire() -> None:
+            uncount()  # `asyncio.timeout` does not stop a timer that has fired.
+            resume()
+
+        stop_timer = self.operations.start_timer(until_ms, fire, source or caller())
+        end_wait = self._late_work.begin_wait()
 
         def stop() -> None:
             stop_timer()
             end_wait()
+            uncount()
 
         return stop
 

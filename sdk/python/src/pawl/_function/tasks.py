@@ -44,6 +44,19 @@ def current_lineage() -> list[Branch]:
     return task.branch.lineage() if isinstance(task, Task) else []
 
 
+def count_wait() -> Callable[[], None]:
+    """Count a wait of the current task, until the first call of the returned function."""
+    branches = current_lineage()
+    for branch in branches:
+        branch.waits += 1
+
+    def uncount() -> None:
+        while branches:
+            branches.pop().waits -= 1
+
+    return uncount
+
+
 class Task(Numbered, Shieldable, asyncio.Task[Any]):
     waiters = 0
     is_error_read = False

@@ -21,14 +21,16 @@ from pawl._declared.declarations import (
     signal_of,
 )
 from pawl._declared.delivery import Warnings
-from pawl._declared.operations import Duration, Json, given, milliseconds
+from pawl._declared.operations import Duration, Json, WorkflowCodeError, given, milliseconds
 from pawl._errors import PawlError, WorkflowFailed
 from pawl._function.declaration import Function
+from pawl._function.errors import incident
 from pawl._function.execution import Execution, read_turns
 from pawl._function.registry import Registry
 from pawl._function.rules import known_rules
 from pawl._handlers import Handler, completed, failed
 from pawl._held import HeldSteps, Job
+from pawl._problems import problem
 from pawl._responses import error_class
 from pawl._step import Step
 from pawl._typed import Definition, Input, Output, name_of, types_of
@@ -246,8 +248,15 @@ class Sandbox:
 
     def _take_turn(self, job: Job) -> bytes:
         offer = job.step.input
-        turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence,
-                                             job.step._rules)
+        try:
+            turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence,
+                                                 job.step._rules)
+        except WorkflowCodeError as error:  # The test can then retry or cancel the paused run.
+            self._executions.pop(job.step.run).close()
+            report = job.encode_report("failed", error=problem(incident(error)))
+            self._ask("report", report=json.loads(report))
+            raise
+
         for event in turn["events"] if turn else ():
             if event.get("command") == "step":
                 self._commands[job.step.run, event["id"]] = event
