@@ -86,6 +86,10 @@ def test_a_clean_up_starts_after_the_cancelled_handler_has_stopped(client):
     events = queue.SimpleQueue()
 
     def work(step):
+        if step.checkpoint != "half":
+            step.save("half")
+            raise ConnectionError("lost")
+
         events.put("started")
         try:
             step.sleep(600)
@@ -95,7 +99,7 @@ def test_a_clean_up_starts_after_the_cancelled_handler_has_stopped(client):
     @pawl.function("job", "1.0.0", clean_up=3600)
     async def job(ctx, _):
         try:
-            await ctx.step("work", work, wait_for_stop=3000)
+            await ctx.step("work", work, wait_for_stop=3000, retries=1)
         finally:
             await ctx.shield(ctx.step("tidy", lambda: events.put("tidied")))
 
