@@ -16,6 +16,7 @@ from pawl._values import encode
 
 REPORTS_MAX = 256
 REPORT_BYTES_MAX = 4 * 1024 * 1024
+_STOPPED = {"type": "runtime", "status": 500, "title": "Step cancelled"}
 
 
 class State(enum.Enum):
@@ -57,6 +58,7 @@ class Job:
 
         # These concern only the steps of a function.
         self.operation: int | None = step.get("operation")
+        self.step._rules = step.get("rules", 1)
         self.now: int = step.get("now", 0)  # the cluster's milliseconds at `received_at`
         self.received_at = time.monotonic()
         timeout_ms = step.get("timeoutMs")
@@ -65,6 +67,11 @@ class Job:
         self.report_alone = b""  # `report` without its turn
         self.on_result: Callable[[Job, bytes], None] | None = None  # must call `finish`
         self.on_release: list[Callable[[], None]] = []  # must not call HeldSteps
+
+    @property
+    def reports_its_stop(self) -> bool:
+        """A function may wait until this step has stopped, which any report tells the cluster."""
+        return self.operation is not None and self.step._rules > 1
 
     def encode_report(self, outcome: str, **members: Any) -> bytes:
         step = self.step
@@ -137,6 +144,8 @@ class HeldSteps:
                     if held.state is State.RUNNING:
                         held.cancel()
                         interrupted.append(held.step)
+                    elif held.state is State.QUEUED and held.reports_its_stop:
+                        self._return(held)
                     elif held.state in (State.QUEUED, State.ABANDONED):
                         self._release(held)
             ready = [job for job in received if job.state is State.QUEUED and not job.is_revoked]
@@ -170,9 +179,12 @@ class HeldSteps:
             job.interrupt = None
             # The cluster rejects a late result, but keeps it as evidence.
             has_result = report is not None and job.has_succeeded and not job.step.detached
+            if job.is_revoked and job.reports_its_stop and report is None:
+                report = job.encode_report("failed", error=_STOPPED)
+
             if self.is_closed:
                 self._notify_release(job)
-            elif job.is_revoked and not has_result:
+            elif job.is_revoked and not (has_result or job.reports_its_stop):
                 self._release(job)
             elif report is None:
                 job.state = State.ABANDONED
