@@ -103,7 +103,8 @@ components:
           type: string
           description: >-
             With `interrupted`: `accepted` if the step failed after it took effect, or `abandoned`
-            if the run continued without its branch.
+            if the run continued without its branch. Otherwise `unfinished` for the clean-up of a
+            cancelled function, or `dropped` for an operation that a function did not await.
         compensated:
           type: boolean
           description: Its compensation ran, but possibly before the step took effect.

@@ -296,7 +296,10 @@ components:
             is stopping. Neither spends an attempt. `detached`: the outcome follows later, by the
             step's idempotency key.
         output: {description: 'The result of a completed step (default: null).'}
-        turn: {description: What a function has done with its inputs. Only with `completed`.}
+        turn:
+          description: >-
+            A `Turn`, only with `completed`. The engine checks it, so that an invalid turn does not
+            reject the result of the step.
         error: {$ref: '#/components/schemas/StepError'}
     StepError:
       type: object
@@ -371,10 +374,85 @@ components:
       required: [count, turns]
       properties:
         count: {type: integer, description: The number of turns in the run.}
-        turns: {type: array, items: {description: A turn with its fence and its complete inputs.}}
+        turns: {type: array, items: {$ref: '#/components/schemas/Turn'}}
       example:
         count: 1
         turns: [{number: 1, fence: 0-2-19-0, events: [{input: cancel, at: 1767150000000}]}]
+    Turn:
+      type: object
+      description: The inputs that a function has consumed, and the commands that followed.
+      required: [number, events]
+      properties:
+        number: {type: integer, description: One more than that of the last turn.}
+        previous: {type: string, description: 'In a report: the fence of the last turn.'}
+        fence: {type: string, description: 'In a recorded turn: the fence of its report.'}
+        rules: {type: integer, description: 'In the first turn: the rules of the run (default: 1).'}
+        events: {type: array, items: {$ref: '#/components/schemas/TurnEvent'}}
+        signals: {type: array, items: {type: string}, description: The types to offer from now on.}
+        state: {description: What the function exposes.}
+        oversizedState: {type: integer, description: The bytes of a state above 16 KiB.}
+        more: {type: boolean, description: Further commands are waiting.}
+        uncaught: {type: integer, description: The operation whose error opens an incident.}
+        memo: {description: Any value that the SDK needs in a replay.}
+    TurnEvent:
+      type: object
+      description: >-
+        It has either `input` or `command`. The protocol of functions lists the members of each.
+      properties:
+        input: {type: string, enum: [start, result, error, signal, cancel]}
+        command:
+          type: string
+          enum: [step, sleep, listen, human, child, signal, stop, compensate, cancel, commit,
+                 attributes, reply, reject, return, fail, continue]
+        at:
+          {type: integer, format: int64, nullable: true,
+           description: 'The time of an input, in milliseconds since 1970.'}
+        id: {type: integer, format: int64, nullable: true, description: 'The ID of the operation.'}
+        value: {description: 'The data of an input, a reply or an ending.'}
+        error:
+          {type: object, additionalProperties: true, nullable: true,
+           description: 'The error of an operation, or of `fail`.'}
+        run: {type: string, nullable: true, description: 'The run that has started.'}
+        startedBy: {type: string, nullable: true, description: 'The credential that started it.'}
+        workflowId:
+          {type: string, nullable: true,
+           description: 'The ID of this workflow, a child or a recipient.'}
+        signal: {type: string, nullable: true, description: 'The name of a received signal.'}
+        type: {type: string, nullable: true, description: 'The type of a step, event or signal.'}
+        name: {type: string, nullable: true, description: 'The last segment of the path.'}
+        source: {type: string, nullable: true, description: 'The file and line of the command.'}
+        arguments: {description: 'The input of an operation.'}
+        call: {type: string, nullable: true, description: 'One of the `calls` of the definition.'}
+        timeoutMs:
+          {type: integer, format: int64, nullable: true,
+           description: 'The timeout of a step, child or stop.'}
+        retry:
+          {type: object, additionalProperties: true, nullable: true,
+           description: 'The retry policy of a step.'}
+        atMostOnce: {type: boolean, nullable: true, description: 'The step is never repeated.'}
+        compensate: {type: string, nullable: true, description: 'The step type that reverses it.'}
+        compensateUnknown:
+          {type: boolean, nullable: true,
+           description: 'Also reverse an unknown outcome.'}
+        until:
+          {type: integer, format: int64, nullable: true,
+           description: 'The end of a sleep, in milliseconds since 1970.'}
+        correlate:
+          {type: object, additionalProperties: true, nullable: true,
+           description: 'The paths and values that an event must have.'}
+        workflow: {type: string, nullable: true, description: 'The definition of a child.'}
+        version: {type: string, nullable: true, description: 'The version of a child.'}
+        detach: {type: boolean, nullable: true, description: 'The child is independent.'}
+        operation:
+          {type: integer, format: int64, nullable: true,
+           description: 'The step that a stop cancels.'}
+        values:
+          {type: object, additionalProperties: true, nullable: true,
+           description: 'The attributes to set.'}
+        message: {type: string, nullable: true, description: 'Why a signal is rejected.'}
+        losers:
+          {type: array, items: {type: integer}, nullable: true,
+           description: 'The completed operations that a return lists.'}
     CheckpointRequest:
       type: object
       additionalProperties: false

@@ -5,6 +5,7 @@
  * 2. A turn that does not end the function starts an operation that will have an outcome.
  * 3. The arguments of a step name the turn that started it. Its report carries the turn after that
  *    one, which is stale whenever another turn has come between.
+ * 4. The workflow ID decides the rules. Under rules 2, a cancel spares only the steps named `tidy`.
  */
 #include <assert.h>
 #include <stdarg.h>
@@ -17,14 +18,21 @@
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
 
-enum { IDS_PER_TURN = 16, TIDY = IDS_PER_TURN - 1, TURNS_MIN = 3, CARRIED_TURNS_MAX = 6 };
+enum {
+    IDS_PER_TURN = 16,
+    WORK_MAX = 4,
+    SHIELDED = IDS_PER_TURN - 2,
+    TIDY = IDS_PER_TURN - 1,
+    TURNS_MIN = 3,
+    CARRIED_TURNS_MAX = 6
+};
 
 struct program {
     struct random random;
     const struct msg_handout *handout;
     struct buffer text;
     unsigned number, next_id;
-    bool is_saga, is_entity, has_events;
+    bool is_saga, is_entity, has_rules_2, has_events;
 };
 
 __attribute__((format(printf, 2, 3))) static void say(struct program *program, const char *format,
@@ -116,6 +124,8 @@ static void other_add(struct program *program, unsigned long long now_ms)
     } else if (kind == 4 && program->is_saga) {
         operation_open(program, "child");
         say(program, ", \"workflow\": \"" SIM_FUNCTION "\"");
+        if (program->has_rules_2 && chance(program, 50)) /* few IDs, so that some conflict */
+            say(program, ", \"workflowId\": \"chosen-%u\"", program->number);
         arguments_add(program);
     } else if (kind == 5 && chance(program, 50)) {
         operation_open(program, "compensate");
@@ -126,16 +136,38 @@ static void other_add(struct program *program, unsigned long long now_ms)
     } else if (kind == 7) {
         operation_open(program, "listen");
         say(program, ", \"type\": \"news\"}");
+    } else if (kind == 8 && program->has_rules_2) {
+        operation_open(program, "stop"); /* the first operation of each turn is a step */
+        say(program, ", \"operation\": %u, \"timeoutMs\": 1000}",
+            (program->number - 1) * IDS_PER_TURN + 1);
     } else {
         step_add(program);
     }
 }
 
+static void tidy_add(struct program *program, unsigned offset)
+{
+    program->next_id = program->number * IDS_PER_TURN + offset;
+    operation_open(program, "step");
+    say(program, ", \"name\": \"tidy\", \"call\": \"tidy\"}");
+}
+
+static void work_cancel(struct program *program)
+{
+    for (unsigned turn = 1; turn < program->number; turn++)
+        for (unsigned offset = 1; offset <= WORK_MAX; offset++) {
+            command_open(program, "cancel");
+            say(program, ", \"id\": %u}", turn * IDS_PER_TURN + offset);
+        }
+}
+
 static void work_add(struct program *program, unsigned long long now_ms)
 {
     step_add(program);
-    for (uint64_t left = random_below(&program->random, 4); left > 0; left--)
+    for (uint64_t left = random_below(&program->random, WORK_MAX); left > 0; left--)
         other_add(program, now_ms);
+    if (program->has_rules_2 && program->is_saga && chance(program, 30))
+        tidy_add(program, SHIELDED);
 }
 
 static void ending_add(struct program *program)
@@ -166,7 +198,7 @@ static void turn_step_answer(struct program *program)
 {
     struct node_elements inputs =
         node_elements_of(value_map_part(program->handout->input, BYTES_LITERAL("inputs")));
-    bool is_cancelled = false, has_tidied = false;
+    bool is_cancelled = false, has_tidied = false, is_only_shielded = true;
     int64_t now_ms = 0;
 
     for (struct bytes input; node_element_next(&inputs, &input);) {
@@ -181,15 +213,16 @@ static void turn_step_answer(struct program *program)
         (void)value_integer(value_map_part(input, BYTES_LITERAL("at")), &now_ms);
         is_cancelled |= bytes_equal(kind, BYTES_LITERAL("cancel"));
         has_tidied |= number_of(input, "id") % IDS_PER_TURN == TIDY;
+        is_only_shielded &= number_of(input, "id") % IDS_PER_TURN == SHIELDED;
     }
 
+    if (is_cancelled && program->has_rules_2)
+        work_cancel(program);
     if (is_cancelled && chance(program, 70)) {
-        program->next_id = program->number * IDS_PER_TURN + TIDY;
-        operation_open(program, "step");
-        say(program, ", \"name\": \"tidy\", \"call\": \"tidy\"}");
+        tidy_add(program, TIDY);
     } else if (is_cancelled || has_tidied || (program->number > TURNS_MIN && chance(program, 40))) {
         ending_add(program);
-    } else {
+    } else if (!is_only_shielded) { /* such a result can arrive during the clean-up */
         work_add(program, (unsigned long long)now_ms);
     }
     say(program, "]}");
@@ -213,8 +246,10 @@ void functions_script(struct sim *sim, const struct msg_handout *handout,
         .next_id = number * IDS_PER_TURN + 1,
         .is_saga = bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_SAGA)),
         .is_entity = bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_ENTITY))};
+    program.has_rules_2 = handout->workflow_id.data[handout->workflow_id.size - 1] % 3 != 0;
+    say(&program, "{%s", number == 1 && program.has_rules_2 ? "\"rules\": 2, " : "");
     say(&program,
-        "{\"number\": %u, \"previous\": \"%.*s\", \"signals\": [\"" SIM_SIGNALLED "\"],"
+        "\"number\": %u, \"previous\": \"%.*s\", \"signals\": [\"" SIM_SIGNALLED "\"],"
         " \"state\": %u, \"events\": [",
         number, TEXT_OF(value_map_string(input, BYTES_LITERAL("fence"))), number);
 

@@ -86,8 +86,10 @@ static void an_older_worker_loses_the_step_without_spending_an_attempt(void **st
     carry("w", 2, RESULT(2) RETURN(1));
     assert_json(ending(), "['completed']");
 
-    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_FORK, .task = bytes_string(text("%u", step))}),
-                     PAWL_OK);
+    assert_int_equal(
+        driver_control(
+            "w", (struct msg_control){.act = CONTROL_FORK, .task = bytes_string(text("%u", step))}),
+        PAWL_OK);
     assert_string_equal(running("w"), "work");
 }
 
@@ -227,6 +229,16 @@ static void a_stop_waits_for_the_report_of_the_revoked_step(void **state)
     assert_json(ending(), "['cancelled']");
 }
 
+static void a_stopped_step_that_has_succeeded_stays_listed(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
+    carry("w", 2, RESULT(2) STOP(3, 1));
+    report(assigned("w", 1), (struct msg_report){.outcome = REPORT_COMPLETED});
+    turn("w", RESULT(3) RETURN(1), "");
+    assert_json(ending(), "['completed',null]");
+}
+
 static void a_step_that_does_not_stop_stays_listed(void **state)
 {
     (void)state;
@@ -283,6 +295,7 @@ int main(void)
         FUNCTION_TEST(a_clean_up_that_fails_is_listed),
         FUNCTION_TEST(an_incident_that_outlasts_the_clean_up_is_listed),
         FUNCTION_TEST(a_stop_waits_for_the_report_of_the_revoked_step),
+FUNCTION_TEST(a_stopped_step_that_has_succeeded_stays_listed),
         FUNCTION_TEST(a_step_that_does_not_stop_stays_listed),
         FUNCTION_TEST(a_stop_waits_for_a_draining_step_but_not_for_a_queued_one),
         FUNCTION_TEST(a_return_lists_a_step_that_it_drops),

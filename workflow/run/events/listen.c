@@ -297,6 +297,7 @@ static struct bytes type_of(const struct task *task)
 
 enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct token *token)
 {
+    enum { LISTENER_FUEL = 16 };
     struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
     struct listening_filter *filters =
@@ -315,7 +316,10 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     for (uint32_t i = 0; i < task->filter_count; i++)
         TRY(expected_make(decide, run, &place, &task->filters[i], &filters[i].expected));
     TRY(listening_place(decide, run, frame, &listening, true));
-    if (!run->definition->is_code) /* a function queues the listens beyond its own limit */
+    /* A function queues the listens beyond its own limit. Each new one looks at all the others. */
+    if (run_has_rules_2(&run->row))
+        decide->fuel_spent += LISTENER_FUEL * run_code(&run->row)->operations.count;
+    else
         TRY(filters_count(decide, run, &count));
     if (count > LISTENERS_MAX)
         return wf_fault(decide, PROBLEM_RUNTIME,

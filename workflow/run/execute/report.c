@@ -51,7 +51,7 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
                                   .step = report->step,
                                   .fence = report->fence,
                                   .session = decide->command->session,
-                                  .detail = BYTES_LITERAL("stale")};
+                                  .detail = bytes_string(has_stopped ? "stopped" : "stale")};
     const struct problem error = wf_reported_problem(&report->fault);
     if (step != NULL && report->outcome <= REPORT_FAILED)
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));

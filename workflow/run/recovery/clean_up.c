@@ -3,6 +3,7 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/recovery/attempt.h"
 
 uint8_t wf_unfinished_ending(const struct decide *decide)
 {
@@ -53,5 +54,8 @@ enum pawl_error wf_stop_confirm(struct decide *decide, struct run *run, const st
         token->row.due_us = decide->context->now_us;
         TRY(wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer));
     }
-    return *was_awaited_out ? step_unlist(decide, run, step) : PAWL_OK;
+
+    /* The function never sees the result of a revoked step that has completed all the same. */
+    const bool has_completed = report->outcome == REPORT_COMPLETED || wf_fault_has_effect(&report->fault);
+    return *was_awaited_out && !has_completed ? step_unlist(decide, run, step) : PAWL_OK;
 }

@@ -649,6 +649,23 @@ static void step_settled(struct story *story, const struct journal_event *event)
 
 /* ---- events ---- */
 
+/* The functions of the workload fail their turn steps without a retry. */
+static void clean_up_check(const struct page *page, struct story *story,
+                           const struct journal_event *event)
+{
+    const struct bytes name = sim_task_name(event->task);
+    if (event->kind == EV_TIMER_FIRED)
+        story->owes_clean_up |= bytes_equal(name, BYTES_LITERAL("function"));
+    if (event->kind == EV_STEP_FAILED)
+        story->owes_clean_up |= bytes_equal(name, BYTES_LITERAL("turn"));
+
+    struct run_row row;
+    if (event->kind == EV_WORKFLOW_CANCELLED && story->owes_clean_up &&
+        header_written(page, story->run, &row) && row.unknown_count == 0)
+        sim_fail(page->sim, "P21", "entry %llu ends %s without listing its unfinished clean-up",
+                 (ull)page->index, story->workflow_id);
+}
+
 static void story_goes_on(const struct page *page, struct story *story,
                           const struct journal_event *event)
 {
@@ -668,6 +685,8 @@ static void story_goes_on(const struct page *page, struct story *story,
         return;
     }
     id_queues_event(page->sim, page->index, story, event->kind);
+    if (story->is_function && story->is_cancelled)
+        clean_up_check(page, story, event);
     if (event->step != 0)
         attempt_check(page, story, event);
     if (event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_WORKFLOW_TERMINATED)
