@@ -829,7 +829,8 @@ type TaskMigration struct {
 // compensated afterwards.
 type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
-	// the run continued without its branch.
+	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
+	// function, or "dropped" for an operation that a function did not await.
 	Cause string `json:"cause,omitempty"`
 	// Its compensation ran, but possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
@@ -949,6 +950,8 @@ type Workflow struct {
 	Omitted *OmittedCounts `json:"omitted,omitempty"`
 	// The output, once the run has completed.
 	Output json.RawMessage `json:"output,omitempty"`
+	// Replaces "state" while that exceeds 16 KiB, and gives its size in bytes.
+	OversizedState int64 `json:"oversizedState,omitempty"`
 	// The run that started this child.
 	ParentRun string `json:"parentRun,omitempty"`
 	// The delivered events that no task has consumed.

@@ -295,7 +295,7 @@ int main(void)
         FUNCTION_TEST(a_clean_up_that_fails_is_listed),
         FUNCTION_TEST(an_incident_that_outlasts_the_clean_up_is_listed),
         FUNCTION_TEST(a_stop_waits_for_the_report_of_the_revoked_step),
-FUNCTION_TEST(a_stopped_step_that_has_succeeded_stays_listed),
+        FUNCTION_TEST(a_stopped_step_that_has_succeeded_stays_listed),
         FUNCTION_TEST(a_step_that_does_not_stop_stays_listed),
         FUNCTION_TEST(a_stop_waits_for_a_draining_step_but_not_for_a_queued_one),
         FUNCTION_TEST(a_return_lists_a_step_that_it_drops),

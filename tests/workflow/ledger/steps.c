@@ -295,6 +295,14 @@ static void drain_follow(const struct book_page *page, const struct journal_even
     }
 }
 
+/* A function that waits for a step to stop cleans up after it, unless a compensation should. */
+static void stop_follow(const struct journal_event *event, const struct book_assignment *assignment)
+{
+    struct book_entry *entry = assignment->entry;
+    if (bytes_equal(event->detail, BYTES_LITERAL("stopped")) && event->value.size == 0)
+        entry->is_decided |= entry->holder.size == 0 && !assignment->is_at_most_once;
+}
+
 void book_step_follow(const struct book_page *page, const struct journal_event *event)
 {
     static const uint8_t ends[] = {EV_STEP_COMPLETED, EV_STEP_FAILED,   EV_STEP_ABANDONED,
@@ -305,6 +313,8 @@ void book_step_follow(const struct book_page *page, const struct journal_event *
         drain_follow(page, event);
     else if (event->kind == EV_STEP_HANDED_OUT)
         dispatch_follow(page, event);
+    else if (assignment != NULL && event->kind == EV_REPORT_REJECTED)
+        stop_follow(event, assignment);
     else if (assignment != NULL && memchr(ends, event->kind, sizeof ends) != NULL)
         end_follow(page, event, assignment);
 }

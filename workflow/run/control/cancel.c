@@ -39,8 +39,11 @@ static enum pawl_error function_notify(struct decide *decide, struct run *run)
     for (struct token *token = first->next; token != NULL; token = token->next) {
         if (branch_parked_move(&token->row) == MOVE_ENTER)
             TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
-        if (!token->row.awaited.is_undo)
+        const struct step_row *step = &token->row.awaited;
+        if (!step->is_undo) {
+            run->told_count += step->is_child && step_is_running(step); /* the answer counts them */
             TRY(wf_step_hold(decide, run, token));
+        }
         TRY(wf_token_continue(decide, run, token)); /* a cancel also ends a pause */
     }
     return PAWL_OK;

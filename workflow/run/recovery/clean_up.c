@@ -2,8 +2,8 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
-#include "workflow/run/storage/unknown.h"
 #include "workflow/run/recovery/attempt.h"
+#include "workflow/run/storage/unknown.h"
 
 uint8_t wf_unfinished_ending(const struct decide *decide)
 {
@@ -56,6 +56,7 @@ enum pawl_error wf_stop_confirm(struct decide *decide, struct run *run, const st
     }
 
     /* The function never sees the result of a revoked step that has completed all the same. */
-    const bool has_completed = report->outcome == REPORT_COMPLETED || wf_fault_has_effect(&report->fault);
+    const bool has_completed =
+        report->outcome == REPORT_COMPLETED || wf_fault_has_effect(&report->fault);
     return *was_awaited_out && !has_completed ? step_unlist(decide, run, step) : PAWL_OK;
 }

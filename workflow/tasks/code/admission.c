@@ -4,6 +4,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/queue.h"
+#include "workflow/tasks/code/tasks.h"
 
 enum {
     STEP_LANES_MAX = 64,

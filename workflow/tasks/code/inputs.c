@@ -7,6 +7,7 @@
 #include "workflow/run/execute/look.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/tasks.h"
 
 enum { OFFER_BYTES_MAX = 512 << 10, OFFER_INPUTS_MAX = 2048 };
 

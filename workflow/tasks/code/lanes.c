@@ -172,14 +172,6 @@ enum pawl_error code_lane_interrupt(struct decide *decide, struct run *run, stru
     return PAWL_OK;
 }
 
-struct token *code_lane_find(const struct run *run, uint32_t id)
-{
-    struct token *token = run->tokens;
-    while (token != NULL && token->frames[1].round != id)
-        token = token->next;
-    return token;
-}
-
 static bool must_drain(const struct decide *decide, const struct run *run,
                        const struct token *token)
 {

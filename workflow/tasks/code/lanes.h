@@ -4,11 +4,6 @@
 
 #include "workflow/tasks/code/command.h"
 
-static inline bool operation_is_work(const struct code_operation *operation)
-{
-    return operation->task == CODE_CHILD || operation->task >= CODE_STEP;
-}
-
 /* Adds a copy of the operation to the header. That invalidates pointers to the others. */
 MUST_USE enum pawl_error code_operation_insert(struct decide *decide, struct run *run,
                                                const struct code_operation *operation,
@@ -21,8 +16,6 @@ void code_operation_remove(struct code_row *code, struct code_operation *operati
 
 MUST_USE enum pawl_error code_lane_open(struct decide *decide, struct run *run,
                                         struct code_operation *operation, struct bytes arguments);
-/* Returns NULL if the operation has no lane. */
-struct token *code_lane_find(const struct run *run, uint32_t id);
 /* Ends the token's lane with a result or, as OPERATION_FAILED, with an error. */
 MUST_USE enum pawl_error code_lane_finish(struct decide *decide, struct run *run,
                                           struct token *token, enum operation_state state,

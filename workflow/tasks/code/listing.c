@@ -6,7 +6,6 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/storage/unknown.h"
-#include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/queue.h"
 #include "workflow/tasks/code/tasks.h"
 

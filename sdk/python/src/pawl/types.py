@@ -455,6 +455,7 @@ class Workflow(TypedDict):
     nextRun: NotRequired[str]
     continuedAs: NotRequired[str]
     state: NotRequired[Any]
+    oversizedState: NotRequired[int]
     priority: NotRequired[int]
     position: str
     dueAt: str | None

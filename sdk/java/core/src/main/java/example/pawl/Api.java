@@ -380,7 +380,8 @@ public final class Api {
       List<Compensation> compensations, List<WorkflowIncident> incidents,
       @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
-      @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request) {
+      @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
+      @Nullable Long oversizedState) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -395,7 +396,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null, null, null);
+          incidents, omitted, null, null, null, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -413,7 +414,27 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null);
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Workflow(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable String parentRun,
+        @Nullable String queuedBehind, @Nullable String nextRun, @Nullable Long priority,
+        String position, @Nullable Instant dueAt, @Nullable List<Position> positions,
+        @Nullable Object input, @Nullable Object output, @Nullable WorkflowError error,
+        @Nullable Object variables, boolean variablesOmitted,
+        @Nullable List<PendingEvent> pendingEvents, List<WorkflowStep> steps,
+        List<Compensation> compensations, List<WorkflowIncident> incidents,
+        @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
+        @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
+        @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
+          output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
+          null);
     }
   }
 
