@@ -654,7 +654,11 @@ static void clean_up_check(const struct page *page, struct story *story,
                            const struct journal_event *event)
 {
     const struct bytes name = sim_task_name(event->task);
-    if (event->kind == EV_TIMER_FIRED)
+    if (event->kind == EV_DRAIN_STARTED || event->kind == EV_STEP_SCHEDULED)
+        story->is_draining = event->kind == EV_DRAIN_STARTED;
+
+    /* The same timer also limits the drain that follows a finished clean-up. */
+    if (event->kind == EV_TIMER_FIRED && !story->is_draining)
         story->owes_clean_up |= bytes_equal(name, BYTES_LITERAL("function"));
     if (event->kind == EV_STEP_FAILED)
         story->owes_clean_up |= bytes_equal(name, BYTES_LITERAL("turn"));

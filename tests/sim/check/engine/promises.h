@@ -75,6 +75,7 @@ struct story { /* of one run */
     size_t inherited_count; /* so many of the first ones are effects of another run */
     bool has_items;         /* they compensate concurrently, until the run is cancelled */
     bool owes_clean_up;     /* that of its function has timed out, or its turn has failed */
+    bool is_draining;       /* after a cancel of its function */
     bool is_function;       /* the effect ledger alone follows its compensations */
     bool is_doubted;        /* an operator decides about its only compensation */
     bool is_in_ledger;      /* `undos` stays empty: promises.effects follows the run */
