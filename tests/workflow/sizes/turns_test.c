@@ -126,8 +126,11 @@ static void a_turn_is_accepted_exactly_up_to_its_limits(void **state)
         turn_judge(series(COMMAND("'cancel', 'id': #"), 1, 512 + excess), "", !excess);
         turn_judge("", text(", 'signals': [%s]", series("'t#',", 1, 64 + excess)), !excess);
         turn_judge("", text(", 'signals': ['a', '%s', 'b']", letters(256 + excess)), !excess);
-        turn_judge("", text(", 'state': '%s'", letters((16 << 10) - 3 + excess)), !excess);
         command_judge(CORRELATE("'b': '@'"), letters(1024 - 3 + excess), !excess);
+
+        const char *exposing = run_start();
+        turn(exposing, START, text(", 'state': '%s'", letters((16 << 10) - 3 + excess)));
+        assert_string_equal(driver_show(exposing, ".oversizedState"), excess ? "16385" : "null");
 
         const char *id = run_start();
         driver_signal(id, "{\"type\": \"add\"}");
