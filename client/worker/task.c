@@ -29,11 +29,13 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     task->workflow_id = text_copy(&at, handout->workflow_id);
     task->idempotency_key = text_copy(&at, handout->idempotency_key);
     const char *callback_token = text_copy(&at, handout->callback_token);
+    const char *output_filter = text_copy(&at, handout->output_filter);
     if (handout->input.size > 0)
         memcpy(at, handout->input.data, handout->input.size);
     task->handout = *handout;
     task->handout.checkpoint = bytes_of(NULL, 0);
     task->handout.callback_token = bytes_of(callback_token, handout->callback_token.size);
+    task->handout.output_filter = bytes_of(output_filter, handout->output_filter.size);
     task->handout.input = bytes_of(at, handout->input.size);
     task->handout.type = bytes_string(task->type);
     task->handout.namespace_name = bytes_string(task->namespace_name);
@@ -44,11 +46,11 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
 struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
                            const struct msg_handout *handout)
 {
-    enum { STRINGS = 5 };
+    enum { STRINGS = 6 };
     const struct msg_fence *fence = &handout->fence;
     size_t bytes = handout->type.size + handout->namespace_name.size + handout->workflow_id.size +
-                   handout->idempotency_key.size + handout->callback_token.size + STRINGS +
-                   handout->input.size;
+                   handout->idempotency_key.size + handout->callback_token.size +
+                   handout->output_filter.size + STRINGS + handout->input.size;
     struct pawl_task *task = calloc(1, sizeof *task + bytes);
     if (task == NULL)
         return NULL;
@@ -94,6 +96,8 @@ void task_release(struct pawl_task *task)
     buffer_done(&task->input_json);
     if (task->checkpoint_json.size > 0)
         buffer_done(&task->checkpoint_json);
+    if (task->warning.data != NULL)
+        buffer_done(&task->warning);
     if (task->progress != NULL)
         free(task->progress);
     if (task->values != NULL)
@@ -197,9 +201,14 @@ static enum pawl_error task_end(struct pawl_task *task, const struct msg_report 
 
 static struct msg_report report_of(const struct pawl_task *task, enum report_outcome outcome)
 {
+    /* The library's thread can give a step back while its handler adds to the report. */
+    const bool has_outcome = outcome != REPORT_RETURNED && outcome != REPORT_HANDED_OVER;
     return (struct msg_report){.run = task->handout.run,
                                .step = task->handout.step,
                                .fence = task->handout.fence,
+                               .is_keyless = has_outcome && task->is_keyless,
+                               .warning =
+                                   has_outcome ? buffer_bytes(&task->warning) : bytes_of(NULL, 0),
                                .outcome = (uint8_t)outcome};
 }
 

@@ -100,6 +100,17 @@ static enum pawl_error control_decode(const struct msg_request *request, struct 
     return codec_decode(&schema_control, request->body, arena, &out->control, NULL);
 }
 
+static enum pawl_error scheduling_decode(const struct msg_request *request, struct arena *arena,
+                                         struct command *out)
+{
+    if (request->kind == REQUEST_SCHEDULE) {
+        out->kind = CMD_SCHEDULE;
+        return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
+    }
+    out->kind = CMD_LIMIT;
+    return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
+}
+
 static enum pawl_error body_decode(struct replica *replica, const struct msg_request *request,
                                    const struct client_connection *connection, struct command *out)
 {
@@ -141,16 +152,14 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_NAME_UNBLOCK:
         return credential_decode(request, arena, out);
     case REQUEST_SCHEDULE:
-        out->kind = CMD_SCHEDULE;
-        return codec_decode(&schema_schedule, request->body, arena, &out->schedule, NULL);
     case REQUEST_LIMIT:
-        out->kind = CMD_LIMIT;
-        return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
+        return scheduling_decode(request, arena, out);
     case REQUEST_BATCH:
         out->kind = CMD_BATCH;
         return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
     case REQUEST_RECEIPT:
     case REQUEST_SERVE_RECORD:
+    case REQUEST_LOGIN_RECORD:
     case REQUEST_QUOTA:
         return stored_value_decode(request, arena, out);
     case REQUEST_RETENTION_SET:
@@ -160,6 +169,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_PUBLISH:
     case REQUEST_PUBLISH_AT:
     case REQUEST_SIGNAL:
+    case REQUEST_SIGNAL_REUSE:
         out->kind = CMD_PUBLISH;
         return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
         REQUESTS_READ(REQUEST_CASE)
@@ -204,12 +214,14 @@ uint32_t command_level(const struct command *command)
     if (command->kind == CMD_UNDEPLOY ||
         (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))
         return LEVEL_DELETIONS;
+    if (command->kind == CMD_PUBLISH && command->publish.on_reuse != ON_REUSE_ALLOW)
+        return LEVEL_FUNCTION_RULES;
     if (command->kind == CMD_PUBLISH)
         return command->publish.wants_reply || command->publish.definition.size > 0
                    ? LEVEL_SIGNAL_OPTIONS
                    : LEVEL_LISTEN;
     if (command->kind == CMD_SCHEDULE)
-        return LEVEL_SCHEDULES;
+        return command->schedule.act >= SCHEDULE_SET ? LEVEL_NAMED_SCHEDULES : LEVEL_SCHEDULES;
     if (command->kind == CMD_LIMIT)
         return LEVEL_LIMITS;
     if (command->kind == CMD_BATCH)
@@ -224,6 +236,8 @@ uint32_t command_level(const struct command *command)
         return LEVEL_CODE;
     if (command->verb == VERB_ISSUE)
         return LEVEL_ISSUED_CREDENTIALS;
+    if (command->kind == CMD_SERVE_RECORD && command->verb == VERB_SERVE)
+        return LEVEL_CONNECTOR_FACTS;
     if (command->kind == CMD_SERVE_RECORD ||
         (command->kind == CMD_CREDENTIAL && command->credential.is_extension))
         return LEVEL_SERVE_RECORD;

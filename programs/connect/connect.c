@@ -7,6 +7,7 @@
 #include "programs/connect/api/step.h"
 #include "programs/connect/api/token.h"
 #include "programs/connect/call/callback.h"
+#include "programs/connect/call/result.h"
 #include "programs/connect/failure.h"
 #include "programs/connect/file/step.h"
 #include "programs/connect/http/exchange.h"
@@ -23,7 +24,6 @@
 #include "programs/connect/sql.h"
 #include "programs/connect/stream/stream.h"
 #include "programs/connect/workspace.h"
-#include "proto/text/callback_token.h"
 #include "runtime/clock.h"
 #include "runtime/mistake.h"
 
@@ -133,7 +133,8 @@ static enum step_outcome outcome_tell(struct call *call, enum pawl_error error,
         (void)pawl_task_detach(call->task);
         return STEP_COMPLETED;
     }
-    callback_tokens_mask(output); /* a service can return the URL of another step */
+    if (error == PAWL_OK)
+        error = result_fit(call, output);
     if (error == PAWL_OK && output->is_failed)
         error = PAWL_E_LIMIT;
     if (error == PAWL_OK)
@@ -201,6 +202,15 @@ static bool can_serve(void *user, const char *type)
     const struct resource *resource = resource_find(service, type);
     return resource == NULL || login_is_ready(&service->logins[resource - service->resources.at],
                                               &(struct pawl_diag){0});
+}
+
+static void session_change(void *user, struct pawl *pawl)
+{
+    struct service *service = user;
+
+    if (pawl == NULL) /* their threads use the session */
+        logins_stop(service->logins, service->resources.count, &service->connector);
+    service->connector.pawl = pawl;
 }
 
 static enum exit_code types_check(const struct service *service, const struct arguments *arguments)
@@ -309,24 +319,31 @@ static enum exit_code check_finish(struct service *service, const struct argumen
                             : error_print(arguments, error, diag.text, NULL);
 }
 
+static uint32_t concurrency_of(const struct arguments *arguments)
+{
+    const uint32_t given = option_number(arguments, OPTION_CONCURRENCY);
+
+    return given > 0 ? given : CONCURRENCY;
+}
+
 static enum exit_code service_run(struct service *service, const struct arguments *arguments)
 {
     struct connector *connector = &service->connector;
     const char *path = arguments->values[OPTION_RESOURCES];
     const char *address = arguments->values[OPTION_LISTEN];
     struct metrics *metrics = &service->metrics;
-    const uint32_t concurrency = option_number(arguments, OPTION_CONCURRENCY);
     const struct serving serving = {.types = service->types,
                                     .handler = task_execute,
                                     .user = service,
                                     .can_serve = can_serve,
+                                    .session_change = session_change,
                                     .share_of = share_of,
                                     .is_one_share = share_is_whole_type,
                                     .waiting_count = &metrics->waiting_count,
                                     .running = &connector->running,
                                     .cluster_error =
                                         address != NULL ? &metrics->cluster_error : NULL,
-                                    .concurrency = concurrency > 0 ? concurrency : CONCURRENCY};
+                                    .concurrency = concurrency_of(arguments)};
     struct pawl_diag diag = {.line = 0};
     enum pawl_error error =
         path != NULL ? resources_read(path, "mail", &service->arena, &service->resources, &diag)
@@ -349,12 +366,12 @@ static enum exit_code service_run(struct service *service, const struct argument
     }
     if (arguments->values[OPTION_CHECK] != NULL)
         return check_finish(service, arguments);
-    if ((error = file_store_open(&connector->store, &diag)) != PAWL_OK)
-        return error_print(arguments, error, diag.text, NULL);
     const enum exit_code delegated =
         sql_start(arguments, &service->resources, service->types[0] != NULL);
     if (delegated != EXIT_OK)
         return delegated;
+    if ((error = file_store_open(&connector->store, &diag)) != PAWL_OK)
+        return error_print(arguments, error, diag.text, NULL);
     error = reach_read(arguments->values[OPTION_ALLOW], &connector->reach, &diag);
     if (error == PAWL_OK && !exchange_begin())
         error = PAWL_E_NO_MEMORY;

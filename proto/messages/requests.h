@@ -47,10 +47,14 @@
     /* For pawl serve. The first answers with {version, value}, the second like CREDENTIAL. */     \
     X(DECIDED, SERVE_RECORD, 170, &schema_serve, RANDOM, ADMIN)                                    \
     X(DECIDED, CREDENTIAL_EXTEND, 171, &schema_credential, RANDOM, ADMIN)                          \
+    /* For connectors. It answers with {version, ageMs, value}. */                                 \
+    X(DECIDED, LOGIN_RECORD, 172, &schema_serve, RANDOM, SERVE)                                    \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
     /* CONTROL with `renews_compensations`, likewise. */                                           \
     X(DECIDED, CONTROL_RENEW, 230, &schema_control, TIMED, CONTROL)                                \
+    /* SIGNAL with `on_reuse`, likewise. */                                                        \
+    X(DECIDED, SIGNAL_REUSE, 142, &schema_publish, TIMED, SIGNAL)                                  \
     /* CONTROL with `required_level`, which covers all later options. */                           \
     X(DECIDED, CONTROL_VERSIONED, 234, &schema_control, TIMED, CONTROL)                            \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \

@@ -48,7 +48,7 @@ def test_the_chart_has_every_part_and_step_type(tmp_path: Path) -> None:
 
     users = {name for name, pod in pods(objects).items() if 'PAWL_FILES' in json.dumps(pod)}
     assert users == {f'pawl-{name}' for name in ('gateway', 'hooks', 'connect-web', 'backup',
-                                                 'files')}
+                                                 'files', 'sql-shop')}
     assert {kind for kind, name in objects if name == 'pawl-files'} == {
         'Deployment', 'Service', 'ServiceMonitor', 'NetworkPolicy'}
     assert '100m' in objects['Ingress', 'pawl-gateway']['metadata']['annotations'].values()
@@ -131,10 +131,10 @@ def test_the_chart_stores_sends_and_restores_a_file(test: Any) -> None:
     keeper.kill()
 
     assert release.start(objects, 'pawl-backup').wait() == 0
-    stored.write_text('damaged')
+    stored.unlink()
     assert release.start(objects, 'pawl-backup').wait() != 0
 
-    for pattern, has_file in (('*.lacks-files.tar', False), ('*.pawl.tar', True)):
+    for pattern, has_file in (('*.missing-files.tar', False), ('*.pawl.tar', True)):
         [backup] = release.volume('backups').glob(pattern)
         for volume in ('pawl-files', 'pawl-data', 'pawl-restore-scratch'):
             shutil.rmtree(release.volume(volume))

@@ -26,7 +26,7 @@ static enum pawl_error newest_run(struct query *query, const struct msg_target *
     if (target->workflow_id.size > NAME_BYTES_MAX || namespace_name.size > NAME_BYTES_MAX)
         return diag_fail(query->diag, PAWL_E_INVALID, "a name can have at most %d bytes",
                          NAME_BYTES_MAX);
-    return find_workflow(&query->rows, namespace_name, target->workflow_id, id_out);
+    return find_addressed(&query->rows, namespace_name, target->workflow_id, id_out);
 }
 
 static enum pawl_error run_name(struct query *query, const struct msg_target *target,
@@ -306,7 +306,7 @@ static enum pawl_error list_query(struct query *query, enum request_kind kind, s
     if (kind == REQUEST_QUOTAS)
         return query_quotas(query, list.namespace_name, answer_out);
     if (kind == REQUEST_SCHEDULE_LIST)
-        return query_schedules(query, list.namespace_name, answer_out);
+        return query_schedules(query, &list, answer_out);
     if (kind == REQUEST_CREDENTIAL_LIST)
         return query_credentials(query, &list, answer_out);
     if (kind == REQUEST_AUDIT)

@@ -95,6 +95,9 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, has_compensation, 43, FIELD_BOOL),
     FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
+    FIELD(struct step_row, output_filter, 55, FIELD_STRING),
+    FIELD(struct step_row, has_completed_before, 56, FIELD_BOOL),
+    FIELD(struct step_row, empty_segment, 57, FIELD_U8),
     FIELD(struct step_row, assigned_s, 60, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)
@@ -227,9 +230,23 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, outcome, 21, FIELD_U32),
     FIELD(struct code_operation, place, 22, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_token),
+    FIELD(struct code_operation, child_id, 23, FIELD_STRING),
+    FIELD(struct code_operation, has_argument_row, 24, FIELD_BOOL),
+    FIELD(struct code_operation, stopping_step, 25, FIELD_U32),
+    FIELD(struct code_operation, has_stopped, 26, FIELD_BOOL),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);
+
+static const struct field code_queue_fields[] = {
+    FIELD(struct code_queue, count, 1, FIELD_U32),
+    FIELD(struct code_queue, turn, 2, FIELD_U32),
+    FIELD(struct code_queue, offset, 3, FIELD_U32),
+    FIELD(struct code_queue, first_id, 4, FIELD_U32),
+    FIELD(struct code_queue, cancelled, 5, FIELD_BINARY),
+};
+static const struct schema schema_code_queue =
+    SCHEMA("code-queue", struct code_queue, code_queue_fields);
 
 static const struct field code_row_fields[] = {
     FIELD(struct code_row, phase, 1, FIELD_U8),
@@ -257,6 +274,12 @@ static const struct field code_row_fields[] = {
     FIELD(struct code_row, cancelled_us, 22, FIELD_U64),
     FIELD(struct code_row, first, 23, FIELD_ID),
     FIELD(struct code_row, next, 24, FIELD_ID),
+    FIELD(struct code_row, queues, 25, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_code_queue),
+    FIELD(struct code_row, rules, 26, FIELD_U8),
+    FIELD(struct code_row, is_holding, 27, FIELD_BOOL),
+    FIELD(struct code_row, is_cancel_first, 28, FIELD_BOOL),
+    FIELD(struct code_row, oversized_state, 29, FIELD_U32),
 };
 const struct schema schema_code_row = SCHEMA("code-row", struct code_row, code_row_fields);
 
@@ -318,6 +341,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, may_have_rethrown, 67, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
+    FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
@@ -456,6 +480,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, starter_subject, 21, FIELD_BINARY),
     FIELD(struct errand, handled_before, 22, FIELD_U32),
     FIELD(struct errand, handled_count, 23, FIELD_U32),
+    FIELD(struct errand, child_id, 24, FIELD_STRING),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 
@@ -526,6 +551,7 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, fill_from_us, 19, FIELD_U64),
     FIELD(struct schedule_row, fill_total, 20, FIELD_U64),
     FIELD(struct schedule_row, fill_done, 21, FIELD_U64),
+    FIELD(struct schedule_row, settings, 22, FIELD_VALUE),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);
@@ -606,6 +632,7 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, effect, 27, FIELD_U8),
     FIELD(struct journal_event, is_retryable, 28, FIELD_BOOL),
     FIELD(struct journal_event, is_inferred, 29, FIELD_BOOL),
+    FIELD(struct journal_event, warning, 30, FIELD_STRING),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

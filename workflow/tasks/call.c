@@ -14,6 +14,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
+#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
@@ -183,9 +184,13 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         step.has_compensation = decide->context->level >= LEVEL_EFFECTS;
     }
     if (task->output_as != NULL)
-        TRY(wf_output_filter_offer(decide, task, &arguments));
+        TRY(wf_output_filter_offer(decide, task, &step, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
+    if (wf_type_is_http(step.type)) {
+        TRY(wf_empty_segment_find(decide, task->spec, arguments, &step));
+        TRY(wf_keyless_recall(decide, run, token, &step));
+    }
     step.has_callback = task->callback_secret.size > 0;
     step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;
     return wf_step_schedule(decide, run, token, arguments, &step);

@@ -1,8 +1,8 @@
 #include "programs/connect/api/verdict.h"
 
 #include "programs/connect/call/values.h"
-#include "programs/connect/http/kept.h"
-#include "runtime/log.h"
+#include "programs/connect/call/warning.h"
+#include "programs/connect/http/classify.h"
 #include "workflow/expression/expression.h"
 
 enum { CONDITION_FUEL = 1000000 };
@@ -15,16 +15,11 @@ static bool is_false(struct bytes value)
 
 static void suspicion_warn(struct call *call, const struct request *request, struct bytes result)
 {
-    const char *type = request->service->type;
-    if (!is_false(value_map_part(result, KEY("ok"))) ||
-        !kept_warning_is_due(call, "verdict", bytes_string(type)))
-        return;
-
-    log_plain("warn",
-              "in the run %s, %s answered with 'ok: false', and the step has succeeded; if that is "
-              "a failure, set 'errorIf: .ok == false' in the resource, and otherwise "
-              "'errorIf: false'",
-              pawl_task_run(call->task), type);
+    if (is_false(value_map_part(result, KEY("ok"))))
+        call_warn(call,
+                  "%s answered with 'ok: false', and the step has succeeded; if that is a failure, "
+                  "set 'errorIf: .ok == false' in the resource, and otherwise 'errorIf: false'",
+                  request->service->type);
 }
 
 /* Any output can make the condition hold, as in `.items[].error`. */
@@ -53,17 +48,21 @@ static enum pawl_error condition_evaluate(struct call *call, const struct named_
 enum pawl_error verdict_check(struct call *call, const struct request *request,
                               const struct answer *answer, struct bytes result)
 {
-    const struct bytes form = value_map_string(call->arguments, KEY("output"));
-    const bool is_parsed_body =
-        form.size == 0 || bytes_equal(form, KEY("content")) || bytes_equal(form, KEY("xml"));
+    const struct named_service *service = request->service;
     bool has_failed = false;
-    if (!is_parsed_body || value_kind_of(result) != VALUE_MAP)
+    if (service->classify != NULL || !result_is_parsed_body(call))
         return PAWL_OK;
 
-    if (request->service->error_if == NULL)
+    if (service->error_if == NULL)
         suspicion_warn(call, request, result);
-    else
-        TRY(condition_evaluate(call, request->service, result, &has_failed));
+    else if (value_kind_of(result) == VALUE_MAP)
+        TRY(condition_evaluate(call, service, result, &has_failed));
+    else if (element_count(result) > 0 &&
+             !bytes_equal(expression_text(service->error_if), KEY("false")))
+        call_warn(call,
+                  "%s answered with a list, which 'errorIf' does not check, and the step has "
+                  "succeeded; replace 'errorIf' with 'classify', which sees every response",
+                  service->type);
     if (!has_failed)
         return PAWL_OK;
 

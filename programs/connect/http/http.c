@@ -1,14 +1,14 @@
 #include "programs/connect/http/http.h"
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/body.h"
+#include "programs/connect/http/classify.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
-#include "programs/connect/http/kept.h"
-#include "programs/connect/http/result.h"
 #include "programs/connect/stream/download.h"
-#include "runtime/log.h"
+#include "programs/connect/stream/stored_list.h"
 
 /* ---- what comes of an answer ---- */
 
@@ -45,14 +45,12 @@ static void request_pack(const struct call *call, const struct request *request,
 static void loss_warn(struct call *call, const struct request *request, const struct answer *answer)
 {
     const char *loss = content_loss(answer->body, answer->type);
-    const char *place = loss != NULL ? request_place(call, request) : NULL;
-    if (loss == NULL || !kept_warning_is_due(call, "loss", bytes_string(place)))
-        return;
 
-    log_plain("warn",
-              "in the run %s, the response of %s %s %s; call it as a named service, or set "
-              "'exact: true' in 'call: http'",
-              pawl_task_run(call->task), request->method, place, loss);
+    if (loss != NULL)
+        call_warn(call,
+                  "the response of %s %s %s; call it as a named service, or set 'exact: true' in "
+                  "'call: http'",
+                  request->method, request_place(call, request), loss);
 }
 
 static enum pawl_error content_pack(struct call *call, const struct request *request,
@@ -84,7 +82,9 @@ static enum pawl_error content_pack(struct call *call, const struct request *req
 static enum pawl_error xml_pack(struct call *call, const struct answer *answer, struct buffer *out)
 {
     struct pawl_diag diag = {0};
-    const enum pawl_error error = content_read_xml(answer->body, answer->type, out, &diag);
+    const struct xml_options options = {.has_local_names =
+                                            value_map_is_true(call->arguments, KEY("localNames"))};
+    const enum pawl_error error = content_read_xml(answer->body, answer->type, options, out, &diag);
 
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
         return call_refuse(call, "communication", "the response cannot be read as XML: %s",
@@ -92,12 +92,9 @@ static enum pawl_error xml_pack(struct call *call, const struct answer *answer, 
     return error;
 }
 
-static enum pawl_error file_pack(struct call *call, const struct request *request,
-                                 const struct answer *answer, struct buffer *out)
+static enum pawl_error storing_finish(struct call *call, const struct request *request,
+                                      enum pawl_error error)
 {
-    const enum pawl_error error =
-        download_finish(request->download, answer, answer_file_name(call, answer), out);
-
     /* A read can be repeated once the store is back. */
     if (error != PAWL_OK && !request->is_write && !call->problem.is_final)
         call->has_succeeded = false;
@@ -109,7 +106,9 @@ static enum pawl_error answer_pack(struct call *call, const struct request *requ
 {
     const struct bytes form = value_map_string(call->arguments, BYTES_LITERAL("output"));
     if (request->download != NULL)
-        return file_pack(call, request, answer, out);
+        return storing_finish(
+            call, request,
+            download_finish(request->download, answer, answer_file_name(call, answer), out));
     if (bytes_equal(form, BYTES_LITERAL("xml")))
         return xml_pack(call, answer, out);
     if (bytes_equal(form, BYTES_LITERAL("raw"))) {
@@ -137,10 +136,12 @@ static enum pawl_error redaction_check(struct call *call, const struct named_ser
     if (value_map_is_true(call->arguments, BYTES_LITERAL("redact")))
         return PAWL_OK;
 
-    return call_refuse(call, "communication",
-                       "the response has a secret of %s in its %s, which must not be recorded; set "
-                       "'redact: true' to get it with *** in that place",
-                       service->type, part);
+    return call_refuse(
+        call, "communication",
+        "the response has a secret of %s in its %s, which must not be recorded; if "
+        "that setting is no credential, such as an address or an account ID, declare it as { env: "
+        "NAME, public: true }; otherwise set 'redact: true' to get *** in its place",
+        service->type, part);
 }
 
 /* A service can repeat its token, or send a new one as a cookie. */
@@ -186,22 +187,19 @@ static enum pawl_error request_send(struct call *call, struct request *request,
                           effect_total(&call->effect) == PAWL_EFFECT_DONE;
     call->has_succeeded &= !call->is_unconfirmed;
     TRY(error);
-    if (!is_success)
-        return exchange_refused(call, request, &answer);
-    if (request->service != NULL && answer.is_redirected && answer_is_login_page(&answer)) {
+    if (is_success && request->service != NULL && answer.is_redirected &&
+        answer_is_login_page(&answer)) {
         call->has_succeeded = false;
         return call_fail(call, "authentication", "%s %s is redirected to a login page",
                          request->method, request_place(call, request));
     }
+    TRY(response_classify(call, request, &answer, is_success));
     if (request->service != NULL)
         TRY(answer_mask(call, request->service, &answer));
     TRY(answer_pack(call, request, &answer, output));
-    if (request->service == NULL)
-        return result_fit(call, output);
-
-    if (!output->is_failed)
+    if (request->service != NULL && !output->is_failed)
         TRY(request->service->verdict_check(call, request, &answer, buffer_bytes(output)));
-    return result_check(call, output);
+    return storing_finish(call, request, stored_list_extract(call, output));
 }
 
 enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
@@ -212,6 +210,9 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
         .call = call, .secrets = request->service != NULL ? &request->service->carried : NULL};
     if (strcmp(request->method, "HEAD") == 0 && request->has_body)
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
+    if (value_map_is_true(call->arguments, KEY("localNames")) && !bytes_equal(form, KEY("xml")))
+        return call_refuse(call, "configuration", "'localNames' needs 'output: xml'");
+    TRY(stored_list_check(call));
 
     request->download = bytes_equal(form, BYTES_LITERAL("file")) ? &download : NULL;
     const enum pawl_error error = request_send(call, request, authentication, output);

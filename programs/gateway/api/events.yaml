@@ -161,6 +161,10 @@ components:
           maxLength: 128
         input: {description: The input of a new run.}
         event: {$ref: '#/components/schemas/CloudEvent'}
+        onReuse:
+          type: string
+          enum: [allow, allow-if-failed, reject]
+          description: 'The policy if a workflow with this ID has finished (default: `allow`).'
       example: {definition: account, event: {type: deposited, data: {amount: 10}}}
     EventReceipt:
       type: object
@@ -237,6 +241,9 @@ components:
             that keeps a `try` from replacing it.
         retryable: {type: boolean, description: Another attempt can help after this failure.}
         inferred: {type: boolean, description: The worker did not state `effect`.}
+        warning:
+          type: string
+          description: The warnings of a connector about this attempt, one on each line.
     History:
       type: object
       required: [workflowId, run, status, events, previous, next, truncated]

@@ -248,7 +248,9 @@ type FeedEvent struct {
 	// The value did not fit; read the history.
 	ValueOmitted bool `json:"valueOmitted,omitempty"`
 	// Present at the start and the end of a run.
-	Version    string `json:"version,omitempty"`
+	Version string `json:"version,omitempty"`
+	// The warnings of a connector about this attempt, one on each line.
+	Warning    string `json:"warning,omitempty"`
 	WorkflowID string `json:"workflowId,omitempty"`
 }
 
@@ -380,6 +382,8 @@ type HistoryEvent struct {
 	Type string `json:"type,omitempty"`
 	// The input, output, error, event, recorded arguments or changed attributes.
 	Value json.RawMessage `json:"value,omitempty"`
+	// The warnings of a connector about this attempt, one on each line.
+	Warning string `json:"warning,omitempty"`
 }
 
 // HistoryEventType is a schema of the HTTP API.
@@ -748,6 +752,8 @@ type SignalWithStartRequest struct {
 	Event      *CloudEvent `json:"event"`
 	// The input of a new run.
 	Input any `json:"input,omitempty"`
+	// The policy if a workflow with this ID has finished (default: "allow").
+	OnReuse string `json:"onReuse,omitempty"`
 	// The version of a new run (default: the latest release).
 	Version string `json:"version,omitempty"`
 }
@@ -827,7 +833,8 @@ type TaskMigration struct {
 // compensated afterwards.
 type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
-	// the run continued without its branch.
+	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
+	// function, or "dropped" for an operation that a function did not await.
 	Cause string `json:"cause,omitempty"`
 	// Its compensation ran, but possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
@@ -947,6 +954,8 @@ type Workflow struct {
 	Omitted *OmittedCounts `json:"omitted,omitempty"`
 	// The output, once the run has completed.
 	Output json.RawMessage `json:"output,omitempty"`
+	// Replaces "state" while that exceeds 16 KiB, and gives its size in bytes.
+	OversizedState int64 `json:"oversizedState,omitempty"`
 	// The run that started this child.
 	ParentRun string `json:"parentRun,omitempty"`
 	// The delivered events that no task has consumed.

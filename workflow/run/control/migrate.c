@@ -18,12 +18,14 @@
 #include "workflow/run/control/new_key.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/checkpoint.h"
+#include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/starter.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/recovered.h"
 #include "workflow/run/repair/items.h"
 #include "workflow/run/repair/migrate_data.h"
+#include "workflow/run/repair/migrate_function.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
@@ -539,6 +541,15 @@ static void step_carry(const struct migration *migration, struct step_row *step)
     step->is_at_most_once |= to->is_at_most_once; /* from now on */
 }
 
+/* A new `output.as` is the usual repair of a result that is too large. An assignment that a worker
+ * has must remain as it was sent. */
+static enum pawl_error filter_renew(const struct migration *migration, struct step_row *step)
+{
+    if (step_state_of(step) == STEP_NONE || step_state_of(step) == STEP_OUT || step->is_undo)
+        return PAWL_OK;
+    return wf_output_filter_assign(migration->decide, counterpart(migration, step->task), step);
+}
+
 static void place_carry(const struct migration *migration, struct place *place)
 {
     const uint32_t *there = migration->tasks.there;
@@ -615,8 +626,10 @@ static enum pawl_error carry(struct migration *migration)
             TRY(place_leave(migration, &migration->places[i]));
     TRY(steps_carry(migration));
     TRY(wf_version_change(migration->decide, run, migration->tasks.to));
-    for (size_t i = 0; i < migration->place_count; i++)
+    for (size_t i = 0; i < migration->place_count; i++) {
+        TRY(filter_renew(migration, &migration->places[i].row->awaited));
         place_carry(migration, &migration->places[i]);
+    }
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
     wf_visits_carry(run, migration->tasks.there);
@@ -650,6 +663,8 @@ enum pawl_error wf_migration_needs(struct decide *decide, struct run *run,
     struct migration migration = {.decide = decide, .run = run, .needs = observer};
     TRY(tasks_find(&migration));
     observer->target = migration.tasks.to;
+    if (run->definition->is_code)
+        return PAWL_OK;
 
     TRY(places_open(&migration));
     for (size_t i = 0; i < migration.place_count; i++)
@@ -672,26 +687,16 @@ static enum pawl_error compensations_carry(struct migration *migration)
     return PAWL_OK;
 }
 
-static enum pawl_error function_reject(struct decide *decide, const struct definition *definition)
-{
-    if (!definition->is_code)
-        return PAWL_OK;
-    return wf_reject(decide, PAWL_E_CONFLICT, REASON(FOLLOWS_FUNCTION),
-                     "version %.*s is a function, and no run can migrate from or to one; nothing "
-                     "was changed; keep a worker for the run's version until it finishes or "
-                     "continues",
-                     TEXT_OF(definition->version));
-}
-
 enum pawl_error wf_migrate(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
     struct migration migration = {.decide = decide, .run = run};
     if (control->renews_compensations && bytes_equal(control->version, run->row.version))
         return wf_migration_renew(decide, run);
-    TRY(function_reject(decide, run->definition));
     TRY(tasks_find(&migration));
-    TRY(function_reject(decide, migration.tasks.to));
+    if (run->definition->is_code || migration.tasks.to->is_code)
+        return wf_function_migrate(decide, run, migration.tasks.to);
+
     TRY(wf_items_migration_check(decide, run, &migration.tasks));
     if (!run->definition->reads_starter)
         TRY(wf_starter_require(decide, &run->row, migration.tasks.to));

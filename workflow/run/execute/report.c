@@ -18,9 +18,11 @@
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/attempt.h"
+#include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
@@ -41,15 +43,18 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
                                     const struct step_row *step)
 {
     const struct msg_report *report = report_of(decide);
-    if (report->outcome > REPORT_FAILED)
+    bool has_stopped = false;
+    if (step != NULL)
+        TRY(wf_stop_confirm(decide, run, step, &has_stopped));
+    if (report->outcome > REPORT_FAILED && !has_stopped)
         return PAWL_E_STALE;
     struct journal_event event = {.kind = EV_REPORT_REJECTED,
                                   .step = report->step,
                                   .fence = report->fence,
                                   .session = decide->command->session,
-                                  .detail = BYTES_LITERAL("stale")};
+                                  .detail = bytes_string(has_stopped ? "stopped" : "stale")};
     const struct problem error = wf_reported_problem(&report->fault);
-    if (step != NULL)
+    if (step != NULL && report->outcome <= REPORT_FAILED)
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
     TRY(wf_journal(decide, run, &event));
     decide->decision->rejection = PAWL_E_STALE;
@@ -131,6 +136,13 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
     return PAWL_OK;
 }
 
+static struct bytes warning_of(const struct decide *decide)
+{
+    const bool is_recorded =
+        decide->command->kind == CMD_STEP_REPORT && decide->context->level >= LEVEL_CONNECTOR_FACTS;
+    return is_recorded ? report_of(decide)->warning : bytes_of(NULL, 0);
+}
+
 static struct journal_event event_of(const struct decide *decide, const struct step_row *step,
                                      enum event_kind kind)
 {
@@ -142,6 +154,7 @@ static struct journal_event event_of(const struct decide *decide, const struct s
                                   .attempt = step->attempt,
                                   .fence = report_of(decide)->fence,
                                   .session = decide->command->session,
+                                  .warning = warning_of(decide),
                                   .by = decide->finished_by};
 }
 
@@ -162,6 +175,8 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         output = value_null;
     struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
     event.value = output;
+    if (report_of(decide)->is_keyless)
+        TRY(wf_keyless_remember(decide, run, token, step));
     TRY(step_end(decide, run, token, step, STEP_COMPLETED));
     if ((run->row.work | run->row.unknown_count) != 0 || token->frame_count > 2) {
         if (!step->is_child)
@@ -277,6 +292,7 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
                                         .step = token->row.step,
                                         .attempt = step->attempt,
                                         .fence = step->fence,
+                                        .warning = warning_of(decide),
                                         .session = step->session};
     TRY(wf_step_withdraw(decide, run, token, step));
     wf_step_become(step, STEP_DETACHED);
@@ -430,6 +446,8 @@ enum pawl_error wf_report(struct decide *decide)
         return report_stale(decide, &run, &step);
     TRY(wf_run_define(decide, &run));
     decide->decision->answer = value_empty_map;
+    if (run.row.code.count > 0)
+        TRY(wf_stop_confirm(decide, &run, &step, &(bool){false}));
     if (is_returned(report)) {
         TRY(wf_step_withdraw(decide, &run, token, &step));
         TRY(wf_step_returned(decide, &run, token, &step, report->outcome == REPORT_HANDED_OVER));

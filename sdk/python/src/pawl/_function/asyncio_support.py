@@ -1,0 +1,90 @@
+"""Everything that depends on how asyncio is implemented.
+
+asyncio does not tell a loop that a task is shielded, and hashes the future of `gather` by address.
+"""
+
+import asyncio
+import functools
+from collections.abc import Callable
+from typing import Any
+
+_GatheringFuture: Any = vars(asyncio.tasks)["_GatheringFuture"]
+
+
+class Numbered:
+    """asyncio iterates over sets of futures, so their hashes must not depend on addresses."""
+
+    number: int
+
+    def __hash__(self) -> int:
+        return self.number
+
+
+class NumberingLoop(asyncio.AbstractEventLoop):
+    last_number = 0
+
+    def create_future(self) -> asyncio.Future[Any]:
+        future = _Future(loop=self)
+        future.number = self.last_number = self.last_number + 1
+        return future
+
+    def get_debug(self) -> bool:
+        return False
+
+
+class _Future(Numbered, asyncio.Future[Any]):
+    pass
+
+
+class Shieldable(asyncio.Future[Any]):
+    """A task, or the tasks of one `gather`."""
+
+    def shield(self) -> None:
+        """Keep the cancel of the run away from it."""
+        raise NotImplementedError
+
+    def add_done_callback(self, callback: Callable[[Any], object], /, **options: Any) -> None:
+        super().add_done_callback(callback, **options)
+        if getattr(callback, "__code__", None) in shield_callbacks():
+            self.shield()
+
+
+@functools.cache
+def shield_callbacks() -> list[object]:
+    """Return the code of the callbacks that `asyncio.shield` adds to its argument."""
+    found: list[object] = []
+
+    class Probe(asyncio.Future[Any]):
+        def add_done_callback(self, callback: Any, /, **_options: Any) -> None:
+            if hasattr(callback, "__code__"):
+                found.append(callback.__code__)
+
+    asyncio.shield(Probe(loop=NumberingLoop()))  # type: ignore[abstract]
+    if not found:
+        raise RuntimeError("pawl cannot recognise asyncio.shield in this version of Python, so it "
+                           "runs no function; upgrade the SDK")
+    return found
+
+
+class _Gathering(Numbered, Shieldable, _GatheringFuture):  # type: ignore[misc]
+    def __init__(self, children: list[object], *, loop: NumberingLoop) -> None:
+        _GatheringFuture.__init__(self, children, loop=loop)
+        self.number = loop.last_number
+        self._members = [child for child in children if isinstance(child, Shieldable)]
+
+    def shield(self) -> None:
+        for member in self._members:
+            member.shield()
+
+
+@functools.cache
+def number_gathers() -> None:
+    """`gather` does not ask the loop for its future. On other loops, it keeps its own class.
+
+    Without this, a function that passes gathers to `asyncio.wait` could not be replayed.
+    """
+    def create(kind: Any, *_arguments: Any, **options: Any) -> Any:
+        is_numbered = isinstance(options.get("loop"), NumberingLoop)
+        return asyncio.Future.__new__(_Gathering if is_numbered else kind)
+
+    _GatheringFuture.__new__ = staticmethod(create)
