@@ -17,7 +17,7 @@ namespaces:
       model:
         vision: { url: https://models.example.com/v1, model: vision }
       sql:
-        books: { url: { env: BOOKS_URL, public: true } }
+        books: { url: { env: BOOKS_URL } }
     webhooks:
       in:
         - path: /receipts
