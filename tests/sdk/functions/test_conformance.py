@@ -1,0 +1,124 @@
+"""Every SDK reaches the stated outcome of each program, whatever happens at its turns."""
+import contextlib
+import dataclasses
+import itertools
+
+import pytest
+
+from conformance import histories, peers
+from conformance.harness import Fault, Run
+from conformance.scenarios import SMALL, Scenario, op, sleep, step, wide
+
+
+def slow(*values):
+    return pytest.param(*values, marks=pytest.mark.slow)
+
+
+@pytest.fixture(scope='module')
+def workers():
+    with contextlib.ExitStack() as stack:
+        yield {each: stack.enter_context(peers.interpreter(each)) for each in peers.LANGUAGES}
+
+
+@pytest.fixture
+def play(request, workers):
+    def play(language, scenario, *options, **named):
+        return Run(request.config.option.build, [workers[language]], scenario, *options, **named)
+    return play
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize(('name', 'fault'), [
+    (name, fault) if fault is Fault.EVICTION or name == 'saga' else slow(name, fault)
+    for name in SMALL for fault in Fault
+], ids=str)
+def test_a_fault_at_every_turn_changes_nothing(play, name, fault, language):
+    scenario = SMALL[name]
+    run = play(language, scenario, fault)
+    assert run.outcome == scenario.outcome, run.warnings
+
+    if run.outcome.status == 'completed':
+        assert bool(run.warnings) == scenario.warns, run.warnings
+    if fault not in (Fault.LOST_WORKER, Fault.STALE_TURN):  # These repeat a new turn.
+        for line, label in zip(run.logs, scenario.logs, strict=True):
+            assert label in line and 'main' in line
+
+
+def check_cancelled(scenario, outcome):
+    effects = outcome.effects
+    assert outcome.status == 'cancelled'
+    assert len(set(effects)) == len(effects)
+
+    for index, effect in enumerate(effects):
+        if effect.startswith('hold'):
+            assert f'undo {effect}' in effects[index:]
+        if effect in scenario.owes:
+            assert scenario.owes[effect] in effects[index:]
+
+
+@pytest.mark.parametrize('name', [
+    name if name in ('shielded-clean-up', 'clean-up-of-branches') else slow(name) for name in SMALL
+])
+@pytest.mark.parametrize('fault', [Fault.EVICTION, slow(Fault.CARRIED_TURN)], ids=str)
+def test_a_cancel_at_every_turn_leaves_nothing_owed(play, name, fault):
+    scenario, found = SMALL[name], []
+    for language in peers.LANGUAGES:
+        runs = [play(language, scenario, fault, cancel_at=point)
+                for point in range(play(language, scenario, fault).points)]
+        outcomes = [run.outcome for run in runs if run.is_cancelled]
+        assert outcomes
+        for outcome in outcomes:
+            check_cancelled(scenario, outcome)
+
+        # An SDK may need more turns than another one for the same progress.
+        found.append([dataclasses.astuple(outcome) for outcome, _ in itertools.groupby(outcomes)])
+
+    for first, second in itertools.pairwise(found):
+        assert first == second
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize(('name', 'count'), [
+    ('sleeps', 200), ('event-waits', 200), ('children', 70), slow('sleeps', 4200),
+    *(slow(name, 1100) for name in wide(0)),
+])
+def test_size_pauses_nothing(play, name, count, language):
+    scenario = wide(count)[name]
+    run = play(language, scenario)
+    assert run.outcome == scenario.outcome, run.warnings
+
+    # The second point is inside a fan-out that takes several turns, or just after its start.
+    for point in (1, 2):
+        cancelled = play(language, scenario, Fault.EVICTION, cancel_at=point).outcome
+        assert cancelled.status == 'cancelled' and 'clean-up' not in cancelled.listed
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize(('before', 'after', 'replays'), [
+    ([step('a')], [step('a', compensate=True)], True),
+    ([sleep(1)], [sleep(2)], True),
+    ([op('attributes', values={'a': 1})], [op('attributes', values={'a': 2})], True),
+    ([op('note', label='a')], [op('note', label='b')], True),
+    ([step('a')], [step('b')], False),
+    ([step('a', inline=True)], [step('b', inline=True)], False),
+    ([step('a')], [step('a'), step('b')], False),
+    ([step('a'), sleep(1)], [sleep(1), step('a')], False),
+    ([op('child', sleep(1), id='a')], [op('child', sleep(1), id='b')], False),
+    ([op('listen', key='a')], [op('listen', key='b')], False),
+])
+def test_a_replay_accepts_the_same_changes(play, workers, language, before, after, replays):
+    turns = histories.turns_of(play(language, Scenario(before, None)))
+    turns[0]['events'][0]['value'] = after
+    answer = workers[language].ask({'request': 'replay', 'turns': turns})
+    assert ('error' not in answer) == replays, answer
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_the_histories_of_every_release_replay(workers, language):
+    stored = {f'{path.name}: {name}': turns for path in histories.FOLDER.glob(f'*-{language}.*')
+              for name, turns in histories.load(path).items()}
+    assert any(event.get('input') == 'cancel'
+               for turns in stored.values() for turn in turns for event in turn['events'])
+
+    for name, turns in stored.items():
+        assert 'error' not in workers[language].ask({'request': 'replay', 'turns': turns}), name

@@ -1,0 +1,1 @@
+"""The conformance suite of functions. tests/sdk/functions/README.md describes it."""
