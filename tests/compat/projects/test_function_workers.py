@@ -57,7 +57,7 @@ def test_both_sdks_take_the_turns_of_an_old_run_alternately(today, release, lang
                 mixed = Run(build, [old, new], scenario, cancel_at=point)
                 assert (mixed.outcome.status, mixed.outcome.effects, mixed.outcome.replies) == (
                     alone.status, alone.effects, alone.replies), (name, point, mixed.warnings)
-                assert 'rules' not in histories.turns_of(mixed)[0]
+                assert not any('rules' in turn for turn in histories.turns_of(mixed))
 
 
 @pytest.mark.parametrize('language', ['python', pytest.param('typescript', marks=pytest.mark.slow)])
