@@ -374,7 +374,7 @@ components:
       required: [count, turns]
       properties:
         count: {type: integer, description: The number of turns in the run.}
-        turns: {type: array, items: {$ref: '#/components/schemas/Turn'}}
+        turns: {type: array, items: {description: A `Turn` with its fence and its complete inputs.}}
       example:
         count: 1
         turns: [{number: 1, fence: 0-2-19-0, events: [{input: cancel, at: 1767150000000}]}]
