@@ -326,6 +326,20 @@ async def uses_a_thread(ctx, _):
     await other(1)
 
 
+async def orders_randomly(ctx, _):
+    for each in asyncio.as_completed([work(1)]):
+        await each
+
+
+async def pays_in_a_random_order(ctx, _):
+    async def pay():
+        await ctx.step("pay", lambda: 1)
+
+    with contextlib.suppress(RuntimeError):
+        for each in asyncio.as_completed([pay()]):
+            await each
+
+
 async def uses_all(ctx, _):
     await ctx.all(work(1))
 
@@ -354,6 +368,8 @@ async def divides(ctx, _):
     (forgets_await, "work is not awaited"),
     (forgets_a_helper, "recorded is not awaited"),
     (uses_a_thread, "cannot do I/O or use threads"),
+    (orders_randomly, "pass it tasks"),
+    (pays_in_a_random_order, "pass it tasks"),
     (uses_all, "use asyncio.gather"),
     (needs_calls, "list it in calls="),
     (has_an_unsupported_result, "the result of count has the type count"),

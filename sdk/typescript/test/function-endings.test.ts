@@ -144,12 +144,76 @@ test('pauseOnError keeps a lock until the step is repaired', async () => {
   expect([await run.result(), done]).toEqual(['by hand', ['unlock']]);
 });
 
+test.each<[string, (ctx: Context) => Promise<unknown>]>([
+  ['step', () => work('a')],
+  ['failed step', () => work('bad')],
+  ['scope', (ctx) => ctx.scope(() => work('a'))],
+  ['shield', transfer],
+])('a settled %s wins a race against a native promise', async (_, begin) => {
+  const { run } = await start(async (ctx) => {
+    const operation = begin(ctx);
+    const isOpen = async () =>
+      (await Promise.race([operation, Promise.resolve('open')]).catch(() => null)) === 'open';
+    return [await isOpen(), await ctx.sleep(DAY).then(isOpen)];
+  });
+  expect(await run.result()).toEqual([true, false]);
+});
+
 describe('a continuation', () => {
+  test('enters no catch block', async () => {
+    const { run, done } = await start(async (ctx, input) => {
+      while (!input) {
+        try {
+          await work('charge');
+          await ctx.continueWith('next');
+        } catch {
+          await work('refund');
+        }
+      }
+      return input;
+    });
+    expect([await run.result(), done, warnings]).toEqual(['next', ['charge'], []]);
+  });
+
+  test('ends the run if its result is ignored', async () => {
+    const { run, done } = await start(async (ctx, input) => {
+      if (input) return input;
+      void ctx.continueWith('next');
+      await ctx.sleep(DAY);
+      return work('late');
+    });
+    expect([await run.result(), done, warnings]).toEqual(['next', [], []]);
+  });
+
+  test.each([
+    [undefined, [expect.stringContaining('pass { unwind: true }')]],
+    [{ unwind: false }, []],
+  ])('skips finally with the options %j', async (options, expected) => {
+    const { run, done } = await start(async (ctx, input) => {
+      if (input) return input;
+      try {
+        return await ctx.continueWith('next', options);
+      } finally {
+        await work('unlock');
+      }
+    });
+    expect([await run.result(), done, warnings]).toEqual(['next', [], expected]);
+  });
+
+  test('is rejected inside a shield', async () => {
+    const started = start((ctx) => ctx.shield(() => ctx.continueWith('next')));
+    await expect(started.then(({ run }) => run.result())).rejects.toThrow('after ctx.shield');
+  });
+});
+
+describe('a continuation that unwinds', () => {
   test.each([false, true])('runs finally (awaited: %s)', async (isAwaited) => {
     const { run, done } = await start(async (ctx, input) => {
       if (input) return input;
       try {
-        return isAwaited ? await ctx.continueWith('next') : ctx.continueWith('next');
+        return isAwaited
+          ? await ctx.continueWith('next', { unwind: true })
+          : ctx.continueWith('next', { unwind: true });
       } finally {
         await work('flush');
         await work('unlock');
@@ -162,15 +226,18 @@ describe('a continuation', () => {
     [
       'from a background branch',
       async (ctx) => {
-        void ctx.sleep(1).then(() => ctx.continueWith('next'));
+        void ctx.sleep(1).then(() => ctx.continueWith('next', { unwind: true }));
         for (;;) await ctx.sleep(DAY);
       },
     ],
-    ['if the function catches it', (ctx) => ctx.continueWith('next').catch(() => go())],
+    [
+      'if the function catches it',
+      (ctx) => ctx.continueWith('next', { unwind: true }).catch(() => go()),
+    ],
     [
       'in a loop that ignores it',
       async (ctx) => {
-        for (; ; await ctx.sleep(1)) void ctx.continueWith('next');
+        for (; ; await ctx.sleep(1)) void ctx.continueWith('next', { unwind: true });
       },
     ],
   ])('also happens %s', async (_, body) => {

@@ -60,7 +60,7 @@ const instructions = {
   fail: () => Promise.reject(new pawl.StepError('failed')),
   crash: () => Promise.reject(new Error('crashed')),
   reject: () => Promise.reject(new pawl.RejectedError('no')),
-  continue: ({ do: block }, { ctx }) => ctx.continueWith(() => block),
+  continue: ({ do: block }, { ctx }) => ctx.continueWith(() => block, { unwind: true }),
 
   async repeat({ count, do: block }, frame) {
     for (const index of range(count)) await run(block, { ...frame, index });

@@ -7,7 +7,7 @@ import pytest
 
 from conformance import histories, peers
 from conformance.harness import Fault, Run
-from conformance.scenarios import SMALL, Scenario, op, sleep, step, wide
+from conformance.scenarios import MINUTE, SMALL, Scenario, op, sleep, step, wide
 
 
 def slow(*values):
@@ -42,6 +42,21 @@ def test_a_fault_at_every_turn_changes_nothing(play, name, fault, language):
     if fault not in (Fault.LOST_WORKER, Fault.STALE_TURN):  # These repeat a new turn.
         for line, label in zip(run.logs, scenario.logs, strict=True):
             assert label in line and 'main' in line
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize('ending', [[], [op('continue', sleep(1))]], ids=['return', 'continue'])
+@pytest.mark.parametrize('failure', [step('bad'), op('crash')], ids=['step', 'crash'])
+def test_an_unread_error_is_reported(play, failure, ending, language):
+    program = [op('start', failure, name='x'), sleep(MINUTE), *ending]
+    run = play(language, Scenario(program, None), Fault.EVICTION)
+
+    # The SDKs differed in release 0.5.0, whose programs must keep working.
+    if language == 'python':
+        assert run.outcome.status == 'completed'
+        assert len([each for each in run.warnings if 'unread error' in each]) == 1
+    else:
+        assert run.outcome.status == 'paused'
 
 
 def check_cancelled(scenario, outcome):

@@ -74,8 +74,13 @@ export class Conclusion {
     this.end(isExpected ? { kind: 'return', value: () => null } : { kind: 'throw', error });
   }
 
-  /** Ends the run with a continuation, once the function has unwound. */
-  continueWith(value: () => unknown): Promise<never> {
+  /**
+   * Ends the run with a continuation. A rejection is the only way into a `finally` block, but also
+   * enters `catch` blocks, so the function must ask for it with `unwind`.
+   */
+  continueWith(value: () => unknown, unwind: boolean | undefined): Promise<never> {
+    if (unwind === undefined) this.#warnOfFinally();
+
     const isFirst = !this.#ending;
     if (this.#isUnwinding) {
       // The function has ignored the first call, so that call's input is outdated.
@@ -83,7 +88,12 @@ export class Conclusion {
       this.#ending = undefined;
     }
     this.end({ kind: 'continue', value });
-    if (this.#execution.rules === 1 || !isFirst || !this.#execution.checkActive()) {
+    if (
+      !unwind ||
+      !isFirst ||
+      !this.#execution.checkActive() ||
+      !this.#execution.supports('unwind')
+    ) {
       return new Promise(ignore);
     }
 
@@ -160,6 +170,16 @@ export class Conclusion {
 
     this.#checkErrors();
     return this.isCancelled ? { command: 'return', value: null } : this.#completion(ending);
+  }
+
+  /** A suspended function does not reveal its open blocks, so its source is the only hint. */
+  #warnOfFinally(): void {
+    if (!/\bfinally\s*[{(]/.test(String(this.#execution.workflow['~function'].body))) return;
+    this.#execution.warnOnce(
+      'the continuation',
+      'ctx.continueWith does not wait for a finally block around it; pass { unwind: true } to ' +
+        'run that block, or { unwind: false } if none is needed',
+    );
   }
 
   #stopUnwinding(): void {

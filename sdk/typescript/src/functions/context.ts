@@ -138,9 +138,13 @@ function commit(): void {
   Scope.current('ctx.commit').execution.commit();
 }
 
-function continueWith(input: unknown): Promise<never> {
-  const { execution, isHandler } = Scope.current('ctx.continueWith');
+function continueWith(input: unknown, options?: { unwind?: boolean }): Promise<never> {
+  const { execution, isHandler, isInShield } = Scope.current('ctx.continueWith');
   if (isHandler) throw new TypeError('call ctx.continueWith from the function, not from a handler');
+  if (isInShield && !options?.unwind) {
+    // The run would wait for the shield forever. A `throw` would enter the function's error path.
+    execution.noteDefect(new TypeError('call ctx.continueWith after ctx.shield, not inside it'));
+  }
 
   const isLate = typeof input === 'function';
   if (!isLate && execution.hasAsyncHandlers) {
@@ -149,7 +153,8 @@ function continueWith(input: unknown): Promise<never> {
         'pass a function, as in ctx.continueWith(() => state)',
     );
   }
-  return execution.conclusion.continueWith(isLate ? (input as () => unknown) : () => input);
+  const value = isLate ? (input as () => unknown) : () => input;
+  return execution.conclusion.continueWith(value, options?.unwind);
 }
 
 /** Gives a function its operations, and values that are the same in every replay. */
@@ -187,9 +192,11 @@ export class Context {
   /** Discards the pending compensations. */
   readonly commit = commit;
   /**
-   * Ends the run once its `finally` blocks and handlers have finished, and starts the next with the
-   * same ID and the waiting signals. A function is called at that point, and returns the input.
-   * Return the result, which rejects with a `ContinuedError`.
+   * Ends the run once its handlers have finished, and starts the next with the same ID and the
+   * waiting signals. A function is called at that point, and returns the input.
+   *
+   * The result never settles. With `unwind: true`, it rejects with a `ContinuedError`, and the run
+   * waits for the function's `finally` blocks.
    */
   readonly continueWith = continueWith;
   readonly #execution: Execution;

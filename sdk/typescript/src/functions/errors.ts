@@ -58,7 +58,7 @@ export class CancelledError extends Error {
   }
 }
 
-/** Unwinds a function that has awaited `ctx.continueWith`. A `catch` block must rethrow it. */
+/** The rejection of `ctx.continueWith` with `unwind: true`. A `catch` block must rethrow it. */
 export class ContinuedError extends Error {
   override name = 'ContinuedError';
 

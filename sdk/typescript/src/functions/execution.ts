@@ -162,7 +162,7 @@ export class Execution {
     return this.#wait(scope, timer, undefined, (wait) => {
       const id = this.#open(command, wait, options);
       if (inline && inline.input === undefined) this.#noteAnonymous(command, wait);
-      if (waitForStopMs !== undefined && this.#supports('waitForStopMs')) {
+      if (waitForStopMs !== undefined && this.supports('waitForStopMs')) {
         wait.onCancel = (error) => this.#stop(id, waitForStopMs, error);
       }
 
@@ -274,13 +274,13 @@ export class Execution {
       scope.isForfeited ||= scope.isWaiting;
       cancel('scope');
     };
-    const result = (scope.promise = this.rules === 1 ? closed : Future.resolve(closed));
+    const result = (scope.promise = this.rules === 1 ? closed : Future.adopt(closed));
     return Object.assign(result, { cancel: cancelOnRequest });
   }
 
   /** Calls `action` in a scope that no cancellation enters. One that arrives is thrown afterwards. */
   shield<Result>(parent: Scope, action: () => Result | PromiseLike<Result>): Promise<Result> {
-    if (!this.checkActive() || !this.#supports('ctx.shield')) return parent.run(action);
+    if (!this.checkActive() || !this.supports('ctx.shield')) return parent.run(action);
 
     const scope = new Scope(this, 'shield', parent);
     const protect = async (): Promise<Result> => {
@@ -297,7 +297,7 @@ export class Execution {
         scope.close();
       }
     };
-    return Future.resolve(protect());
+    return Future.adopt(protect());
   }
 
   /** Does not depend on the timing of signals alone, so that a test sees what production would. */
@@ -345,7 +345,8 @@ export class Execution {
     this.#defect ??= this.describe(error, remark);
   }
 
-  #supports(feature: string): boolean {
+  /** Warns if the run's rules do not have the feature. */
+  supports(feature: string): boolean {
     if (this.rules > 1) return true;
     this.warnOnce(feature, 'it has no effect in a run that started under the rules of 0.5.0');
     return false;

@@ -52,6 +52,10 @@ export class Scope implements Observer {
     return this.handler !== undefined;
   }
 
+  get isInShield(): boolean {
+    return this.#isShielding || (this.#parent?.isInShield ?? false);
+  }
+
   /** The scope's own cancellation, or the one that a shield holds back. */
   get cancellation(): CancelledError | undefined {
     return this.#cancellation;

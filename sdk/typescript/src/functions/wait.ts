@@ -7,26 +7,37 @@ export const ignore = (): void => undefined;
 /**
  * A promise that knows whether the function has awaited it, combined it or added a callback.
  *
- * `await` takes more callbacks for a subclass, which can change the order of two branches. Runs
- * under rules 1 therefore get native promises, and all of those count as read.
+ * The language specifies that `await`, `then` and the combinators read a promise's `constructor`.
+ * They wrap the promise unless that is `Promise`, which would change the winner of a race.
  */
 export class Future<Result> extends Promise<Result> {
   isRead = false;
 
-  override then<Fulfilled = Result, Rejected = never>(
-    onResult?: ((result: Result) => Fulfilled | PromiseLike<Fulfilled>) | null,
-    onError?: ((error: unknown) => Rejected | PromiseLike<Rejected>) | null,
-  ): Promise<Fulfilled | Rejected> {
-    this.isRead = true;
-    return super.then(onResult, onError);
+  static {
+    Reflect.defineProperty(this.prototype, 'constructor', {
+      get(this: Future<unknown>) {
+        this.isRead = true;
+        return Promise;
+      },
+    });
+  }
+
+  /** Converts the promise itself, because a wrapper would settle later. */
+  static adopt<Result>(promise: Promise<Result>): Future<Result> {
+    const future = Object.setPrototypeOf(promise, Future.prototype) as Future<Result>;
+    future.isRead = false;
+    return future;
   }
 
   /** Keeps Node.js from reporting a rejection, without reading it. */
   silence(): void {
-    void super.then(undefined, ignore);
+    const { isRead } = this;
+    this.catch(ignore);
+    this.isRead = isRead;
   }
 }
 
+/** Runs under rules 1 get native promises, and all of those count as read. */
 export function isUnread(promise: Promise<unknown> | undefined): boolean {
   return (promise as Partial<Future<unknown>> | undefined)?.isRead === false;
 }

@@ -135,8 +135,6 @@ RULES = {
         Outcome(['a'], notes=[1]), warns=True),
     'dropped-step': Scenario(
         [op('start', step('a'), name='x')], Outcome(listed=['work']), warns=True),
-    'forgotten-error': Scenario(
-        [op('start', step('bad'), name='x'), sleep(MINUTE)], Outcome(status='paused')),
     'late-work': Scenario(
         [op('start', sleep(MINUTE), hold('late'), name='x'), op('compensate'),
          op('await', name='x')],

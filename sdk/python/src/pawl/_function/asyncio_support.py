@@ -1,11 +1,13 @@
 """Everything that depends on how asyncio is implemented.
 
 asyncio does not tell a loop that a task is shielded, and hashes the future of `gather` by address.
+`as_completed` starts coroutines in the order of their addresses.
 """
 
 import asyncio
 import functools
 from collections.abc import Callable
+from types import FrameType
 from typing import Any
 
 _GatheringFuture: Any = vars(asyncio.tasks)["_GatheringFuture"]
@@ -64,6 +66,18 @@ def shield_callbacks() -> list[object]:
         raise RuntimeError("pawl cannot recognise asyncio.shield in this version of Python, so it "
                            "runs no function; upgrade the SDK")
     return found
+
+
+def is_in_as_completed(frame: FrameType | None) -> bool:
+    """Return whether the frame that creates a task belongs to `asyncio.as_completed`.
+
+    The order is lost before the loop sees a coroutine, and only the stack identifies that caller.
+    """
+    while frame and frame.f_globals is vars(asyncio.tasks):
+        if frame.f_code.co_name == "as_completed":
+            return True
+        frame = frame.f_back
+    return False
 
 
 class _Gathering(Numbered, Shieldable, _GatheringFuture):  # type: ignore[misc]

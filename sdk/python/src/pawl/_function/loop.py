@@ -9,7 +9,12 @@ from types import AsyncGeneratorType
 from typing import Any, NoReturn
 
 from pawl._declared.guards import CoroutineWatch, Guarded, caller
-from pawl._function.asyncio_support import NumberingLoop, number_gathers, shield_callbacks
+from pawl._function.asyncio_support import (
+    NumberingLoop,
+    is_in_as_completed,
+    number_gathers,
+    shield_callbacks,
+)
 from pawl._function.tasks import Task
 from pawl._logs import log
 
@@ -176,6 +181,11 @@ class Loop(Guarded, NumberingLoop):
             timer.stop = None
 
     def create_task(self, coro: Any, **options: Any) -> Task:
+        if is_in_as_completed(sys._getframe(1)):
+            coro.close()
+            self.reject("asyncio.as_completed starts coroutines in a random order; pass it tasks "
+                        "from asyncio.create_task")
+
         self.last_number += 1
         variables = options.get("context")
         task = Task(self, coro, options.get("name"),

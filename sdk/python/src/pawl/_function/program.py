@@ -350,10 +350,11 @@ class Program:
             self.checks.warn_of_committed(work)
 
     def _check_unread_errors(self) -> None:
+        """Warn, as asyncio does. After a cancel, the error may be that of a failed clean-up."""
         for error in self.loop.unread_errors.values():
             described = defect(error, self._function._source, "; nothing has awaited the task "
-                               "that raised this; await it before the end, and retry")
-            if self.rules is Rules.FIRST:
+                               "that raised this; await it before the end")
+            if self.rules is Rules.FIRST or not self._is_cancelled:
                 self.checks.warn(f"ends with an unread error: {described}")
             elif self._delivered_error and self._delivered_error[0] is error:
                 raise Uncaught(self._delivered_error[1])
