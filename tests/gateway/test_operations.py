@@ -455,6 +455,9 @@ do: [ { function: { call: pawl.code } } ]
     shown = api.getRun(run=run)
     assert shown['state'] == PAYLOAD
     assert shown['continuedAs'] == api.getWorkflow(workflowId='tally')['run']
+    turn = {'number': 1, 'events': [{'input': 'start'}], 'signals': ['add'], 'state': 'x' * 20_000}
+    worker.report(worker.take(), turn=turn)
+    assert api.getWorkflow(workflowId='tally')['oversizedState'] > 20_000
     api.terminateWorkflow({}, workflowId='tally')
     worker.leave()
 
@@ -625,6 +628,24 @@ def restore_paused(test, api, node):
     assert 'paused' not in api.getNode(node=node.name)
 
 
+def warn_from_a_connector(test, api):
+    connector = test.spawn('connect', test.words('connect', 'pawl.file.read', namespace='shop'),
+                           test.environment | {'PAWL_FILES': test.directory})
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: read, version: '1.0.0'}\n"
+               "do: [read: {call: pawl.file.read, with: {file: '${ . }', format: json,"
+               ' store: .rows}}]')
+    before = api.listEvents(after='now')['next']
+    api.start('read', 'read', api.uploadFile(body=b'{}', name='empty.json'))
+
+    def warnings(page):
+        return [event['warning'] for event in page['events'] if 'warning' in event]
+
+    [text] = wait_until('the warning', lambda: warnings(api.listEvents(after=before)))
+    assert '.rows' in text and warnings(api.getWorkflowHistory(workflowId='read')) == [text]
+    connector.terminate()
+    connector.wait()
+
+
 def pass_a_file(api):
     reference = api.uploadFile(body=b'a receipt', name='receipt.txt')
     file = {'fileId': reference['$file'].partition('/')[2]}
@@ -740,6 +761,7 @@ def test_every_operation(test):
     submit_and_reassign(api)
     call_the_rest_with_examples(api)
     pass_a_file(api)
+    warn_from_a_connector(test, api)
     restore_paused(test, api, cluster.nodes[0])
 
     assert api.document.operations.keys() - api.succeeded == set()

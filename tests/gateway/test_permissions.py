@@ -81,7 +81,8 @@ def test_the_stated_permission_is_enough(test):
     api = Api(Gateway(test).start())
     tokens = {permissions: api.createCredential({'namespace': 'shop',
                                                  'permissions': permissions.split(',')})['token']
-              for permissions in (*VERBS, '*/read', 'control,read', 'signal,start')}
+              for permissions in (*VERBS, '*/read', 'control,read', 'signal,start',
+                                  'control,start')}
     wrong = []
     for operation in api.document.operations.values():
         permission = operation.spec.get('x-permission', 'signal').replace('serve', 'serve:*')
@@ -92,6 +93,9 @@ def test_the_stated_permission_is_enough(test):
         cases = [(permission, options, False)]
         if operation.id == 'resolveIncidents':
             cases = [('control', options, True), ('control,read', options, False)]
+        if operation.id == 'setSchedule':
+            cases = [('control', options, True), ('start', options, True),
+                     ('control,start', options, False)]
         if operation.id == 'signalWithStart':
             cases = [('signal', options, True), ('start', options, True),
                      ('signal,start', options, False)]
