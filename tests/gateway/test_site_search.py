@@ -52,7 +52,8 @@ def test_every_topic_belongs_to_a_section() -> None:
 
 
 def test_it_knows_other_words_for_a_subject() -> None:
-    assert misses({'cleanup': ['guides/patterns.html#clean-up'],
+    assert misses({'cleanup': ['guides/patterns.html#clean-up',
+                               'guides/code.html#errors-compensation-and-cancellation'],
                    'user task': ['guides/human-tasks.html'],
                    'signal': ['guides/signals.html'],
                    'retry': ['guides/errors.html', 'reference/language/error-handling.html'],
